@@ -30,18 +30,14 @@ const TEXT_KEYS = [
 ];
 
 /** @throws {AppError} INVALID with the path and the key */
-export function parseMonitorFile(
-  path: string,
-  text: string,
-  schema = monitorDefinition,
-): MonitorDefinition {
+export function parseMonitorFile(path: string, text: string): MonitorDefinition {
   const name = monitorName.safeParse(monitorNameOf(path));
   if (!name.success || path !== monitorPath(name.data)) {
     const expected =
       'expected monitors/targets/NAME.yaml, with lowercase letters, digits and dashes in NAME';
     throw new AppError('INVALID', `${path}: ${expected}.`);
   }
-  const parsed = schema.safeParse(
+  const parsed = monitorDefinition.safeParse(
     parseYamlValue(path, text, (document) => keepAsTyped(document, text)),
   );
   if (parsed.success) return parsed.data;

@@ -53,6 +53,8 @@ function normalizeValue(type: string, key: string, text: string): unknown {
       if (type === 'tcp' || type === 'tls')
         return text.replace(/^(?:tcp|tls):\/\/|\/$/gi, '').replace(/^[^:]+/, asciiHost);
       return type === 'http' ? text : asciiHost(text);
+    case 'servername':
+      return type === 'http' ? asciiHost(text) : undefined;
     case 'expect':
       return type === 'http' ? normalizeStatuses(text) : text;
     case 'headers':

@@ -4,6 +4,7 @@ import { messageOf } from '@/common/base/errors';
 import { parentRefs } from '@/common/fleet/parent';
 import { nextCronRunMs } from './cron-schedule';
 import { groupSetText } from './group-set-text';
+import { jsonAssertionProblem } from './json-assertion-problem';
 import { MONITORS_MAX } from './monitor-path';
 import { normalizeMonitor } from './monitor-spelling';
 import { PROBE_SCHEMAS, PROBE_TIMEOUT_MS_LIMIT } from './probe-definition';
@@ -114,13 +115,25 @@ export const monitorDefinition = z.preprocess(
   normalized,
 );
 
-/** For a new or changed monitor. It also refuses mistakes that version 0.1.0 deployed. */
+/** For a new or changed monitor. It also refuses mistakes that earlier versions deployed. */
 export const enteredMonitor = monitorDefinition.superRefine((monitor, context) => {
-  if (monitor.type !== 'http' || secretsIn(monitor.target).length === 0) return;
-  const message =
-    'a secret is not replaced in a URL; send it in a header or the body, or write $ as %24';
-  context.addIssue({ code: 'custom', path: ['target'], message });
+  // The schema has already reported a malformed value.
+  if (context.issues.length > 0) return;
+  for (const { key, message } of monitorMistakes(monitor))
+    context.addIssue({ code: 'custom', path: [key], message });
 });
+
+/** Mistakes with which a stored monitor still runs. */
+export function monitorMistakes(monitor: MonitorDefinition): { key: string; message: string }[] {
+  const found = (key: string, message: string | undefined) => (message ? [{ key, message }] : []);
+  if (monitor.type !== 'http') return [];
+  const secretInUrl =
+    'a secret is not replaced in a URL; send it in a header or the body, or write $ as %24';
+  return [
+    ...(secretsIn(monitor.target).length > 0 ? found('target', secretInUrl) : []),
+    ...monitor.json.flatMap((assertion) => found('json', jsonAssertionProblem(assertion))),
+  ];
+}
 
 export type MonitorDefinition = z.output<typeof monitorDefinition>;
 export type HeartbeatMonitor = Extract<MonitorDefinition, { type: 'heartbeat' }>;

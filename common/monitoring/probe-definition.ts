@@ -18,7 +18,9 @@ export const DNS_RECORDS = ['A', 'AAAA', 'CAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV
 export type DnsRecordType = (typeof DNS_RECORDS)[number];
 /** Enough for several DKIM keys. */
 export const TEXT_LENGTH_MAX = 4_096;
-export const PROBE_TIMEOUT_MS_LIMIT = 10_000;
+export const PROBE_TIMEOUT_MS_LIMIT = 60_000;
+/** The limit of agents without `extended-probes`. Longer probes have their own requests. */
+export const SHORT_PROBE_MS_MAX = 10_000;
 /** As in browsers. */
 export const REDIRECTS_MAX = 20;
 export const HTTPS_PORT = 443;
@@ -101,6 +103,8 @@ const httpFields = z.strictObject({
     ),
   ),
   body: scalarText(BODY_LENGTH_MAX).default(''),
+  /** Whether secrets are escaped for their place in a JSON, form or XML body. */
+  encode_secrets: flag.exactOptional(),
   user,
   password: secret,
   bearer: secret,
@@ -121,6 +125,10 @@ const httpFields = z.strictObject({
   json: lines(jsonAssertion),
   follow: flag.default(true),
   max_redirects: wholeNumber(1, REDIRECTS_MAX).default(REDIRECTS_MAX),
+  /** The name to request from the target's address, and that its certificate must match. */
+  servername: text
+    .refine((name) => /^(?:\w[\w.-]{0,252})?$/.test(name), 'expected a name such as shop.example')
+    .exactOptional(),
   ...certificate,
 });
 

@@ -1,3 +1,5 @@
+import { withEncodedSecrets } from './body-secrets';
+import { parseJsonAssertion } from './json-assertion';
 import type { Probe } from './probe';
 import {
   PROBE_SCHEMAS,
@@ -5,6 +7,7 @@ import {
   type ProbeOfType,
   probeDefinition,
   REDIRECTS_MAX,
+  SHORT_PROBE_MS_MAX,
 } from './probe-definition';
 import { splitRecords } from './probe-expectations';
 import { durationMs, HOST_FORM, splitAddress } from './probe-fields';
@@ -13,17 +16,39 @@ import { PROBE_TYPES, type ProbeCapability } from './probe-types';
 
 /** The request for a monitor's probe: in the form of version 0.1.0 if that can express it. */
 export function probeOf(monitor: ProbeDefinition, secrets: ProbeSecrets = {}): Probe {
-  const basic = monitor.slow === undefined ? basicProbe(monitor) : undefined;
+  const basic =
+    monitor.slow === undefined && !isExtended(monitor) ? basicProbe(monitor) : undefined;
   if (basic !== undefined) return basic;
   const fields = Object.entries(monitor).filter(
-    ([key]) => key in PROBE_SCHEMAS[monitor.type].shape,
+    ([key, value]) =>
+      key in PROBE_SCHEMAS[monitor.type].shape &&
+      // Older agents reject the key, even if it is empty.
+      !(monitor.type === 'http' && key === 'servername' && value === ''),
   );
-  return { type: 'definition', definition: Object.fromEntries(fields) as ProbeDefinition, secrets };
+  const definition = Object.fromEntries(fields) as ProbeDefinition;
+  return {
+    type: 'definition',
+    ...(definition.type === 'http'
+      ? withEncodedSecrets(definition, secrets)
+      : { definition, secrets }),
+  };
 }
 
 /** What an agent must support to run the probe. */
-export function capabilityFor(probe: Probe): ProbeCapability | 'monitors' {
-  return probe.type === 'definition' ? PROBE_TYPES[probe.definition.type].capability : 'monitors';
+export function capabilityFor(probe: Probe): ProbeCapability | 'monitors' | 'extended-probes' {
+  if (probe.type !== 'definition') return 'monitors';
+  const { definition } = probe;
+  return isExtended(definition) ? 'extended-probes' : PROBE_TYPES[definition.type].capability;
+}
+
+function isExtended(definition: ProbeDefinition): boolean {
+  const { timeout, slow = timeout } = definition;
+  if (Math.max(durationMs(timeout), durationMs(slow)) > SHORT_PROBE_MS_MAX) return true;
+  return (
+    definition.type === 'http' &&
+    (Boolean(definition.servername) ||
+      definition.json.some((text) => parseJsonAssertion(text).query !== undefined))
+  );
 }
 
 function basicProbe(definition: ProbeDefinition): Probe | undefined {

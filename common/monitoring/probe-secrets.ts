@@ -30,9 +30,16 @@ export function secretNamesOf({
   return secretsIn([password, bearer, ...headers, body, proxy_password].join('\n'));
 }
 
+export function replaceReferences(
+  text: string,
+  replace: (name: string, offset: number) => string,
+): string {
+  return text.replace(REFERENCE, (_, name: string, offset: number) => replace(name, offset));
+}
+
 /** @throws {Error} if a secret is missing */
 export function expandSecrets(text: string, secrets: ProbeSecrets): string {
-  return text.replace(REFERENCE, (_, name: string) => {
+  return replaceReferences(text, (name) => {
     if (!Object.hasOwn(secrets, name)) throw new Error(`the secret ${name} is not set`);
     return secrets[name] ?? '';
   });
@@ -51,4 +58,15 @@ export function isPlainCredential(line: string): boolean {
     /authorization$|api[-_]?key$|token$|secret$|password$/.test(name) &&
     secretsIn(line).length === 0
   );
+}
+
+const CREDENTIAL_NAME =
+  /auth|bypass|cert|cookie|cred|[cx]srf|hmac|jwt|key|login|otp|pass|pwd|secret|sess|sig|ticket|token|access|x-user/;
+
+/** Whether a header line has a secret, or a name or value that looks like a credential. */
+export function mayHoldCredential(line: string): boolean {
+  const { name = '', value = '' } = splitHeader(line) ?? {};
+  if (secretsIn(line).length > 0 || CREDENTIAL_NAME.test(name)) return true;
+  if (/^(?:accept|content-|user-agent$|host$)/.test(name)) return false;
+  return /^(?:basic|bearer|token) |^(?=.*\d)[\w+/=.-]{16,}$/i.test(value);
 }

@@ -3,18 +3,18 @@ import { RESULT_STATES } from '@/common/base/check-state';
 import { machineText } from '@/common/base/text';
 import {
   DNS_RECORDS,
-  PROBE_TIMEOUT_MS_LIMIT,
   probeDefinition,
+  SHORT_PROBE_MS_MAX,
   TEXT_LENGTH_MAX,
 } from './probe-definition';
-import { HOST_FORM } from './probe-fields';
+import { durationMs, HOST_FORM } from './probe-fields';
 
 export const PROBES_PER_REQUEST = 100;
 /** The limit of agents of version 0.1.0. */
 export const BASIC_PROBES_PER_REQUEST = 20;
 
 const host = z.string().regex(HOST_FORM);
-const timeoutMs = z.number().min(1).max(PROBE_TIMEOUT_MS_LIMIT);
+const timeoutMs = z.number().min(1).max(SHORT_PROBE_MS_MAX);
 
 /** One test of a target, which the server requests from an agent. */
 export const probe = z.discriminatedUnion('type', [
@@ -47,6 +47,11 @@ export const probe = z.discriminatedUnion('type', [
 ]);
 
 export type Probe = z.infer<typeof probe>;
+
+/** Whether it may take so long that it must not delay other probes or requests. */
+export function isLongProbe(one: Probe | null): boolean {
+  return one?.type === 'definition' && durationMs(one.definition.timeout) > SHORT_PROBE_MS_MAX;
+}
 
 export const probeResult = z.object({
   /** `unknown` if the node could not run the probe. */

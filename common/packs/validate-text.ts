@@ -2,7 +2,7 @@ import { AppError } from '@/common/base/errors';
 import { parseYamlValue, rejectLocalTags } from '@/common/base/parse-yaml';
 import { isRuleFile, parseRuleFile } from '@/common/metrics/rules/rule-file';
 import { validateOverrides } from '@/common/monitoring/check-override';
-import { enteredMonitor } from '@/common/monitoring/monitor';
+import { monitorMistakes } from '@/common/monitoring/monitor';
 import { parseMonitorFile } from '@/common/monitoring/monitor-file';
 import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE, type PackFileChange } from '@/common/packs/pack-revision';
@@ -14,12 +14,13 @@ import {
 
 /**
  * Rejects a file that nodes would reject, before it is deployed.
+ * @param stored the file's deployed text, whose mistakes must not block a change such as a pause
  * @throws {AppError} INVALID with the position
  */
-export function validateText({ path, text }: PackFileChange, scope: string): void {
+export function validateText({ path, text }: PackFileChange, scope: string, stored?: string): void {
   if (text === null || !/\.ya?ml$/.test(path)) return;
   if (monitorNameOf(path) !== undefined) {
-    if (scope === GLOBAL_SCOPE) return void parseMonitorFile(path, text, enteredMonitor);
+    if (scope === GLOBAL_SCOPE) return validateMonitor(path, text, stored);
     throw new AppError('INVALID', `${path}: deploy monitors to the global scope.`);
   }
   if (isRuleFile(path)) {
@@ -36,6 +37,20 @@ export function validateText({ path, text }: PackFileChange, scope: string): voi
   );
   if (/\/parameters\.ya?ml$/.test(path)) validateOverrides(path, value);
   if (isOverridesPath(path)) validateOverridesFile(path, value, scope);
+}
+
+function validateMonitor(path: string, text: string, stored: string | undefined): void {
+  const mistakesIn = (source: string): string[] =>
+    monitorMistakes(parseMonitorFile(path, source)).map(({ key, message }) => `${key}: ${message}`);
+  const isStored = (mistake: string): boolean => {
+    try {
+      return stored !== undefined && mistakesIn(stored).includes(mistake);
+    } catch {
+      return false;
+    }
+  };
+  const added = mistakesIn(text).find((one) => !isStored(one));
+  if (added !== undefined) throw new AppError('INVALID', `${path}: ${added}.`);
 }
 
 function validateOverridesFile(path: string, value: unknown, scope: string): void {

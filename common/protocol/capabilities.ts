@@ -7,6 +7,7 @@ export const CAPABILITIES = {
   'check-overrides': 'check overrides',
   monitors: 'monitors',
   'probe-definitions': 'TLS monitors, authentication and other monitor options',
+  'extended-probes': 'JSONPath, HTTP server names and timeouts over 10 s',
   exec: 'remote commands and logs',
   patching: 'patch runs',
   'patch-restart': 'finding and restarting services that use replaced files',

@@ -3,6 +3,7 @@ import type { HttpProbe } from '@/agent/collectors/probe/http-probe';
 import { prepareHttp } from '@/agent/collectors/probe/prepare-probe';
 import { readProbeTargets, type TimedTarget } from '@/agent/collectors/probe/read-probe-targets';
 import { isUrl } from '@/common/base/parse-url';
+import { withEncodedSecrets } from '@/common/monitoring/body-secrets';
 import { type ProbeSecrets, secretNamesOf } from '@/common/monitoring/probe-secrets';
 
 /** @throws {Error} naming the target and what was expected */
@@ -21,9 +22,11 @@ export function readHttpTargets(
       'follow',
       'verify',
       'ca',
+      'servername',
       'method',
       'header',
       'body',
+      'encode_secrets',
       'json',
       'user',
       'password',
@@ -34,13 +37,12 @@ export function readHttpTargets(
     ],
     slowMs,
     nameOf: nameOfUrl,
-    defaults: { follow: false },
-    prepare: (definition) =>
-      prepareHttp(
-        definition,
-        pickSecrets(secretNamesOf(definition), () => parameters.text('secrets')),
-        host,
-      ),
+    defaults: { follow: false, encode_secrets: false },
+    prepare(written) {
+      const given = pickSecrets(secretNamesOf(written), () => parameters.text('secrets'));
+      const { definition, secrets } = withEncodedSecrets(written, given);
+      return prepareHttp(definition, secrets, host);
+    },
   });
 }
 

@@ -1,6 +1,6 @@
 import { AppError } from '@/common/base/errors';
-import type { MonitorDefinition } from '@/common/monitoring/monitor';
-import { type ProbeSecrets, secretNamesOf } from '@/common/monitoring/probe-secrets';
+import type { MonitorDefinition, ProbedMonitor } from '@/common/monitoring/monitor';
+import { type ProbeSecrets, secretNamesOf, secretsIn } from '@/common/monitoring/probe-secrets';
 import { hashOfText } from '@/common/node/text-hash';
 import type { BoundSecret, SecretStore } from '@/server/access/secrets/secret-store';
 import type { Database } from '@/server/db/database';
@@ -9,6 +9,8 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { DeployedMonitor } from './deployed-monitors';
 
 const OWNER_PREFIX = 'monitor:';
+/** Marks the scope of a value that is stored unencoded. Earlier versions did not encode values. */
+const UNENCODED = ':unencoded';
 /** The keys that decide who receives a secret. Stored bindings depend on this list. */
 const DESTINATION = [
   'target',
@@ -60,12 +62,21 @@ export class MonitorSecrets {
     requireUsed(monitor, given);
     const values = new Map(Object.entries(given));
     for (const secret of secretNamesOf(monitor.definition))
-      if (!values.has(secret)) values.set(secret, await this.#reveal(keyOf(monitor, secret)));
+      if (!values.has(secret))
+        values.set(secret, await this.#reveal(await this.#keyOf(monitor, secret)));
     return Object.fromEntries(values);
   }
 
+  /** The definition to probe. A secret that an earlier version stored may already be encoded. */
+  async withEncoding(name: string, definition: ProbedMonitor): Promise<ProbedMonitor> {
+    if (definition.type !== 'http' || definition.encode_secrets !== undefined) return definition;
+    for (const secret of secretsIn(definition.body))
+      if (await this.#isVerbatim(name, secret)) return { ...definition, encode_secrets: false };
+    return definition;
+  }
+
   async storedNames(monitor: NamedMonitor): Promise<string[]> {
-    const { owner, binding } = keyOf(monitor, '');
+    const [owner, binding] = [OWNER_PREFIX + monitor.name, bindingOf(monitor.definition)];
     const stored = await this.#deps.secrets.list(this.#deps.database, { owner });
     return stored.filter((one) => one.binding === binding).map(({ name }) => name);
   }
@@ -76,9 +87,9 @@ export class MonitorSecrets {
     requireUsed(monitor, given);
     const names = Object.keys(given);
     if (names.length === 0) return;
+    const keys = await Promise.all(names.map((secret) => this.#keyOf(monitor, secret)));
     await database.transaction(async (sql) => {
-      for (const [secret, value] of Object.entries(given))
-        await secrets.put(sql, keyOf(monitor, secret), value, by.user.name);
+      for (const key of keys) await secrets.put(sql, key, given[key.name] ?? '', by.user.name);
       await audit.record(sql, {
         by,
         action: 'secret.set',
@@ -98,9 +109,23 @@ export class MonitorSecrets {
       const definition = definitions.get(name);
       // The destination of an invalid file is unknown.
       if (definition === null || except.has(name) || stored.updatedMs >= beforeMs) continue;
-      if (definition === undefined || keyOf({ name, definition }, '').binding !== stored.binding)
+      if (definition === undefined || bindingOf(definition) !== stored.binding)
         await secrets.delete(database, stored);
     }
+  }
+
+  /** Each destination is a scope, so a running monitor keeps its secrets while an edit awaits approval. */
+  async #keyOf({ name, definition }: NamedMonitor, secret: string): Promise<BoundSecret> {
+    const binding = bindingOf(definition);
+    const scope = (await this.#isVerbatim(name, secret)) ? binding : binding + UNENCODED;
+    return { owner: OWNER_PREFIX + name, name: secret, scope, binding };
+  }
+
+  /** A replacement inherits this, because a script that rotates the secret may encode it. */
+  async #isVerbatim(monitor: string, secret: string): Promise<boolean> {
+    const { database, secrets } = this.#deps;
+    const stored = await secrets.list(database, { owner: OWNER_PREFIX + monitor });
+    return stored.some(({ name, scope }) => name === secret && !scope.endsWith(UNENCODED));
   }
 
   async #reveal(key: BoundSecret): Promise<string> {
@@ -119,12 +144,11 @@ export class MonitorSecrets {
   }
 }
 
-/** Each destination is a scope, so a running monitor keeps its secrets while an edit awaits approval. */
-function keyOf({ name, definition }: NamedMonitor, secret: string): BoundSecret {
-  const binding = hashOfText(
-    JSON.stringify(definition.type === 'http' ? DESTINATION.map((key) => definition[key]) : []),
-  );
-  return { owner: OWNER_PREFIX + name, name: secret, scope: binding, binding };
+function bindingOf(definition: MonitorDefinition): string {
+  if (definition.type !== 'http') return hashOfText('[]');
+  const { servername } = definition;
+  const destination = DESTINATION.map((key) => definition[key]);
+  return hashOfText(JSON.stringify(servername ? [...destination, servername] : destination));
 }
 
 function requireUsed({ definition }: NamedMonitor, given: ProbeSecrets): void {

@@ -30,7 +30,10 @@ export function createMonitorService(deps: MonitorServiceDeps): MonitorService {
         throw new AppError('INVALID', 'To test a heartbeat monitor, request its URL.');
       }
       tests.take(user.id);
-      return prober.run(definition, await monitorSecrets.resolve({ name, definition }, secrets));
+      return prober.run(
+        await monitorSecrets.withEncoding(name, definition),
+        await monitorSecrets.resolve({ name, definition }, secrets),
+      );
     },
 
     async receiveHeartbeat(token, isFailure) {

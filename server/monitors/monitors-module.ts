@@ -41,7 +41,10 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
     ...parts,
     claim: given.claims.claim('monitors'),
     probe: async (name, definition) =>
-      parts.prober.run(definition, await parts.monitorSecrets.resolve({ name, definition })),
+      parts.prober.run(
+        await parts.monitorSecrets.withEncoding(name, definition),
+        await parts.monitorSecrets.resolve({ name, definition }),
+      ),
   });
   job.start();
   given.lifecycle.onStop(() => job.stop());

@@ -4,6 +4,7 @@ import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import { monitorLabel } from '@/common/monitoring/monitor-label';
 import { plainResult, withLostVotes } from '@/common/monitoring/monitor-state';
 import type { MonitorResult } from '@/common/monitoring/monitor-view';
+import { PROBE_TIMEOUT_MS_LIMIT, SHORT_PROBE_MS_MAX } from '@/common/monitoring/probe-definition';
 import { durationMs } from '@/common/monitoring/probe-fields';
 import type { DeployedMonitor } from './deployed-monitors';
 import type { MonitorRecorder } from './monitor-recorder';
@@ -84,9 +85,11 @@ export class ProbeScheduler {
     if (result === undefined) return;
     const { clock } = this.#deps;
     const intervalMs = durationMs(definition.interval);
+    const isLong = durationMs(definition.timeout) > SHORT_PROBE_MS_MAX;
     const policy = {
       attempts: definition.attempts,
-      intervalMs,
+      // A long probe may wait for another before it runs, which must not make its status stale.
+      intervalMs: intervalMs + (isLong ? PROBE_TIMEOUT_MS_LIMIT : 0),
       isPaused: false,
       awaitsNodes: true,
     };

@@ -246,11 +246,25 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
   return number;
 }
 
+/** Reads the stored files only if a change is invalid without them. */
+async function validateTexts(
+  database: Database,
+  { scope, changes }: Pick<PackDraft, 'scope' | 'changes'>,
+): Promise<void> {
+  try {
+    for (const change of changes) validateText(change, scope);
+  } catch {
+    const { files } = await filesWithTexts(database, scope);
+    const stored = new Map(files.map(({ path, text }) => [path, text]));
+    for (const change of changes) validateText(change, scope, stored.get(change.path));
+  }
+}
+
 async function faultsOf(
   deps: RevisionServiceDeps,
   { scope, base, changes, codeFiles, skipValidation }: ValidatedDraft,
 ): Promise<DraftFaults> {
-  for (const change of changes) validateText(change, scope);
+  await validateTexts(deps.database, { scope, changes });
   if (skipValidation) return NO_FAULTS;
   return validateDraft(
     deps,
@@ -357,7 +371,7 @@ async function checkDraft(
 ): Promise<PackDraftCheck> {
   let masked: PackDraft;
   try {
-    for (const change of draft.changes) validateText(change, draft.scope);
+    await validateTexts(deps.database, draft);
     masked = await maskDraft(deps.database, deps, draft);
   } catch (error) {
     if (!AppError.is(error)) throw error;

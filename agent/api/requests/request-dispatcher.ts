@@ -5,6 +5,8 @@ import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import { isLongProbe } from '@/common/monitoring/probe';
+import { PROBE_TIMEOUT_MS_LIMIT } from '@/common/monitoring/probe-definition';
 import {
   type AgentRequest,
   type AgentResponse,
@@ -113,8 +115,9 @@ export class RequestDispatcher {
     if (this.#open >= WAITING_MAX) return refused('BUSY', 'Too many requests to this agent.');
     this.#open += 1;
     try {
-      // A poll mostly waits for the network, and silent devices must not delay other requests.
-      if (request.ask === 'poll-device') return await this.#answerInTime(request);
+      // These mostly wait for the network, and silent targets must not delay other requests.
+      if (request.ask === 'poll-device' || hasLongProbe(request))
+        return await this.#answerInTime(request);
       return await this.#slots.run(() => this.#answerInTime(request));
     } finally {
       this.#open -= 1;
@@ -123,7 +126,9 @@ export class RequestDispatcher {
 
   /** A timed-out handler keeps running, but loses its slot and its result is discarded. */
   #answerInTime(request: AgentRequest): Promise<Answer> {
-    const limitMs = LIMITS_MS[request.ask] ?? LIMIT_MS;
+    const limitMs = hasLongProbe(request)
+      ? PROBE_TIMEOUT_MS_LIMIT + LIMIT_MS
+      : (LIMITS_MS[request.ask] ?? LIMIT_MS);
     return new Promise((resolve) => {
       const cancel = this.#deps.clock.after(limitMs, () => {
         const sentence = `Timed out after ${formatDuration(limitMs)}.`;
@@ -154,6 +159,10 @@ export class RequestDispatcher {
     this.#deps.log.error('request failed', { ask, reason: messageOf(error) });
     return refused('FAILED', 'Internal agent error. See the agent log.');
   }
+}
+
+function hasLongProbe(request: AgentRequest): boolean {
+  return request.ask === 'probe' && request.probes.some(isLongProbe);
 }
 
 type Refusal = Extract<Answer, { readonly is: 'refused' }>['code'];

@@ -1,16 +1,16 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { parseUrl } from '@/common/base/parse-url';
 import { type JsonAssertion, jsonProblem } from '@/common/monitoring/json-assertion';
 import { serviceError } from '../network/service-error';
 import { decodeText } from './charset';
 import { BODY_BYTES_MAX, readBody } from './http-body';
+import { type FirstRequest, redirected } from './http-redirect';
 import { describeRequest, type HttpRequest, sendRequest } from './http-request';
 import { RedirectCookies } from './redirect-cookies';
 import { downFor, type ProbeFinding, type ProbeRun } from './run-probes';
 import type { SocketTimes } from './socket-times';
 
-export interface HttpProbe extends HttpRequest {
+export interface HttpProbe extends FirstRequest {
   readonly isExpected: (status: number) => boolean;
   /** Text required in the first megabyte of the decoded body. */
   readonly contains?: string | undefined;
@@ -47,9 +47,9 @@ export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFi
       return { ...finding, status, firstByteMs, totalMs: run.nowMs() - beganMs, times };
     }
     response.destroy();
-    cookies.store(new URL(request.url), headers);
+    cookies.store(request, headers);
     if (hops === probe.follow) return { status, ...downFor(`too many redirects (follow=${hops})`) };
-    const next = redirected(request, status, Buffer.from(location, 'latin1').toString());
+    const next = redirected(probe, request, { status, location });
     if (next === undefined)
       return { status, ...downFor('redirected to an invalid or non-HTTP URL') };
     if (exposesBody(probe, next))
@@ -67,26 +67,6 @@ function exposesBody({ hasSecretBody = false, url }: HttpProbe, next: HttpReques
   );
 }
 
-function redirected(
-  request: HttpRequest,
-  status: number,
-  location: string,
-): HttpRequest | undefined {
-  const from = new URL(request.url);
-  const to = parseUrl(location, from);
-  if (to === undefined || !/^https?:$/.test(to.protocol)) return undefined;
-  const becomesGet =
-    status === 303 ? request.method !== 'HEAD' : status < 303 && request.method === 'POST';
-  // Any configured header may be a credential, so none is sent to another origin.
-  const headers = to.origin === from.origin ? request.headers : {};
-  return {
-    ...request,
-    url: to.href,
-    headers,
-    ...(becomesGet && { method: 'GET', body: undefined }),
-  };
-}
-
 async function evaluate(
   probe: HttpProbe,
   request: HttpRequest,
@@ -102,16 +82,16 @@ async function evaluate(
     })
     .finally(() => response.destroy());
   const problem = isExpected
-    ? contentProblem(probe, body, headers)
+    ? await contentProblem(probe, body, headers)
     : `returned HTTP ${status}${request === probe ? '' : ' after a redirect'}`;
   return { sizeBytes: body.length, ...(problem === undefined ? { up: 1 } : downFor(problem)) };
 }
 
-function contentProblem(
+async function contentProblem(
   { contains, json }: HttpProbe,
   body: Buffer,
   headers: IncomingHttpHeaders,
-): string | undefined {
+): Promise<string | undefined> {
   if (contains === undefined && json.length === 0) return undefined;
   if (/zstd/i.test(headers['content-encoding'] ?? ''))
     return 'cannot decode the response: zstd is not supported';
@@ -121,5 +101,9 @@ function contentProblem(
     const size = body.length < BODY_BYTES_MAX ? `${body.length} bytes` : 'first 1 MiB';
     return `the response (${size}) does not contain ${JSON.stringify(contains)}`;
   }
-  return jsonProblem(isUtf8(body) && !body.includes(0) ? body.toString() : text, json);
+  const library = json.some(({ query }) => query !== undefined)
+    ? await import('@/common/monitoring/json-path')
+    : undefined;
+  const source = isUtf8(body) && !body.includes(0) ? body.toString() : text;
+  return jsonProblem(source, json, library?.selectJson);
 }

@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { isIP, type Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
+import type { ConnectionOptions, TLSSocket } from 'node:tls';
+import { asciiHost } from '@/common/base/ascii-host';
+import { parseUrl } from '@/common/base/parse-url';
 import { ServiceError, serviceError } from '../network/service-error';
 import { type PeerChain, peerChain } from './certificate-expiry';
 import type { ProbeRun } from './run-probes';
@@ -24,6 +26,8 @@ export interface HttpRequest {
   /** Whether the certificate must be trusted and match the host name. */
   readonly verify: boolean;
   readonly ca: string | undefined;
+  /** Replaces the URL's host name in SNI, in verification and in the default Host header. */
+  readonly servername?: string | undefined;
   /** Errors name only the origin. */
   readonly hidesPath?: boolean;
   /** Receives the certificates of each HTTPS response, including redirects. */
@@ -78,11 +82,33 @@ export function describeRequest({ url, proxy, hidesPath }: HttpRequest): string 
   return `${origin}${hidesPath ? '' : pathname}${proxy === undefined ? '' : ` via ${proxy.url.host}`}`;
 }
 
+/** The URL as the site knows it, with the name in the Host header. */
+export function siteUrl({ url, servername, headers }: HttpRequest): URL {
+  const site = new URL(url);
+  const name = headers.host ?? servername;
+  if (name !== undefined) site.hostname = parseUrl(`http://${name}`)?.hostname ?? site.hostname;
+  return site;
+}
+
+/** An address cannot be sent in SNI, so the name in the Host header is, and either may match. */
+async function trustOf(request: HttpRequest, host: string): Promise<ConnectionOptions> {
+  const { checkServerIdentity } = await import('node:tls');
+  const expected = request.servername ?? host;
+  const name = isIP(expected) === 0 ? expected : asciiHost(siteUrl(request).hostname);
+  return {
+    rejectUnauthorized: request.verify,
+    ca: request.ca,
+    servername: isIP(name) === 0 ? name.replace(/\.$/, '') : '',
+    checkServerIdentity: (_, certificate) =>
+      checkServerIdentity(expected, certificate) && checkServerIdentity(name, certificate),
+  };
+}
+
 async function connector(request: HttpRequest, signal: AbortSignal): Promise<() => ClientRequest> {
-  const { method, body, proxy, verify, ca } = request;
+  const { method, body, proxy } = request;
   const url = new URL(request.url);
   const headers = {
-    host: url.host,
+    host: siteUrl(request).host,
     'user-agent': 'opsbro',
     accept: '*/*',
     ...(body !== undefined && {
@@ -101,7 +127,7 @@ async function connector(request: HttpRequest, signal: AbortSignal): Promise<() 
   }
   const [https, tls] = await Promise.all([import('node:https'), import('node:tls')]);
   const host = url.hostname.replace(/^\[|\]$/g, '');
-  const trust = { rejectUnauthorized: verify, ca, servername: isIP(host) === 0 ? host : '' };
+  const trust = await trustOf(request, host);
   if (proxy === undefined) return () => https.request(url, { ...options, ...trust, agent: false });
   const socket = await openTunnel(url, proxy, signal);
   return () =>

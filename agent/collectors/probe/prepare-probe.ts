@@ -4,6 +4,7 @@ import { parseStatuses, splitRecords } from '@/common/monitoring/probe-expectati
 import { durationMs, type HostAndPort, splitAddress } from '@/common/monitoring/probe-fields';
 import {
   expandSecrets,
+  mayHoldCredential,
   type ProbeSecrets,
   secretNamesOf,
   secretsIn,
@@ -39,6 +40,13 @@ export function prepareHttp(
       ...basicAuth('authorization', definition.user, definition.password, secrets),
       ...(bearer === '' ? [] : [`authorization: Bearer ${expand(bearer)}`]),
     ]),
+    privateHeaders: [
+      'authorization',
+      ...definition.headers
+        .filter(mayHoldCredential)
+        .flatMap((line) => splitHeader(expand(line))?.name ?? []),
+    ],
+    servername: definition.servername?.toLowerCase() || undefined,
     body: body === '' ? undefined : expand(body),
     proxy: proxy === '' ? undefined : { url: new URL(proxy), headers: headersOf(proxyLogin) },
     ca: certificatesOf(definition.ca, host),

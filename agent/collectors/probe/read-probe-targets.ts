@@ -1,11 +1,15 @@
 import { messageOf } from '@/common/base/errors';
 import { isUrl } from '@/common/base/parse-url';
 import { normalizeMonitor } from '@/common/monitoring/monitor-spelling';
-import { type ProbeOfType, probeDefinition } from '@/common/monitoring/probe-definition';
+import {
+  PROBE_TIMEOUT_MS_LIMIT,
+  type ProbeOfType,
+  probeDefinition,
+} from '@/common/monitoring/probe-definition';
 import { fieldsOfOptions, type ProbeOption } from '@/common/monitoring/probe-options';
 import type { ProbeType } from '@/common/monitoring/probe-types';
 import { type ProbeTarget, readTargets, type TargetForm } from './probe-target';
-import { PROBE_TIMEOUT_MS, PROBE_TIMEOUT_MS_MAX } from './run-probes';
+import { PROBE_TIMEOUT_MS } from './run-probes';
 
 export interface TimedTarget {
   readonly name: string;
@@ -39,7 +43,7 @@ export function readProbeTargets<Type extends ProbeType, Prepared>(
   form: ProbeTargetForm<Type, Prepared>,
 ): (TimedTarget & Prepared)[] {
   const { type, options, nameOf = String, slowMs = 0 } = form;
-  const maxMs = PROBE_TIMEOUT_MS_MAX;
+  const maxMs = PROBE_TIMEOUT_MS_LIMIT;
   return readTargets(texts, {
     parameter: `${type}.targets`,
     options,

@@ -1,8 +1,9 @@
 import { isIP } from 'node:net';
-import type { HttpRequest } from './http-request';
+import { type HttpRequest, siteUrl } from './http-request';
 
 interface Cookie {
   readonly pair: string;
+  readonly path: string;
   readonly appliesTo: (url: URL) => boolean;
 }
 
@@ -11,12 +12,13 @@ export class RedirectCookies {
   readonly #cookies = new Map<string, Cookie>();
 
   store(
-    from: URL,
+    request: HttpRequest,
     {
       'set-cookie': lines = [],
-      date = '',
+      date = new Date().toUTCString(),
     }: { 'set-cookie'?: string[] | undefined; date?: string | undefined },
   ): void {
+    const from = siteUrl(request);
     for (const line of lines) {
       const [pair = '', ...rest] = line.split(';').map((part) => part.trim());
       const attributes = new Map(rest.map(parseAttribute));
@@ -31,6 +33,7 @@ export class RedirectCookies {
         : Date.parse(attributes.get('expires') ?? '') <= Date.parse(date);
       this.#cookies.set([pair.split('=')[0], domain || from.hostname, path].join(';'), {
         pair,
+        path,
         appliesTo: ({ protocol, hostname, pathname }) =>
           !isExpired &&
           (protocol === 'https:' || !attributes.has('secure')) &&
@@ -41,9 +44,10 @@ export class RedirectCookies {
   }
 
   addTo(request: HttpRequest): HttpRequest {
-    const url = new URL(request.url);
+    const url = siteUrl(request);
     const pairs = [...this.#cookies.values()]
       .filter((one) => one.appliesTo(url))
+      .sort((a, b) => b.path.length - a.path.length)
       .map(({ pair }) => pair);
     const cookie = [request.headers.cookie, ...pairs].filter(Boolean).join('; ');
     return cookie === '' ? request : { ...request, headers: { ...request.headers, cookie } };

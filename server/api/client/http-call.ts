@@ -18,8 +18,8 @@ export interface HttpCall {
   readonly input: unknown;
 }
 
-/** The idle timeout for a response. */
-const SILENCE_MS_MAX = 60_000;
+/** The idle timeout for a response. It exceeds that of a request to an agent. */
+const SILENCE_MS_MAX = 90_000;
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
 /**

@@ -28,6 +28,8 @@ export const MONITOR_COMMANDS: readonly Command[] = [
           monitor.status?.output ?? '',
         ]),
       );
+      for (const { name, warnings = [] } of monitors)
+        for (const warning of warnings) out.error(`Warning: ${name}: ${warning}`);
     },
   }),
   defineCommand({

@@ -145,7 +145,7 @@ export class RequestRelay {
 }
 
 /** Longer than the requester's timeout. */
-const ANSWER_MS = 60_000;
+const ANSWER_MS = 80_000;
 
 function refusalOf(error: unknown): AgentResult {
   if (!AppError.is(error)) throw error;

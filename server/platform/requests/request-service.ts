@@ -51,7 +51,7 @@ export interface RequestModule {
 }
 
 const TIMEOUT_MS = 20_000;
-const TIMEOUT_MS_MAX = 50_000;
+const TIMEOUT_MS_MAX = 70_000;
 
 /** Routes requests to agents and their responses back. */
 export function openRequestModule(deps: RequestServiceDeps): RequestModule {

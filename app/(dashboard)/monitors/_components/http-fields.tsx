@@ -3,6 +3,7 @@
 import type { ReactElement } from 'react';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { SelectField } from '@/app/_components/ui/select-field';
+import { secretsIn } from '@/common/monitoring/probe-secrets';
 import { Field, type MonitorFieldsProps, SecretFields, Section } from './form-parts';
 
 const AUTHENTICATION = [
@@ -10,6 +11,11 @@ const AUTHENTICATION = [
   { value: 'basic', label: 'User and password' },
   { value: 'bearer', label: 'Bearer token' },
 ] as const;
+const SECRET_ENCODINGS = [
+  { value: '', label: 'Default' },
+  { value: 'true', label: 'Encode for JSON, form or XML' },
+  { value: 'false', label: 'Send as entered' },
+];
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 
 export function AuthenticationFields(props: MonitorFieldsProps): ReactElement {
@@ -79,6 +85,15 @@ export function HttpSections(props: MonitorFieldsProps): ReactElement {
           hint="Sent as form data, unless you set a Content-Type header."
         />
         <SecretFields {...props} text={`${form.headers}\n${form.body}`} />
+        {secretsIn(form.body).length > 0 && (
+          <SelectField
+            label="Secrets in the body"
+            options={SECRET_ENCODINGS}
+            value={form.encode_secrets}
+            onChange={(encode_secrets) => onChange({ encode_secrets })}
+            hint="By default they are encoded, unless an earlier version of OpsBro stored them."
+          />
+        )}
       </Section>
       <Section summary="Expected response" note="Status, text, JSON">
         <Field {...props} name="expect" label="Expected status" placeholder="200-399" />
@@ -89,7 +104,7 @@ export function HttpSections(props: MonitorFieldsProps): ReactElement {
           name="json"
           label="JSON assertions"
           placeholder={'status = UP\nqueues[0].size < 100'}
-          hint="One per line: a path, then =, !=, <, <=, > or >= and a value."
+          hint="One per line: a path or JSONPath, then =, !=, <, <=, > or >= and a value. All matches must satisfy it."
         />
         <CheckField
           label="Follow redirects"

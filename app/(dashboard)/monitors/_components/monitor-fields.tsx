@@ -75,6 +75,15 @@ export function MonitorFields(props: MonitorFieldsProps): ReactElement {
               label="CA file"
               hint="Path of a PEM file on the probing node."
             />
+            {type === 'http' && (
+              <Field
+                {...props}
+                name="servername"
+                label="Server name (SNI)"
+                placeholder="The URL’s host"
+                hint="The site to request from this address."
+              />
+            )}
             <CheckField
               label="Verify the certificate"
               checked={form.verify}
@@ -83,7 +92,7 @@ export function MonitorFields(props: MonitorFieldsProps): ReactElement {
           </Section>
         )}
         <Section summary="Timing" note="Timeout, retries, slow responses">
-          <Field {...props} name="timeout" label="Timeout" />
+          <Field {...props} name="timeout" label="Timeout" hint="At most 60s." />
           <Field {...props} name="attempts" label="Failures before alerting" />
           <Field
             {...props}

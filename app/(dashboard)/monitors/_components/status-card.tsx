@@ -10,6 +10,7 @@ import { ExactTime } from '@/app/_components/ui/exact-time';
 import { FormError } from '@/app/_components/ui/form-error';
 import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { checkOf } from '@/common/alerting/problem-sources';
@@ -60,6 +61,7 @@ export function StatusCard({ monitor }: { monitor: MonitorDetail }): ReactElemen
           <p>Behind {monitor.unreachableBehind}, whose alert covers this monitor.</p>
         )}
         <LastResult monitor={monitor} />
+        <WarningList warnings={monitor.warnings ?? []} />
         {alerts?.rows.map(({ id, ack }) => (
           <p key={id}>
             <Link href={`/alerts/${id}`} prefetch={false} className={LINK}>
