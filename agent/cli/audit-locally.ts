@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
@@ -13,6 +13,7 @@ import { packValidators } from '@/agent/runtime/pack-validators';
 import { AppError } from '@/common/base/errors';
 import type { ComplianceExport } from '@/common/compliance/export/export-compliance';
 import { createLanguage } from '@/common/expression/function-table';
+import { decodeTextFile } from '@/common/node/decode-text-file';
 import { systemClock } from '@/common/node/system-clock';
 import { agentFlags } from './agent-flags';
 import { auditPacks } from './audit-packs';
@@ -98,7 +99,7 @@ function placeOf(asked: string, work: string): Place {
   const manifest = MANIFESTS.find((name) => existsSync(join(asked, name)));
   if (manifest === undefined) return { directory: asked, path: asked, shown: asked };
   const path = join(asked, manifest);
-  const { value } = readYaml(path, readFileSync(path, 'utf8'));
+  const { value } = readYaml(path, decodeTextFile(path));
   const { name } = z.object({ name: z.string().regex(/^[\w-]+$/) }).safeParse(value).data ?? {
     name: basename(asked),
   };

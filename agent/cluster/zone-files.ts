@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { readYaml } from '@/agent/packs/yaml-text';
@@ -6,6 +6,7 @@ import { messageOf } from '@/common/base/errors';
 import { zoneName } from '@/common/fleet/member';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
 import { hasErrno } from '@/common/node/atomic-file';
+import { decodeTextFile } from '@/common/node/decode-text-file';
 
 const FILES_MAX = 1_024;
 
@@ -51,7 +52,7 @@ export function readZoneFiles(directory: string): ZoneFiles {
 
 function readZoneFile(path: string): z.infer<typeof description> {
   if (!/\.ya?ml$/.test(path)) throw new Error(`${path}: not loaded; rename it to end in .yaml.`);
-  const { value } = readYaml(path, readFileSync(path, 'utf8'));
+  const { value } = readYaml(path, decodeTextFile(path));
   const parsed = file.safeParse(value);
   if (parsed.success) return parsed.data;
   throw new Error(`${path}: expected a zone name and its sub-zones.`);

@@ -7,6 +7,7 @@ import { readYaml } from '@/agent/packs/yaml-text';
 import { pasteQuote } from '@/agent/platform/shell-quote';
 import { SYSTEM_CONFIG_DIRECTORY } from '@/agent/platform/system-paths';
 import { callHelper } from '@/agent/platform/windows/helper';
+import { decodeTextBytes } from '@/common/base/decode-text';
 import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
@@ -93,11 +94,11 @@ function ownText(path: string): string | undefined {
   try {
     if (isWindows) {
       callHelper('check', path);
-      return readFileSync(fd, 'utf8');
+      return decodeTextBytes(readFileSync(fd), path);
     }
     const { uid, mode } = fstatSync(fd);
     const isOurs = uid === 0 || uid === process.getuid?.();
-    if (isOurs && (mode & OTHERS_MAY_WRITE) === 0) return readFileSync(fd, 'utf8');
+    if (isOurs && (mode & OTHERS_MAY_WRITE) === 0) return decodeTextBytes(readFileSync(fd), path);
     const message = `${path} is ignored because other users can write to it: chown root ${path} && chmod 644 ${path}`;
     throw new AppError('FORBIDDEN', message);
   } finally {

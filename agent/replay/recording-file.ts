@@ -1,10 +1,11 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isMap, parseDocument } from 'yaml';
 import type { Pack } from '@/agent/packs/pack-tree';
 import { schemaError } from '@/agent/packs/schema-error';
 import { readYaml } from '@/agent/packs/yaml-text';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
+import { decodeTextFile } from '@/common/node/decode-text-file';
 import {
   type PackRecording,
   packRecording,
@@ -42,7 +43,7 @@ function namesIn(folder: string): readonly string[] {
 
 /** @throws {Error} for an invalid recording; the message starts with the location */
 export function readRecording(path: string): RecordingFile {
-  const { value, at } = readYaml(path, readFileSync(path, 'utf8'));
+  const { value, at } = readYaml(path, decodeTextFile(path));
   const fault = schemaError(packRecording, value, at);
   if (fault !== undefined) throw new Error(fault);
   return { path, recording: packRecording.parse(value), at };
@@ -53,7 +54,7 @@ export function readRecording(path: string): RecordingFile {
  * preserved.
  */
 export function acceptReplay(path: string, found: readonly ReplayedMoment[]): void {
-  const document = parseDocument(readFileSync(path, 'utf8'));
+  const document = parseDocument(decodeTextFile(path));
   for (const [at, moment] of found.entries()) {
     const parts = Object.entries(moment).filter(([, part]) => Object.keys(part ?? {}).length > 0);
     if (!isMap(document.getIn(['moments', at]))) continue;

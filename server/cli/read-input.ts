@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
+import { decodeInput } from '@/common/base/decode-text';
 import { AppError, messageOf } from '@/common/base/errors';
-import { decodeTextBytes } from '@/common/node/decode-text-file';
 
 /**
  * Reads a text file, or standard input for `-`.
@@ -12,11 +12,11 @@ export async function readInput(file: string): Promise<string> {
     const bytes = await readFile(file).catch((error: unknown) => {
       throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}.`);
     });
-    return decodeTextBytes(bytes, file);
+    return decodeInput(bytes, file);
   }
   if (process.stdin.isTTY)
     throw new AppError('INVALID', 'Expected input from a pipe or file. Append < FILE.');
-  return decodeTextBytes(await buffer(process.stdin), 'The input');
+  return decodeInput(await buffer(process.stdin), 'The input');
 }
 
 /** Drops the byte order mark and the final blank lines that editors add. Other spaces are kept. */

@@ -1,4 +1,5 @@
 import { CsvError, parse } from 'csv-parse/sync';
+import { asciiHost } from '@/common/base/ascii-host';
 import { messageOf } from '@/common/base/errors';
 import { splitTarget } from '@/common/base/target-line';
 import { splitAddress } from '@/common/monitoring/probe-fields';
@@ -37,12 +38,15 @@ export function importLines(pasted: string): ImportLine[] {
 }
 
 function lineFields(content: string): Record<string, unknown> {
-  const words = splitTarget(content);
-  const type = MONITOR_TYPES.find(({ value }) => value === words[0]?.toLowerCase())?.value;
-  if (type !== undefined) words.shift();
-  const target = type === 'heartbeat' ? undefined : words.shift();
-  if (/^[^?]*[,;]|[,;](?:$|https?:)/.test(target ?? ''))
-    throw new Error('expected one target per line; CSV needs a header row such as name,url');
+  const [first = ''] = content.split(/\s/);
+  const type = MONITOR_TYPES.find(({ value }) => value === first.toLowerCase())?.value;
+  const rest = content.slice(type === undefined ? 0 : first.length).trim();
+  // Quotes inside a URL are part of it.
+  const [written = '', double, single, bare] =
+    type === 'heartbeat' ? [] : (/^(?:"([^"]*)"(?!\S)|'([^']*)'(?!\S)|(\S+))/.exec(rest) ?? []);
+  const target = double ?? single ?? bare;
+  if (bare !== undefined) requireOneTarget(bare);
+  const words = splitTarget(rest.slice(written.length));
   const options = words.map((word): ProbeOption => {
     const [, name, value = ''] = /^(\w+)=(.*)$/.exec(word) ?? [];
     if (name === undefined)
@@ -52,11 +56,22 @@ function lineFields(content: string): Record<string, unknown> {
   return fieldsOf(target === undefined ? options : [['target', target], ...options], type);
 }
 
+/** Commas and semicolons are valid in a path or query, but not where they would separate cells. */
+function requireOneTarget(target: string): void {
+  // A parameter may be a list of URLs.
+  const outer = target.replace(/[?&][^&=]*=https?:[^&]*/gi, '');
+  const [address = ''] = outer.replace(/^\w+:\/\//, '').split(/[/?#]/);
+  if (/[,;]/.test(address) || /[,;](?:$|"|https?:)|\/[,;][^/=?]*$/i.test(outer))
+    throw new Error(
+      'expected one target per line; CSV needs a header row such as name,url. If this is one URL, put it in quotes',
+    );
+}
+
 function csvLines(text: string, header: { content: string; line: number }): ImportLine[] {
   const records: { cells: string[]; line: number }[] = [];
   try {
     parse(text, {
-      delimiter: /[,;\t]/.exec(header.content)?.[0] ?? ',',
+      delimiter: /[,;\t]/.exec(header.content)?.[0] ?? '\t',
       from_line: header.line,
       relax_column_count: true,
       relax_quotes: true,
@@ -84,6 +99,7 @@ function csvLines(text: string, header: { content: string; line: number }): Impo
         throw new Error(
           `expected ${columns.length} columns, found ${cells.length}; quote a value that contains the separator`,
         );
+      if (columns.length === 1 && !text.includes(`"${cells[0]}"`)) requireOneTarget(cells[0] ?? '');
       return fieldsOf(
         columns
           .map((name, index): ProbeOption => [name, cells[index]?.trim() ?? ''])
@@ -106,7 +122,7 @@ function fieldsOf(written: readonly ProbeOption[], given?: string): Record<strin
     type,
     options.filter((option) => given !== undefined || option !== typeOption),
   );
-  return type === 'http' && target !== '' && !/:\/|^https?\b[:/]/i.test(target)
+  return type === 'http' && target !== '' && !/^[^/?]*:\/|^https?\b[:/]/i.test(target)
     ? { ...fields, target: `https://${target}` }
     : fields;
 }
@@ -114,8 +130,8 @@ function fieldsOf(written: readonly ProbeOption[], given?: string): Record<strin
 function typeOfTarget(target: string): string {
   const scheme = /^(tcp|tls):\/\//i.exec(target)?.[1];
   if (scheme !== undefined) return scheme.toLowerCase();
-  if (splitAddress(target) !== undefined) return 'tcp';
-  if (/^(?:[\d.]+|[\da-f]*:[\da-f]*:[\da-f:]*)$/i.test(target)) return 'ping';
+  if (splitAddress(target.replace(/^[^:]+/, asciiHost)) !== undefined) return 'tcp';
+  if (/^(?:[\d.]+|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i.test(asciiHost(target))) return 'ping';
   if (/[./]/.test(target)) return 'http';
   throw new Error(
     'expected a URL, host:port or IP address, or a type before the target, such as ping gateway',

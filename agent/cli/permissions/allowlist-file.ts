@@ -1,10 +1,11 @@
-import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, isAbsolute } from 'node:path';
 import { type Document, isSeq, LineCounter, type YAMLSeq } from 'yaml';
 import { allowlistPaths, allowlistSchema, readAllowlist } from '@/agent/compliance/allowlist';
 import { RULE_TYPE_NAMES } from '@/agent/compliance/rule-types';
 import { AppError } from '@/common/base/errors';
 import { parseYaml } from '@/common/base/parse-yaml';
+import { decodeTextFile } from '@/common/node/decode-text-file';
 import { placeFile } from '@/common/node/place-file';
 
 /** Edits the enforcement allowlist under each name that it has, preserving comments. */
@@ -20,7 +21,7 @@ export class AllowlistFile {
     [this.path] = paths;
     this.#paths = paths;
     this.#document = parseYaml(
-      existsSync(this.path) ? readFileSync(this.path, 'utf8') : '',
+      existsSync(this.path) ? decodeTextFile(this.path) : '',
       new LineCounter(),
     );
     if (this.#document.toJS() === null) this.#document.contents = null;

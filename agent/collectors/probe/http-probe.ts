@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { type JsonAssertion, jsonProblem } from '@/common/monitoring/json-assertion';
 import { serviceError } from '../network/service-error';
-import { decodeText } from './charset';
+import { decodeBody } from './charset';
 import { BODY_BYTES_MAX, readBody } from './http-body';
 import { type FirstRequest, redirected } from './http-redirect';
 import { describeRequest, type HttpRequest, sendRequest } from './http-request';
@@ -47,7 +47,7 @@ export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFi
       return { ...finding, status, firstByteMs, totalMs: run.nowMs() - beganMs, times };
     }
     response.destroy();
-    cookies.store(request, headers);
+    cookies.store(request, headers, run.wallMs?.());
     if (hops === probe.follow) return { status, ...downFor(`too many redirects (follow=${hops})`) };
     const next = redirected(probe, request, { status, location });
     if (next === undefined)
@@ -95,7 +95,7 @@ async function contentProblem(
   if (contains === undefined && json.length === 0) return undefined;
   if (/zstd/i.test(headers['content-encoding'] ?? ''))
     return 'cannot decode the response: zstd is not supported';
-  const text = decodeText(body, headers['content-type'] ?? '');
+  const text = decodeBody(body, headers['content-type'] ?? '');
   // Servers often label UTF-8 with their default character set, so UTF-8 always counts too.
   if (contains !== undefined && !text.includes(contains) && !body.includes(contains)) {
     const size = body.length < BODY_BYTES_MAX ? `${body.length} bytes` : 'first 1 MiB';

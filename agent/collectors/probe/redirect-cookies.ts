@@ -15,8 +15,9 @@ export class RedirectCookies {
     request: HttpRequest,
     {
       'set-cookie': lines = [],
-      date = new Date().toUTCString(),
+      date = '',
     }: { 'set-cookie'?: string[] | undefined; date?: string | undefined },
+    wallMs = 0,
   ): void {
     const from = siteUrl(request);
     for (const line of lines) {
@@ -30,7 +31,7 @@ export class RedirectCookies {
         : from.pathname.replace(/\/[^/]*$/, '');
       const isExpired = attributes.has('max-age')
         ? Number(attributes.get('max-age')) <= 0
-        : Date.parse(attributes.get('expires') ?? '') <= Date.parse(date);
+        : Date.parse(attributes.get('expires') ?? '') <= (Date.parse(date) || wallMs);
       this.#cookies.set([pair.split('=')[0], domain || from.hostname, path].join(';'), {
         pair,
         path,

@@ -14,6 +14,8 @@ export interface ProbeFinding {
 /** A probe's clock and deadline. */
 export interface ProbeRun {
   readonly nowMs: () => number;
+  /** Expires cookies if a response has no date. */
+  readonly wallMs?: () => number;
   readonly signal: AbortSignal;
 }
 
@@ -37,10 +39,10 @@ export async function runProbes<Target extends Probed, Finding extends ProbeFind
   { host, signal, keep }: Pick<CollectContext, 'host' | 'signal' | 'keep'>,
   probe: (target: Target, run: ProbeRun) => Promise<Finding>,
 ): Promise<Map<Target, Finding | ProbeFinding>> {
-  const nowMs = () => host.nowMs();
+  const clock = { nowMs: () => host.nowMs(), wallMs: () => host.wallMs() };
   const attempt = async (target: Target, outer: AbortSignal): Promise<Finding | ProbeFinding> => {
     try {
-      return await probe(target, { nowMs, signal: timeLimit(outer, target.timeoutMs) });
+      return await probe(target, { ...clock, signal: timeLimit(outer, target.timeoutMs) });
     } catch (error) {
       return downFor(error instanceof Error ? error.message : String(error));
     }

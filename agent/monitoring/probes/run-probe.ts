@@ -65,9 +65,8 @@ async function measure(probe: Probe, secrets: ProbeSecrets, host: ProbeHost): Pr
   const definition = definitionOfProbe(probe);
   const run = prepare(definition, secrets, host);
   const signal = timeLimit(new AbortController().signal, durationMs(definition.timeout));
-  const result = await run({ nowMs: () => host.nowMs(), signal }).catch((error: unknown) =>
-    down(messageOf(error)),
-  );
+  const clock = { nowMs: () => host.nowMs(), wallMs: () => host.wallMs() };
+  const result = await run({ ...clock, signal }).catch((error: unknown) => down(messageOf(error)));
   const { slow } = definition;
   if (slow === undefined || (result.latencyMs ?? 0) <= durationMs(slow)) return result;
   return { ...result, state: 'warning', output: `slower than ${slow}; ${result.output}` };

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { messageOf } from '@/common/base/errors';
 import {
@@ -7,6 +7,7 @@ import {
   type ShownDashboard,
 } from '@/common/metrics/dashboard-view';
 import { hasErrno, unlinkIfThere } from '@/common/node/atomic-file';
+import { decodeTextFile } from '@/common/node/decode-text-file';
 import { readDashboardText } from './dashboard-text';
 
 const ENDING = /\.ya?ml$/;
@@ -71,7 +72,7 @@ export class DashboardFiles {
       if (statSync(path).size > DASHBOARD_TEXT_MAX) {
         return { text: '', dashboard: `${path}: it is larger than ${DASHBOARD_TEXT_MAX} bytes.` };
       }
-      const text = readFileSync(path, 'utf8');
+      const text = decodeTextFile(path);
       return { text, dashboard: readOrError(name, text, path) };
     } catch (error) {
       if (hasErrno(error, 'ENOENT')) return undefined;

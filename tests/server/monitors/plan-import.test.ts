@@ -39,6 +39,11 @@ test.each([
   ['a.example b.example', 1, /expected one target/],
   ['https://a.example/x,https://b.example', 1, /header row/],
   ['Shop,https://a.example', 1, /header row/],
+  ['https://a.example,Shop', 1, /header row/],
+  ['https://a.example/;Shop', 1, /header row/],
+  ['https://a.example/x,', 1, /header row/],
+  ['"Shop","https://a.example"', 1, /header row/],
+  ['url\nhttps://a.example,Shop', 2, /header row/],
   ['a.example intervall=5s', 1, /has no intervall/],
   ['a.example interval=5s interval=6s', 1, /duplicate option/],
   ['a.example bearer=hush', 1, /reference to a secret/],
@@ -65,4 +70,42 @@ test('similar targets get distinct names, and a second import adds nothing', () 
     'exists',
     'exists',
   ]);
+});
+
+test.each([
+  'https://a.example/tiles/48.85,2.35,12/map.png',
+  'https://a.example/app;jsessionid=1',
+  'https://a.example/;jsessionid=1',
+  'https://a.example/w_1,h_2/https://b.example/x.png',
+  'https://a.example/@48.8,2.3,12z?a=1;b=2',
+  'https://a.example/?urls=https://b.example,https://c.example',
+  'https://a.example/?filter={"state":"up"}',
+  'https://a.example/?q=up{job="node"}',
+  "https://a.example/Items('a,b')?$top=1",
+  'https://a.example/#/a,b',
+  'https://[2001:db8::1]:8443/a,b',
+  'https://bücher.example/größe,neu',
+  'HTTP://A.EXAMPLE./a|b?c[]=1',
+])('%s is imported unchanged in every format', (target) => {
+  const cell = `"${target.replaceAll('"', '""')}"`;
+  const formats = [
+    target,
+    `http ${target} name=A`,
+    `url\n${target}`,
+    `name,url\nA,${cell}`,
+    `name\turl\nA\t${target}`,
+  ];
+  for (const text of formats)
+    expect(planImport(text, [])).toMatchObject([{ outcome: 'add', definition: { target } }]);
+});
+
+test.each([
+  ['"https://a.example/x,"', { target: 'https://a.example/x,' }],
+  ["'https://a.example/?a=1&b=2'", { target: 'https://a.example/?a=1&b=2' }],
+  ['a.example/?to=https://b.example', { target: 'https://a.example/?to=https://b.example' }],
+  ['bücher.example:5432', { type: 'tcp', target: 'xn--bcher-kva.example:5432' }],
+  ['[2001:db8::1]', { type: 'ping', target: '2001:db8::1' }],
+  ['::ffff:192.0.2.1', { type: 'ping' }],
+])('%s is one target', (text, definition) => {
+  expect(planImport(text, [])).toMatchObject([{ outcome: 'add', definition }]);
 });

@@ -5,9 +5,12 @@ import { type FormEvent, type ReactElement, useState } from 'react';
 import { PendingNotice } from '@/app/_components/pending-notice';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { FormError } from '@/app/_components/ui/form-error';
 import { Table, TableHead, Td } from '@/app/_components/ui/table';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { useTRPC } from '@/app/_lib/trpc';
+import { decodeInput } from '@/common/base/decode-text';
+import { messageOf } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import type { ImportedLine } from '@/common/monitoring/monitor-view';
 import { targetText } from './monitor-form';
@@ -21,6 +24,7 @@ export function ImportDialog({ onClose }: { onClose: () => void }): ReactElement
   const { monitors } = useTRPC();
   const cache = useQueryClient();
   const [text, setText] = useState('');
+  const [fileError, setFileError] = useState<string>();
   const preview = useMutation(monitors.import.mutationOptions());
   const save = useMutation(
     monitors.import.mutationOptions({
@@ -38,8 +42,18 @@ export function ImportDialog({ onClose }: { onClose: () => void }): ReactElement
 
   function change(next: string): void {
     setText(next);
+    setFileError(undefined);
     preview.reset();
     save.reset();
+  }
+
+  async function load(file: File | undefined): Promise<void> {
+    if (file === undefined) return;
+    try {
+      change(decodeInput(new Uint8Array(await file.arrayBuffer()), file.name));
+    } catch (error) {
+      setFileError(messageOf(error));
+    }
   }
 
   function submit(event: FormEvent): void {
@@ -73,8 +87,9 @@ export function ImportDialog({ onClose }: { onClose: () => void }): ReactElement
           aria-label="CSV file"
           accept=".csv,.tsv,.txt"
           className="max-w-full text-ink-2 file:mr-3 file:h-8 file:rounded-md file:border file:border-line-strong file:px-3 file:text-ink"
-          onChange={({ target }) => void target.files?.[0]?.text().then(change)}
+          onChange={({ target }) => void load(target.files?.[0])}
         />
+        <FormError>{fileError}</FormError>
         {lines.length > 0 && (
           <div>
             <p role="status" className="mb-2 font-medium">
