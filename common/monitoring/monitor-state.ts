@@ -67,10 +67,29 @@ export function withLostVotes(
 export interface Heartbeat {
   readonly atMs: number;
   readonly isFailure: boolean;
+  /** The job's reason for a failure. */
+  readonly message?: string;
 }
 
-export function failureResult(atMs: number): MonitorResult {
-  return plainResult('critical', `the job reported a failure at ${formatExact(atMs, 'UTC')}`);
+export function failureResult(atMs: number, message = ''): MonitorResult {
+  const failure = `the job reported a failure at ${formatExact(atMs, 'UTC')}`;
+  return plainResult('critical', message === '' ? failure : `${failure}: ${message}`);
+}
+
+/** Adds a run that started and has not ended. It may take the grace time, unless that is zero. */
+export function withRunningJob(
+  result: MonitorResult,
+  { grace }: HeartbeatMonitor,
+  startedMs: number,
+  nowMs: number,
+): MonitorResult {
+  const [started, graceMs] = [formatExact(startedMs, 'UTC'), durationMs(grace)];
+  const isOverdue = graceMs > 0 && nowMs > startedMs + graceMs;
+  if (!isOverdue) return { ...result, output: `${result.output}; running since ${started}` };
+  return plainResult(
+    'critical',
+    `the job started at ${started} and did not finish within the grace time of ${formatDuration(graceMs)}`,
+  );
 }
 
 /** When the next heartbeat is expected, excluding the grace time. */
@@ -91,7 +110,7 @@ export function heartbeatResult(
 ): MonitorResult {
   const last = received !== undefined && received.atMs >= activeMs ? received : undefined;
   const lastText = last && formatExact(last.atMs, 'UTC');
-  if (last?.isFailure) return failureResult(last.atMs);
+  if (last?.isFailure) return failureResult(last.atMs, last.message);
   const dueMs = heartbeatDueMs(monitor, received, activeMs);
   const graceMs = durationMs(monitor.grace);
   if (nowMs > dueMs + graceMs) {

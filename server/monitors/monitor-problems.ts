@@ -22,22 +22,24 @@ export const monitorProblems: ProblemSource = {
 };
 
 async function findConditions(sql: Sql): Promise<Condition[]> {
-  return (await findFailingMonitors(sql)).map(({ name, status, failedAt, pingFailed }) => ({
-    ...monitorSubject(name),
-    monitor: status.about ?? { name, title: name, target: '' },
-    isFlapping: status.isFlapping ?? false,
-    severity: severityOfCheck(status.state),
-    sinceMs: status.sinceMs,
-    text: status.output,
-    ...(status.state === 'unknown' && !status.hasWorked && { neverWorked: true }),
-    ...((failedAt !== null || (pingFailed && status.state === 'critical')) && {
-      hasResponded: true,
-    }),
-    ...(status.state === 'ok' &&
-      failedAt !== null && {
-        severity: 'critical' as const,
-        sinceMs: failedAt.getTime(),
-        text: failureResult(failedAt.getTime()).output,
+  return (await findFailingMonitors(sql)).map(
+    ({ name, status, failedAt, pingFailed, failureMessage }) => ({
+      ...monitorSubject(name),
+      monitor: status.about ?? { name, title: name, target: '' },
+      isFlapping: status.isFlapping ?? false,
+      severity: severityOfCheck(status.state),
+      sinceMs: status.sinceMs,
+      text: status.output,
+      ...(status.state === 'unknown' && !status.hasWorked && { neverWorked: true }),
+      ...((failedAt !== null || (pingFailed && status.state === 'critical')) && {
+        hasResponded: true,
       }),
-  }));
+      ...(status.state === 'ok' &&
+        failedAt !== null && {
+          severity: 'critical' as const,
+          sinceMs: failedAt.getTime(),
+          text: failureResult(failedAt.getTime(), failureMessage).output,
+        }),
+    }),
+  );
 }

@@ -5,7 +5,7 @@ import type { Actor } from '@/server/platform/actor';
 import { createRateLimit } from '@/server/platform/rate-limit';
 import { createMonitorEditor, type MonitorEditor, type MonitorEditorDeps } from './monitor-editor';
 import { createMonitorReader, type MonitorReader, type MonitorReaderDeps } from './monitor-reader';
-import { saveHeartbeat } from './monitor-store';
+import { saveHeartbeat, saveStart } from './monitor-store';
 import type { Prober } from './prober';
 
 export interface MonitorServiceDeps extends MonitorReaderDeps, MonitorEditorDeps {
@@ -15,7 +15,9 @@ export interface MonitorServiceDeps extends MonitorReaderDeps, MonitorEditorDeps
 export interface MonitorService extends MonitorReader, MonitorEditor {
   test(test: MonitorTest, by: Actor): Promise<MonitorResult>;
   /** @returns whether the token is known */
-  receiveHeartbeat(token: string, isFailure: boolean): Promise<boolean>;
+  receiveHeartbeat(token: string, isFailure: boolean, message?: string): Promise<boolean>;
+  /** Receives a signal that is not an outcome. @returns whether the token is known */
+  receiveProgress(token: string, kind: 'start' | 'log'): Promise<boolean>;
 }
 
 export function createMonitorService(deps: MonitorServiceDeps): MonitorService {
@@ -36,15 +38,19 @@ export function createMonitorService(deps: MonitorServiceDeps): MonitorService {
       );
     },
 
-    async receiveHeartbeat(token, isFailure) {
+    async receiveHeartbeat(token, isFailure, message = '') {
       const wasFailure = await saveHeartbeat(database, token, {
         atMs: Math.round(clock.wallMs()),
         isFailure,
+        message,
       });
       if (wasFailure === undefined) return false;
       // Records the change before the job can send its next report.
       if (wasFailure !== isFailure) await wake();
       return true;
     },
+
+    receiveProgress: (token, kind) =>
+      saveStart(database, token, kind === 'start' ? Math.round(clock.wallMs()) : null),
   };
 }

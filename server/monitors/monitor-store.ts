@@ -46,12 +46,13 @@ export async function findMonitorStates(sql: Sql, nowMs: number): Promise<Map<st
 interface FailingMonitor extends Pick<StoredMonitor, 'name' | 'status'> {
   readonly failedAt: Date | null;
   readonly pingFailed: boolean;
+  readonly failureMessage: string;
 }
 
 /** Includes recovered monitors that are flapping or whose reported failure is still held. */
 export async function findFailingMonitors(sql: Sql): Promise<readonly FailingMonitor[]> {
   const { rows } = await sql.query<FailingMonitor>(
-    `SELECT name, status, "failedAt", "pingFailed" FROM "Monitor"
+    `SELECT name, status, "failedAt", "pingFailed", "failureMessage" FROM "Monitor"
      WHERE (status ->> 'state' IN ('critical', 'warning', 'unknown') OR status ->> 'isFlapping' = 'true'
        OR (status ->> 'state' = 'ok' AND "failedAt" IS NOT NULL)) AND NOT starts_with(name, $1)
      ORDER BY name`,
@@ -155,17 +156,42 @@ export async function findMonitorSpans(
 export async function saveHeartbeat(
   sql: Sql,
   token: string,
-  { atMs, isFailure }: Heartbeat,
+  { atMs, isFailure, message = '' }: Heartbeat,
 ): Promise<boolean | undefined> {
   const { rows } = await sql.query<{ pingFailed: boolean }>(
-    `UPDATE "Monitor" monitor SET "pingAt" = $2, "pingFailed" = $3,
+    `UPDATE "Monitor" monitor SET "pingAt" = $2, "pingFailed" = $3, "startedAt" = NULL,
+       "failureMessage" = CASE WHEN $3 THEN $4 ELSE monitor."failureMessage" END,
        "failedAt" = CASE WHEN $3 THEN $2::timestamptz ELSE monitor."failedAt" END,
        "failureRecorded" = monitor."failureRecorded" AND NOT $3
      FROM "Monitor" previous WHERE monitor.token = $1 AND previous.name = monitor.name
      RETURNING previous."pingFailed"`,
-    [token, new Date(atMs), isFailure],
+    [token, new Date(atMs), isFailure, storable(message)],
   );
   return rows[0]?.pingFailed;
+}
+
+/**
+ * Keeps an earlier start, or a job that crashes and restarts would never be overdue.
+ * @param atMs null only looks up the token
+ * @returns whether the token is known
+ */
+export async function saveStart(sql: Sql, token: string, atMs: number | null): Promise<boolean> {
+  const { rows } = await sql.query(
+    `UPDATE "Monitor" SET "startedAt" = CASE
+       WHEN extract(epoch FROM "startedAt") * 1000 >= (status ->> 'activeMs')::numeric THEN "startedAt"
+       ELSE $2::timestamptz END
+     WHERE token = $1 RETURNING name`,
+    [token, atMs === null ? null : new Date(atMs)],
+  );
+  return rows.length > 0;
+}
+
+/** When the jobs that have not reported an outcome yet started. */
+export async function findStarts(sql: Sql): Promise<Map<string, number>> {
+  const { rows } = await sql.query<{ name: string; startedAt: Date }>(
+    'SELECT name, "startedAt" FROM "Monitor" WHERE "startedAt" IS NOT NULL',
+  );
+  return new Map(rows.map(({ name, startedAt }) => [name, startedAt.getTime()]));
 }
 
 /** Stored apart from the latest heartbeat, so that a success cannot overwrite it. */
@@ -173,11 +199,12 @@ export interface ReportedFailure {
   readonly name: string;
   readonly failedAt: Date;
   readonly failureRecorded: boolean;
+  readonly failureMessage: string;
 }
 
 export async function findReportedFailures(sql: Sql): Promise<Map<string, ReportedFailure>> {
   const { rows } = await sql.query<ReportedFailure>(
-    'SELECT name, "failedAt", "failureRecorded" FROM "Monitor" WHERE "failedAt" IS NOT NULL',
+    'SELECT name, "failedAt", "failureRecorded", "failureMessage" FROM "Monitor" WHERE "failedAt" IS NOT NULL',
   );
   return new Map(rows.map((row) => [row.name, row]));
 }
@@ -200,12 +227,11 @@ export async function releaseFailure(sql: Sql, { name, failedAt }: ReportedFailu
 }
 
 export async function findHeartbeats(sql: Sql): Promise<Map<string, Heartbeat>> {
-  const { rows } = await sql.query<{ name: string; pingAt: Date; pingFailed: boolean }>(
-    'SELECT name, "pingAt", "pingFailed" FROM "Monitor" WHERE "pingAt" IS NOT NULL',
+  const { rows } = await sql.query<{ name: string; at: Date; isFailure: boolean; message: string }>(
+    `SELECT name, "pingAt" AS at, "pingFailed" AS "isFailure", "failureMessage" AS message
+     FROM "Monitor" WHERE "pingAt" IS NOT NULL`,
   );
-  return new Map(
-    rows.map((row) => [row.name, { atMs: row.pingAt.getTime(), isFailure: row.pingFailed }]),
-  );
+  return new Map(rows.map(({ name, at, ...rest }) => [name, { atMs: at.getTime(), ...rest }]));
 }
 
 export async function findMonitorNames(sql: Sql): Promise<string[]> {

@@ -11,6 +11,7 @@ import {
   heartbeatResult,
   plainResult,
   roleResult,
+  withRunningJob,
 } from '@/common/monitoring/monitor-state';
 import type { MonitorResult } from '@/common/monitoring/monitor-view';
 import { durationMs } from '@/common/monitoring/probe-fields';
@@ -24,6 +25,7 @@ import type { MonitorRecorder } from './monitor-recorder';
 import {
   findHeartbeats,
   findReportedFailures,
+  findStarts,
   markFailureRecorded,
   type ReportedFailure,
   ROLE_PREFIX,
@@ -71,11 +73,13 @@ export class PassiveMonitors {
     for (const name of this.#heldUntilMs.keys())
       if (!failures.has(name)) this.#heldUntilMs.delete(name);
     const heartbeats = await findHeartbeats(this.#deps.database);
+    const starts = await findStarts(this.#deps.database);
     for (const monitor of monitors) {
       const failure = failures.get(monitor.name);
       if (failure !== undefined) await this.#holdFailure(monitor, failure);
       const result = this.#resultOf(monitor, heartbeats.get(monitor.name));
-      if (result !== undefined) this.#record(monitor, result);
+      if (result !== undefined)
+        this.#record(monitor, this.#withStart(monitor, result, starts.get(monitor.name)));
     }
   }
 
@@ -113,13 +117,25 @@ export class PassiveMonitors {
     return result;
   }
 
+  /** A start from before a pause does not count. */
+  #withStart(
+    { name, definition }: DeployedMonitor,
+    result: MonitorResult,
+    startedMs: number | undefined,
+  ): MonitorResult {
+    const activeMs = this.#recorder.status(name)?.activeMs ?? Infinity;
+    if (definition?.type !== 'heartbeat' || definition.paused) return result;
+    if (startedMs === undefined || startedMs < activeMs) return result;
+    return withRunningJob(result, definition, startedMs, this.#deps.clock.wallMs());
+  }
+
   /** Records a reported failure and keeps its alert firing, even if a success has followed. */
   async #holdFailure(monitor: DeployedMonitor, failure: ReportedFailure): Promise<void> {
     const { database, clock, bus } = this.#deps;
     const { name, definition } = monitor;
     if (definition?.type === 'heartbeat' && !definition.paused) {
       if (!failure.failureRecorded) {
-        this.#record(monitor, failureResult(failure.failedAt.getTime()));
+        this.#record(monitor, failureResult(failure.failedAt.getTime(), failure.failureMessage));
         await this.#recorder.flush();
         await markFailureRecorded(database, failure);
         this.#heldUntilMs.delete(name);

@@ -31,15 +31,20 @@ beforeEach(async () => {
 afterEach(() => job.stop());
 afterAll(() => rig[Symbol.asyncDispose]());
 
-async function report(...suffixes: string[]) {
+/** @param requests what follows the token, with an optional body */
+async function report(...requests: (string | readonly [string, string | FormData])[]) {
   const site = createServer(
     createHeartbeatHandler({ monitors: createMonitorService(deps()) } as never),
   );
   await using server = await smallServer((socket) => site.emit('connection', socket));
   const token = (await findMonitors(rig.database)).get('job')?.token;
-  for (const suffix of suffixes) {
+  for (const request of requests) {
+    const [suffix, body] = typeof request === 'string' ? [request] : request;
     rig.clock.freeze(10);
-    const response = await fetch(`http://127.0.0.1:${server.port}/api/heartbeat/${token}${suffix}`);
+    const response = await fetch(
+      `http://127.0.0.1:${server.port}/api/heartbeat/${token}${suffix}`,
+      body === undefined ? {} : { method: 'POST', body },
+    );
     expect(await response.text()).toBe('OK\n');
   }
 }
@@ -103,3 +108,92 @@ test.each([true, false])(
     expect(notified()).toEqual(['problem', 'recovery']);
   },
 );
+
+const output = async () => (await findMonitors(rig.database)).get('job')?.status.output;
+const multipart = new FormData();
+multipart.set('status', 'down');
+
+test.each<readonly [string, string | FormData]>([
+  ['?status=down&msg=disk%20full&ping=', ''],
+  ['?Status=DOWN', ''],
+  ['?status=degraded', ''],
+  ['?status=0', ''],
+  ['?status=', ''],
+  ['?status=up&status=up', ''],
+  ['?status=up&msg=OK&ping=?status=down', ''],
+  ['?status=up&msg=OK&ping=/1', ''],
+  ['?msg=a&amp;status=down', ''],
+  ['?rid=1/fail', ''],
+  ['/0?status=down', ''],
+  ['/fail?status=up', ''],
+  ['?success=false&error=', ''],
+  ['?success=maybe', ''],
+  ['?error=timeout', ''],
+  ['?state=fail', ''],
+  ['?exit_code=2', ''],
+  ['', 'status=down&msg=disk full'],
+  ['?status=up', '{"status":"down"}'],
+  ['', '{"success":false}'],
+  ['', '{"exitCode":1}'],
+  ['', '{"status":"down","msg":"cannot open "a""}'],
+  ['', 'FAILED: disk full'],
+  ['', multipart],
+])('%s with the body %j reports a failure', async (...request) => {
+  await report(request);
+  await job.wake();
+  expect(await states()).toEqual(['pending', 'critical']);
+});
+
+test.each<readonly [string, string]>([
+  ['?status=up&msg=OK&ping=', ''],
+  ['?status=up&msg=copied%203/5', ''],
+  ['?success=true&error=&duration=10s', ''],
+  ['?rid=728b3763-ea80-4113-9fc0-f49b3adf226a&create=1', ''],
+  ['', 'error: one file changed\nstatus=failed for 0 files\ndone'],
+  ['', 'x'.repeat(2_000_000)],
+  ['/0', 'ERROR: retried'],
+  ['', '{"status":"success","errors":[],"error":null}'],
+  ['', '{"status":"firing","alerts":[{"labels":{"alertname":"Watchdog"}}]}'],
+])('%s reports a success (%#)', async (...request) => {
+  await report(request);
+  await job.wake();
+  expect(await states()).toEqual(['pending', 'ok']);
+});
+
+test.each(['?status=down&msg=disk%20full', '?success=false&error=disk+full'])(
+  'the reason in %s is notified, even after a success',
+  async (suffix) => {
+    await report(suffix, '');
+    await pass(50);
+    expect(JSON.stringify(rig.receiver.messages[0])).toContain(': disk full');
+  },
+);
+
+test('a start or a log is not an outcome', async () => {
+  await report('/start', ['/log', 'ERROR: retrying'], '?state=run');
+  await job.wake();
+  expect(await states()).toEqual(['pending']);
+  await report('/fail', '/start', '/log');
+  await job.wake();
+  expect(await states()).toEqual(['pending', 'critical']);
+});
+
+test('a job that starts and never ends is critical, although it starts again', async () => {
+  const wait = async (minutes: number) => {
+    for (let passed = 0; passed < minutes; passed++) {
+      rig.clock.freeze(60_000);
+      await job.wake();
+    }
+  };
+  await report('/start', '/0');
+  await wait(6);
+  await report('/start');
+  await wait(4);
+  expect(await output()).toMatch(/^last heartbeat .*; running since/);
+  await report('/start', '/log');
+  await wait(2);
+  expect(await output()).toMatch(/did not finish within the grace time of 5 min/);
+  await report('');
+  await wait(1);
+  expect(await states()).toEqual(['pending', 'ok', 'critical', 'ok']);
+});

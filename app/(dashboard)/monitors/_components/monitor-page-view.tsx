@@ -63,7 +63,8 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
         <Card title="Heartbeat URL">
           <p className="mb-2 text-ink-2">
             Run this at the end of the job. To report a failure, append <code>/fail</code> or the
-            exit code, as in <code>/$?</code>. Keep the URL secret.
+            exit code, as in <code>/$?</code>. To detect a job that hangs, request{' '}
+            <code>/start</code> before it. Keep the URL secret.
           </p>
           <HeartbeatCommand url={heartbeatUrl} />
         </Card>

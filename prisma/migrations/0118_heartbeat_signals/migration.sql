@@ -1,0 +1,3 @@
+ALTER TABLE "Monitor"
+  ADD COLUMN "startedAt" TIMESTAMPTZ(3),
+  ADD COLUMN "failureMessage" TEXT NOT NULL DEFAULT '';

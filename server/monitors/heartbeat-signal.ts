@@ -1,0 +1,142 @@
+import { parseJson } from '@/common/base/json';
+
+export type SignalKind = 'failure' | 'start' | 'log' | 'success';
+
+export interface HeartbeatSignal {
+  readonly kind: SignalKind;
+  /** The reason for a failure, if there is one. */
+  readonly message: string;
+}
+
+export interface HeartbeatRequest {
+  /** The path segment after the token. */
+  readonly suffix: string;
+  readonly query: string;
+  readonly body: string;
+}
+
+type Field = readonly [name: string, value: string];
+/** `unclear` may be a failure. */
+type Vote = SignalKind | 'unclear' | undefined;
+
+const MESSAGE_LENGTH_MAX = 200;
+/** Windows exit codes have 32 bits and may be negative. */
+const EXIT_CODE = /^(?:[+-]?\d+|0x[\da-f]+)$/i;
+const WORDS: readonly (readonly [SignalKind, RegExp])[] = [
+  ['failure', /^(?:fail(?:ed|ure)?|down|false|err(?:or)?|fatal|critical|aborted|timeout|ko|nok)$/i],
+  ['start', /^(?:start(?:ed)?|run(?:ning)?)$/i],
+  ['log', /^log$/i],
+  [
+    'success',
+    /^(?:up|ok|true|success(?:ful)?|succeeded|complete|completed|done|finished|pass|passed|healthy|alive)$/i,
+  ],
+];
+
+/**
+ * Reads the signals of Healthchecks (path), Uptime Kuma (`status`, `msg`) and Gatus (`success`,
+ * `error`), and their equivalents in a body. Whatever may be a failure is one.
+ * @returns undefined for an unknown suffix
+ */
+export function readSignal({ suffix, query, body }: HeartbeatRequest): HeartbeatSignal | undefined {
+  const path = suffix === '' ? undefined : (exitCodeVote(suffix) ?? wordVote(suffix));
+  if (suffix !== '' && path === undefined) return undefined;
+  // A script may append `?…` or `/fail` to a URL that already has a query.
+  const parameters = formFields(query.replace(/[?;]/g, '&'));
+  const appended = /\/(fail|start|log)$|(?:=|^rid=[^&]*)\/(-?\d+)$/.exec(query);
+  const inUrl = [path, appended ? (wordVote(appended[1]) ?? exitCodeVote(appended[2])) : undefined];
+  const urlVotes = [...inUrl, ...parameters.map((field) => voteOf(field, parameters))];
+  const fields = urlVotes.includes('log') || urlVotes.includes('start') ? [] : bodyFields(body);
+  // Beside an outcome in the URL, a body is usually the job's output.
+  const bodyVotes = urlVotes.includes('success')
+    ? fields.map((field) => (valueVote(field) === 'failure' ? 'failure' : undefined))
+    : fields.map((field) => voteOf(field, fields));
+  return signalOf([...urlVotes, ...bodyVotes], [...parameters, ...fields]);
+}
+
+function signalOf(votes: readonly Vote[], fields: readonly Field[]): HeartbeatSignal {
+  if (votes.includes('failure')) {
+    const [, text = ''] =
+      fields.find(([name, value]) => /^(?:error|msg|message)$/.test(name) && value !== '') ?? [];
+    const message = text.slice(0, MESSAGE_LENGTH_MAX).replace(/\p{C}+/gu, ' ');
+    return { kind: 'failure', message: message.trim() };
+  }
+  if (votes.includes('unclear'))
+    return {
+      kind: 'failure',
+      message: 'unknown or repeated status; send status=up or status=down',
+    };
+  const kind = (['start', 'log'] as const).find((one) => votes.includes(one)) ?? 'success';
+  return { kind, message: '' };
+}
+
+function voteOf(field: Field, all: readonly Field[]): Vote {
+  const [name, value] = field;
+  if (/^(?:errors?|fail|failed|failure)$/.test(name)) {
+    // Gatus ignores the error of a successful result.
+    if (all.some((one) => one.join('=') === 'success=true')) return undefined;
+    const isNone = /^(?:0|false|no|none|null|\[\]|\{\})$/i.test(value);
+    return isNone || (value === '' && name !== 'fail') ? undefined : 'failure';
+  }
+  const vote = valueVote(field);
+  const isRepeated = vote === 'success' && all.filter(([other]) => other === name).length > 1;
+  return isRepeated ? 'unclear' : vote;
+}
+
+function valueVote([name, value]: Field): Vote {
+  if (name === 'status') return wordVote(value) ?? 'unclear';
+  if (/^(?:state|result|outcome)$/.test(name)) return wordVote(value);
+  if (/^(?:success|ok)$/.test(name))
+    return (
+      wordVote(value.replace(/^(?:1|yes)$/i, 'true').replace(/^(?:0|no)$/i, 'false')) ?? 'unclear'
+    );
+  if (/^(?:exit(?:code|status)?|returncode|rc)$/.test(name))
+    return exitCodeVote(value) ?? 'unclear';
+  return /^(?:status)?code$/.test(name) && value !== '200' ? exitCodeVote(value) : undefined;
+}
+
+function wordVote(word = ''): SignalKind | undefined {
+  return WORDS.find(([, pattern]) => pattern.test(word))?.[0];
+}
+
+function exitCodeVote(code = ''): SignalKind | undefined {
+  if (!EXIT_CODE.test(code)) return undefined;
+  return Number(code) === 0 ? 'success' : 'failure';
+}
+
+/** The fields of a JSON object or a form. Other text is a log, unless it is one line of error. */
+function bodyFields(source: string): Field[] {
+  const body = source.trim();
+  if (/^'?\{/.test(body)) return jsonFields(body);
+  if (body.startsWith('--'))
+    return pairs(body, /; name="?([\w-]+)"?\r\n(?:[^\r\n]+\r\n){0,3}\r\n([^\r]*)/g);
+  if (body.includes('\n')) return [];
+  if (/^[\w%.[\]-]+=/.test(body) && !/^[^&]*\s/.test(body)) return formFields(body);
+  const isError = wordVote(/^"?(\w+)(?:[:!"]|\s*$|\s-)/.exec(body)?.[1]) === 'failure';
+  return isError ? [['error', body]] : [];
+}
+
+function jsonFields(body: string): Field[] {
+  const document = parseJson(body);
+  // Shell scripts often fail to quote a message, and cmd.exe removes the quotes.
+  if (document === undefined)
+    return pairs(body, /[{,]\s*\\?["']?([\w-]+)\\?["']?\s*:\s*\\?["']?([^"'\\,}]*)/g);
+  const entries = Object.entries(Object(document));
+  // Alertmanager's watchdog alert is a heartbeat whose status is "firing".
+  if (entries.some(([name]) => name === 'alerts')) return [];
+  return entries.map(([name, value]) =>
+    fieldOf(name, typeof value === 'string' ? value : JSON.stringify(value)),
+  );
+}
+
+function pairs(text: string, pattern: RegExp): Field[] {
+  return Array.from(text.matchAll(pattern), ([, name = '', value = '']) => fieldOf(name, value));
+}
+
+function formFields(text: string): Field[] {
+  return Array.from(new URLSearchParams(text), ([name, value]) => fieldOf(name, value));
+}
+
+/** `Exit-Code`, `exit_code` and `exitCode[]` are one name. */
+function fieldOf(name: string, value: string): Field {
+  return [name.toLowerCase().replace(/\[.*|[^a-z]/gs, ''), value.trim()];
+}

@@ -1,0 +1,55 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { monitorDefinition, type ProbedMonitor } from '@/common/monitoring/monitor';
+import { probeOf } from '@/common/monitoring/probe-request';
+import { expandSecrets } from '@/common/monitoring/probe-secrets';
+import { hashOfText } from '@/common/node/text-hash';
+import { createSecretStore } from '@/server/access/secrets/secret-store';
+import { MonitorSecrets } from '@/server/monitors/monitor-secrets';
+import { FakeClock } from '../../support/fake-clock';
+import { openTestDatabase, type TestDatabase } from '../../support/test-database';
+
+const [target, body] = ['https://shop.test/', `p=\${P}`];
+const cipher = {
+  seal: (_: string, value: string) => Buffer.from(value),
+  open: (_: string, sealed: Uint8Array) => Buffer.from(sealed).toString(),
+};
+const store = createSecretStore(cipher as never, new FakeClock());
+let database: TestDatabase;
+
+beforeAll(async () => {
+  database = await openTestDatabase();
+});
+afterAll(() => database?.close());
+
+/** The body that the monitor sends, after storing `value` if there is one. */
+async function sent(name: string, options: object, value?: string): Promise<string> {
+  const audit = { record: async () => undefined };
+  const secrets = new MonitorSecrets({ database, secrets: store, audit } as never);
+  const definition = monitorDefinition.parse({ type: 'http', target, body, ...options });
+  if (value !== undefined)
+    await secrets.save({ name, definition }, { P: value }, { user: { name: 'admin' } } as never);
+  const probe = probeOf(
+    await secrets.withEncoding(name, definition as ProbedMonitor),
+    await secrets.resolve({ name, definition }),
+  );
+  return probe.type === 'definition' && probe.definition.type === 'http'
+    ? expandSecrets(probe.definition.body, probe.secrets)
+    : '';
+}
+
+test('the secret of a new monitor is encoded, and is valid for one server name', async () => {
+  expect(await sent('new', {}, 'a%2B&')).toBe('p=a%252B%26');
+  await expect(sent('new', { servername: 'other.test' })).rejects.toThrow(/Enter the secret P/);
+});
+
+test('a secret of version 0.2.0 and its replacements are sent as entered', async () => {
+  const binding = hashOfText(
+    JSON.stringify([target, '', [], body, '', '', '', '', true, '', [], '']),
+  );
+  const key = { owner: 'monitor:old', name: 'P', scope: binding, binding };
+  await store.put(database, key, 'a%2B', 'admin');
+  expect(await sent('old', {})).toBe('p=a%2B');
+  expect(await sent('old', {}, 'b%2B')).toBe('p=b%2B');
+  expect(await sent('old', { group: 'web' }, 'c%2B')).toBe('p=c%2B');
+  expect(await sent('old', { encode_secrets: true }, 'd+')).toBe('p=d%2B');
+});
