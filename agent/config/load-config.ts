@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Environment } from '@/agent/platform/env';
 import { SYSTEM_CONFIG_DIRECTORY, SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
+import { timeZoneWarnings } from '@/common/base/time-zone';
 import { type AgentConfig, resolveConfig, type Settings } from './config';
 import { settingsFromEnvironment } from './settings-from-environment';
 import { settingsFromFile, validSettingsFromFile } from './settings-from-file';
@@ -33,7 +34,7 @@ export interface ConfigLayers {
   /** Highest precedence first. */
   readonly layers: readonly SettingsLayer[];
   readonly dataDirectory: string;
-  /** Ignored settings and files. */
+  /** Ignored settings and files, and ambiguous time zones. */
   readonly warnings: readonly string[];
 }
 
@@ -60,6 +61,9 @@ export function configLayers(inputs: ConfigInputs): ConfigLayers {
     const isStrict = path === file && (isNamed || path.endsWith('.yaml'));
     return layer('file', isStrict ? settingsFromFile(path) : validSettingsFromFile(path, warnings));
   });
+  const routes = fromFiles.flatMap(({ settings }) => settings.alerts?.routes ?? []);
+  for (const warning of routes.flatMap(({ hours }) => timeZoneWarnings(hours?.timeZone)))
+    warnings.push(`alerts.routes: ${warning}`);
   return { layers: [...layers, ...fromFiles], dataDirectory, warnings };
 }
 

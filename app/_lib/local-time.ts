@@ -1,3 +1,6 @@
+import { type ReadTime, readTime } from '@/common/base/read-time';
+import { localTimeZone } from '@/common/base/time-zone';
+
 /** Formats local time without a zone, for a `datetime-local` input. */
 export function localText(atMs: number): string {
   const offsetMs = new Date(atMs).getTimezoneOffset() * 60_000;
@@ -6,4 +9,10 @@ export function localText(atMs: number): string {
 
 export function zoneName(): string {
   return Intl.DateTimeFormat().resolvedOptions().timeZone;
+}
+
+/** Reads the value of a `datetime-local` input. */
+export function readLocalTime(text: string): ReadTime {
+  const { atMs, problem } = readTime(text, localTimeZone());
+  return problem === undefined ? { atMs } : { atMs, problem: `Invalid time: ${problem}.` };
 }

@@ -1,5 +1,6 @@
 import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
+import { timeZoneWarnings } from '@/common/base/time-zone';
 
 /** Cached, because creating a formatter costs 50 times as much as using it. */
 const formats = new Map<string, Intl.DateTimeFormat>();
@@ -20,11 +21,7 @@ function makeFormat(timeZone: string): Intl.DateTimeFormat {
   try {
     return new Intl.DateTimeFormat('en-US', { timeZone, ...date, ...time });
   } catch {
-    const found = JSON.stringify(timeZone);
-    throw new AppError(
-      'INVALID',
-      `Unknown time zone ${found}; expected a name such as Europe/Paris.`,
-    );
+    throw new AppError('INVALID', timeZoneWarnings(timeZone).join(''));
   }
 }
 

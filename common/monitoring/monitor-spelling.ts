@@ -54,7 +54,7 @@ function normalizeValue(type: string, key: string, text: string): unknown {
         return text.replace(/^(?:tcp|tls):\/\/|\/$/gi, '').replace(/^[^:]+/, asciiHost);
       return type === 'http' ? text : asciiHost(text);
     case 'servername':
-      return type === 'http' ? asciiHost(text) : undefined;
+      return asciiHost(text);
     case 'expect':
       return type === 'http' ? normalizeStatuses(text) : text;
     case 'headers':

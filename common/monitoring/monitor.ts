@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DAY_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
+import { isKnownTimeZone, timeZoneProblem } from '@/common/base/time-zone';
 import { parentRefs } from '@/common/fleet/parent';
 import { nextCronRunMs } from './cron-schedule';
 import { groupSetText } from './group-set-text';
@@ -83,7 +84,7 @@ const heartbeat = z
     timezone: z
       .string()
       .max(64)
-      .refine(isTimeZone, 'expected a time zone such as UTC or Europe/Paris')
+      .refine(isKnownTimeZone, { error: ({ input }) => timeZoneProblem(String(input)) })
       .default('UTC'),
     grace: durationText(0, 7 * DAY_MS).default('5m'),
   })
@@ -126,6 +127,7 @@ export const enteredMonitor = monitorDefinition.superRefine((monitor, context) =
 /** Mistakes with which a stored monitor still runs. */
 export function monitorMistakes(monitor: MonitorDefinition): { key: string; message: string }[] {
   const found = (key: string, message: string | undefined) => (message ? [{ key, message }] : []);
+  if (monitor.type === 'heartbeat') return found('timezone', timeZoneProblem(monitor.timezone));
   if (monitor.type !== 'http') return [];
   const secretInUrl =
     'a secret is not replaced in a URL; send it in a header or the body, or write $ as %24';
@@ -160,13 +162,5 @@ function scheduleProblem(schedule: string | undefined): string | undefined {
     return nextCronRunMs(schedule, 'UTC', 0) === Infinity ? 'this schedule never runs' : undefined;
   } catch (error) {
     return `${expected} (${messageOf(error)})`;
-  }
-}
-
-function isTimeZone(timeZone: string): boolean {
-  try {
-    return new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone !== undefined;
-  } catch {
-    return false;
   }
 }

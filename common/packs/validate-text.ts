@@ -20,8 +20,10 @@ import {
 export function validateText({ path, text }: PackFileChange, scope: string, stored?: string): void {
   if (text === null || !/\.ya?ml$/.test(path)) return;
   if (monitorNameOf(path) !== undefined) {
-    if (scope === GLOBAL_SCOPE) return validateMonitor(path, text, stored);
-    throw new AppError('INVALID', `${path}: deploy monitors to the global scope.`);
+    if (scope !== GLOBAL_SCOPE)
+      throw new AppError('INVALID', `${path}: deploy monitors to the global scope.`);
+    validateMonitor(path, text, stored);
+    return;
   }
   if (isRuleFile(path)) {
     if (scope === GLOBAL_SCOPE) return void parseRuleFile(path, text);

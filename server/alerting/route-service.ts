@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { type AlertMatcher, isEverything } from '@/common/alerting/alert-matcher';
 import { compileMatcher } from '@/common/alerting/engine/matcher';
 import { audienceOf } from '@/common/alerting/engine/preview';
-import { shiftOf } from '@/common/alerting/engine/route-calendar';
 import type { RouteAnswer, RouteEdit, RouteRequest, RouteRow } from '@/common/alerting/route-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import { requireTimeZone } from '@/common/base/time-zone';
 import type { Sql, Transactional } from '@/server/db/database';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import type { Actor } from '@/server/platform/actor';
@@ -142,7 +142,7 @@ function routeChanges({ database, audit, bus }: RouteServiceDeps) {
 /** @throws {AppError} INVALID for an invalid group expression or time zone */
 function checkRoute({ matcher, hours }: Omit<RouteEdit, 'id'>): void {
   compileMatcher(matcher);
-  if (hours !== null) shiftOf(hours, 0);
+  if (hours !== null) requireTimeZone(hours.timeZone);
 }
 
 function found(routes: readonly StoredRoute[], id: string): StoredRoute {

@@ -15,6 +15,7 @@ import {
   SECOND_MS,
 } from '@/common/base/duration';
 import { nearest } from '@/common/base/nearest';
+import { readWallTime } from '@/common/base/read-time';
 import {
   COMPONENTS_MAX,
   statusComponent,
@@ -127,9 +128,12 @@ const silence = mapping({
   match,
   start: z
     .string()
-    .transform((text) => `${text.replace(' ', 'T')}${/:.*:/.test(text) ? '' : ':00'}Z`)
-    .pipe(z.iso.datetime(START_FORM))
-    .transform(Date.parse)
+    .transform((text, context) => {
+      const { atMs, problem, zone } = readWallTime(text);
+      if (problem !== undefined || zone !== undefined)
+        context.addIssue({ code: 'custom', message: problem ?? START_FORM });
+      return atMs;
+    })
     .pipe(silenceEdit.shape.startsMs),
   timezone: recurrence.timeZone,
   repeat: recurrence.rule,

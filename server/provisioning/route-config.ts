@@ -1,6 +1,7 @@
 import { isEverything } from '@/common/alerting/alert-matcher';
 import { type AlertRoute, alertRoute } from '@/common/alerting/alert-route';
 import { nearest } from '@/common/base/nearest';
+import { timeZoneWarnings } from '@/common/base/time-zone';
 import { wallTimeOf } from '@/common/base/zoned-time';
 import { listChannels, type StoredChannel } from '@/server/alerting/channels/channel-store';
 import { createRouteService } from '@/server/alerting/route-service';
@@ -70,6 +71,7 @@ export async function applyRoutes(context: ApplyContext): Promise<void> {
         ? stored
         : await locating(located.at(), () => service.save({ ...route, id: stored?.id }, by));
     ids.push(id);
+    context.changes.warn(located.at('hours', 'timezone'), timeZoneWarnings(route.hours?.timeZone));
   }
   for (const { id, route } of routes.filter((one) => !ids.includes(one.id))) {
     if (changes.needsDelete({ kind: 'route', name: route.name })) await service.remove(id, by);

@@ -1,4 +1,5 @@
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import type { SilenceEdit } from '@/common/alerting/silence';
 import { isSkippedWallTime, momentOf, wallTimeOf } from '@/common/base/zoned-time';
 import { createSilenceService } from '@/server/alerting/silences/silence-service';
@@ -107,7 +108,10 @@ async function compare(
       (one) => one.silence.reason === silence.reason && differences(one.entry, entry).length === 0,
     );
     if (same === undefined) changed.push({ silence, entry, position: located.at() });
-    else unpaired.delete(same);
+    else {
+      unpaired.delete(same);
+      context.changes.warn(located.at(), recurrenceWarnings(silence.recurrence));
+    }
   }
   return { changed, unpaired };
 }

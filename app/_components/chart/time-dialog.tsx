@@ -1,6 +1,6 @@
 'use client';
 import { type FormEvent, useState } from 'react';
-import { localText, zoneName } from '@/app/_lib/local-time';
+import { localText, readLocalTime, zoneName } from '@/app/_lib/local-time';
 import { shownNowMs } from '@/app/_lib/now';
 import { Button } from '../ui/button';
 import { Dialog } from '../ui/dialog';
@@ -22,12 +22,16 @@ export function TimeDialog({ time, onTime, onClose }: TimeDialogProps) {
 
   function submit(event: FormEvent) {
     event.preventDefault();
-    const wanted = { range: null, from: Date.parse(from), to: Date.parse(to) };
+    const [start, end] = [readLocalTime(from), readLocalTime(to)];
+    const wanted = { range: null, from: start.atMs, to: end.atMs };
     const parsed = parseTimeRange(wanted);
     if (parsed.kind === 'fixed') {
       onTime(parsed);
       onClose();
-    } else setError('The end must be at least ten seconds after the start.');
+    } else
+      setError(
+        start.problem ?? end.problem ?? 'The end must be at least ten seconds after the start.',
+      );
   }
 
   return (

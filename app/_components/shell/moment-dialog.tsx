@@ -1,6 +1,6 @@
 'use client';
 import { type FormEvent, useState } from 'react';
-import { localText, zoneName } from '@/app/_lib/local-time';
+import { localText, readLocalTime, zoneName } from '@/app/_lib/local-time';
 import { shownNowMs } from '@/app/_lib/now';
 import { HOUR_MS } from '@/common/base/duration';
 import { Button } from '../ui/button';
@@ -26,9 +26,9 @@ export function MomentDialog({ onMoment, onClose }: MomentDialogProps) {
 
   function submit(event: FormEvent) {
     event.preventDefault();
-    const atMs = Date.parse(text);
+    const { atMs, problem } = readLocalTime(text);
     if (atMs <= shownNowMs()) onMoment(atMs);
-    else setError('Enter a time in the past.');
+    else setError(problem ?? 'Enter a time in the past.');
   }
 
   return (

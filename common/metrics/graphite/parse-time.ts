@@ -1,3 +1,5 @@
+import { calendarTime } from '@/common/base/read-time';
+
 const DAY_SECONDS = 86_400;
 
 /** Graphite matches units by prefix. A month is 30 days and a year 365. */
@@ -48,7 +50,7 @@ export function parseTime(text: string, nowSeconds: number): number | undefined 
 
 /** @returns undefined for 31 February */
 function dateOf(found: RegExpExecArray): number | undefined {
-  const [hour, minute, year, month, day] = found.slice(1).map((part) => Number(part ?? 0));
-  const date = new Date(Date.UTC(year ?? 0, (month ?? 0) - 1, day, hour, minute));
-  return date.getUTCDate() === day ? date.getTime() / 1_000 : undefined;
+  const [hour = 0, minute = 0, ...date] = found.slice(1).map((part) => Number(part ?? 0));
+  const { atMs, problem } = calendarTime([...date, hour, minute]);
+  return problem === undefined ? atMs / 1_000 : undefined;
 }

@@ -1,5 +1,6 @@
 import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
+import { requireTime } from '@/common/base/read-time';
 import { parsePromDuration } from './durations';
 import type { InstantOutcome, Steps } from './evaluate-query';
 import { matrixText, numberText } from './matrix-text';
@@ -131,7 +132,9 @@ function timeOf(given: URLSearchParams, name: string, fallbackMs?: number): numb
   const text = given.get(name) ?? '';
   if (text === '' && fallbackMs !== undefined) return fallbackMs;
   const isDate = /^\d{4}-\d\d-\d\dT/.test(text);
-  const timeMs = isDate ? Date.parse(text) : Math.round(Number(text || 'none') * 1_000);
+  const timeMs = isDate
+    ? requireTime(name, text, 'UTC')
+    : Math.round(Number(text || 'none') * 1_000);
   if (Number.isSafeInteger(timeMs) && timeMs >= 0) return timeMs;
   throw new AppError('INVALID', `Expected ${name} in Unix seconds, or as 2026-12-24T18:30:00Z.`);
 }

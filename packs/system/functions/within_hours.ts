@@ -1,3 +1,6 @@
+import { MINUTE_MS } from '@/common/base/duration';
+import { isMisreadTimeZone, localTimeZone, timeZoneProblem } from '@/common/base/time-zone';
+import { wallTimeOf } from '@/common/base/zoned-time';
 import { definePackFunction } from '@/common/expression/pack-function';
 
 const DAY_MINUTES = 24 * 60;
@@ -39,16 +42,7 @@ function minutesOf(text: string): number {
 }
 
 function minutesAt(wallMs: number, zone: string): number {
-  try {
-    const parts = new Intl.DateTimeFormat('en-GB', {
-      hour: '2-digit',
-      minute: '2-digit',
-      hourCycle: 'h23',
-      ...(zone === '' ? {} : { timeZone: zone }),
-    }).format(wallMs);
-    const [hours = '', minutes = ''] = parts.split(':');
-    return Number(hours) * 60 + Number(minutes);
-  } catch {
-    throw new Error(`unknown time zone ${zone.slice(0, 60)}`);
-  }
+  // A check has no place for a warning, and one that works with EST must keep running.
+  if (zone !== '' && isMisreadTimeZone(zone)) throw new Error(timeZoneProblem(zone));
+  return Math.floor(wallTimeOf(wallMs, zone || localTimeZone()) / MINUTE_MS) % DAY_MINUTES;
 }

@@ -1,6 +1,9 @@
 import { z } from 'zod';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { formatDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
+import { requireTime } from '@/common/base/read-time';
+import { localTimeZone, requireTimeZone } from '@/common/base/time-zone';
 import type { ValuesOf } from '@/common/node/cli/command';
 import { frozenBy, type RolloutPolicy } from '@/common/packs/rollout-policy';
 import type { LocationOptions } from '../cli-locations';
@@ -14,17 +17,12 @@ type FreezeOptions = ValuesOf<typeof FREEZE_OPTIONS>;
 const FREEZE_OPTIONS = {
   ...SERVER_OPTIONS,
   for: duration('Duration.'),
-  from: z
-    .string()
-    .transform(Date.parse)
-    .pipe(z.number('expected a time such as 2026-12-24T12:00Z'))
-    .meta({
-      placeholder: 'time',
-      description: 'Start time, such as 2026-12-24T12:00Z. Default: now.',
-    })
-    .optional(),
+  from: text('time', 'Start time, such as 2026-12-24T12:00Z. Default: now.').optional(),
   rule: text('rule', 'Recurrence rule, such as FREQ=WEEKLY;BYDAY=FR.').optional(),
-  timeZone: text('zone', 'Time zone of the recurrence. Default: UTC.').default('UTC'),
+  timeZone: text(
+    'zone',
+    'Time zone of the start and the recurrence. Default: local for a start with a time, otherwise UTC.',
+  ).optional(),
 };
 
 export const POLICY_COMMANDS = [
@@ -78,9 +76,12 @@ function frozen(
   { from, for: durationMs, rule, timeZone }: FreezeOptions,
   nowMs: number,
 ): RolloutPolicy {
-  const recurrence = rule === undefined ? null : { rule, timeZone };
+  if (timeZone !== undefined) requireTimeZone(timeZone);
+  const recurrence = rule === undefined ? null : { rule, timeZone: timeZone ?? 'UTC' };
+  const startZone = timeZone ?? (from?.includes(':') ? localTimeZone() : 'UTC');
+  const startsMs = from === undefined ? nowMs : requireTime('--from', from, startZone);
   const others = before.freezes.filter((each) => each.name !== name);
-  const freeze = { name, startsMs: from ?? nowMs, durationMs, recurrence };
+  const freeze = { name, startsMs, durationMs, recurrence };
   return { ...before, freezes: [...others, freeze] };
 }
 
@@ -111,4 +112,6 @@ async function show({ client, clock, out }: CliTools, options: Options): Promise
       recurrence === null ? 'never' : `${recurrence.rule}, ${recurrence.timeZone}`,
     ]),
   );
+  for (const { name, recurrence } of freezes)
+    for (const warning of recurrenceWarnings(recurrence)) out.error(`Warning: ${name}: ${warning}`);
 }

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
 import { AppError } from '@/common/base/errors';
-import { isSkippedWallTime, momentOf } from '@/common/base/zoned-time';
+import { requireTime } from '@/common/base/read-time';
+import { requireTimeZone } from '@/common/base/time-zone';
 import { selectionOf } from '@/common/fleet/patch';
 import type { ValuesOf } from '@/common/node/cli/command';
 import {
@@ -88,6 +89,7 @@ function windowOf(
   { for: durationMs, from, repeat, timeZone }: Given,
   nowMs: number,
 ): PatchPlan['window'] {
+  requireTimeZone(timeZone);
   if (durationMs === undefined) {
     if (from === undefined && repeat === undefined) return null;
     throw new AppError('INVALID', 'A window needs its length, such as --for 4h.');
@@ -95,13 +97,5 @@ function windowOf(
   const presets: Readonly<Record<string, string>> = RECURRENCE_PRESETS;
   const recurrence = repeat === undefined ? null : { rule: presets[repeat] ?? repeat, timeZone };
   if (from === undefined) return { startsMs: nowMs, durationMs, recurrence };
-  const [, day, time] = /^(\d{4}-\d{2}-\d{2})[ T](\d{2}:\d{2})$/.exec(from.trim()) ?? [];
-  const wallMs = Date.parse(`${day}T${time}Z`);
-  const isReal = !Number.isNaN(wallMs) && new Date(wallMs).toISOString().startsWith(`${day}T`);
-  if (!isReal || isSkippedWallTime(wallMs, timeZone))
-    throw new AppError(
-      'INVALID',
-      `--from: expected a time that exists in ${timeZone}, such as "2027-01-03 22:00".`,
-    );
-  return { startsMs: momentOf(wallMs, timeZone), durationMs, recurrence };
+  return { startsMs: requireTime('--from', from, timeZone), durationMs, recurrence };
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { AppError } from '@/common/base/errors';
 import { shownCounts } from '@/common/patching/patch-gaps';
 import { isActive, outlookOf } from '@/common/patching/patch-halt';
@@ -215,6 +216,8 @@ function print(view: PatchRunView, out: CliTools['out']): void {
     for (const text of hosts.flatMap((host) => outlookOf(host) ?? [])) out.line(text);
   if (nextMs !== null && plan.window !== null)
     out.line(`Next window: ${new Date(nextMs).toISOString()}, ${windowText(plan.window)}.`);
+  for (const warning of recurrenceWarnings(plan.window?.recurrence))
+    out.error(`Warning: ${warning}`);
   if (hosts.length === 0) return;
   out.table(
     ['wave', 'host', 'status', 'detail'],

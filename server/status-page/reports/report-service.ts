@@ -3,6 +3,7 @@ import type { SilenceSpan } from '@/common/alerting/engine/silence-calendar';
 import { chunked } from '@/common/base/chunked';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import { requireTimeZone } from '@/common/base/time-zone';
 import { momentOf } from '@/common/base/zoned-time';
 import { availabilityBetween, availablePercent } from '@/common/monitoring/availability';
 import {
@@ -54,6 +55,7 @@ export function createReportService(deps: ReportServiceDeps): ReportService {
   return {
     async availability(query) {
       const { timeZone } = query;
+      requireTimeZone(timeZone);
       const nowMs = Math.floor(deps.clock.wallMs());
       const { month, startMs, endMs } = calendarMonth(query, nowMs);
       const period = { startMs, endMs: Math.min(endMs, nowMs) };

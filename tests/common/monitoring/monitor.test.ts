@@ -35,7 +35,7 @@ test.each([
   ['type: heartbeat', /either period or schedule/],
   ['type: heartbeat\nschedule: 61 * * * *', /expected a cron schedule/],
   ['type: heartbeat\nschedule: 0 0 30 2 *', /never runs/],
-  ['type: heartbeat\nperiod: 1h\ntimezone: Mars', /expected a time zone/],
+  ['type: heartbeat\nperiod: 1h\ntimezone: Mars', /unknown time zone "Mars"; expected a name/],
 ])('an invalid monitor is refused with the reason: %j', (text, error) => {
   expect(() => parseMonitorFile(PATH, text)).toThrow(error);
 });

@@ -188,7 +188,7 @@ describe('a target of http', () => {
     ['https://shop/ follow=many', /follow=many: expected yes or no/],
     ['https://shop/ follow=21', /follow=21: expected a whole number from 1 to 20/],
     ['https://shop/ verify=maybe', /expected yes or no/],
-    ['https://shop/ timeout=1h', /at most 8s/],
+    ['https://shop/ timeout=1h', /at most 60s/],
   ])('%s is refused', (text, sentence) => {
     expect(() => readHttpTargets([text], 0, context)).toThrow(sentence);
     expect(() => readHttpTargets([text], 0, context)).toThrow(

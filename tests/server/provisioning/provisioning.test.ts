@@ -60,6 +60,19 @@ test('a dry run predicts the changes, which are audited and made only once', asy
   expect(JSON.stringify([plan, await exported(), await auditLog()])).not.toContain('hunter2');
 });
 
+test('an ambiguous time zone is refused, unless it is already stored', async () => {
+  const ambiguous = EXAMPLE.replace('Europe/Paris', 'BST');
+  await expect(apply(ambiguous)).rejects.toThrow(/^a.yaml:\d+: Ambiguous .* Europe\/London/);
+  await apply(EXAMPLE.replace('Europe/Paris', 'Asia/Dhaka'));
+  await server.database.query(
+    `UPDATE "AlertSilence" SET silence = replace(silence::text, 'Asia/Dhaka', 'BST')::jsonb`,
+  );
+  expect(await apply(ambiguous)).toMatchObject({
+    changes: [],
+    warnings: expect.arrayContaining([expect.stringContaining('Ambiguous time zone "BST"')]),
+  });
+});
+
 test('concurrent applies create each entry once', async () => {
   expect((await Promise.all([actions(EXAMPLE), actions(EXAMPLE)])).flat()).toHaveLength(6);
 });
@@ -183,7 +196,7 @@ test.each([
   ['15m', '2d', '21: routes[0].steps[1].after: expected a duration'],
   ['[On call]', '[On cal]', '22: Channel “On cal” not found'],
   ['match: { checks: [monitors.shop] }', '', '28: silences[0].match: required'],
-  ['01-04 02:00', '02-30 02:00', '31: silences[0].start: expected a local time'],
+  ['01-04 02:00', '02-30 02:00', '31: silences[0].start: day 30 does not exist'],
   ['02:00', '02:00+01:00', '31: silences[0].start: expected a local time'],
   ['01-04 02:00', '03-29 02:30', '31: Daylight saving time skips'],
   ['Europe/Paris', 'Paris', '32: Unknown time zone'],

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { formatDuration } from '@/common/base/duration';
+import { localTimeZone } from '@/common/base/time-zone';
 import { openAlertClient, type SilenceRequest } from '../../alert-client';
 import { defineCommand } from '../../define-command';
 import { durationOption } from '../../duration-option';
@@ -37,7 +38,7 @@ export default defineCommand({
       ),
     timeZone: z
       .string()
-      .default(() => new Intl.DateTimeFormat().resolvedOptions().timeZone)
+      .default(localTimeZone)
       .describe('Time zone, such as Europe/Paris. Default: local.'),
     unplanned: z
       .boolean()

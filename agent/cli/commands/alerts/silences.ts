@@ -1,3 +1,4 @@
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { formatAgo } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
 import { openAlertClient } from '../../alert-client';
@@ -39,6 +40,9 @@ export default defineCommand({
           reason,
         ]),
       });
+      for (const { id, recurrence } of rows)
+        for (const warning of recurrenceWarnings(recurrence))
+          out.error(`Warning: ${id}: ${warning}`);
     }
     return 0;
   },

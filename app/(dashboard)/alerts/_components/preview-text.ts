@@ -1,6 +1,7 @@
 import type { SilencePreview } from '@/common/alerting/silence-view';
 import { formatPlural } from '@/common/base/format';
-import { isTimeZone, spanText } from './span-text';
+import { isKnownTimeZone } from '@/common/base/time-zone';
+import { spanText } from './span-text';
 
 /**
  * Summarises the current problems that a silence suppresses. A future silence suppresses none yet.
@@ -26,7 +27,7 @@ export function effectText(
 export function windowText({ windows }: SilencePreview, timeZone: string | undefined): string {
   if (windows.length === 0) return 'This silence would never be active.';
   // A partly typed time zone may be invalid.
-  const zone = timeZone !== undefined && isTimeZone(timeZone) ? timeZone : undefined;
+  const zone = timeZone !== undefined && isKnownTimeZone(timeZone) ? timeZone : undefined;
   const spans = windows.map(({ startMs, endMs }) => spanText(startMs, endMs, zone)).join('; ');
   const more = windows.length > 1 ? ' …' : '';
   return `Active ${spans}${more}${zone === undefined ? '' : ` (${zone})`}`;

@@ -3,7 +3,7 @@ import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
 import { type SilenceEdit, silenceEdit } from '@/common/alerting/silence';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
-import { isSkippedWallTime, momentOf } from '@/common/base/zoned-time';
+import { readTime } from '@/common/base/read-time';
 import { ITEMS_EXPECTED, itemsOf, namesOf, ROLES_EXPECTED } from './matcher-text';
 
 export const REPEATS = [
@@ -99,7 +99,8 @@ export function silenceOf(
   });
   if (read.success) return { edit: read.data, errors: {} };
   const wrong = read.error.issues.map(({ path }) => path.join('.'));
-  const errors = FAULTS.filter(({ path }) => wrong.some((one) => one.startsWith(path)));
+  const start: FieldError = { path: 'startsMs', field: 'starts', words: startProblem(fields) };
+  const errors = [...FAULTS, start].filter(({ path }) => wrong.some((one) => one.startsWith(path)));
   return {
     edit: undefined,
     errors: Object.fromEntries(errors.map(({ field, words }) => [field, words])),
@@ -133,12 +134,6 @@ const FAULTS: readonly FieldError[] = [
     path: 'matcher.checks',
     field: 'checks',
     words: 'Enter checks such as linux.memory, or linux.* for all checks in a pack.',
-  },
-  {
-    path: 'startsMs',
-    field: 'starts',
-    words:
-      'Enter a valid date, time and time zone. A recurring silence cannot start in an hour skipped by daylight saving time.',
   },
   {
     path: 'durationMs',
@@ -185,19 +180,14 @@ function matcherOf({
   };
 }
 
-export function startOf(
-  { starts, timeZone, repeat }: TimeFields,
-  nowMs: number,
-): number | undefined {
+export function startOf({ starts, timeZone }: TimeFields, nowMs: number): number | undefined {
   if (starts === '') return nowMs;
-  const wallMs = Date.parse(`${starts}Z`);
-  if (Number.isNaN(wallMs)) return undefined;
-  const zone = timeZone.trim();
-  try {
-    return repeat !== 'never' && isSkippedWallTime(wallMs, zone)
-      ? undefined
-      : momentOf(wallMs, zone);
-  } catch {
-    return undefined;
-  }
+  const { atMs, problem } = readTime(starts, timeZone.trim());
+  return problem === undefined ? atMs : undefined;
+}
+
+/** Why `startOf` has no result. */
+export function startProblem({ starts, timeZone }: TimeFields): string {
+  const { problem = 'expected a date after 1970' } = readTime(starts, timeZone.trim());
+  return `Invalid start: ${problem}.`;
 }

@@ -15,16 +15,6 @@ export function momentText(atMs: number, timeZone?: string): string {
   return `${day.format(atMs).replace(',', '')} ${time.format(atMs)}`;
 }
 
-/** Whether the name is a valid time zone, such as `Europe/Paris` or `UTC`. */
-export function isTimeZone(name: string): boolean {
-  try {
-    Intl.DateTimeFormat('en', { timeZone: name });
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 interface Formats {
   readonly day: Intl.DateTimeFormat;
   readonly time: Intl.DateTimeFormat;

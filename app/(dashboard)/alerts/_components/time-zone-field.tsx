@@ -1,6 +1,6 @@
 import { useId } from 'react';
 import { TextField } from '@/app/_components/ui/text-field';
-import { isTimeZone } from './span-text';
+import { timeZoneWarnings } from '@/common/base/time-zone';
 
 interface TimeZoneFieldProps {
   readonly name: string;
@@ -36,5 +36,5 @@ export function TimeZoneField({ name, value, error, onChange }: TimeZoneFieldPro
 }
 
 function zoneError(zone: string): string | undefined {
-  return isTimeZone(zone.trim()) ? undefined : 'Enter a time zone such as Europe/Paris or UTC.';
+  return timeZoneWarnings(zone.trim())[0];
 }

@@ -1,6 +1,11 @@
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 import { PARALLEL_MAX, type PatchPlan, patchPlan } from '@/common/patching/patch-run';
-import { recurrenceOf, type SilenceFields, startOf } from '../../alerts/_components/silence-form';
+import {
+  recurrenceOf,
+  type SilenceFields,
+  startOf,
+  startProblem,
+} from '../../alerts/_components/silence-form';
 
 export const KINDS = [
   { value: 'security', label: 'Security updates' },
@@ -63,7 +68,7 @@ const ERRORS: readonly (readonly [path: string, field: keyof PatchFields, text?:
   ['holdMs', 'hold', `Enter ${DURATION_FORM}, from one second to one hour.`],
   ['timeoutMs', 'timeout', `Enter ${DURATION_FORM}, from 10 seconds to 6 hours.`],
   ['installTimeoutMs', 'installTimeout', `Enter ${DURATION_FORM}, from 10 seconds to 12 hours.`],
-  ['window.startsMs', 'starts', 'Enter a date and time that exist in this time zone.'],
+  ['window.startsMs', 'starts'],
   ['window.durationMs', 'duration', `Enter ${DURATION_FORM}, from one minute to 90 days.`],
   ['window', 'rule'],
 ];
@@ -100,7 +105,7 @@ export function planOf(
   const errors = (error?.issues ?? []).map(({ path, message }) => {
     const [, field = 'targets', text = message] =
       ERRORS.find(([at]) => path.join('.').startsWith(at)) ?? [];
-    return [field, text];
+    return [field, field === 'starts' ? startProblem(fields) : text];
   });
   return { plan: data, errors: Object.fromEntries(errors) };
 }

@@ -8,9 +8,11 @@ import { ExactTime } from '@/app/_components/ui/exact-time';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Skeleton } from '@/app/_components/ui/skeleton';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { shownCounts } from '@/common/patching/patch-gaps';
 import { outlookOf } from '@/common/patching/patch-halt';
 import {
@@ -105,6 +107,7 @@ function Summary({ run }: { run: PatchRunView }): ReactElement {
           Next window: <ExactTime atMs={nextMs} />, {windowText(plan.window)}.
         </p>
       )}
+      <WarningList warnings={recurrenceWarnings(plan.window?.recurrence)} />
     </div>
   );
 }

@@ -5,7 +5,9 @@ import { Button } from '@/app/_components/ui/button';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { cx } from '@/app/_lib/cx';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import type { SilenceRow } from '@/common/alerting/silence-view';
 import { formatPlural } from '@/common/base/format';
 import { LocalTime } from '../../_components/local-time';
@@ -142,6 +144,7 @@ function When({
           recurring ({recurrence.timeZone})
         </p>
       )}
+      <WarningList warnings={recurrenceWarnings(recurrence)} />
     </>
   );
 }

@@ -6,8 +6,10 @@ import { Card } from '@/app/_components/ui/card';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { FormError } from '@/app/_components/ui/form-error';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { frozenBy, type RolloutPolicy } from '@/common/packs/rollout-policy';
 import { LocalTime } from '../../../alerts/_components/local-time';
 import { FreezeDialog } from './freeze-dialog';
@@ -111,6 +113,7 @@ function Freezes({ freezes, onRemove }: FreezesProps) {
               {recurrence !== null && (
                 <span className="block font-mono text-small text-ink-3">{recurrence.rule}</span>
               )}
+              <WarningList warnings={recurrenceWarnings(recurrence)} />
             </Td>
             {onRemove !== undefined && (
               <Td numeric>

@@ -3,6 +3,7 @@ import { DEFAULT_GROUP_WAIT_MS } from '@/common/alerting/alert-route';
 import type { RouteHours } from '@/common/alerting/route-hours';
 import { type RouteEdit, type RouteRow, routeEdit } from '@/common/alerting/route-view';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
+import { timeZoneProblem } from '@/common/base/time-zone';
 import { durationText } from '../../../alerts/_components/duration-text';
 import {
   ITEMS_EXPECTED,
@@ -10,7 +11,6 @@ import {
   namesOf,
   ROLES_EXPECTED,
 } from '../../../alerts/_components/matcher-text';
-import { isTimeZone } from '../../../alerts/_components/span-text';
 
 /** Form values as typed. */
 export interface RouteFields {
@@ -111,7 +111,7 @@ export function routeOf(
 }
 
 function isPlaced(hours: RouteHours | null): boolean {
-  return hours === null || isTimeZone(hours.timeZone.trim());
+  return hours === null || timeZoneProblem(hours.timeZone.trim()) === undefined;
 }
 
 /** @param wrong paths of the invalid fields */

@@ -6,6 +6,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { ChannelRow } from '@/common/alerting/channel';
 import { hoursText } from '@/common/alerting/route-hours';
 import type { RouteRow } from '@/common/alerting/route-view';
+import { timeZoneWarnings } from '@/common/base/time-zone';
 import { matcherText } from '../../../alerts/_components/matcher-text';
 import { matchingText, stepText } from './prepare-routes';
 
@@ -38,6 +39,7 @@ export function RouteItem({ route, channels, index, count, onAction, onMove }: R
         )}
         <WarningList warnings={unmatched.data ?? []} />
         {hours !== null && <p className="text-ink-2">{hoursText(hours)}</p>}
+        <WarningList warnings={timeZoneWarnings(hours?.timeZone)} />
         <p className="text-small text-ink-3 first-letter:uppercase">
           {matchingText(matching)}
           {goesOn && '; continues to later routes'}

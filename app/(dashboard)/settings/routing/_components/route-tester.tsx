@@ -3,6 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { TextField } from '@/app/_components/ui/text-field';
+import { readLocalTime } from '@/app/_lib/local-time';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { IncidentRow } from '@/common/alerting/incident';
@@ -21,7 +22,7 @@ export function RouteTester({ route }: RouteTesterProps) {
   const [alert, setAlert] = useState<IncidentRow>();
   /** `2026-11-22T03:00` in the browser's time zone; empty for now. */
   const [at, setAt] = useState('');
-  const atMs = Date.parse(at);
+  const { atMs, problem } = readLocalTime(at);
   const request = {
     incidentId: alert?.id ?? '0',
     ...(route !== undefined && { route }),
@@ -50,6 +51,7 @@ export function RouteTester({ route }: RouteTesterProps) {
           type="datetime-local"
           value={at}
           hint="Default: now."
+          error={at === '' ? undefined : problem}
           onChange={({ target }) => setAt(target.value)}
         />
       </div>

@@ -6,6 +6,7 @@ import { Button } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
+import { readLocalTime } from '@/app/_lib/local-time';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import { MINUTE_MS } from '@/common/base/duration';
@@ -36,7 +37,7 @@ export function NodeProcesses({
     ),
   );
   const pick = (text: string) => {
-    const pickedMs = new Date(text).getTime();
+    const pickedMs = readLocalTime(text).atMs;
     // The end of the chosen minute, so that its own sample is included.
     if (pickedMs > 0) void setAtMs(pickedMs + MINUTE_MS - 1);
   };

@@ -1,0 +1,85 @@
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
+import { readTime } from '@/common/base/read-time';
+import { timeZoneProblem } from '@/common/base/time-zone';
+import { enteredMonitor, monitorDefinition } from '@/common/monitoring/monitor';
+import { validateText } from '@/common/packs/validate-text';
+
+test.runIf(process.platform === 'linux').each([
+  ['2027-01-03 22:00', 'Europe/Paris'],
+  ['2027-1-3 2:00', 'UTC'],
+  ['2027/07/03', 'America/New_York'],
+  ['2027-07-03T02:00:30.5', 'Asia/Kathmandu'],
+  ['2027-07-03T02:00Z', 'Europe/Paris'],
+  ['2027-07-03 02:00:00 -0330', 'UTC'],
+  ['2027-07-03T02:00+05:45', 'UTC'],
+  ['2027-07-03 12:30 am', 'UTC'],
+  ['Dec 24, 2027 6:30 PM', 'Europe/London'],
+  ['Fri, 24 Dec 2027 12:00:00 GMT', 'Asia/Tokyo'],
+  ['Fri Dec 24 12:00:00 UTC 2027', 'Asia/Tokyo'],
+  ['2028-02-29 02:00', 'UTC'],
+  ['2027-02-29 02:00', 'UTC'],
+  ['2037-04-31 02:00', 'UTC'],
+  ['2027-13-01 02:00', 'UTC'],
+  ['2027-01-00 02:00', 'UTC'],
+  ['2027-01-03 24:30', 'UTC'],
+  ['2027-01-03 22:60', 'UTC'],
+  ['2027-01-03 13:00 pm', 'UTC'],
+  ['2024-03-31 02:30', 'Europe/Paris'],
+  ['2024-03-31 03:00', 'Europe/Paris'],
+  ['2024-10-06 02:15', 'Australia/Lord_Howe'],
+  ['2024-09-08 00:00', 'America/Santiago'],
+  ['2011-12-30 12:00', 'Pacific/Apia'],
+])('%s in %s is read or refused as by GNU date', (text, zone) => {
+  const env = { PATH: process.env.PATH, TZ: zone };
+  const { status, stdout } = spawnSync('date', ['-d', text, '+%s%3N'], { env });
+  expect(readTime(text, zone).atMs).toBe(status === 0 ? Number(stdout) : Number.NaN);
+});
+
+test.each([
+  ['2037-04-31 02:00', /last day is 2037-04-30/],
+  ['2027-03-28 02:30', /does not exist in Europe\/Paris .* 2027-03-28 03:30/],
+  ['2027-07-03 02:00 BST', /Europe\/London/],
+  ['03/04/2027 02:00', /such as "2027-01-03 22:00"/],
+])('%s is refused with a suggestion', (text, problem) => {
+  expect(readTime(text, 'Europe/Paris').problem).toMatch(problem);
+});
+
+test.each([
+  ['BST', 'Europe/London'],
+  ['ist', 'Europe/Dublin'],
+  ['EST', 'America/New_York'],
+  ['CST', 'Asia/Shanghai'],
+  ['AST', 'America/Halifax'],
+  ['CEST', 'Europe/Paris'],
+  ['PDT', 'America/Los_Angeles'],
+  ['+02:00', 'Etc/GMT-2'],
+  ['UTC-5', 'Etc/GMT+5'],
+  ['New York', 'America/New_York'],
+  ['Europe/Londn', 'Europe/London'],
+])('the zone %s is refused in favour of %s', (name, suggestion) => {
+  expect(timeZoneProblem(name)).toContain(suggestion);
+});
+
+test.each(['UTC', 'utc', 'GMT', 'CET', 'Asia/Kolkata', 'US/Eastern', 'EST5EDT', 'Etc/GMT+5'])(
+  'the zone %s is accepted',
+  (name) => expect(timeZoneProblem(name)).toBeUndefined(),
+);
+
+test('a recurrence that ends on an impossible date has a warning', () => {
+  const until = (date: string) =>
+    recurrenceWarnings({ rule: `FREQ=DAILY;UNTIL=${date}`, timeZone: 'UTC' });
+  expect(until('20270430T220000Z')).toEqual([]);
+  expect(until('20270431')).toEqual([expect.stringContaining('2027-04-30')]);
+});
+
+test('a heartbeat in an ambiguous zone is refused, but a stored one loads and can be paused', () => {
+  const heartbeat = { type: 'heartbeat', schedule: '0 3 * * *', timezone: 'BST' };
+  expect(enteredMonitor.safeParse(heartbeat).error?.message).toContain('Europe/London');
+  expect(monitorDefinition.parse(heartbeat)).toMatchObject(heartbeat);
+  const text = JSON.stringify({ ...heartbeat, paused: true });
+  const change = { path: 'monitors/targets/job.yaml', text };
+  expect(() => validateText(change, 'global')).toThrow(/Europe\/London/);
+  expect(() => validateText(change, 'global', JSON.stringify(heartbeat))).not.toThrow();
+});
