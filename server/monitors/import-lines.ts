@@ -34,6 +34,15 @@ export function importLines(pasted: string): ImportLine[] {
   const [first] = lines;
   if (first !== undefined && CSV_HEADER.test(first.content.slice(0, 1_000)))
     return csvLines(text, first);
+  const header = lines
+    .slice(0, 10)
+    .find(({ content }) => /[,;\t]/.test(content) && CSV_HEADER.test(content.slice(0, 1_000)));
+  if (first !== undefined && header !== undefined) {
+    const fields = (): never => {
+      throw new Error(`the header row must come first; remove the lines above line ${header.line}`);
+    };
+    return [{ line: first.line, fields }];
+  }
   return lines.map(({ content, line }) => ({ line, fields: () => lineFields(content) }));
 }
 

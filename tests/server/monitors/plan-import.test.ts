@@ -52,6 +52,7 @@ test.each([
   ['https://me:hush@a.example', 1, /credentials/],
   ['a.example\na.example contains=ok', 2, /contains differs from the monitor a-example/],
   ['name,url\nA,a.example,extra', 2, /expected 2 columns/],
+  ['Our sites\n\nname,url\nA,a.example', 1, /above line 3/],
   ['name,url,owner\nA,a.example,ops', 2, /has no owner/],
   ['url,json\na.example,"a=1\nb=2"\nb.example,c<', 4, /expected an assertion/],
   ['name,url\nA,a.example\n"B,b.example\nC,c.example', 3, /quotes/],
