@@ -42,14 +42,12 @@ export function readSignal({ suffix, query, body }: HeartbeatRequest): Heartbeat
   if (suffix !== '' && path === undefined) return undefined;
   // A script may append `?…` or `/fail` to a URL that already has a query.
   const parameters = formFields(query.replace(/[?;]/g, '&'));
-  const appended = /\/(fail|start|log)$|(?:=|^rid=[^&]*)\/(-?\d+)$/.exec(query);
-  const inUrl = [path, appended ? (wordVote(appended[1]) ?? exitCodeVote(appended[2])) : undefined];
-  const urlVotes = [...inUrl, ...parameters.map((field) => voteOf(field, parameters))];
+  const urlVotes = [path, appendedVote(query), ...votesOf(parameters)];
   const fields = urlVotes.includes('log') || urlVotes.includes('start') ? [] : bodyFields(body);
   // Beside an outcome in the URL, a body is usually the job's output.
   const bodyVotes = urlVotes.includes('success')
     ? fields.map((field) => (valueVote(field) === 'failure' ? 'failure' : undefined))
-    : fields.map((field) => voteOf(field, fields));
+    : votesOf(fields);
   return signalOf([...urlVotes, ...bodyVotes], [...parameters, ...fields]);
 }
 
@@ -69,17 +67,32 @@ function signalOf(votes: readonly Vote[], fields: readonly Field[]): HeartbeatSi
   return { kind, message: '' };
 }
 
-function voteOf(field: Field, all: readonly Field[]): Vote {
-  const [name, value] = field;
-  if (/^(?:errors?|fail|failed|failure)$/.test(name)) {
-    // Gatus ignores the error of a successful result.
-    if (all.some((one) => one.join('=') === 'success=true')) return undefined;
-    const isNone = /^(?:0|false|no|none|null|\[\]|\{\})$/i.test(value);
-    return isNone || (value === '' && name !== 'fail') ? undefined : 'failure';
-  }
-  const vote = valueVote(field);
-  const isRepeated = vote === 'success' && all.filter(([other]) => other === name).length > 1;
-  return isRepeated ? 'unclear' : vote;
+/** A suffix at the end of the query, unless it may be part of a value such as `3/5`. */
+function appendedVote(query: string): Vote {
+  const last = query.slice(query.lastIndexOf('&') + 1);
+  const [, suffix] = /\/(fail|start|log|-?\d+)$/.exec(last) ?? [];
+  const isAppended =
+    suffix === 'fail' || /^(?:ping|rid|duration|create)=|=(?:OK)?\/[^/]*$/i.test(last);
+  return isAppended ? (wordVote(suffix) ?? exitCodeVote(suffix)) : undefined;
+}
+
+function votesOf(fields: readonly Field[]): Vote[] {
+  // Gatus ignores the error of a successful result.
+  const ignoresErrors = fields.some((field) => field.join('=') === 'success=true');
+  const seen = new Set<string>();
+  return fields.map(([name, value]) => {
+    if (/^(?:errors?|fail|failed|failure)$/.test(name))
+      return ignoresErrors ? undefined : errorVote([name, value]);
+    const vote = valueVote([name, value]);
+    const isRepeated = vote === 'success' && seen.has(name);
+    seen.add(name);
+    return isRepeated ? 'unclear' : vote;
+  });
+}
+
+function errorVote([name, value]: Field): Vote {
+  const isNone = /^(?:0|false|no|none|null|\[\]|\{\})$/i.test(value);
+  return isNone || (value === '' && name !== 'fail') ? undefined : 'failure';
 }
 
 function valueVote([name, value]: Field): Vote {

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { decodeText } from '@/common/base/decode-text';
 
 const HEAD_BYTES = 4_096;
@@ -8,5 +9,6 @@ export function decodeBody(bytes: Buffer, contentType: string): string {
   return decodeText(bytes, [
     /;\s*charset\s*=\s*["']?([\w:.-]+)/i.exec(contentType)?.[1],
     /<(?:meta\s[^>]*charset|\?xml\s[^>]*encoding)\s*=\s*["']?([\w:.-]+)/i.exec(head)?.[1],
+    isUtf8(bytes) ? 'utf-8' : 'windows-1252',
   ]);
 }

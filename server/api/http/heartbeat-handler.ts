@@ -50,5 +50,5 @@ async function bodyStart(request: IncomingMessage): Promise<string> {
     if (sizeBytes < BODY_BYTES_MAX) parts.push(part);
     sizeBytes += part.length;
   }
-  return decodeText(Buffer.concat(parts, Math.min(sizeBytes, BODY_BYTES_MAX)));
+  return decodeText(Buffer.concat(parts, Math.min(sizeBytes, BODY_BYTES_MAX)), ['utf-8']);
 }

@@ -124,6 +124,7 @@ test.each<readonly [string, string | FormData]>([
   ['?status=up&msg=OK&ping=/1', ''],
   ['?msg=a&amp;status=down', ''],
   ['?rid=1/fail', ''],
+  ['?status=up&msg=OK/1', ''],
   ['/0?status=down', ''],
   ['/fail?status=up', ''],
   ['?success=false&error=', ''],
@@ -147,6 +148,7 @@ test.each<readonly [string, string | FormData]>([
 test.each<readonly [string, string]>([
   ['?status=up&msg=OK&ping=', ''],
   ['?status=up&msg=copied%203/5', ''],
+  ['?status=up&msg=rotated+/var/log', ''],
   ['?success=true&error=&duration=10s', ''],
   ['?rid=728b3763-ea80-4113-9fc0-f49b3adf226a&create=1', ''],
   ['', 'error: one file changed\nstatus=failed for 0 files\ndone'],
