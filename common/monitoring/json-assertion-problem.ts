@@ -13,7 +13,7 @@ const FOREIGN_PATHS: readonly (readonly [RegExp, string])[] = [
   ],
   [/\[\]/, 'expected an index or * in the brackets, such as items[*].status'],
   [
-    /\[(?:\s*[@$][.[]|[^\]]*[=<>]|[-\d:]*(?:\+|\d\.)\d|[-\d]*:[-\d]*:[a-z]|\d{16})/,
+    /\[(?:\s*[@$][.[]|[^\]]*[=<>]|[-\d:]*(?:\+|\d\.)\d|[-\d]*:[-\d]*:[a-z])/,
     "expected an index, a slice or a filter such as [?@.name=='db'] in the brackets",
   ],
   [/\[\s*\(/, 'expected an index or a filter in the brackets; the last entry is items[-1]'],
@@ -39,7 +39,7 @@ function problemOf({ place, query, comparison }: JsonAssertion): string | undefi
   const unquoted = place.replace(/(?<=^|[.[(,=\s])(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')/g, '_');
   if (unquoted.split('[').length !== unquoted.split(']').length || /(?:^|\.)["']/.test(unquoted))
     return 'expected a closing bracket or quote';
-  const keys = unquoted.replace(/\[\s*\?.*\]/s, '[_]');
+  const keys = unquoted.replace(/\[(?:[^[\]]*,)?\s*\?.*\]/s, '[_]');
   const foreign =
     FOREIGN_PATHS.find(([pattern]) => pattern.test(keys))?.[1] ??
     (comparison === '' && WORD_OPERATOR.test(keys) ? OPERATORS : undefined);

@@ -80,7 +80,7 @@ const anyHop = fc.record({
   location: fc.oneof(
     fc.constantFrom(...ORIGINS).map((origin) => `${origin}/in/page`),
     fc.constantFrom(
-      ...['/top', 'next', './next?a=1&b=%2F', '../up', '/in/../x/./y', '?page=2', '/x#part'],
+      ...['/top', 'next', './next?a=1&b=%2F', '../up', '/in/../x/./y', '?page=2', '/x?a#part'],
       ...['/a b', '/caf\xc3\xa9', '/caf\xe9', '/%7Ea%20b', '/a;b,c', '/in//twice'],
       ...[`//localhost:${other}/x`, `HTTP://127.0.0.1:${plain}`],
     ),
