@@ -1,4 +1,5 @@
 import type { LogLine } from '@/agent/collectors/logs/log-reading';
+import { decodeText } from '@/common/base/decode-text';
 import { logMatcher } from '@/common/monitoring/log-matcher';
 import type { LogWatch } from '@/common/monitoring/watch';
 
@@ -41,7 +42,7 @@ export function lineFilter({ pattern, exclude, ignore_case }: LogWatch): LineFil
   const readings = ({ text, isLegacy }: LogLine): string[] => {
     if (!isLegacy) return [text];
     const bytes = Buffer.from(text, 'latin1');
-    return encodings.map((each) => new TextDecoder(each).decode(bytes));
+    return encodings.map((each) => decodeText(bytes, [each]));
   };
   const match = (line: LogLine): string | undefined => {
     const texts = readings(line);
