@@ -12,6 +12,12 @@ const METRIC = 'opsbro_sample';
 const TIMEOUT_MS = 35_000;
 const RESPONSE_BYTES_MAX = 256_000_000;
 const DETAIL_LENGTH_MAX = 200;
+const ERROR_LENGTH_MAX = 2_000;
+/**
+ * The last clauses of an error about a query limit. Exports report it with HTTP 400, which is also
+ * the status of a wrong path and of failed storage.
+ */
+const LIMIT_ERROR = /[^:]{0,200}-search\.max(?!Concurrent|Queue)[^;"]{0,200}/;
 /** VictoriaMetrics looks up this many alternatives directly. With more, it scans its index. */
 const NAMES_PER_SELECTOR = 20;
 /** Fits the default `-search.maxQueryLen`. */
@@ -181,9 +187,11 @@ export class VictoriaClient {
       });
     if (ok) return text;
     // The cause comes last, after the query.
-    const detail = text.replace(/\s+/g, ' ').trim().slice(-DETAIL_LENGTH_MAX);
-    if (status === 422)
-      throw new AppError('INVALID', `VictoriaMetrics rejected the query: ${detail}`);
+    const end = text.slice(-ERROR_LENGTH_MAX).replace(/\s+/g, ' ').trim();
+    const detail = end.slice(-DETAIL_LENGTH_MAX);
+    const limit = LIMIT_ERROR.exec(end)?.[0].trim();
+    if (status === 422 || (status === 400 && limit !== undefined))
+      throw new AppError('INVALID', `VictoriaMetrics rejected the query: ${limit ?? detail}`);
     // Proxies such as vmauth quote the credentials that they reject.
     const isSafe = authorizationFile === undefined && detail !== '';
     throw unavailable(url, `HTTP ${status}${isSafe ? `: ${detail}` : ''}`);
