@@ -76,6 +76,7 @@ export const SAMPLES = {
   nginx: { dropped_per_second: [3] },
   nut: {
     name: ['rack'],
+    alarm: ['No battery installed!', ''],
     load_percent: [110, 40],
     power: ['is on battery and the battery is low', 'is on mains power'],
   },

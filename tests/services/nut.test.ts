@@ -13,10 +13,10 @@ const EVENTUALLY = { timeout: 60_000, interval: 500 };
 let changes = 0;
 
 /** The driver reloads its file when the modification time changes. */
-function simulate(directory: string, name: string, status: string): void {
+function simulate(directory: string, name: string, status: string, more = ''): void {
   const path = join(directory, `${name}.dev`);
   const values = 'battery.charge: 80\nbattery.runtime: 720\nups.load: 35';
-  writeFileSync(path, `${values}\nups.status: ${status}\n`, { mode: 0o644 });
+  writeFileSync(path, `${values}\nups.status: ${status}\n${more}`, { mode: 0o644 });
   changes += 1;
   utimesSync(path, changes, changes);
 }
@@ -70,7 +70,7 @@ test.runIf(hasPrograms(SERVER, DRIVER, CLIENT))(
     expect(pack.value('ups.rack.runtime')).toBe(upsc('battery.runtime'));
     expect(pack.value('ups.rack.load_percent')).toBe(upsc('ups.load'));
     expect(await pack.verdicts.groups()).toEqual(['nut']);
-    for (const check of ['answers', 'power', 'battery', 'load'])
+    for (const check of ['answers', 'power', 'battery', 'load', 'alarm'])
       expect(await pack.verdicts.check(check)).toMatch(/^ok/);
 
     simulate(server.directory, 'rack', 'OB');
@@ -79,6 +79,10 @@ test.runIf(hasPrograms(SERVER, DRIVER, CLIENT))(
     );
     simulate(server.directory, 'rack', 'OB LB');
     await eventually('power').toMatch(/^critical: UPS rack is on battery and the battery is low/);
+    simulate(server.directory, 'rack', 'OB LB CAL');
+    simulate(server.directory, 'desk', 'ALARM OL', 'ups.alarm: No battery installed!\n');
+    await eventually('power').toMatch(/^ok/);
+    await eventually('alarm').toBe('warning: UPS desk reports an alarm: No battery installed!');
     simulate(server.directory, 'desk', 'OL RB OVER');
     await eventually('battery').toBe('warning: UPS desk needs a new battery');
     expect(await pack.verdicts.check('load')).toBe('critical: UPS desk is overloaded at 35 % load');

@@ -1,10 +1,12 @@
+import { z } from 'zod';
+import type { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { defineCollector } from '@/agent/collectors/define-collector';
 import { exchange } from '@/agent/collectors/network/exchange';
 import { queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { isWholeList, parseUpsNames, parseVariables, type UpsReply } from '../nut-protocol';
-import { type UpsStatus, upsMetrics, upsStatus } from '../ups-status';
+import { isOff, type UpsStatus, upsMetrics, upsStatus } from '../ups-status';
 
 /** Source: `LIST UPS` and `LIST VAR` of the NUT network protocol, which need no login. */
 export default defineCollector({
@@ -20,7 +22,7 @@ export default defineCollector({
     latency_ms: optional(gauge('ms', 'Time to connect and receive the list of UPSes.')),
     count: optional(gauge('count', 'Configured UPSes.')),
     units: optional(
-      fact<UpsStatus[]>('Each UPS: name, status flags, power source and any problem.'),
+      fact<UpsStatus[]>('Each UPS: name, status flags, power source, alarm and any problem.'),
     ),
     ups: optional(
       each(
@@ -53,6 +55,7 @@ export default defineCollector({
           const latencyMs = host.nowMs() - begunMs;
           const replies: [name: string, reply: UpsReply][] = [];
           for (const name of names) replies.push([name, parseVariables(await list(`VAR ${name}`))]);
+          const offMs = timeOff(memory, replies, host.wallMs());
           const measured = replies.flatMap(([name, reply]) =>
             typeof reply === 'string' ? [] : [[name, upsMetrics(reply)] as const],
           );
@@ -62,7 +65,7 @@ export default defineCollector({
               available: 1,
               latency_ms: latencyMs,
               count: names.length,
-              units: replies.map(([name, reply]) => upsStatus(name, reply)),
+              units: replies.map(([name, reply]) => upsStatus(name, reply, offMs.get(name) ?? 0)),
               ups: Object.fromEntries(measured),
             },
           };
@@ -71,6 +74,22 @@ export default defineCollector({
     );
   },
 });
+
+const OFF_SINCE = 'nut:off-since';
+
+/** How long each output has been off, by the name of its UPS. */
+function timeOff(
+  memory: CollectorMemory,
+  replies: readonly (readonly [name: string, reply: UpsReply])[],
+  wallMs: number,
+): ReadonlyMap<string, number> {
+  const before = new Map(memory.get(OFF_SINCE, z.array(z.tuple([z.string(), z.number()]))));
+  const since = replies
+    .filter(([, reply]) => isOff(reply))
+    .map(([name]) => [name, Math.min(wallMs, before.get(name) ?? wallMs)] as const);
+  memory.set(OFF_SINCE, since);
+  return new Map(since.map(([name, sinceMs]) => [name, wallMs - sinceMs]));
+}
 
 const watch = new ServiceWatch({
   pack: 'nut',

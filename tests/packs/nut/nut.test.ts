@@ -7,7 +7,7 @@ import { packVerdicts } from '../../support/pack-verdicts';
 import { collectWith, hostWith } from '../../support/recorded-host';
 import { smallServer } from '../../support/small-server';
 
-const host = hostWith({ '/proc/7/comm': 'upsd\n' });
+const upsdHost = () => hostWith({ '/proc/7/comm': 'upsd\n' });
 const list = (what: string, lines: readonly string[]) =>
   [`BEGIN LIST ${what}`, ...lines, `END LIST ${what}\n`].join('\n');
 
@@ -35,9 +35,9 @@ afterAll(() => server[Symbol.asyncDispose]());
 const pack = shippedPack('nut');
 const parameters = packParameters('nut', { port: server.port });
 
-async function checksOf(units: Units) {
+async function checksOf(units: Units, on = upsdHost()) {
   served = units;
-  const outcome = await collectWith(parameters, nut, host);
+  const outcome = await collectWith(parameters, nut, on);
   const json = JSON.parse(JSON.stringify({ nut: Object(outcome).data }));
   return packVerdicts(
     pack,
@@ -52,7 +52,13 @@ test.each([
   ['OL LB', 'power', 'warning: UPS rack has a low battery'],
   ['OB CAL', 'power', 'ok: UPS rack is calibrating its battery'],
   ['FSD OL', 'power', 'critical: UPS rack is shutting down its load'],
-  ['OL OFF', 'power', 'critical: UPS rack is off and supplies no power'],
+  ['OFF CAL', 'power', 'ok: UPS rack is calibrating its battery'],
+  ['OB LB CAL', 'power', 'ok: UPS rack is calibrating its battery'],
+  ['OL LB CAL', 'power', 'ok: UPS rack is calibrating its battery'],
+  ['FSD CAL', 'power', 'critical: UPS rack is shutting down its load'],
+  ['OB LB OFF', 'power', 'critical: UPS rack is on battery and the battery is low'],
+  ['ALARM OL', 'alarm', 'warning: UPS rack reports an alarm: no description'],
+  ['OL', 'alarm', 'ok: UPS rack reports no fault'],
   ['OL BYPASS', 'power', 'warning: UPS rack is bypassed and gives no protection'],
   ['OL RB', 'battery', 'warning: UPS rack needs a new battery'],
   ['OL OVER', 'load', 'critical: UPS rack is overloaded'],
@@ -62,6 +68,49 @@ test.each([
 ])('the status "%s" makes nut.%s %s', async (status, check, verdict) => {
   const checks = await checksOf({ rack: { 'ups.status': status } });
   expect(await checks.check(check)).toContain(verdict);
+});
+
+test.each([
+  [
+    'ALARM OL',
+    'No battery installed!',
+    'warning: UPS rack reports an alarm: No battery installed!',
+  ],
+  ['OL', 'Fan failure!', 'warning: UPS rack reports an alarm: Fan failure!'],
+  [
+    'ALARM OL RB',
+    'Replace battery! Fan failure!',
+    'warning: UPS rack reports an alarm: Fan failure!',
+  ],
+  ['ALARM OL RB', 'Replace battery!', 'ok: UPS rack reports no fault'],
+])('the status "%s" with the alarm "%s" is %s', async (status, alarm, verdict) => {
+  const checks = await checksOf({ rack: { 'ups.status': status, 'ups.alarm': alarm } });
+  expect(await checks.check('alarm')).toContain(verdict);
+});
+
+test('a calibration does not hide a power failure', async () => {
+  const checks = await checksOf({ rack: { 'ups.status': 'OB LB CAL', 'input.voltage': '0.0' } });
+  expect(await checks.check('power')).toMatch(/^critical/);
+});
+
+test('an output is critical once it has been off for 30 seconds outside a calibration', async () => {
+  const host = upsdHost();
+  const startMs = host.wallMs();
+  const states = [];
+  const steps = { 0: 'OL OFF', 10: 'OFF CAL', 60: 'OFF', 80: 'OL OFF', 90: 'OFF', 95: 'OL' };
+  for (const [seconds, status] of Object.entries(steps)) {
+    host.wallMs = () => startMs + 1_000 * Number(seconds);
+    const checks = await checksOf({ rack: { 'ups.status': status } }, host);
+    states.push((await checks.check('power')).split(':')[0]);
+  }
+  expect(states.join()).toBe('ok,ok,ok,ok,critical,ok');
+});
+
+test('implausible measurements are omitted', async () => {
+  const values = { 'ups.load': '65535', 'battery.charge': '255', 'battery.runtime': '-1' };
+  const checks = await checksOf({ rack: { 'ups.status': 'OL', ...values } });
+  expect(await checks.check('load')).toBe('ok: UPS rack is not overloaded');
+  expect(await checks.check('power')).toBe('ok: UPS rack is on mains power');
 });
 
 test('a UPS with stale data does not hide the others, and is not reported as on mains', async () => {
