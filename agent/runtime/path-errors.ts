@@ -73,6 +73,7 @@ function withHostNames(
       ...namesIn(hosts.parameters).map((name) => ({ name, place: '', value: [] })),
     ],
     files: {
+      devices: files.devices,
       checks: [...files.checks, ...namesIn(hosts.checks).map((name) => ({ name, document: {} }))],
     },
   };

@@ -8,13 +8,25 @@ import {
   overrideLines,
   parseOverride,
 } from './check-override';
+import { PORTS_CHECK } from './devices/device-reading';
 import { isSameItem } from './item-name';
 
 export interface OverriddenPack {
   readonly name: string;
   readonly parameters: readonly { name: string; place: string; value: unknown }[];
-  readonly files: { readonly checks: readonly { name: string; document: unknown }[] };
+  readonly files: {
+    readonly checks: readonly Definition[];
+    readonly devices?: readonly Definition[];
+  };
 }
+
+interface Definition {
+  readonly name: string;
+  readonly document: unknown;
+}
+
+/** The server evaluates the ports of devices, so they have no file. */
+const PORTS = { name: PORTS_CHECK.name, document: ['port_errors_warning', 'port_usage_warning'] };
 
 const LISTS: readonly string[] = Object.values(OVERRIDE_PARAMETERS);
 
@@ -31,7 +43,7 @@ export function overrideWarnings(pack: OverriddenPack, mounts?: readonly string[
   return ofEntries(pack, (line) => {
     if (entryErrors(line, pack).length > 0) return [];
     const override = parseOverride(line);
-    const file = pack.files.checks.find(({ name }) => isOverrideOf(override, pack.name, name));
+    const file = checksOf(pack).find(({ name }) => isOverrideOf(override, pack.name, name));
     const definition = JSON.stringify(file?.document) ?? '';
     const { check, group, node, mount, enabled, values } = override;
     const keys = splitTarget(line)
@@ -82,14 +94,24 @@ function ofEntries(pack: OverriddenPack, problemsOf: (line: string) => string[])
     );
 }
 
-function entryErrors(line: string, { name: pack, files, parameters }: OverriddenPack): string[] {
+/** Device profiles are checks with one item per row. */
+function checksOf({ name, files }: OverriddenPack): Definition[] {
+  const profiles = [...(files.devices ?? []), ...(name === PORTS_CHECK.pack ? [PORTS] : [])];
+  return [
+    ...files.checks,
+    ...profiles.map((one) => ({ name: one.name, document: { for_each: one.document } })),
+  ];
+}
+
+function entryErrors(line: string, pack: OverriddenPack): string[] {
+  const checks = checksOf(pack);
   try {
     const override = parseOverride(line);
     const { check, values } = override;
-    const exists = files.checks.some(({ name }) => isOverrideOf(override, pack, name));
+    const exists = checks.some(({ name }) => isOverrideOf(override, pack.name, name));
     return [
-      ...(exists ? [] : notFound('check', check, files.checks)),
-      ...Object.keys(values).flatMap((name) => notFound('parameter', name, parameters)),
+      ...(exists ? [] : notFound('check', check, checks)),
+      ...Object.keys(values).flatMap((name) => notFound('parameter', name, pack.parameters)),
     ];
   } catch (error) {
     return [messageOf(error)];

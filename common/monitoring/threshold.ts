@@ -62,6 +62,8 @@ export interface Thresholds {
   readonly hasMounts: boolean;
   /** Whether the check can be set per item, including mounts. */
   readonly hasItems: boolean;
+  /** Whether it checks SNMP devices. */
+  readonly isOfDevices: boolean;
   /** In ascending priority. */
   readonly levels: readonly ThresholdLevel[];
   /** Nodes, groups and items that a level names, but the fleet does not have. */

@@ -7,6 +7,7 @@ import { KV_LIMITS, kvDeletion, kvKey, kvWrite } from '@/common/fleet/kv';
 import { ignoredNames } from '@/common/fleet/patch';
 import { storedQuery } from '@/common/metrics/stored-samples';
 import { CHECK_OUTPUT_LENGTH, itemName } from '@/common/monitoring/check';
+import { polledDevice } from '@/common/monitoring/devices/device-reading';
 import { snmpTarget } from '@/common/monitoring/devices/snmp-target';
 import { PROBES_PER_REQUEST, probe } from '@/common/monitoring/probe';
 import { packDraft } from '@/common/packs/pack-revision';
@@ -88,8 +89,12 @@ export const agentRequest = z.discriminatedUnion('ask', [
     ask: z.literal('probe'),
     probes: z.array(probe.nullable().catch(null)).max(PROBES_PER_REQUEST),
   }),
-  /** A `PollResult`. */
-  z.strictObject({ ask: z.literal('poll-device'), target: snmpTarget }),
+  /** A `PollResult`. Without `device`, it has only the fields that version 0.2.0 accepts. */
+  z.strictObject({
+    ask: z.literal('poll-device'),
+    target: snmpTarget,
+    device: polledDevice.optional(),
+  }),
   /** A `JobStatus`. The node verifies the request's signature and applies its own allowlist. */
   z.strictObject({ ask: z.literal('exec'), call: execCall }),
   /** A `PatchStatus`. With `verify`, the node also compares its health with that before its turn. */

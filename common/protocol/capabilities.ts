@@ -12,6 +12,7 @@ export const CAPABILITIES = {
   'patch-restart': 'finding and restarting services that use replaced files',
   modules: 'modules',
   devices: 'SNMP devices',
+  'device-overrides': 'SNMPv1 and thresholds for single devices',
   'check-items': 'check items',
   watches: 'log alerts and "must be running" checks',
   'node-parameters': 'stored secrets, and parameters for groups and nodes',

@@ -28,7 +28,7 @@ export interface ItemResult extends Pick<CheckResult, 'state' | 'output' | 'hold
 
 /** The results of one poll for a check with items. */
 export interface MeasuredCheck
-  extends Pick<ProfileReading, 'id' | 'level' | 'path' | 'summary' | 'attempts'> {
+  extends Pick<ProfileReading, 'id' | 'level' | 'path' | 'summary' | 'attempts' | 'expressions'> {
   readonly emptyOutput: string;
   readonly items: readonly ItemResult[];
 }
@@ -86,7 +86,8 @@ export function advanceCheck(
 
 function stepOf(life: CheckLifecycle, result: ItemResult, at: Instant) {
   const { name, state, output, holds, attempts, isDeferred, keeps } = result;
-  if (isProblem(life.state) && keeps?.test(life.last?.output ?? '')) return { life, events: [] };
+  const isOpen = life.state === 'warning' || life.state === 'critical';
+  if (isOpen && keeps?.test(life.last?.output ?? '')) return { life, events: [] };
   const named = output.includes(name) ? output : `${name}: ${output}`;
   return afterResult(
     life,

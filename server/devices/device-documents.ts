@@ -55,7 +55,7 @@ function checkOf(check: MeasuredCheck, intervalMs: number): CheckDescriptor {
     group: DEVICE_GROUP,
     intervalMs,
     hides: [],
-    expressions: [],
+    expressions: check.expressions ?? [],
     command: [],
     retryMs: null,
     forMs: 0,

@@ -13,6 +13,8 @@ export interface DeviceMemory {
   readonly restartedMs: number | null;
   readonly ports: readonly TrackedPort[];
   readonly checks: readonly TrackedCheck[];
+  readonly failures?: DeviceDetail['failures'];
+  readonly omittedPorts?: number;
   /** Identifies the check and dashboard definitions that were last saved. */
   readonly documentsHash: string;
 }
@@ -24,7 +26,7 @@ export interface PollTime {
 }
 
 export interface TrackedPort
-  extends PortView,
+  extends Omit<PortView, 'inPercent' | 'outPercent'>,
     Pick<PortReading, 'index' | 'bits' | 'counters' | 'changedSeconds'> {
   /** Null unless it is up. */
   readonly upSinceMs: number | null;
@@ -32,6 +34,10 @@ export interface TrackedPort
   readonly isSteady: boolean;
   /** The highest speed since it has been watched. */
   readonly expectedMbps: number | null;
+  /** Consecutive polls with traffic far above its speed. It stays once the speed is disproved. */
+  readonly fastPolls?: number;
+  /** It was first listed by a poll that may have failed to read its proper name. */
+  readonly isProvisional?: boolean;
 }
 
 export interface TrackedCheck {

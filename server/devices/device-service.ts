@@ -12,6 +12,7 @@ import {
   type DeviceTest,
   type PollAttempt,
 } from '@/common/monitoring/devices/device';
+import { usagePercent } from '@/common/monitoring/devices/port-speed';
 import { parseDeviceAddress, type SnmpCredentials } from '@/common/monitoring/devices/snmp-target';
 import { nodeIdOf } from '@/common/node/node-id';
 import type { Database, Sql } from '@/server/db/database';
@@ -71,6 +72,8 @@ export class DeviceService {
       ...this.#rowOf(device),
       system,
       profiles,
+      failures: device.memory?.failures ?? [],
+      omittedPorts: device.memory?.omittedPorts ?? 0,
       ports: ports.map(({ name, alias, status, speedMbps, isWatched, ...port }) => {
         const { inBytes, outBytes, inErrors, outErrors } = port;
         const rates = { inBytes, outBytes, inErrors, outErrors };
@@ -80,6 +83,8 @@ export class DeviceService {
           status,
           speedMbps,
           ...rates,
+          inPercent: usagePercent(inBytes, speedMbps),
+          outPercent: usagePercent(outBytes, speedMbps),
           isWatched: watches.get(name) ?? isWatched,
         };
       }),
@@ -91,6 +96,7 @@ export class DeviceService {
     return this.#deps.poller.poll(
       settings,
       credentials ?? (await this.#storedCredentials(nodeId, settings)),
+      nodeId,
     );
   }
 

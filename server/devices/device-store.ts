@@ -1,5 +1,6 @@
 import type { NodeState } from '@/common/fleet/node';
 import type { DeviceRow, DeviceSettings } from '@/common/monitoring/devices/device';
+import type { PolledDevice } from '@/common/monitoring/devices/device-reading';
 import type { Sql } from '@/server/db/database';
 import type { DeviceMemory } from './device-memory';
 
@@ -54,6 +55,14 @@ export async function findDevice(sql: Sql, nodeId: string): Promise<DeviceWithMe
     [nodeId],
   );
   return rows[0];
+}
+
+export async function findPolledDevice(sql: Sql, nodeId: string): Promise<PolledDevice> {
+  const { rows } = await sql.query<PolledDevice>(
+    'SELECT id, name, "memberOf" AS groups FROM "Node" WHERE id = $1',
+    [nodeId],
+  );
+  return rows[0] ?? { id: '', name: '', groups: [] };
 }
 
 /** Its public key is not an Ed25519 key, so no agent can open a session for it. */

@@ -33,7 +33,8 @@ export function openDevicesModule(deps: DevicesModuleDeps): DeviceService {
 
   async function attempt(device: ScheduledDevice): Promise<PollAttempt> {
     try {
-      return await poller.poll(device.settings, await credentials.reveal(database, device));
+      const revealed = await credentials.reveal(database, device);
+      return await poller.poll(device.settings, revealed, device.nodeId);
     } catch (error) {
       if (!AppError.is(error) || error.code !== 'INVALID') throw error;
       return { outcome: 'error', error: error.message, polledBy: '' };

@@ -1,10 +1,16 @@
-import type { DeviceReading, ProfileReading } from '@/common/monitoring/devices/device-reading';
+import {
+  type DeviceReading,
+  FAILURE_ITEM,
+  PORTS_CHECK,
+  type ProfileReading,
+} from '@/common/monitoring/devices/device-reading';
 import { hashOfText } from '@/common/node/text-hash';
 import type { Report } from '@/common/protocol/report';
 import { advanceCheck, type MeasuredCheck } from './advance-check';
 import { deviceDocuments } from './device-documents';
 import type { DeviceMemory, PollTime } from './device-memory';
 import { type DeviceSample, deviceSamples } from './device-samples';
+import { failedCheck } from './failed-check';
 import { portCheck } from './port-check';
 import { type PortPoll, trackPorts } from './track-ports';
 
@@ -33,24 +39,30 @@ export function evaluateReading(
   context: ReadingContext,
 ): EvaluatedReading {
   const { atMs, intervalMs } = context;
-  const { ports: readings, profiles, emptyProfiles, uptimeSeconds, ...system } = reading;
+  const { name, description, location, objectId, uptimeSeconds } = reading;
+  const { profiles, emptyProfiles, failures = [], omittedPorts = 0 } = reading;
   const polled = { atMs, uptimeSeconds };
   const poll = portPollOf(before, polled, context);
   const restartedMs = poll.hasRestarted ? atMs : (before?.restartedMs ?? null);
-  const ports = trackPorts(before?.ports ?? [], readings, poll);
+  const isPartial = failures.some(({ id }) => id === PORTS_CHECK.id);
+  const ports = trackPorts(before?.ports ?? [], reading.ports, { ...poll, isPartial });
   const sinceRestartMs = restartedMs === null ? Infinity : Math.abs(atMs - restartedMs);
+  const previous = (wanted: string) => before?.checks.find(({ id }) => id === wanted);
   const measured = [
-    ...(ports.length === 0 ? [] : [portCheck(ports, sinceRestartMs)]),
+    ...(ports.length === 0 ? [] : [portCheck(ports, reading.portThresholds ?? [], sinceRestartMs)]),
     ...profiles.flatMap(profileCheck),
   ];
-  const checks = [...measured, ...lostChecks(before, emptyProfiles)];
-  const advanced = checks.map((check) =>
-    advanceCheck(
-      before?.checks.find(({ id }) => id === check.id),
-      check,
-      atMs,
-    ),
-  );
+  const measuredOf = (wanted: string) => measured.find(({ id }) => id === wanted);
+  // Ports that lack only some values, such as their descriptions, can still be checked.
+  const failed = failures
+    .filter(({ id }) => id !== PORTS_CHECK.id || !hasStatuses(ports))
+    .map((failure) => failedCheck(failure, measuredOf(failure.id), previous(failure.id)));
+  const checks = [
+    ...measured.filter(({ id }) => failed.every((check) => check.id !== id)),
+    ...failed,
+    ...lostChecks(before, emptyProfiles),
+  ];
+  const advanced = checks.map((check) => advanceCheck(previous(check.id), check, atMs));
   const documents = deviceDocuments(reading, checks, intervalMs);
   const documentsHash = hashOfText(JSON.stringify(documents));
   return {
@@ -59,7 +71,9 @@ export function evaluateReading(
     documents: documentsHash === before?.documentsHash ? [] : documents,
     samples: deviceSamples(reading, ports),
     memory: {
-      system,
+      system: { name, description, location, objectId },
+      failures: failures.map(({ id, error }) => ({ id, error })),
+      omittedPorts,
       polled,
       restartedMs,
       ports,
@@ -75,12 +89,19 @@ function portPollOf(
   before: DeviceMemory | null,
   polled: PollTime,
   { intervalMs, watches }: ReadingContext,
-): PortPoll {
+): Omit<PortPoll, 'isPartial'> {
   const hasRestarted = before !== null && secondsBetween(before.polled, polled) === null;
   const elapsed = before === null || hasRestarted ? null : secondsBetween(before.counted, polled);
   const seconds = elapsed !== null && elapsed >= 0 ? elapsed : null;
   const isEarly = seconds !== null && seconds * 1_000 < intervalMs / 2;
-  return { ...polled, isFirst: before === null, hasRestarted, seconds, isEarly, watches };
+  const hadFailed = before?.failures?.some(({ id }) => id === PORTS_CHECK.id) === true;
+  const isFirst = before === null || (hadFailed && before.ports.length === 0);
+  return { ...polled, isFirst, hasRestarted, seconds, isEarly, watches };
+}
+
+function hasStatuses(ports: DeviceMemory['ports']): boolean {
+  const unread = ports.filter(({ status }) => status === 'unknown');
+  return unread.length < ports.length && unread.every(({ isWatched }) => !isWatched);
 }
 
 function profileCheck({ items, metrics: _metrics, ...profile }: ProfileReading): MeasuredCheck[] {
@@ -98,6 +119,7 @@ function lostChecks(
 ): MeasuredCheck[] {
   return (before?.checks ?? [])
     .filter(({ id }) => emptyProfiles.includes(id))
+    .filter(({ items }) => items.some(({ name }) => name !== FAILURE_ITEM))
     .filter(({ life }) => life.recent.slice(-LOST_POLLS).some((state) => state !== 'unknown'))
     .map(({ id, items }) => ({
       id,

@@ -1,15 +1,15 @@
 import { DAY_MS } from '@/common/base/duration';
-import type { PortRates } from '@/common/monitoring/devices/device';
 import type { PortReading } from '@/common/monitoring/devices/device-reading';
+import { LINK_TYPES } from '@/common/monitoring/devices/link-types';
+import { plausibleSpeed } from '@/common/monitoring/devices/port-speed';
 import type { PollTime, TrackedPort } from './device-memory';
+import { NO_RATES, portRates, type RateInterval } from './port-rates';
 
-export interface PortPoll extends PollTime {
+export interface PortPoll extends PollTime, RateInterval {
   readonly isFirst: boolean;
   readonly hasRestarted: boolean;
-  /** Since the counters were read; null if they cannot be compared. */
-  readonly seconds: number | null;
-  /** Too early for rates, because devices update their counters only every few seconds. */
-  readonly isEarly: boolean;
+  /** Ports, or some of their values, could not be read. */
+  readonly isPartial: boolean;
   /** The operators' choices by port name. */
   readonly watches: ReadonlyMap<string, boolean>;
 }
@@ -17,36 +17,60 @@ export interface PortPoll extends PollTime {
 /** Longer than a long weekend, during which a desk port may stay up. */
 const STEADY_MS = 7 * DAY_MS;
 const BOOT_SECONDS = 300;
-/** The IANA types of Ethernet, Fibre Channel and link aggregation. */
-const LINK_TYPES: ReadonlySet<number> = new Set([6, 56, 62, 69, 117, 161]);
 /** Ports of containers and virtual machines, which report themselves as Ethernet. */
 const GUEST_PORT =
   /^(?:veth[\da-f]{7}|veth\d+i|docker|br-[\da-f]{12}|tap\d|vnet\d|fw(?:br|ln|pr)\d)/;
 
-const NO_RATES: PortRates = { inBytes: null, outBytes: null, inErrors: null, outErrors: null };
-
 /** Matches ports by name. A watched port that disappears stays listed as missing. */
 export function trackPorts(
   before: readonly TrackedPort[],
-  readings: readonly PortReading[],
+  found: readonly PortReading[],
   poll: PortPoll,
 ): TrackedPort[] {
+  const readings = poll.isPartial ? withKnownNames(found, before) : found;
   const known = new Map(before.map((port) => [port.name, port]));
-  const present = readings.map((reading) => trackPort(known.get(reading.name), reading, poll));
   const names = new Set(readings.map(({ name }) => name));
+  const renamed = before.filter(({ name, isProvisional }) => isProvisional && !names.has(name));
+  const present = readings.map((reading) => {
+    const port = known.get(reading.name) ?? renamed.find(({ index }) => index === reading.index);
+    return trackPort(port, reading, poll);
+  });
+  const isUnread = poll.isPartial && readings.length === 0;
+  const indexes = new Set(readings.map(({ index }) => index));
   const missing = before
-    .filter(({ name, isSteady }) => !names.has(name) && (poll.watches.get(name) ?? isSteady))
+    .filter(
+      ({ name, index, isProvisional }) =>
+        !names.has(name) && !(isProvisional && indexes.has(index)),
+    )
+    .filter(({ name, isSteady }) => isUnread || (poll.watches.get(name) ?? isSteady))
     .map(
       (port): TrackedPort => ({
         ...port,
         ...NO_RATES,
-        status: 'missing',
-        isWatched: true,
+        status: poll.isPartial ? 'unknown' : 'missing',
+        isWatched: poll.watches.get(port.name) ?? port.isSteady,
         counters: [null, null, null, null],
-        upSinceMs: null,
+        upSinceMs: poll.isPartial ? port.upSinceMs : null,
       }),
     );
   return [...present, ...missing];
+}
+
+/** Without its name, a port is listed under its description, which must not make it a new port. */
+function withKnownNames(
+  readings: readonly PortReading[],
+  before: readonly TrackedPort[],
+): PortReading[] {
+  const listed = new Set(readings.map(({ name }) => name));
+  const known = new Set(before.map(({ name }) => name));
+  const unlisted = before.filter(
+    ({ name, status, isProvisional }) =>
+      !listed.has(name) && status !== 'missing' && !isProvisional,
+  );
+  const names = new Map(unlisted.map(({ index, name }) => [index, name]));
+  return readings.map((port) =>
+    known.has(port.name) ? port : { ...port, name: names.get(port.index) ?? port.name },
+  );
 }
 
 function trackPort(
@@ -58,11 +82,14 @@ function trackPort(
   const upSinceMs = reading.status === 'up' ? upSince(before, reading, poll) : null;
   const isSteady = before?.isSteady === true || becomesSteady(reading, upSinceMs, poll);
   const isWatched = poll.watches.get(port.name) ?? isSteady;
-  const speedMbps = port.status === 'up' ? port.speedMbps : null;
-  const expectedMbps = isWatched ? Math.max(before?.expectedMbps ?? 0, speedMbps ?? 0) : 0;
+  const speedMbps = port.status === 'up' ? plausibleSpeed(port.speedMbps) : null;
+  const highestMbps = plausibleSpeed(before?.expectedMbps ?? null) ?? 0;
+  const expectedMbps = isWatched ? Math.max(highestMbps, speedMbps ?? 0) : 0;
   return {
     ...port,
-    ...countersOf(before, reading, poll),
+    ...portRates(before, reading, poll),
+    ...(poll.isPartial &&
+      (before === undefined || before.isProvisional) && { isProvisional: true }),
     speedMbps,
     upSinceMs,
     isSteady,
@@ -89,37 +116,4 @@ function becomesSteady(
 ): boolean {
   if (upSinceMs === null || !LINK_TYPES.has(type) || GUEST_PORT.test(name)) return false;
   return atMs - upSinceMs >= STEADY_MS || (isFirst && (changedSeconds ?? 0) <= BOOT_SECONDS);
-}
-
-function countersOf(
-  before: TrackedPort | undefined,
-  { index, bits, counters }: PortReading,
-  { seconds, isEarly }: PortPoll,
-): PortRates & Pick<TrackedPort, 'counters'> {
-  if (before?.index !== index || before.bits !== bits || seconds === null)
-    return { ...NO_RATES, counters: isEarly ? [null, null, null, null] : counters };
-  const { inBytes, outBytes, inErrors, outErrors } = before;
-  if (isEarly) return { inBytes, outBytes, inErrors, outErrors, counters: before.counters };
-  const rate = (at: 0 | 1 | 2 | 3, last: number | null) =>
-    rateOf(before.counters[at], counters[at], seconds, last);
-  return {
-    inBytes: rate(0, inBytes),
-    outBytes: rate(1, outBytes),
-    inErrors: rate(2, inErrors),
-    outErrors: rate(3, outErrors),
-    counters,
-  };
-}
-
-/** A cleared counter looks like a wrapped one, so a wrap counts only if it fits the last rate. */
-function rateOf(
-  before: number | null,
-  now: number | null,
-  seconds: number,
-  lastRate: number | null,
-): number | null {
-  if (before === null || now === null) return null;
-  if (now >= before) return (now - before) / seconds;
-  const wrapped = (now + 2 ** 32 - before) / seconds;
-  return before < 2 ** 32 && wrapped <= 2 * (lastRate ?? 0) ? wrapped : null;
 }

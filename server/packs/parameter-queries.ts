@@ -46,7 +46,12 @@ export async function nodeOfScope(sql: Sql, scope: string): Promise<PackNode> {
   const { nodeIds } = await fleet.resolve({ nodeIds: [name] });
   const [node] = await findPackNodes(sql, nodeIds.join());
   if (node !== undefined) return node;
-  throw new AppError('NOT_FOUND', (await fleet.unmatched({ nodeIds })).join(' '));
+  const unmatched = (await fleet.unmatched({ nodeIds })).join(' ');
+  throw new AppError(
+    'NOT_FOUND',
+    unmatched ||
+      `${name} is an SNMP device. Use "opsbro server devices thresholds" or Edit thresholds on its check.`,
+  );
 }
 
 export type DraftChanges = Pick<PackEditDraft, 'scope' | 'changes'>;

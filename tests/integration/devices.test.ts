@@ -17,6 +17,9 @@ import { SmallFleet } from './small-fleet';
 
 const WAIT = { timeout: 90_000, interval: 200 };
 const credentials = { version: '2c', community: COMMUNITY } as const;
+const VOLUME = ['3.1 octet_str /data', '4.1 integer 4096', '5.1 integer 100', '6.1 integer 50'].map(
+  (line) => `1.3.6.1.2.1.25.2.3.1.${line}`,
+);
 
 describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
   let server: TestServer;
@@ -46,7 +49,7 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
 
   beforeAll(async () => {
     await once(hook.listen(0, '127.0.0.1'), 'listening');
-    device = await startSwitch(['Gi1', 'Gi2']);
+    device = await startSwitch(['Gi1', 'Gi2'], VOLUME);
     // Shortens the intervals, and the grace period for nodes after a start.
     const clock = { ...systemClock, nowMs: () => 3 * systemClock.nowMs() + skippedMs };
     server = await startTestServer({ clock });
@@ -83,7 +86,7 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
     expect(counts.live).toBe(3);
     expect(nodes.find(({ id }) => id === nodeId)).toMatchObject({
       memberOf: ['paris', 'snmp'],
-      checks: { ok: 1 },
+      checks: { ok: 2 },
     });
     expect(JSON.stringify(await api().search.find({ query: 'switch' }))).toContain(nodeId);
     expect(await server.services.metrics.rows(nodeId)).toContainEqual(
@@ -194,6 +197,29 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
     expect(titles.filter((title) => title.includes('up again'))).toEqual([]);
     await fleet.add('web-3');
     await expect.poll(nodeAlert, WAIT).toBe('ok');
+  });
+
+  test('has thresholds of its own', async () => {
+    const check = 'snmp.storage';
+    const output = async () => {
+      await pollNow();
+      const query = 'SELECT output FROM "NodeCheck" WHERE "check" = $1';
+      return (await server.database.query(query, [check])).rows[0].output;
+    };
+    const scope = { nodeId, mount: '/data' };
+    await api().packs.setThresholds({ check, scope, values: { storage_warning: 40 } });
+    expect(await api().checks.thresholds({ check, ...scope })).toMatchObject({
+      fields: [{ name: 'storage_critical' }, { name: 'storage_warning' }],
+      levels: [
+        { label: 'Default' },
+        { values: { storage_warning: 40 }, applies: true, ignoredBy: [] },
+      ],
+      unmatched: [],
+    });
+    const slowly = { ...WAIT, interval: 1_000 };
+    await expect.poll(output, slowly).toBe('/data is 50 % full (threshold 40 %)');
+    await api().packs.setThresholds({ check, scope });
+    await expect.poll(output, slowly).toBe('/data is 50 % full');
   });
 
   test('takes its credentials with it when it is removed', async () => {

@@ -62,11 +62,16 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
         throw new AppError('FORBIDDEN', 'This agent accepts no monitors from a server.');
       return runProbeBatch(probes, host);
     },
-    async 'poll-device'({ target }) {
+    async 'poll-device'({ target, device }) {
       if (deps.withDraft === undefined)
         throw new AppError('FORBIDDEN', 'This agent accepts no devices from a server.');
+      const polling = { packs: packs().packs, evaluator: evaluators.reserved };
+      if (device === undefined) {
+        const { pollForOlderServer } = await import('@/agent/monitoring/devices/legacy-poll');
+        return pollForOlderServer(target, polling);
+      }
       const { pollDevice } = await import('@/agent/monitoring/devices/poll-device');
-      return pollDevice(target, { packs: packs().packs, evaluator: evaluators.reserved });
+      return pollDevice(target, { ...polling, device });
     },
     'preview-packs': (asked) => {
       const around = { ...deps.monitoring.planning(), evaluator: evaluators.reserved };

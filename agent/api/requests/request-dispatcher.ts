@@ -41,7 +41,7 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
   'run-check': 15_000,
   'run-collector': 15_000,
   probe: 15_000,
-  'poll-device': 30_000,
+  'poll-device': 48_000,
   'plan-rules': 15_000,
   'preview-packs': 15_000,
   'explain-draft': 15_000,

@@ -10,6 +10,7 @@ import { pathsOf } from '@/common/expression/paths-of';
 import { createProgram, type Program } from '@/common/expression/program';
 import {
   POLL_LIMITS,
+  PORTS_CHECK,
   type ProfileReading,
   profileMetricName,
 } from '@/common/monitoring/devices/device-reading';
@@ -49,6 +50,19 @@ const profileSchema = z.strictObject({
     'expected at least one OID',
   ),
   name: z.string().min(1).optional(),
+  lookups: namedEntries(
+    z
+      .strictObject({
+        value: oid,
+        where: oid.optional(),
+        is: z.string().min(1).optional(),
+        labels: z.record(z.string(), z.string()).default({}),
+      })
+      .refine(
+        ({ where, is }) => (where === undefined) === (is === undefined),
+        'expected both where and is, or neither',
+      ),
+  ).optional(),
   metrics: namedEntries(
     z.strictObject({
       value: z.string().min(1),
@@ -70,12 +84,23 @@ const profileSchema = z.strictObject({
   attempts: asInChecks,
 });
 
+/** A value from other rows or another table. */
+export interface Lookup {
+  readonly name: string;
+  readonly value: string;
+  /** Selects the first row whose column has one of these values. Null lists all rows. */
+  readonly where: { readonly column: string; readonly is: Program } | null;
+  /** Replacements for values. */
+  readonly labels: ReadonlyMap<string, string>;
+}
+
 /** A file in `devices/`: a table of a device, with its metrics and its per-item check. */
 export interface CompiledProfile {
   readonly check: CompiledCheck;
   readonly hasConditions: boolean;
   /** OIDs by name. The first column defines the rows. */
   readonly columns: Readonly<Record<string, string>>;
+  readonly lookups: readonly Lookup[];
   /** Names a row. */
   readonly name: Program | null;
   readonly metrics: readonly (ProfileReading['metrics'][number] & { readonly value: Program })[];
@@ -92,28 +117,41 @@ export function compileProfile(file: DefinitionFile, plain: Language): CompiledP
     columns,
     name,
     metrics = {},
+    lookups = {},
     ...rest
   } = profileSchema.parse(file.document);
   const hasConditions = ['critical_if', 'warning_if', 'unknown_if'].some((key) => key in rest);
   if (!hasConditions && Object.keys(metrics).length === 0)
     throw new AppError('INVALID', `${file.at([])}: expected metrics, critical_if or warning_if.`);
-  if (file.pack === 'snmp' && file.name === 'ports')
+  if (`${file.pack}.${file.name}` === PORTS_CHECK.id)
     throw new AppError('INVALID', `${file.at([])}: snmp.ports is built in. Rename this file.`);
   const hasThreshold = 'critical_if' in rest || 'warning_if' in rest;
   const document = { ...rest, for_each: '[]', ...(!hasThreshold && { critical_if: 'False' }) };
   const check = compileCheck({ ...file, root: undefined, document }, plain);
-  const known = (keys: readonly string[], program: Program) =>
-    requireColumns(file, keys, program, ['index', ...Object.keys(columns)]);
-  const compile = (keys: readonly string[], text: string) =>
-    known(
-      keys,
-      withLocation(file, keys, () => createProgram(text, withItemRoot(plain))),
-    );
-  for (const { key, program } of checkExpressions(check)) known(key.split('.'), program);
+  const own = ['index', ...Object.keys(columns)];
+  const taken = Object.keys(lookups).find((lookup) => own.includes(lookup));
+  if (taken !== undefined)
+    throw new AppError('INVALID', `${file.at(['lookups', taken])}: ${taken} is already a column.`);
+  const all = [...own, ...Object.keys(lookups)];
+  const compile = (keys: readonly string[], text: string, known = all) => {
+    const program = withLocation(file, keys, () => createProgram(text, withItemRoot(plain)));
+    return requireColumns(file, keys, program, known);
+  };
+  for (const { key, program } of checkExpressions(check))
+    requireColumns(file, key.split('.'), program, all);
   return {
     check,
     hasConditions,
     columns,
+    lookups: Object.entries(lookups).map(([lookup, { value, where, is = '', labels }]) => ({
+      name: lookup,
+      value,
+      where:
+        where === undefined
+          ? null
+          : { column: where, is: compile(['lookups', lookup, 'is'], is, own) },
+      labels: new Map(Object.entries(labels)),
+    })),
     name: name === undefined ? null : compile(['name'], name),
     metrics: Object.entries(metrics).map(([metric, { value, title, ...description }]) => ({
       ...description,

@@ -1,6 +1,6 @@
 import { clipped } from '@/common/base/text';
 import { POLL_LIMITS } from '@/common/monitoring/devices/device-reading';
-import type { SnmpValue } from './snmp-session';
+import type { SnmpValue } from './snmp-value';
 
 export function deviceText(value: SnmpValue | undefined): string {
   return clipped(String(value ?? ''), POLL_LIMITS.textLength);

@@ -1,8 +1,19 @@
 import { POLL_LIMITS, type PortReading } from '@/common/monitoring/devices/device-reading';
+import { LINK_TYPES } from '@/common/monitoring/devices/link-types';
+import { plausibleSpeed } from '@/common/monitoring/devices/port-speed';
+import type { DeviceObjects } from './device-objects';
 import { deviceText, withUniqueNames } from './device-text';
-import { SnmpError } from './snmp-error';
-import type { SnmpReader, SnmpValue } from './snmp-session';
-import { type Table, walkTable } from './walk-table';
+import { compareOids } from './oid-order';
+import type { SnmpError } from './snmp-error';
+import { amountOf, type SnmpValue } from './snmp-value';
+
+export interface PortTable {
+  readonly ports: PortReading[];
+  /** The number of interfaces beyond the limit. */
+  readonly omitted: number;
+  /** Why ports or some of their values may be absent. */
+  readonly error: SnmpError | undefined;
+}
 
 const IF_ENTRY = '1.3.6.1.2.1.2.2.1';
 const IF_X_ENTRY = '1.3.6.1.2.1.31.1.1.1';
@@ -22,7 +33,7 @@ const COLUMNS = {
   alias: `${IF_X_ENTRY}.18`,
 } as const;
 
-/** Read only if a port lacks their successors in the extended table. */
+/** Read only if a port lacks usable successors in the extended table. */
 const BASIC_COLUMNS = {
   description: `${IF_ENTRY}.2`,
   speed: `${IF_ENTRY}.5`,
@@ -30,9 +41,11 @@ const BASIC_COLUMNS = {
   outBytes: `${IF_ENTRY}.16`,
 } as const;
 
-type Extended = Table<keyof typeof COLUMNS>;
-type Basic = Table<keyof typeof BASIC_COLUMNS> | undefined;
+/** A port's value in a column. */
+type Cells = (column: string) => SnmpValue | undefined;
 
+/** A counter of all ones stands for "not available". */
+const NO_COUNTER = 2 ** 64;
 const ADMIN_DOWN = 2;
 /** By `ifOperStatus`. 3 is testing, 6 not present, and 7 lower layer down. */
 const STATUSES: Readonly<Record<number, PortReading['status']>> = {
@@ -44,43 +57,74 @@ const STATUSES: Readonly<Record<number, PortReading['status']>> = {
   7: 'down',
 };
 
-/** @throws {SnmpError} */
-export async function readPorts(reader: SnmpReader): Promise<PortReading[]> {
-  const table = await walkTable(reader, COLUMNS);
-  const indexes = [...table.oper.keys()];
-  if (indexes.length > POLL_LIMITS.rows)
-    throw new SnmpError(
-      `The device has ${indexes.length} interfaces; the limit is ${POLL_LIMITS.rows}. Restrict its SNMP view.`,
-    );
-  const isComplete = indexes.every(
-    (index) => table.name.get(index) && table.inBytes.has(index) && table.speedMbps.has(index),
-  );
-  const basic = isComplete ? undefined : await walkTable(reader, BASIC_COLUMNS);
-  return withUniqueNames(indexes.map((index) => portOf(index, table, basic)));
+export async function readPorts(objects: DeviceObjects): Promise<PortTable> {
+  await objects.loadColumns(Object.values(COLUMNS));
+  const listed = [COLUMNS.oper, COLUMNS.admin, COLUMNS.type].flatMap((column) => [
+    ...objects.at(column).values.keys(),
+  ]);
+  const rows = [...new Set(listed)].sort(compareOids).map((index) => ({
+    index,
+    cells: (column: string) => objects.at(column).values.get(index),
+  }));
+  if (!rows.every(({ cells }) => isComplete(cells)))
+    await objects.loadColumns(Object.values(BASIC_COLUMNS));
+  const all = withUniqueNames(rows.map(({ index, cells }) => portOf(index, cells)));
+  const kept = new Set(all.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, POLL_LIMITS.rows));
+  return {
+    ports: all.filter((port) => kept.has(port)),
+    omitted: all.length - kept.size,
+    error: objects.errorOf([...Object.values(COLUMNS), ...Object.values(BASIC_COLUMNS)]),
+  };
 }
 
-function portOf(index: string, table: Extended, basic: Basic): PortReading {
-  const amount = (column: ReadonlyMap<string, SnmpValue> | undefined, divisor = 1) => {
-    const value = column?.get(index);
-    return typeof value === 'number' && value >= 0 ? value / divisor : null;
+/** Physical ports come first, and of each kind those that are up. */
+function rankOf({ type, status }: PortReading): number {
+  return 2 * Number(!LINK_TYPES.has(type)) + Number(status !== 'up');
+}
+
+function isComplete(cells: Cells): boolean {
+  const [inBytes, outBytes] = countersOf(cells, COLUMNS);
+  const isIdle = inBytes === 0 && outBytes === 0;
+  const hasSpeed = plausibleSpeed(amountOf(cells(COLUMNS.speedMbps))) !== null;
+  const isUp = STATUSES[amountOf(cells(COLUMNS.oper)) ?? 0] === 'up';
+  const hasCounters = inBytes !== null && outBytes !== null;
+  return Boolean(cells(COLUMNS.name)) && hasCounters && !(isUp && (isIdle || !hasSpeed));
+}
+
+function countersOf(cells: Cells, columns: typeof COLUMNS | typeof BASIC_COLUMNS) {
+  const counter = (column: string) => {
+    const value = amountOf(cells(column));
+    return value === null || value >= NO_COUNTER ? null : value;
   };
-  const has64Bits = amount(table.inBytes) !== null;
-  const bytes = has64Bits ? table : basic;
-  const status = STATUSES[amount(table.oper) ?? 0] ?? 'unknown';
+  return [counter(columns.inBytes), counter(columns.outBytes)] as const;
+}
+
+/** Some devices list 64-bit counters but count only in the 32-bit ones. */
+function trafficOf(cells: Cells) {
+  const [wide, narrow] = [countersOf(cells, COLUMNS), countersOf(cells, BASIC_COLUMNS)];
+  const isUnused = wide.every((value) => !value) && narrow.some(Boolean);
+  const isAbsent = wide.includes(null) && narrow.some((value) => value !== null);
+  const isNarrow = isUnused || isAbsent || wide.every((value) => value === null);
+  return isNarrow ? ({ bits: 32, bytes: narrow } as const) : ({ bits: 64, bytes: wide } as const);
+}
+
+function portOf(index: string, cells: Cells): PortReading {
+  const amount = (column: string, divisor = 1) => {
+    const value = amountOf(cells(column));
+    return value === null ? null : value / divisor;
+  };
+  const { bits, bytes } = trafficOf(cells);
+  const status = STATUSES[amount(COLUMNS.oper) ?? 0] ?? 'unknown';
   return {
-    name: deviceText(table.name.get(index) || basic?.description.get(index)),
+    name: deviceText(cells(COLUMNS.name) || cells(BASIC_COLUMNS.description)),
     index: deviceText(index),
-    alias: deviceText(table.alias.get(index)),
-    type: amount(table.type) ?? 1,
-    status: amount(table.admin) === ADMIN_DOWN ? 'disabled' : status,
-    speedMbps: amount(table.speedMbps) || amount(basic?.speed, 1e6) || null,
-    changedSeconds: amount(table.lastChange, 100),
-    bits: has64Bits ? 64 : 32,
-    counters: [
-      amount(bytes?.inBytes),
-      amount(bytes?.outBytes),
-      amount(table.inErrors),
-      amount(table.outErrors),
-    ],
+    alias: deviceText(cells(COLUMNS.alias)),
+    type: amount(COLUMNS.type) ?? 1,
+    status: amount(COLUMNS.admin) === ADMIN_DOWN ? 'disabled' : status,
+    speedMbps:
+      plausibleSpeed(amount(COLUMNS.speedMbps)) ?? plausibleSpeed(amount(BASIC_COLUMNS.speed, 1e6)),
+    changedSeconds: amount(COLUMNS.lastChange, 100),
+    bits,
+    counters: [...bytes, amount(COLUMNS.inErrors), amount(COLUMNS.outErrors)],
   };
 }

@@ -6,83 +6,100 @@ import type { Program } from '@/common/expression/program';
 import { type RootScope, treeScope } from '@/common/expression/scope';
 import { isTrue, Missing, type Value, WholeFloat } from '@/common/expression/values';
 import { ITEM_LIMITS } from '@/common/monitoring/check';
-import { POLL_LIMITS, type ProfileReading } from '@/common/monitoring/devices/device-reading';
+import {
+  POLL_LIMITS,
+  type ProfileReading,
+  type ReadFailure,
+} from '@/common/monitoring/devices/device-reading';
 import { contextOfCheck, resolveCheck } from '@/common/monitoring/evaluate-check';
+import { type CheckVariant, isEnabled, withVariant } from '../checks/check-variants';
+import { checkExpressions } from '../checks/compiled-check';
 import type { CompiledProfile } from './compiled-profile';
+import type { DeviceObjects } from './device-objects';
 import { deviceText, withUniqueNames } from './device-text';
-import { SnmpError } from './snmp-error';
-import type { SnmpReader, SnmpValue } from './snmp-session';
-import { walkTable } from './walk-table';
+import { allOids, firstOid, type Row, readRows } from './profile-rows';
 
-/** Builds a context from `item` and `variables`. */
-export type ProfileContext = (roots: Readonly<Record<string, RootScope>>) => EvaluationContext;
+export interface ProfileContext {
+  /** Builds a context from `item` and `variables`. */
+  contextOf(roots: Readonly<Record<string, RootScope>>): EvaluationContext;
+  /** The device's overrides for an item, or for none if the name is empty. */
+  variantOf(item: string): CheckVariant;
+}
 
-type Row = Readonly<Record<string, number | string>> & { readonly index: string };
+export interface ProfileResult {
+  /** Undefined if the device has no rows for the profile. */
+  readonly reading: ProfileReading | undefined;
+  readonly failure: ReadFailure | undefined;
+}
 
-/**
- * @returns undefined if the device has no rows for the profile
- * @throws {SnmpError}
- */
+/** The limits of a check's descriptor. */
+const [EXPRESSIONS_MAX, KEY_LENGTH, EXPRESSION_LENGTH] = [63, 80, 2_000];
+
+/** Its first column must be loaded. */
 export async function readProfile(
-  reader: SnmpReader,
+  objects: DeviceObjects,
   profile: CompiledProfile,
-  contextOf: ProfileContext,
-): Promise<ProfileReading | undefined> {
-  const rows = await readRows(reader, profile.columns);
-  if (rows.length === 0) return undefined;
+  context: ProfileContext,
+): Promise<ProfileResult> {
+  const rows = await readRows(objects, profile, (program, row) =>
+    evaluated(program, context.contextOf({ item: treeScope(fromJson(row)) })),
+  );
   const items = [];
   for (const row of rows) {
-    const item = await evaluateRow(profile, row, contextOf);
+    const item = await evaluateRow(profile, row, context);
     if (item !== undefined) items.push(item);
   }
-  if (items.length > POLL_LIMITS.rows)
-    throw new SnmpError(`Found more than ${POLL_LIMITS.rows} rows. Narrow them with skip_if.`);
-  const { id, file, definition } = profile.check;
-  return {
-    id,
-    level: file.level,
-    path: file.path,
-    summary: definition.summary,
-    attempts: definition.attempts,
+  const error =
+    items.length > POLL_LIMITS.rows
+      ? `Found more than ${POLL_LIMITS.rows} rows. Narrow them with skip_if.`
+      : objects.errorOf(rows.length === 0 ? [firstOid(profile)] : allOids(profile))?.message;
+  const definition = definitionOf(profile);
+  const reading = {
+    ...definition,
+    attempts: profile.check.definition.attempts,
     metrics: profile.metrics.map(({ value: _value, ...metric }) => metric),
-    items: withUniqueNames(items).map(({ index: _index, ...item }) => item),
+    items: withUniqueNames(items.slice(0, POLL_LIMITS.rows)).map(
+      ({ index: _index, ...item }) => item,
+    ),
+  };
+  return {
+    reading: rows.length === 0 ? undefined : reading,
+    failure:
+      error === undefined || !isEnabled(context.variantOf(''))
+        ? undefined
+        : { ...definition, error: clipped(error, ITEM_LIMITS.outputLength) },
   };
 }
 
-/** An OID without objects below it is read as a single value, which every row shares. */
-async function readRows(reader: SnmpReader, columns: CompiledProfile['columns']): Promise<Row[]> {
-  const table = await walkTable(reader, columns);
-  const names = Object.keys(columns);
-  const empty = names.filter((name) => table[name]?.size === 0);
-  const found =
-    empty.length === 0 ? [] : await reader.get(empty.map((name) => columns[name] ?? ''));
-  const singles = new Map<string, SnmpValue>(
-    empty.map((name, at) => [name, found[at]?.value ?? null]),
-  );
-  const [first = ''] = names;
-  const indexes = (singles.get(first) ?? null) === null ? [...(table[first]?.keys() ?? [])] : ['0'];
-  return indexes.map((index) => {
-    const values = names.map((name) => [
-      name,
-      table[name]?.get(index) ?? singles.get(name) ?? null,
-    ]);
-    return { ...Object.fromEntries(values.filter(([, value]) => value !== null)), index };
-  });
+function definitionOf({ check }: CompiledProfile): Omit<ReadFailure, 'error'> {
+  const { id, file, definition } = check;
+  const expressions = checkExpressions(check)
+    .filter(({ key }) => key !== 'for_each')
+    .slice(-EXPRESSIONS_MAX)
+    .map(({ key, program }) => ({
+      key: clipped(key, KEY_LENGTH),
+      text: clipped(program.text, EXPRESSION_LENGTH),
+    }));
+  return { id, level: file.level, path: file.path, summary: definition.summary, expressions };
 }
 
-async function evaluateRow(profile: CompiledProfile, row: Row, contextOf: ProfileContext) {
+async function evaluateRow(profile: CompiledProfile, row: Row, context: ProfileContext) {
   const { check, hasConditions, metrics } = profile;
   const item = treeScope(fromJson(row));
-  const surroundings = (variables: RootScope) => contextOf({ item, variables });
-  const around = await contextOfCheck(check, surroundings);
+  const surroundings = (variant: CheckVariant) => (variables: RootScope) =>
+    withVariant(context.contextOf({ item, variables }), variant);
+  const around = await contextOfCheck(check, surroundings(context.variantOf('')));
   const isSkipped = evaluated(check.items?.skipIf ?? null, around);
   if (!(isSkipped instanceof Missing) && isTrue(isSkipped)) return undefined;
-  const name = evaluated(profile.name, around);
-  const result = hasConditions ? await resolveCheck(check, surroundings) : null;
+  const found = evaluated(profile.name, around);
   const unnamed = row.index === '0' ? check.file.name : '';
+  const name = deviceText(typeof found === 'string' || typeof found === 'number' ? found : unnamed);
+  const variant = context.variantOf(name || `#${row.index}`);
+  const isChecked = hasConditions && isEnabled(variant);
+  const result = isChecked ? await resolveCheck(check, surroundings(variant)) : null;
   return {
     index: row.index,
-    name: deviceText(typeof name === 'string' || typeof name === 'number' ? name : unnamed),
+    name,
     values: metrics.map(({ value }) => numberOf(evaluated(value, around))),
     result: result && { ...result, output: clipped(result.output, ITEM_LIMITS.outputLength) },
   };

@@ -4,6 +4,7 @@ import { UNITS } from '@/common/base/metric';
 import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import { ITEM_LIMITS, itemName } from '../check';
+import { checkDescriptor } from '../check-status';
 
 export const POLL_LIMITS = {
   /** Per device, and per profile. */
@@ -11,8 +12,23 @@ export const POLL_LIMITS = {
   profiles: 64,
   metrics: 32,
   textLength: 128,
-  durationMs: 25_000,
+  durationMs: 45_000,
 } as const;
+
+/** The check that the server evaluates from a device's ports. */
+export const PORTS_CHECK = { id: 'snmp.ports', pack: 'snmp', name: 'ports' } as const;
+
+/** The item that shows why a table could not be read. */
+export const FAILURE_ITEM = 'SNMP table';
+
+/** What check overrides can select. */
+export const polledDevice = z.strictObject({
+  id: machineText(64),
+  name: machineText(256),
+  groups: z.array(machineText(256)).max(1_024),
+});
+
+export type PolledDevice = z.output<typeof polledDevice>;
 
 const PORT_STATUSES = ['up', 'down', 'disabled', 'dormant', 'unknown'] as const;
 
@@ -38,6 +54,17 @@ const portReading = z.strictObject({
 
 export type PortReading = z.output<typeof portReading>;
 
+const portThresholds = z.strictObject({
+  /** As typed in an override; empty for all other ports. */
+  port: machineText(512),
+  isEnabled: z.boolean(),
+  /** 0 turns a warning off. */
+  errorsPerSecond: z.number(),
+  usagePercent: z.number(),
+});
+
+export type PortThresholds = z.output<typeof portThresholds>;
+
 export const profileMetricName = z
   .string()
   .regex(/^[a-z][a-z0-9_]{0,63}$/, 'expected lower-case letters, digits and _');
@@ -49,6 +76,7 @@ const profileReading = z.strictObject({
   path: machineText(4_096),
   summary: machineText(512),
   attempts: z.number().int().min(1),
+  expressions: checkDescriptor.shape.expressions.optional(),
   metrics: z
     .array(
       z.strictObject({
@@ -65,7 +93,7 @@ const profileReading = z.strictObject({
         name: itemName,
         /** In the order of `metrics`. */
         values: z.array(z.number().nullable()).max(POLL_LIMITS.metrics),
-        /** Null if the profile has no condition. */
+        /** Null if the profile has no condition, or an override disables it. */
         result: z
           .strictObject({
             state: z.enum(RESULT_STATES),
@@ -80,6 +108,14 @@ const profileReading = z.strictObject({
 
 export type ProfileReading = z.output<typeof profileReading>;
 
+/** A profile, or the ports, of which some or all data could not be read. */
+const readFailure = profileReading
+  .pick({ id: true, level: true, path: true, summary: true, expressions: true })
+  .extend({ error: machineText(ITEM_LIMITS.outputLength) });
+
+export type ReadFailure = z.output<typeof readFailure>;
+
+/** Agents of version 0.2.0 omit the optional fields. */
 const deviceReading = z.strictObject({
   name: text,
   description: text,
@@ -91,6 +127,10 @@ const deviceReading = z.strictObject({
   profiles: z.array(profileReading).max(POLL_LIMITS.profiles),
   /** The IDs of the profiles that apply, but whose table is empty. */
   emptyProfiles: z.array(profileReading.shape.id),
+  failures: z.array(readFailure).optional(),
+  /** The number of interfaces beyond the limit. */
+  omittedPorts: z.number().int().min(0).optional(),
+  portThresholds: z.array(portThresholds).optional(),
 });
 
 export type DeviceReading = z.output<typeof deviceReading>;

@@ -3,7 +3,7 @@ import { machineText } from '@/common/base/text';
 import { groupName } from '@/common/fleet/desired-state';
 import type { NodeState } from '@/common/fleet/node';
 import { groupSetText } from '../group-set-text';
-import type { DeviceReading, PollResult, PortReading } from './device-reading';
+import type { DeviceReading, PollResult, PortReading, ReadFailure } from './device-reading';
 import { deviceAddress, type SnmpCredentials, snmpCredentials } from './snmp-target';
 
 export const DEVICES_MAX = 500;
@@ -58,6 +58,9 @@ export interface PortView extends Pick<PortReading, 'name' | 'alias' | 'speedMbp
   /** `missing`: a watched port that the device no longer lists. */
   readonly status: PortReading['status'] | 'missing';
   readonly isWatched: boolean;
+  /** Traffic as a percentage of the speed; null if either is unknown or implausible. */
+  readonly inPercent: number | null;
+  readonly outPercent: number | null;
 }
 
 export interface DeviceRow extends DeviceSettings {
@@ -76,6 +79,10 @@ export interface DeviceDetail extends DeviceRow {
   readonly system: Pick<DeviceReading, 'name' | 'description' | 'location' | 'objectId'> | null;
   readonly profiles: readonly string[];
   readonly ports: readonly PortView[];
+  /** The number of interfaces beyond the limit, which are not monitored. */
+  readonly omittedPorts: number;
+  /** The profiles that the last successful poll could not read completely. */
+  readonly failures: readonly Pick<ReadFailure, 'id' | 'error'>[];
 }
 
 /** The result of a poll, or the reason why no node could make one. */

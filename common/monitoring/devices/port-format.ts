@@ -10,3 +10,10 @@ export function formatBitRate(bytesPerSecond: number): string {
   const step = Math.min(3, Math.floor(Math.log10(Math.max(1, bits)) / 3));
   return `${formatNumber(bits / 1_000 ** step, step === 0 ? 0 : 1)} ${['', 'k', 'M', 'G'][step]}bit/s`;
 }
+
+/** Such as `250 Mbit/s (25 %)`; empty without a rate. */
+export function formatTraffic(bytesPerSecond: number | null, percent: number | null): string {
+  if (bytesPerSecond === null) return '';
+  const share = percent === null ? '' : ` (${formatNumber(percent, 1)} %)`;
+  return `${formatBitRate(bytesPerSecond)}${share}`;
+}

@@ -32,7 +32,7 @@ const password = z.string().min(8, 'SNMPv3 passwords have at least 8 characters'
 
 export const snmpCredentials = z.discriminatedUnion('version', [
   z.strictObject({
-    version: z.literal('2c'),
+    version: z.enum(['1', '2c']),
     community: z.string().min(1, 'expected the read-only community').max(256),
   }),
   z.strictObject({

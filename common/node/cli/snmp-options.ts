@@ -14,7 +14,8 @@ const optionalText = (help: string) => z.string().optional().describe(help);
 
 /** Secrets are read from files, because other users of a host can see arguments. */
 export const SNMP_OPTIONS = {
-  communityFile: optionalText('File with the SNMPv2c community.'),
+  communityFile: optionalText('File with the SNMPv2c or SNMPv1 community.'),
+  snmpVersion: z.enum(['1', '2c']).optional().describe('With --community-file: 2c (default) or 1.'),
   user: optionalText('SNMPv3 user name.'),
   authFile: optionalText('File with the SNMPv3 authentication password.'),
   authProtocol: z
@@ -45,7 +46,7 @@ export function readSnmpCredentials(
   const ofVersion3 = [user, authFile, authProtocol, privacyFile, privacyProtocol, context];
   const isComplete =
     communityFile === undefined
-      ? user !== undefined && authFile !== undefined
+      ? user !== undefined && authFile !== undefined && options.snmpVersion === undefined
       : ofVersion3.every((value) => value === undefined);
   if (!isComplete)
     throw new AppError(
@@ -66,7 +67,7 @@ export function readSnmpCredentials(
           authPassword: read(authFile),
           privacyPassword: read(privacyFile),
         }
-      : { version: '2c', community: read(communityFile) },
+      : { version: options.snmpVersion ?? '2c', community: read(communityFile) },
   );
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;

@@ -4,8 +4,13 @@ columns:
   used: 1.3.6.1.4.1.9.9.48.1.1.1.5.1
   free: 1.3.6.1.4.1.9.9.48.1.1.1.6.1
 name: "'Processor'"
+variables:
+  used: "int({{item.used}})"
+  free: "int({{item.free}})"
 metrics:
   memory_percent:
-    value: "100 * {{item.used}} / ({{item.used}} + {{item.free}})"
+    value: >-
+      100 * {{variables.used}} / ({{variables.used}} + {{variables.free}})
+      if min({{variables.used}}, {{variables.free}}) >= 0 else None
     unit: percent
     title: Memory usage

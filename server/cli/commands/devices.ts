@@ -1,13 +1,12 @@
 import { z } from 'zod';
-import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import type { DeviceRow } from '@/common/monitoring/devices/device';
-import { formatBitRate, formatPortSpeed } from '@/common/monitoring/devices/port-format';
+import { formatPortSpeed, formatTraffic } from '@/common/monitoring/devices/port-format';
 import { readSnmpCredentials, SNMP_OPTIONS } from '@/common/node/cli/snmp-options';
 import { type Command, defineCommand } from '../define-command';
 import { duration, repeated, SERVER_OPTIONS, text } from '../options';
-
-const device = z.string().describe('Device name or ID.');
+import { THRESHOLDS_COMMAND } from './device-thresholds';
+import { deviceArgument as device, findDevice } from './find-device';
 
 const STATUSES: Readonly<Partial<Record<DeviceRow['state'], string>>> = {
   unreporting: 'error',
@@ -70,17 +69,20 @@ export const DEVICE_COMMANDS: readonly Command[] = [
     async run({ options, arguments: given, out, client }) {
       const { devices } = client(options).api;
       const { nodeId } = findDevice(await devices.list.query(), given.device);
-      const { ports, error } = await devices.get.query({ nodeId });
+      const { ports, error, failures, omittedPorts } = await devices.get.query({ nodeId });
       if (options.json) return out.json(ports);
       if (error !== '') out.line(`The last poll failed: ${error}`);
+      for (const one of failures) out.line(`Cannot read ${one.id} completely: ${one.error}`);
+      if (omittedPorts > 0) out.line(`${omittedPorts} more interfaces are not monitored.`);
       out.table(
         ['port', 'status', 'watched', 'speed', 'in', 'out', 'description'],
-        ports.map(({ name, status, isWatched, speedMbps, inBytes, outBytes, alias }) => [
+        ports.map(({ name, status, isWatched, speedMbps, alias, ...port }) => [
           name,
           status,
           isWatched ? 'yes' : 'no',
           speedMbps === null ? '' : formatPortSpeed(speedMbps),
-          ...[inBytes, outBytes].map((rate) => (rate === null ? '' : formatBitRate(rate))),
+          formatTraffic(port.inBytes, port.inPercent),
+          formatTraffic(port.outBytes, port.outPercent),
           alias,
         ]),
       );
@@ -88,6 +90,7 @@ export const DEVICE_COMMANDS: readonly Command[] = [
   }),
   watchCommand('watch', 'Alert on changes of ports.'),
   watchCommand('unwatch', 'Stop alerting on ports.'),
+  THRESHOLDS_COMMAND,
   defineCommand({
     path: 'devices remove',
     summary: 'Delete a device and its history. This cannot be undone.',
@@ -120,16 +123,4 @@ function watchCommand(verb: 'watch' | 'unwatch', summary: string): Command {
       out.line(`${watched ? 'Watching' : 'No longer watching'} ${ports} of ${name}.`);
     },
   });
-}
-
-function findDevice(devices: readonly DeviceRow[], wanted: string): DeviceRow {
-  const [found, other] = devices.filter(
-    ({ nodeId, name }) => nodeId === wanted || name.toLowerCase() === wanted.toLowerCase(),
-  );
-  if (found === undefined) throw new AppError('NOT_FOUND', `Device ${wanted} not found.`);
-  if (other === undefined) return found;
-  throw new AppError(
-    'INVALID',
-    `Several devices are named ${wanted}. Use an ID, such as ${found.nodeId} or ${other.nodeId}.`,
-  );
 }

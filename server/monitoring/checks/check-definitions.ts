@@ -28,7 +28,7 @@ export async function findDefinitions(
 const PARAMETER = /\bparameters\.([A-Za-z0-9_-]+)/g;
 
 /** The parameters referenced by its expressions and command. */
-function parametersOf({ expressions, command }: CheckDescriptor): string[] {
+export function parametersOf({ expressions, command }: CheckDescriptor): string[] {
   const texts = [...expressions.map(({ text }) => text), ...command];
   return texts.flatMap((text) => [...text.matchAll(PARAMETER)].map(([, name = '']) => name));
 }

@@ -19,7 +19,7 @@ import {
 } from '@/common/packs/pack-revision';
 import type { Database } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
-import { findDefinitions } from '@/server/monitoring/checks/check-definitions';
+import { findDefinitions, parametersOf } from '@/server/monitoring/checks/check-definitions';
 import type { Actor } from '@/server/platform/actor';
 import type { WriteForm } from '../form-writer';
 import type { PackEditor } from '../pack-editor';
@@ -28,6 +28,7 @@ import { shippedPacks } from '../shipped-packs';
 import { findUnmatchedOverrides } from '../status/unmatched-settings';
 import {
   findOutdatedNodes,
+  findOutdatedPollers,
   ignoresOverride,
   type OutdatedNode,
 } from '../status/unsupported-setting-queries';
@@ -53,6 +54,9 @@ interface CheckInfo {
   readonly path: string;
   readonly hasMounts: boolean;
   readonly hasItems: boolean;
+  readonly isOfDevices: boolean;
+  /** The names of the parameters that it reads. */
+  readonly used: ReadonlySet<string>;
   readonly parameters: CheckDetail['parameters'];
 }
 
@@ -78,12 +82,21 @@ async function findCheck(database: Database, check: string, nodeId?: string): Pr
   const hasMounts = descriptor.expressions.some(({ text }) =>
     /collector\.diskusage(?:\.\*|\}\})/.test(text),
   );
+  const ofDevice = { check, node: { deviceState: { not: null } } };
+  const isOfDevices = (await database.prisma.nodeCheck.count({ where: ofDevice })) > 0;
+  // A device reports no packs.
+  const used = isOfDevices
+    ? definitions.flatMap(({ card }) => parametersOf(card))
+    : parameters.map(({ parameter }) => parameter.name);
   return {
     name: descriptor.name,
     pack: descriptor.pack,
     path: `${descriptor.pack}/parameters.yaml`,
     hasMounts,
-    hasItems: hasMounts || descriptor.expressions.some(({ key }) => key === 'for_each'),
+    isOfDevices,
+    used: new Set(used),
+    hasItems:
+      hasMounts || isOfDevices || descriptor.expressions.some(({ key }) => key === 'for_each'),
     parameters,
   };
 }
@@ -91,9 +104,8 @@ async function findCheck(database: Database, check: string, nodeId?: string): Pr
 async function numericFields(
   editor: PackEditor,
   scope: string,
-  { pack, parameters }: CheckInfo,
+  { pack, used }: CheckInfo,
 ): Promise<ParameterField[]> {
-  const used = new Set(parameters.map(({ parameter }) => parameter.name));
   const fields = await editor.parameters(scope, pack);
   return fields.filter(
     ({ name, type, isSecret }) =>
@@ -127,6 +139,9 @@ async function readThresholds(
   const outdated = (await findOutdatedNodes(database, GLOBAL_SCOPE)).filter(
     ({ id }) => id === (nodeId ?? id),
   );
+  const pollers = info.isOfDevices ? await findOutdatedPollers(database, nodeId) : undefined;
+  const ignoring = (override: ZonedOverride) =>
+    pollers ?? namesIgnoring(outdated, info.pack, override);
   const levelOf = (override: ZonedOverride): ThresholdLevel => {
     const { zone, group, mount, values, enabled } = override;
     const nodeName = nodes.find(({ id }) => id === override.node)?.name ?? override.node;
@@ -137,8 +152,7 @@ async function readThresholds(
     const isInZone = zone === '' || (node !== undefined && zone === (node.zone || 'default'));
     // Values without selectors are ordinary parameters, which every agent supports.
     const hasPlainValues = overrideLabel(override) === '' && Object.keys(values).length > 0;
-    const ignoredBy =
-      hasPlainValues && enabled === null ? [] : namesIgnoring(outdated, info.pack, override);
+    const ignoredBy = hasPlainValues && enabled === null ? [] : ignoring(override);
     const isIgnored = node !== undefined && ignoredBy.length > 0 && !hasPlainValues;
     return {
       label: label.charAt(0).toUpperCase() + label.slice(1),
@@ -164,6 +178,7 @@ async function readThresholds(
     fields: fields.map(({ name, help, unit = '' }) => ({ name, help, unit })),
     hasMounts: info.hasMounts,
     hasItems: info.hasItems,
+    isOfDevices: info.isOfDevices,
     zones,
     unmatched: await findUnmatchedOverrides(database, overrides),
     levels: [
@@ -270,12 +285,6 @@ async function validateScope(
 ): Promise<void> {
   const { nodeId, mount } = scope;
   if (enabled === null && Object.keys(values).length === 0) return;
-  const ofDevice = { check, node: { deviceState: { not: null } } };
-  if ((await database.prisma.nodeCheck.count({ where: ofDevice })) > 0)
-    throw new AppError(
-      'INVALID',
-      `${check} checks SNMP devices and has no overrides. Set the parameters of its pack, or add a silence.`,
-    );
   if (mount !== '' && !hasItems)
     throw new AppError('INVALID', `${check} does not check mounts or other items.`);
   if (hasMounts && !/^(?:$|\/|[a-z]:)/i.test(mount))

@@ -33,13 +33,16 @@ export async function findOverrideWarnings(
       const isOwn = layers.levelOf(name) === levels.length - 1;
       return { name, place, value: isOwn ? layers.valuesWith([])(name) : undefined };
     });
-    const checks = levels
-      .toReversed()
-      .flatMap((level) => [...level].flatMap(([path, text]) => checkIn(pack, { path, text })));
-    const found = { name: pack, parameters, files: { checks } };
+    const definitions = (folders: readonly string[]) =>
+      levels
+        .toReversed()
+        .flatMap((level) => [...level])
+        .flatMap(([path, text]) => definitionIn(pack, folders, { path, text }));
+    const [checks, devices] = [definitions(['checks', 'monitoring']), definitions(['devices'])];
+    const found = { name: pack, parameters, files: { checks, devices } };
     // Hosts can have checks of their own, so unknown checks are matched against the fleet instead.
     const errors =
-      checks.length === 0
+      checks.length + devices.length === 0
         ? []
         : overrideErrors(found).filter((error) => !/: check \S+ not found/.test(error));
     return [...errors, ...overrideWarnings(found)];
@@ -47,9 +50,13 @@ export async function findOverrideWarnings(
 }
 
 /** Skips a file that only enables or disables a check. */
-function checkIn(pack: string, { path, text }: PackFileText): OverriddenPack['files']['checks'] {
-  const [, owner, name] = /^([^/]+)\/(?:checks|monitoring)\/(.+)\.ya?ml$/.exec(path) ?? [];
-  if (owner !== pack || name === undefined) return [];
+function definitionIn(
+  pack: string,
+  folders: readonly string[],
+  { path, text }: PackFileText,
+): OverriddenPack['files']['checks'] {
+  const [, owner, folder = '', name] = /^([^/]+)\/([^/]+)\/(.+)\.ya?ml$/.exec(path) ?? [];
+  if (owner !== pack || !folders.includes(folder) || name === undefined) return [];
   const document = ifValid(() => parseYamlValue(path, text));
   return Object.keys(Object(document)).join() === 'enabled' ? [] : [{ name, document }];
 }

@@ -58,6 +58,16 @@ export async function findOutdatedNodes(sql: Sql, scope: string): Promise<readon
   return rows;
 }
 
+/** The names of the nodes that poll a device, or any device, and ignore its overrides. */
+export async function findOutdatedPollers(sql: Sql, deviceId?: string): Promise<string[]> {
+  const { rows } = await sql.query<{ name: string }>(
+    `SELECT DISTINCT name FROM "Node" JOIN "Device" ON "polledBy" = name
+     WHERE ${HAS_AGENT} AND NOT capabilities ? 'device-overrides' AND $1 IN ('', "nodeId") ORDER BY name`,
+    [deviceId ?? ''],
+  );
+  return rows.map(({ name }) => name);
+}
+
 /** By node ID, the settings of its active revision that concern it but that its agent ignores. */
 export async function findUnsupportedSettings(
   sql: Sql,

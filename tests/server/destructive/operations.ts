@@ -13,7 +13,7 @@ export const OPERATIONS = {
       packs.removeWatch, monitors.save, monitors.remove, monitors.removeMany,
       monitors.setPaused, rollouts.abort`,
     server: `packs push, packs rollback, packs set, packs parameters set, packs promote,
-      packs delete, packs update, packs rollout abort`,
+      packs delete, packs update, packs rollout abort, devices thresholds`,
   }),
   /** The replaced files are kept beside the new ones. */
   copy: operations({

@@ -17,6 +17,7 @@ const errors = (inErrors: number) => port({ counters: [0, 0, inErrors, 0] });
 class Device {
   uptimeSeconds = 30 * DAY_SECONDS;
   emptyProfiles: string[] = [];
+  more: Partial<DeviceReading> = {};
   readonly watches = new Map<string, boolean>();
   #atMs = Date.UTC(2026, 0, 1);
   #memory: DeviceMemory | null = null;
@@ -33,6 +34,7 @@ class Device {
         ports,
         profiles,
         emptyProfiles: this.emptyProfiles,
+        ...this.more,
       },
       { atMs: this.#atMs, intervalMs: 60_000, watches: this.watches },
     );
@@ -47,6 +49,10 @@ describe('rates', () => {
     ['a 32-bit wrap', [WRAP - 9_000, WRAP - 3_000, 3_000], 100],
     ['a cleared counter', [3e9, 3e9 + 6_000, 50], null],
     ['a cleared 64-bit counter', [1e13, 1e13 + 1e10, 50], null],
+    ['a counter that reads zero once', [3e9, 0, 3e9 + 6_000], null],
+    ['a jump beyond the speed', [0, 6_000, 6e11], null],
+    ['traffic that stays above the speed', [0, 6e10, 12e10], 1e9],
+    ['a rate that no port has', [0, 1e17, 2e17], null],
   ])('%s gives its true rate or none', (_, counters, expected) => {
     const device = new Device();
     const rates = counters.map((counter) => device.poll([bytes(counter)]).rate);
@@ -189,4 +195,88 @@ test.each([
   device.poll([], 60, [{ ...profile, metrics: [], items: [{ name: 'UPS', values: [], result }] }]);
   const states = Array.from({ length: polls + 1 }, () => device.poll([]).check?.state);
   expect(states).toEqual([...Array(polls).fill('unknown'), undefined]);
+});
+
+const failure = (id: string) =>
+  ({ id, level: 'core', path: '', summary: '', error: 'genErr' }) as const;
+const statesOf = ({ check }: ReturnType<Device['poll']>) =>
+  Object.fromEntries(check?.items?.map(({ name, state }) => [name, state]) ?? []);
+
+test('a failing profile is unknown and keeps its problems for as long as it fails', () => {
+  const device = new Device();
+  const volumes = (states: Record<string, 'ok' | 'critical'>) => {
+    const { error: _error, ...profile } = failure('snmp.storage');
+    const items = Object.entries(states).map(([name, state]) => {
+      return { name, values: [], result: { state, output: name, holds: false } };
+    });
+    return [{ ...profile, attempts: 1, metrics: [], items }];
+  };
+  device.poll([], 60, volumes({ '/': 'ok', '/full': 'critical' }));
+  device.more = { failures: [failure('snmp.storage')] };
+  const polls = Array.from({ length: 30 }, () => device.poll([]));
+  expect(statesOf(polls[0])).toMatchObject({ '/': 'ok', '/full': 'critical' });
+  expect(statesOf(polls[29])).toEqual({
+    '/': 'unknown',
+    '/full': 'critical',
+    'SNMP table': 'unknown',
+  });
+  const events = polls.flatMap(({ checkEvents }) => checkEvents);
+  expect(events.filter(({ item }) => item === '/full')).toEqual([]);
+  device.more = {};
+  const recovered = device.poll([], 60, volumes({ '/': 'ok', '/full': 'ok' }));
+  expect(statesOf(recovered)).toEqual({ '/': 'ok', '/full': 'ok' });
+});
+
+describe('partly read ports', () => {
+  const PARTIAL = { failures: [failure('snmp.ports')] };
+  const second = (more = {}) => port({ name: 'Gi2', index: '2', ...more });
+
+  test('are unknown instead of missing, and a down port stays critical', () => {
+    const device = new Device();
+    device.poll([port(), second()]);
+    device.poll([port(), second({ status: 'down' })]);
+    device.more = PARTIAL;
+    device.poll([]);
+    expect(statesOf(device.poll([]))).toMatchObject({ Gi1: 'unknown', Gi2: 'critical' });
+  });
+
+  test.each([
+    ['keep their names', ['Gi1', 'Port 1']],
+    ['get their names later', ['Port 1', 'Gi1']],
+  ])('%s without an alert', (_, names) => {
+    const device = new Device();
+    const polls = names.map((name) => {
+      device.more = name === 'Gi1' ? {} : PARTIAL;
+      return device.poll([port({ name })]);
+    });
+    expect(statesOf(polls[1])).toEqual({ Gi1: 'ok' });
+  });
+});
+
+test('a corrected speed is not a slowdown', () => {
+  const device = new Device();
+  const states = [1e8, 100, 100].map(
+    (speedMbps) => device.poll([port({ speedMbps })]).check?.state,
+  );
+  expect(states.join()).toBe('ok,ok,ok');
+});
+
+test('a port has its own thresholds', () => {
+  const device = new Device();
+  const all = { port: '', isEnabled: true, errorsPerSecond: 50, usagePercent: 0 };
+  const own = [
+    { port: 'gi2', usagePercent: 80 },
+    { port: 'Gi3', isEnabled: false },
+  ];
+  device.more = { portThresholds: [all, ...own.map((one) => ({ ...all, ...one }))] };
+  const poll = (minute: number) => {
+    const counters: PortReading['counters'] = [minute * 6.75e9, 0, minute * 600, 0];
+    return device.poll(
+      ['1', '2', '3'].map((index) => port({ name: `Gi${index}`, index, counters })),
+    );
+  };
+  expect([0, 1, 2].map(poll)[2].check?.items).toMatchObject([
+    { state: 'warning', output: 'port Gi2 is at 90 % of its speed' },
+    { name: 'Gi1', state: 'ok' },
+  ]);
 });

@@ -1,7 +1,11 @@
 import { pollDevice } from '@/agent/monitoring/devices/poll-device';
 import { AppError } from '@/common/base/errors';
 import { formatValue } from '@/common/base/format';
-import type { ProfileReading } from '@/common/monitoring/devices/device-reading';
+import {
+  FAILURE_ITEM,
+  type ProfileReading,
+  type ReadFailure,
+} from '@/common/monitoring/devices/device-reading';
 import { formatPortSpeed } from '@/common/monitoring/devices/port-format';
 import { deviceAddress } from '@/common/monitoring/devices/snmp-target';
 import { readSnmpCredentials, SNMP_OPTIONS } from '@/common/node/cli/snmp-options';
@@ -25,8 +29,9 @@ export default defineCommand({
       { packs: tree.packs, evaluator: offlineEvaluator(added) },
     );
     if (result.outcome !== 'ok') throw new AppError('UNREACHABLE', result.error);
-    const { ports, profiles, emptyProfiles, ...system } = result.reading;
-    const items = profiles.flatMap(itemsOf);
+    const { ports, profiles, emptyProfiles, ...rest } = result.reading;
+    const { failures = [], portThresholds: _thresholds, ...system } = rest;
+    const items = [...profiles.flatMap(itemsOf), ...failures.map(failedItem)];
     const exitCode = tree.faults.length === 0 ? 0 : 1;
     if (options.json) {
       const interfaces = ports.map(({ counters, bits, ...port }) => {
@@ -53,6 +58,7 @@ export default defineCommand({
         alias,
       ]),
     });
+    if (system.omittedPorts) out.line(`${system.omittedPorts} more interfaces are not monitored.`);
     if (items.length === 0) return exitCode;
     out.line();
     await out.table({
@@ -67,6 +73,11 @@ export default defineCommand({
     return exitCode;
   },
 });
+
+function failedItem({ id, error }: ReadFailure) {
+  const output = `cannot be read completely: ${error}`;
+  return { profile: id, name: FAILURE_ITEM, state: 'unknown', output, metrics: {}, text: output };
+}
 
 function itemsOf({ id, metrics, items }: ProfileReading) {
   return items.map(({ name, values, result }) => {
