@@ -66,14 +66,12 @@ export function ItemRow({ row, item }: ItemRowProps) {
             onClick={() => setDialog('silence')}
           />
         )}
-        {row.deviceState === undefined && (
-          <EditThresholds
-            check={check}
-            nodeId={nodeId}
-            mount={name}
-            iconLabel={`Thresholds of ${name}`}
-          />
-        )}
+        <EditThresholds
+          check={check}
+          nodeId={nodeId}
+          mount={name}
+          iconLabel={`Thresholds of ${name}`}
+        />
       </div>
       {dialog === 'history' && (
         <ItemHistory nodeId={nodeId} check={check} item={name} onClose={close} />

@@ -33,13 +33,13 @@ export function scopeOf(choice: ScopeChoice): { scope: ThresholdScope; isComplet
 
 interface ScopeFieldsProps {
   readonly choice: ScopeChoice;
-  readonly thresholds: Pick<Thresholds, 'zones' | 'hasMounts' | 'hasItems'>;
+  readonly thresholds: Pick<Thresholds, 'zones' | 'hasMounts' | 'hasItems' | 'isOfDevices'>;
   readonly onChange: (choice: ScopeChoice) => void;
 }
 
 export function ScopeFields({
   choice,
-  thresholds: { zones, hasMounts, hasItems },
+  thresholds: { zones, hasMounts, hasItems, isOfDevices },
   onChange,
 }: ScopeFieldsProps) {
   const trpc = useTRPC();
@@ -76,7 +76,7 @@ export function ScopeFields({
       )}
       {kind === 'nodeId' && (
         <NodePicker
-          agentsOnly
+          agentsOnly={!isOfDevices}
           node={node.data}
           onPick={({ id }) => onChange({ ...choice, nodeId: id })}
         />

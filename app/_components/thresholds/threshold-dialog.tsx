@@ -163,7 +163,7 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
             mount={first.mount}
             onEdit={edit}
           />
-          {fields.length > 0 && isComplete && isValid && (
+          {fields.length > 0 && !thresholds.isOfDevices && isComplete && isValid && (
             <ThresholdBacktest check={check} scope={scope} values={values} />
           )}
         </div>

@@ -101,6 +101,12 @@ function TestResult({ result }: { readonly result: PollAttempt }): ReactElement 
             : result.error}
         </p>
         {isOk && <p className="text-small text-ink-3">{result.reading.description}</p>}
+        {isOk &&
+          result.reading.failures?.map(({ id, error }) => (
+            <p key={id} className="text-small text-stale">
+              Cannot read {id} completely. {error}
+            </p>
+          ))}
         {result.polledBy !== '' && (
           <p className="text-small text-ink-3">Polled by {result.polledBy}</p>
         )}

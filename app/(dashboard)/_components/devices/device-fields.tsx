@@ -19,6 +19,7 @@ const SECRET = { type: 'password', autoComplete: 'new-password' } as const;
 const VERSIONS = [
   { value: '2c', label: 'SNMPv2c' },
   { value: '3', label: 'SNMPv3' },
+  { value: '1', label: 'SNMPv1' },
 ] as const;
 const AUTHENTICATIONS = [
   { value: 'sha', label: 'SHA-1' },
@@ -96,7 +97,7 @@ function CredentialFields(props: DeviceFieldsProps): ReactElement {
           onChange={(version) => onChange({ version })}
         />
       </div>
-      {form.version === '2c' ? (
+      {form.version !== '3' ? (
         <Field
           {...props}
           {...SECRET}

@@ -57,7 +57,7 @@ export function deviceInput(form: DeviceForm, nodeId: string | undefined) {
 
 function credentialsOf(form: DeviceForm) {
   const { version, community, user, authProtocol, authPassword, context } = form;
-  if (version === '2c') return { version, community };
+  if (version !== '3') return { version, community };
   const { privacyProtocol, privacyPassword } = form;
   const privacy = privacyProtocol === 'none' ? {} : { privacyProtocol, privacyPassword };
   return { version, user: user.trim(), authProtocol, authPassword, context, ...privacy };

@@ -2,26 +2,36 @@ import { ArrowDown, ArrowUp } from 'lucide-react';
 import { cx } from '@/app/_lib/cx';
 import { directionOf, type NodeParams, type NodeSort } from './node-params';
 
-interface SortThProps {
-  readonly sort: NodeSort;
-  readonly params: Pick<NodeParams, 'sort' | 'dir'>;
+interface SortableThProps {
+  /** Null unless the table is sorted by this column. */
+  readonly direction: 'asc' | 'desc' | null;
   readonly onSort: () => void;
   readonly children: string;
   readonly numeric?: boolean;
   readonly className?: string;
 }
 
+interface SortThProps extends Omit<SortableThProps, 'direction'> {
+  readonly sort: NodeSort;
+  readonly params: Pick<NodeParams, 'sort' | 'dir'>;
+}
+
+/** A header of a table of nodes. */
+export function SortTh({ sort, params, ...header }: SortThProps) {
+  return <SortableTh {...header} direction={params.sort === sort ? directionOf(params) : null} />;
+}
+
 /**
  * A column header that sorts without a page load. The label sets the baseline, whichever side the
  * arrow is on.
  */
-export function SortTh({ sort, params, onSort, children, numeric, className }: SortThProps) {
-  const isHere = params.sort === sort;
-  const Arrow = isHere && directionOf(params) === 'desc' ? ArrowDown : ArrowUp;
+export function SortableTh({ direction, onSort, children, numeric, className }: SortableThProps) {
+  const isHere = direction !== null;
+  const Arrow = direction === 'desc' ? ArrowDown : ArrowUp;
   return (
     <th
       scope="col"
-      aria-sort={!isHere ? 'none' : directionOf(params) === 'desc' ? 'descending' : 'ascending'}
+      aria-sort={!isHere ? 'none' : direction === 'desc' ? 'descending' : 'ascending'}
       className={cx(
         'h-9 border-b border-line px-3 text-small font-normal whitespace-nowrap text-ink-3 first:pl-4 last:pr-4',
         numeric === true && 'text-right',

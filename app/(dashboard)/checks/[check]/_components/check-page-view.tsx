@@ -126,10 +126,10 @@ export function CheckPageView(props: CheckPageViewProps) {
   );
 }
 
-/** The checks of SNMP devices cannot be run or overridden. */
+/** The checks of SNMP devices cannot be run on demand. */
 function offersOf({ detail, mayRun }: CheckPageViewProps, isOfAgents: boolean) {
   return {
-    hasThresholds: isOfAgents && detail.definitions.length > 0,
+    hasThresholds: detail.definitions.length > 0,
     mayRun: isOfAgents && mayRun,
   };
 }

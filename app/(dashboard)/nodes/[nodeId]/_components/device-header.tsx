@@ -78,18 +78,33 @@ export function DeviceHeader({
           </>
         }
       />
-      {device.error !== '' && (
-        <p
-          role="status"
-          className="rounded-md border border-line bg-stale-tint px-3 py-2 text-stale [overflow-wrap:anywhere]"
-        >
-          The last poll failed. {device.error}
-        </p>
-      )}
+      <PollProblems device={device} />
       <DeviceFacts device={device} uptimeSeconds={node.vitals.uptimeSeconds} />
       {open === 'edit' && <EditDialog node={node} onClose={close} />}
       {open === 'settings' && <LazyDeviceDialog device={device} onClose={close} />}
       {open === 'remove' && <RemoveDevice device={device} onClose={close} />}
+    </div>
+  );
+}
+
+function PollProblems({ device }: { readonly device: DeviceDetail }): ReactElement | null {
+  const { error, failures } = device;
+  const idsOf = (text: string) => failures.filter((one) => one.error === text).map(({ id }) => id);
+  const problems =
+    error === ''
+      ? [...new Set(failures.map((one) => one.error))].map(
+          (text) => `Cannot read ${idsOf(text).join(', ')} completely. ${text}`,
+        )
+      : [`The last poll failed. ${error}`];
+  if (problems.length === 0) return null;
+  return (
+    <div
+      role="status"
+      className="rounded-md border border-line bg-stale-tint px-3 py-2 text-stale [overflow-wrap:anywhere]"
+    >
+      {problems.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
     </div>
   );
 }

@@ -1,18 +1,23 @@
 'use client';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { parseAsStringLiteral, useQueryState } from 'nuqs';
-import type { ReactElement } from 'react';
+import { parseAsStringLiteral, useQueryState, useQueryStates } from 'nuqs';
+import type { ReactElement, ReactNode } from 'react';
+import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { FormError } from '@/app/_components/ui/form-error';
+import { Meter } from '@/app/_components/ui/meter';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
-import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
+import { RowTh, Table, Td } from '@/app/_components/ui/table';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatNumber, NOT_KNOWN } from '@/common/base/format';
 import type { DeviceDetail, PortView } from '@/common/monitoring/devices/device';
+import { PORTS_CHECK } from '@/common/monitoring/devices/device-reading';
 import { formatBitRate, formatPortSpeed } from '@/common/monitoring/devices/port-format';
+import { SortableTh } from '../../_components/sort-th';
+import { firstDirection, PORT_SORTS, type PortSort, portUsage, sortPorts } from './sort-ports';
 import { useDevice } from './use-device';
 
 const FILTERS = [
@@ -22,6 +27,23 @@ const FILTERS = [
 ] as const;
 
 const filterParam = parseAsStringLiteral(FILTERS.map(({ value }) => value)).withDefault('all');
+
+const orderParams = {
+  sort: parseAsStringLiteral(PORT_SORTS),
+  dir: parseAsStringLiteral(['asc', 'desc']),
+};
+
+const COLUMNS: readonly (readonly [sort: PortSort, label: string, isNumeric: boolean])[] = [
+  ['name', 'Port', false],
+  ['status', 'Status', false],
+  ['watched', 'Watch', false],
+  ['speed', 'Speed', true],
+  ['in', 'In', true],
+  ['out', 'Out', true],
+  ['usage', 'Utilisation', true],
+  ['in-errors', 'Errors/s in', true],
+  ['out-errors', 'Errors/s out', true],
+];
 
 /** The kind applies to a watched port. */
 const STATUSES: Readonly<Record<PortView['status'], { kind: StatusKind; word: string }>> = {
@@ -35,19 +57,17 @@ const STATUSES: Readonly<Record<PortView['status'], { kind: StatusKind; word: st
 
 /** The ports of a device, each with the box that turns its alerts on. */
 export function PortTable({ first }: { readonly first: DeviceDetail }): ReactElement {
-  const { ports, state, system, nodeId } = useDevice(first);
+  const device = useDevice(first);
+  const { ports, state, nodeId, omittedPorts } = device;
   const [filter, setFilter] = useQueryState('ports', filterParam);
   const up = ports.filter(({ status }) => status === 'up');
   const watched = ports.filter(({ isWatched }) => isWatched);
-  const shown = { all: ports, up, watched }[filter];
-  if (ports.length === 0)
-    return (
-      <Card flush title="Ports">
-        <EmptyState title={system === null ? 'Waiting for the first successful poll' : 'No ports'}>
-          {system !== null && 'The device lists no interfaces in IF-MIB.'}
-        </EmptyState>
-      </Card>
-    );
+  const [{ sort, dir }, setOrder] = useQueryStates(orderParams);
+  const direction = sort && (dir ?? firstDirection(sort));
+  const filtered = { all: ports, up, watched }[filter];
+  const shown = sort && direction ? sortPorts(filtered, sort, direction) : filtered;
+  const reversed = direction === 'asc' ? 'desc' : 'asc';
+  if (ports.length === 0) return <NoPorts device={device} />;
   const isOld = state !== 'live';
   return (
     <Card
@@ -63,20 +83,28 @@ export function PortTable({ first }: { readonly first: DeviceDetail }): ReactEle
         />
       }
     >
-      <p className="border-b border-line px-4 py-2 text-small text-ink-3">
-        {watched.length} watched. A watched port alerts when it goes down, slows down or has errors.
-      </p>
+      <div className="flex items-center justify-between gap-3 border-b border-line px-4 py-2">
+        <p className="text-small text-ink-3">
+          {watched.length} watched. A watched port alerts when it goes down, slows down or has
+          errors.
+          {omittedPorts > 0 &&
+            ` ${omittedPorts} more interfaces exceed the limit and are not monitored.`}
+        </p>
+        <EditThresholds check={PORTS_CHECK.id} nodeId={nodeId} iconLabel="Thresholds of ports" />
+      </div>
       <Table caption="Ports">
         <thead>
           <tr>
-            <Th>Port</Th>
-            <Th>Status</Th>
-            <Th>Watch</Th>
-            <Th numeric>Speed</Th>
-            <Th numeric>In</Th>
-            <Th numeric>Out</Th>
-            <Th numeric>Errors/s in</Th>
-            <Th numeric>Errors/s out</Th>
+            {COLUMNS.map(([key, label, isNumeric]) => (
+              <SortableTh
+                key={key}
+                numeric={isNumeric}
+                direction={key === sort ? direction : null}
+                onSort={() => void setOrder({ sort: key, dir: key === sort ? reversed : null })}
+              >
+                {label}
+              </SortableTh>
+            ))}
           </tr>
         </thead>
         <tbody>
@@ -89,6 +117,23 @@ export function PortTable({ first }: { readonly first: DeviceDetail }): ReactEle
   );
 }
 
+function NoPorts({
+  device: { system, failures },
+}: {
+  readonly device: DeviceDetail;
+}): ReactElement {
+  const reason = failures.some(({ id }) => id === PORTS_CHECK.id)
+    ? 'IF-MIB could not be read.'
+    : 'The device lists no interfaces in IF-MIB.';
+  return (
+    <Card flush title="Ports">
+      <EmptyState title={system === null ? 'Waiting for the first successful poll' : 'No ports'}>
+        {system !== null && reason}
+      </EmptyState>
+    </Card>
+  );
+}
+
 interface PortProps {
   readonly nodeId: string;
   readonly port: PortView;
@@ -97,7 +142,7 @@ interface PortProps {
 function PortRow({ nodeId, port, isOld }: PortProps & { readonly isOld: boolean }): ReactElement {
   const { name, alias, status, isWatched } = port;
   const { kind, word } = STATUSES[status];
-  const cell = (value: number | null, format: (value: number) => string) => (
+  const cell = (value: number | null, format: (value: number) => ReactNode) => (
     <Td numeric className="whitespace-nowrap text-ink-2">
       {value === null || isOld || status !== 'up' ? NOT_KNOWN : format(value)}
     </Td>
@@ -121,6 +166,14 @@ function PortRow({ nodeId, port, isOld }: PortProps & { readonly isOld: boolean 
       {cell(port.speedMbps, formatPortSpeed)}
       {cell(port.inBytes, formatBitRate)}
       {cell(port.outBytes, formatBitRate)}
+      {cell(portUsage(port), (percent) => (
+        <span className="inline-flex items-center gap-2">
+          {formatNumber(percent, 1)} %
+          <span className="w-14">
+            <Meter percent={percent} />
+          </span>
+        </span>
+      ))}
       {cell(port.inErrors, errors)}
       {cell(port.outErrors, errors)}
     </tr>

@@ -79,7 +79,7 @@ export function ParametersDialog({
       >
         <ScopeFields
           choice={choice}
-          thresholds={{ zones, hasItems: false, hasMounts: false }}
+          thresholds={{ zones, hasItems: false, hasMounts: false, isOfDevices: false }}
           onChange={(chosen) => {
             setChoice(chosen);
             setTexts({});

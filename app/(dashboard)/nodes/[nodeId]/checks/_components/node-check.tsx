@@ -84,9 +84,7 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
                 <SubmitResult nodeId={row.nodeId} check={row.check} />
               )}
               <p className="flex flex-wrap items-center gap-x-4 gap-y-2">
-                {row.deviceState === undefined && (
-                  <EditThresholds check={row.check} nodeId={row.nodeId} />
-                )}
+                <EditThresholds check={row.check} nodeId={row.nodeId} />
                 <Link
                   href={`/checks/${encodeURIComponent(row.check)}?node=${row.nodeId}`}
                   className="text-accent hover:underline"
