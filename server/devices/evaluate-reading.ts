@@ -104,12 +104,19 @@ function hasStatuses(ports: DeviceMemory['ports']): boolean {
   return unread.length < ports.length && unread.every(({ isWatched }) => !isWatched);
 }
 
-function profileCheck({ items, metrics: _metrics, ...profile }: ProfileReading): MeasuredCheck[] {
+function profileCheck({
+  items,
+  metrics: _metrics,
+  isCheck,
+  ...profile
+}: ProfileReading): MeasuredCheck[] {
   const { attempts } = profile;
   const results = items.flatMap(({ name, result }) =>
     result === null ? [] : [{ name, ...result, attempts }],
   );
-  return results.length === 0 ? [] : [{ ...profile, emptyOutput: '', items: results }];
+  // A disabled check stays listed, so that it can be enabled again.
+  const emptyOutput = 'disabled by an override';
+  return results.length > 0 || isCheck ? [{ ...profile, emptyOutput, items: results }] : [];
 }
 
 /** A check whose data disappears is unknown for a while before it is removed. */

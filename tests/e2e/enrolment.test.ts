@@ -58,10 +58,12 @@ test.skipIf(!hasSnmpTools)(
     // A change starts the next poll at once.
     await page.getByLabel('Watch Gi2').uncheck();
     await uplink.getByText('Down').waitFor();
+    await page.getByRole('button', { name: 'Speed' }).click();
+    await page.getByRole('row').nth(1).getByText('Gi2').waitFor();
     await expectAccessible(page);
     expect(await page.content()).not.toContain(COMMUNITY);
 
-    const summary = page.url();
+    const [summary] = page.url().split('?');
     await page.goto(`${summary}/collectors`);
     await page.waitForURL(summary);
 

@@ -209,7 +209,7 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
     const scope = { nodeId, mount: '/data' };
     await api().packs.setThresholds({ check, scope, values: { storage_warning: 40 } });
     expect(await api().checks.thresholds({ check, ...scope })).toMatchObject({
-      fields: [{ name: 'storage_critical' }, { name: 'storage_warning' }],
+      fields: [{ name: 'storage_warning' }, { name: 'storage_critical' }],
       levels: [
         { label: 'Default' },
         { values: { storage_warning: 40 }, applies: true, ignoredBy: [] },
@@ -218,6 +218,8 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
     });
     const slowly = { ...WAIT, interval: 1_000 };
     await expect.poll(output, slowly).toBe('/data is 50 % full (threshold 40 %)');
+    await api().packs.setThresholds({ check, scope, enabled: false });
+    await expect.poll(output, slowly).toBe('disabled by an override');
     await api().packs.setThresholds({ check, scope });
     await expect.poll(output, slowly).toBe('/data is 50 % full');
   });

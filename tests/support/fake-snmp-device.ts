@@ -111,16 +111,19 @@ export async function startFakeDevice(objects: Objects, fault: Fault = () => und
   }
 
   let isOpen = true;
+  const responses: Promise<Buffer | undefined>[] = [];
   const socket = createSocket('udp4', async (packet, { port, address }) => {
-    const response = await respond(packet);
+    responses.push(respond(packet));
+    const response = await responses.at(-1);
     if (response !== undefined && isOpen) socket.send(response, port, address);
   });
   await once(socket.bind(0, '127.0.0.1'), 'listening');
   return {
     address: `127.0.0.1:${socket.address().port}`,
-    [Symbol.dispose]() {
+    async [Symbol.asyncDispose]() {
       isOpen = false;
       socket.close();
+      await Promise.all(responses);
     },
   };
 }

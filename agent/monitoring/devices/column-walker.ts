@@ -28,6 +28,8 @@ interface Cursor extends Column {
 const VALUES_PER_REQUEST = 48;
 /** The size that `snmpbulkwalk` uses, and so the one that vendors test. */
 const SAFE_VALUES = 10;
+/** If a request takes less than this beyond the round trip, one of twice the size is safe. */
+const GROW_BELOW_MS = 1_000;
 /** Above the row limit, because a profile can skip rows. */
 const WALK_ROWS_MAX = 10 * POLL_LIMITS.rows;
 
@@ -38,6 +40,8 @@ const WALK_ROWS_MAX = 10 * POLL_LIMITS.rows;
 export class ColumnWalker {
   readonly #reader: SnmpReader;
   #valuesMax = VALUES_PER_REQUEST;
+  /** Starts small for each walk, because some tables take long for every value. */
+  #values = SAFE_VALUES;
   /** Each timeout takes seconds, so after one, the rest of the poll asks for one OID at a time. */
   #hasTimedOut = false;
   /** Even the smallest request was ignored, so further ones get less time. */
@@ -54,6 +58,7 @@ export class ColumnWalker {
     const cursors = oids
       .toSorted(compareOids)
       .map((root): Cursor => ({ root, values: new Map(), after: root, valuesMax: Infinity }));
+    this.#values = SAFE_VALUES;
     await this.#walk(cursors);
     return new Map(cursors.map((cursor) => [cursor.root, cursor]));
   }
@@ -82,10 +87,13 @@ export class ColumnWalker {
   /** @returns false if the columns must be read separately */
   async #step(open: readonly Cursor[]): Promise<boolean> {
     const alone = open.length === 1 ? open[0] : undefined;
-    const valuesMax = Math.min(this.#valuesMax, alone?.valuesMax ?? Infinity);
-    const count = this.#bulk === 'unsupported' ? 1 : Math.floor(valuesMax / open.length);
+    const valuesMax = Math.min(this.#values, this.#valuesMax, alone?.valuesMax ?? Infinity);
+    const count = this.#bulk === 'unsupported' ? 1 : Math.floor(valuesMax / open.length) || 1;
+    const startedMs = performance.now();
     try {
       await this.#readRows(open, count);
+      if (performance.now() - startedMs < this.#reader.roundTripMs + GROW_BELOW_MS)
+        this.#values = Math.max(this.#values, 2 * count * open.length);
       if (count > 1) this.#bulk = 'works';
       else if (alone && this.#hasTimedOut && this.#bulk === 'untried') this.#bulk = 'unsupported';
       return true;

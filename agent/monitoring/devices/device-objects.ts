@@ -1,5 +1,4 @@
 import type { Column, ColumnWalker, SingleValue } from './column-walker';
-import { compareOids } from './oid-order';
 import type { SnmpError } from './snmp-error';
 import type { SnmpValue } from './snmp-value';
 
@@ -46,13 +45,13 @@ export class DeviceObjects {
 
   /**
    * The walk of a column that a device lacks reaches its next object, and fails if that one is
-   * faulty. This clears such errors, for all but the last of the failed columns.
+   * faulty. This clears such errors.
    */
   async clearErrorsOfAbsent(oids: readonly string[]): Promise<void> {
-    const failed = [...new Set(oids)].filter((oid) => this.at(oid).error).sort(compareOids);
-    const suspects = failed
-      .slice(0, -1)
-      .filter((oid) => !isScalar(oid) && this.at(oid).values.size === 0);
+    const suspects = oids.filter((oid) => {
+      const { error, values } = this.at(oid);
+      return error !== undefined && values.size === 0 && !isScalar(oid);
+    });
     const found = await this.#walker.get(suspects.map((oid) => `${oid}.1`));
     for (const [at, oid] of suspects.entries())
       if (found[at]?.exception === 'no-object') this.#known.set(oid, EMPTY);

@@ -22,7 +22,7 @@ export async function pollForOlderServer(
   const failed = failures.map(({ id }) => id);
   const profiles = reading.profiles
     .filter(({ id }) => !failed.includes(id))
-    .map(({ expressions: _expressions, ...profile }) => profile);
+    .map(({ expressions: _expressions, isCheck: _isCheck, ...profile }) => profile);
   const emptyProfiles = [...reading.emptyProfiles, ...failed];
   return { outcome: 'ok', reading: { ...reading, profiles, emptyProfiles } };
 }

@@ -19,6 +19,7 @@ import { type CompiledProfile, compileProfile } from './compiled-profile';
 import { DeviceObjects } from './device-objects';
 import { deviceVariants, portThresholds } from './device-overrides';
 import { deviceText } from './device-text';
+import { compareOids } from './oid-order';
 import { firstOid } from './profile-rows';
 import { readPorts } from './read-ports';
 import { readProfile } from './read-profile';
@@ -108,7 +109,9 @@ async function readProfiles(
   // Most profiles have no rows, which a few shared requests establish.
   const firstOids = applying.map(({ profile }) => firstOid(profile));
   await objects.load(firstOids);
-  await objects.clearErrorsOfAbsent(firstOids);
+  // Some table is faulty, so the last one that failed keeps its error.
+  const failed = [...new Set(firstOids)].filter((oid) => objects.at(oid).error).sort(compareOids);
+  await objects.clearErrorsOfAbsent(failed.slice(0, -1));
   const profiles: ProfileReading[] = [];
   const failures: ReadFailure[] = [];
   // Without the object ID, a vendor's profile may still apply, so its check must not be removed.

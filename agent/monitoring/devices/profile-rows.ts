@@ -13,9 +13,12 @@ export function firstOid({ columns }: CompiledProfile): string {
   return Object.values(columns)[0] ?? '';
 }
 
-export function allOids({ columns, lookups }: CompiledProfile): string[] {
-  const lookedUp = lookups.flatMap(({ value, where }) => (where ? [value, where.column] : [value]));
-  return [...Object.values(columns), ...lookedUp];
+export function allOids(profile: CompiledProfile): string[] {
+  return [...Object.values(profile.columns), ...lookupOids(profile)];
+}
+
+function lookupOids({ lookups }: CompiledProfile): string[] {
+  return lookups.flatMap(({ value, where }) => (where ? [value, where.column] : [value]));
 }
 
 /** The first column must be loaded. The others are read only if it has rows. */
@@ -28,6 +31,8 @@ export async function readRows(
   const indexes = single === undefined ? [...values.keys()] : ['0'];
   if (indexes.length === 0) return [];
   await objects.load(allOids(profile));
+  const own = Object.values(profile.columns);
+  await objects.clearErrorsOfAbsent(lookupOids(profile).filter((oid) => !own.includes(oid)));
   return indexes.map((index) => {
     const cells = Object.entries(profile.columns).map(([name, oid]) => {
       const column = objects.at(oid);

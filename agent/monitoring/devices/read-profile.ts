@@ -57,6 +57,7 @@ export async function readProfile(
   const reading = {
     ...definition,
     attempts: profile.check.definition.attempts,
+    isCheck: profile.hasConditions,
     metrics: profile.metrics.map(({ value: _value, ...metric }) => metric),
     items: withUniqueNames(items.slice(0, POLL_LIMITS.rows)).map(
       ({ index: _index, ...item }) => item,

@@ -27,6 +27,8 @@ export interface SnmpRequest {
 /** Read-only access to one device, one request at a time. Methods throw `SnmpError`. */
 export interface SnmpReader {
   readonly hasBulk: boolean;
+  /** The fastest response so far. */
+  readonly roundTripMs: number;
   get(request: SnmpRequest): Promise<readonly Binding[]>;
   /** Up to `count` successors of each OID. A count of 1 uses GETNEXT. */
   getNext(request: SnmpRequest, count: number): Promise<readonly (readonly Binding[])[]>;
@@ -80,6 +82,7 @@ interface Deadline {
 
 export class SnmpSession implements SnmpReader {
   readonly hasBulk: boolean;
+  roundTripMs = PATIENCE_MS;
   readonly #session: Session;
   readonly #target: SnmpTarget;
   readonly #deadline: Deadline;
@@ -165,8 +168,9 @@ export class SnmpSession implements SnmpReader {
       throw signal.aborted ? tooLong() : error;
     });
     this.#hasResponses = true;
-    const neededMs = Math.min(PATIENCE_MS / 2, 1.5 * (performance.now() - startedMs));
-    this.#timeoutMs = Math.max(this.#timeoutMs, neededMs);
+    const elapsedMs = performance.now() - startedMs;
+    this.roundTripMs = Math.min(this.roundTripMs, elapsedMs);
+    this.#timeoutMs = Math.max(this.#timeoutMs, Math.min(PATIENCE_MS / 2, 2.5 * elapsedMs));
     return result;
   }
 

@@ -77,6 +77,8 @@ const profileReading = z.strictObject({
   summary: machineText(512),
   attempts: z.number().int().min(1),
   expressions: checkDescriptor.shape.expressions.optional(),
+  /** It has conditions, even if overrides disable all its items. */
+  isCheck: z.boolean().optional(),
   metrics: z
     .array(
       z.strictObject({

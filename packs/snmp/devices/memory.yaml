@@ -1,8 +1,8 @@
 summary: Memory usage without buffers and cache, from HOST-RESOURCES-MIB
 columns:
+  name: 1.3.6.1.2.1.25.2.3.1.3
   size: 1.3.6.1.2.1.25.2.3.1.5
   type: 1.3.6.1.2.1.25.2.3.1.2
-  name: 1.3.6.1.2.1.25.2.3.1.3
   used: 1.3.6.1.2.1.25.2.3.1.6
   ucd_total: 1.3.6.1.4.1.2021.4.5.0
   ucd_cached: 1.3.6.1.4.1.2021.4.15.0

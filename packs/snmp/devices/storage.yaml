@@ -1,8 +1,8 @@
 summary: Usage of each file system, from HOST-RESOURCES-MIB
 columns:
+  name: 1.3.6.1.2.1.25.2.3.1.3
   size: 1.3.6.1.2.1.25.2.3.1.5
   type: 1.3.6.1.2.1.25.2.3.1.2
-  name: 1.3.6.1.2.1.25.2.3.1.3
   block_bytes: 1.3.6.1.2.1.25.2.3.1.4
   used: 1.3.6.1.2.1.25.2.3.1.6
 lookups:

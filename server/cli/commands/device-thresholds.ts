@@ -20,6 +20,7 @@ export const THRESHOLDS_COMMAND = defineCommand({
     check: z.string().describe('Check, such as snmp.storage.'),
     settings: z
       .array(z.string())
+      .default([])
       .describe('NAME=NUMBER or enabled=false. NAME= inherits the value again.'),
   },
   async run({ options, arguments: { device, check, settings }, out, client }) {

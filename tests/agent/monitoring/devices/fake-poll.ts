@@ -59,7 +59,7 @@ export async function pollFake(
   { fault, version = '2c', ...deps }: FakePoll = {},
 ) {
   const system = { '1.3.6.1.2.1.1.2.0': objectId('1.3.6.1.4.1.9.1'), '1.3.6.1.2.1.1.5.0': 'sw' };
-  using device = await startFakeDevice({ ...system, ...objects }, fault);
+  await using device = await startFakeDevice({ ...system, ...objects }, fault);
   const target = { address: device.address, credentials: { version, community: 'public' } };
   return pollResult.parse(await pollDevice(target, { packs, evaluator, ...deps }));
 }

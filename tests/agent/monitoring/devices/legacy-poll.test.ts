@@ -5,8 +5,9 @@ import { GEN_ERR, startFakeDevice } from '../../../support/fake-snmp-device';
 import { packs, ports, SENSOR, storage } from './fake-poll';
 
 test('an older server gets only the fields that it accepts, and a failed profile as empty', async () => {
-  using device = await startFakeDevice({ ...ports(1), ...storage(1, '/', [9, 1]) }, ({ asked }) =>
-    asked.some((oid) => oid.startsWith(SENSOR)) ? GEN_ERR : undefined,
+  await using device = await startFakeDevice(
+    { ...ports(1), ...storage(1, '/', [9, 1]) },
+    ({ asked }) => (asked.some((oid) => oid.startsWith(SENSOR)) ? GEN_ERR : undefined),
   );
   const { reading } = await pollForOlderServer(
     { address: device.address, credentials: { version: '2c', community: 'public' } },

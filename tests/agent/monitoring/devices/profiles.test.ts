@@ -48,6 +48,11 @@ test.each<[string, number[], Objects, string]>([
   expect(await summary({ ...storage(1, '/', blocks), ...more }, /storage/)).toBe(expected);
 });
 
+test('a volume without a size is unknown, not absent', async () => {
+  const { [`${STORAGE}.5.1`]: _size, ...sparse } = storage(1, '/', FULL);
+  expect(await summary(sparse, /storage/)).toBe('/ unknown -');
+});
+
 const ram = (name: string, used: number) => storage(1, name, [1_000, used], 2);
 const ucd = (free: number, cached: number) =>
   row(`${UCD}.4`, 0, { 5: 1_000, 6: free, 14: 100, 15: cached });

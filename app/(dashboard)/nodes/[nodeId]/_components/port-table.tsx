@@ -10,6 +10,7 @@ import { Meter } from '@/app/_components/ui/meter';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
 import { RowTh, Table, Td } from '@/app/_components/ui/table';
+import { cx } from '@/app/_lib/cx';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatNumber, NOT_KNOWN } from '@/common/base/format';
@@ -44,6 +45,9 @@ const COLUMNS: readonly (readonly [sort: PortSort, label: string, isNumeric: boo
   ['in-errors', 'Errors/s in', true],
   ['out-errors', 'Errors/s out', true],
 ];
+
+/** Keeps the names in view while the table scrolls on a phone. */
+const STICKY = 'left-0 max-sm:sticky max-sm:z-[1] max-sm:bg-surface';
 
 /** The kind applies to a watched port. */
 const STATUSES: Readonly<Record<PortView['status'], { kind: StatusKind; word: string }>> = {
@@ -99,6 +103,7 @@ export function PortTable({ first }: { readonly first: DeviceDetail }): ReactEle
               <SortableTh
                 key={key}
                 numeric={isNumeric}
+                className={key === 'name' ? STICKY : ''}
                 direction={key === sort ? direction : null}
                 onSort={() => void setOrder({ sort: key, dir: key === sort ? reversed : null })}
               >
@@ -150,7 +155,7 @@ function PortRow({ nodeId, port, isOld }: PortProps & { readonly isOld: boolean 
   const errors = (rate: number) => formatNumber(rate, 2);
   return (
     <tr className="hover:bg-hover/60">
-      <RowTh className="min-w-32 [overflow-wrap:anywhere]">
+      <RowTh className={cx('min-w-32 [overflow-wrap:anywhere]', STICKY)}>
         <span className="font-medium">{name}</span> <span className="text-ink-3">{alias}</span>
       </RowTh>
       <Td>
