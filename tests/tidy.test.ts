@@ -175,6 +175,8 @@ test('the clock and randomness are injected everywhere but at the edges', () => 
   const EDGES = new Set([
     'common/node/system-clock.ts',
     'common/node/system-random.ts',
+    // Sets the real timers of the SNMP library from response times.
+    'agent/monitoring/devices/snmp-session.ts',
     // Waits for file system changes by other processes.
     'common/node/socket-claim.ts',
     'server/main.ts',

@@ -59,7 +59,7 @@ test.skipIf(!hasSnmpTools)(
     await page.getByLabel('Watch Gi2').uncheck();
     await uplink.getByText('Down').waitFor();
     await page.getByRole('button', { name: 'Speed' }).click();
-    await page.getByRole('row').nth(1).getByText('Gi2').waitFor();
+    await page.getByRole('row').nth(1).getByLabel('Watch Gi2').waitFor();
     await expectAccessible(page);
     expect(await page.content()).not.toContain(COMMUNITY);
 

@@ -89,10 +89,9 @@ export class ColumnWalker {
     const alone = open.length === 1 ? open[0] : undefined;
     const valuesMax = Math.min(this.#values, this.#valuesMax, alone?.valuesMax ?? Infinity);
     const count = this.#bulk === 'unsupported' ? 1 : Math.floor(valuesMax / open.length) || 1;
-    const startedMs = performance.now();
     try {
       await this.#readRows(open, count);
-      if (performance.now() - startedMs < this.#reader.roundTripMs + GROW_BELOW_MS)
+      if (this.#reader.delayMs < GROW_BELOW_MS)
         this.#values = Math.max(this.#values, 2 * count * open.length);
       if (count > 1) this.#bulk = 'works';
       else if (alone && this.#hasTimedOut && this.#bulk === 'untried') this.#bulk = 'unsupported';

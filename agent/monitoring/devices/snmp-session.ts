@@ -27,8 +27,8 @@ export interface SnmpRequest {
 /** Read-only access to one device, one request at a time. Methods throw `SnmpError`. */
 export interface SnmpReader {
   readonly hasBulk: boolean;
-  /** The fastest response so far. */
-  readonly roundTripMs: number;
+  /** How much longer the last response took than the fastest one. */
+  readonly delayMs: number;
   get(request: SnmpRequest): Promise<readonly Binding[]>;
   /** Up to `count` successors of each OID. A count of 1 uses GETNEXT. */
   getNext(request: SnmpRequest, count: number): Promise<readonly (readonly Binding[])[]>;
@@ -82,12 +82,13 @@ interface Deadline {
 
 export class SnmpSession implements SnmpReader {
   readonly hasBulk: boolean;
-  roundTripMs = PATIENCE_MS;
+  delayMs = 0;
   readonly #session: Session;
   readonly #target: SnmpTarget;
   readonly #deadline: Deadline;
   #hasPackets = false;
   #hasResponses = false;
+  #fastestMs = Infinity;
   /** Grows for a slow device, which repeated requests would slow down further. */
   #timeoutMs = TIMEOUT_MS;
   #onMalformed = (): void => undefined;
@@ -169,7 +170,8 @@ export class SnmpSession implements SnmpReader {
     });
     this.#hasResponses = true;
     const elapsedMs = performance.now() - startedMs;
-    this.roundTripMs = Math.min(this.roundTripMs, elapsedMs);
+    this.#fastestMs = Math.min(this.#fastestMs, elapsedMs);
+    this.delayMs = elapsedMs - this.#fastestMs;
     this.#timeoutMs = Math.max(this.#timeoutMs, Math.min(PATIENCE_MS / 2, 2.5 * elapsedMs));
     return result;
   }

@@ -82,8 +82,8 @@ async function findCheck(database: Database, check: string, nodeId?: string): Pr
   const hasMounts = descriptor.expressions.some(({ text }) =>
     /collector\.diskusage(?:\.\*|\}\})/.test(text),
   );
-  const ofDevice = { check, node: { deviceState: { not: null } } };
-  const isOfDevices = (await database.prisma.nodeCheck.count({ where: ofDevice })) > 0;
+  const ofDevice = { kind: 'check', key: check, node: { deviceState: { not: null } } };
+  const isOfDevices = (await database.prisma.nodeDocument.count({ where: ofDevice })) > 0;
   // A device reports no packs.
   const used = isOfDevices
     ? definitions.flatMap(({ card }) => parametersOf(card))

@@ -112,6 +112,25 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
         await rig.server.database.query('DELETE FROM "Node"');
       },
     },
+    'server devices thresholds': {
+      async call() {
+        const credentials = { version: '2c', community: 'public' } as const;
+        const { nodeId } = await rig.api.devices.save({
+          address: '127.0.0.1:9',
+          name: 'nas',
+          credentials,
+        });
+        const check = 'snmp.storage';
+        const expressions = [{ key: 'warning_if', text: '1 > {{parameters.storage_warning}}' }];
+        await addDocument(rig.server, nodeId, ['check', check], cardOf(check, { expressions }));
+        const set = (value: string) => rig.run('devices', 'thresholds', 'nas', check, value);
+        expect(await set('storage_warning=high')).toMatchObject({
+          stderr: expect.stringContaining('Invalid setting'),
+        });
+        expect((await set('storage_warning=80')).stdout).toMatch(/^Node nas +80\b/m);
+        await rig.api.devices.remove({ nodeId });
+      },
+    },
     'api packs.push': {
       call: () =>
         rig.api.packs.push({
