@@ -1,17 +1,7 @@
-import { STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { withinBytes } from '@/agent/collectors/findings';
-import type { Host } from '@/agent/collectors/host';
 import { fact, gauge } from '@/agent/collectors/shape';
-import { readInstalledPackages } from '../debian/installed-packages';
-import { perHost } from '../per-host';
-import { queryOn } from '../updates/query-updates';
-
-const APK_DATABASE = '/lib/apk/db/installed';
-const PACMAN_DATABASE = '/var/lib/pacman/local';
-const RPM_DATABASES = ['/usr/lib/sysimage/rpm', '/var/lib/rpm'].flatMap((folder) =>
-  ['rpmdb.sqlite', 'Packages.db', 'Packages'].map((file) => `${folder}/${file}`),
-);
+import { installedPackages, packageDatabase } from '../package-database';
 
 /** About 12,000 packages. */
 const LIST_BYTES_MAX = 500_000;
@@ -31,71 +21,11 @@ export default defineCollector({
     truncated: fact<boolean>('True if the list exceeds the size limit.'),
   },
   async collect({ host, signal }) {
-    const databases = [STATUS_FILE, APK_DATABASE, PACMAN_DATABASE, ...RPM_DATABASES];
-    // dpkg installed as a tool on another distribution has an empty database.
-    const file = databases.find(
-      (path) => host.exists(path) && (path !== STATUS_FILE || host.sizeBytes(path) !== 0),
-    );
+    const file = packageDatabase(host);
     if (file === undefined) return notEligible('no dpkg, rpm, apk or pacman database found');
-    const known = memory(host);
-    const mark = `${host.modifiedMs(file)} ${host.sizeBytes(`${file}-wal`)}`;
-    if (known.packages === undefined || known.mark !== mark) {
-      known.packages = await readPackages(host, file, signal);
-      known.mark = mark;
-    }
-    const count = known.packages.length;
-    const installed = withinBytes(known.packages, LIST_BYTES_MAX);
+    const packages = await installedPackages(host, file, signal);
+    const count = packages.length;
+    const installed = withinBytes(packages, LIST_BYTES_MAX);
     return { kind: 'data', data: { count, installed, truncated: installed.length < count } };
   },
 });
-
-const memory = perHost<{ packages?: readonly string[]; mark?: string }>(() => ({}));
-
-async function readPackages(
-  host: Host,
-  file: string,
-  signal: AbortSignal,
-): Promise<readonly string[]> {
-  if (file === STATUS_FILE) return fromDpkg(host);
-  if (file === APK_DATABASE) return fromApk(host.readText(file));
-  if (file === PACMAN_DATABASE)
-    return host
-      .list(file)
-      .flatMap((name) => /^(.+)-([^-]+-[^-]+)$/.exec(name)?.slice(1).join(' ') ?? [])
-      .sort();
-  return fromRpm(
-    await queryOn(host, signal)('rpm', '-qa', '--queryformat', '%{name} %{arch} %{evr}\n'),
-  );
-}
-
-function fromRpm(text: string): readonly string[] {
-  const rows = [...text.matchAll(/^(\S+) (\S+) (\S+)$/gm)];
-  // rpm exits with 0 even if it cannot open its database.
-  if (rows.length === 0) throw new Error('rpm listed no packages; run rpm -qa to see why');
-  const own = ['noarch', rows.find(([, name]) => name === 'rpm')?.[2]];
-  return rows
-    .filter(([, name]) => name !== 'gpg-pubkey')
-    .map(([, name, arch, version]) => `${name}${own.includes(arch) ? '' : `:${arch}`} ${version}`)
-    .sort();
-}
-
-async function fromDpkg(host: Host): Promise<readonly string[]> {
-  const { packages, architecture } = await readInstalledPackages(host);
-  const own = `:${architecture}`;
-  return [...packages]
-    .map(
-      ([key, { version }]) => `${key.endsWith(own) ? key.slice(0, -own.length) : key} ${version}`,
-    )
-    .sort();
-}
-
-/** @param text stanzas with `P:` and the name of a package, `V:` and its version, see apk-v2(5). */
-export function fromApk(text: string): readonly string[] {
-  return text
-    .split('\n\n')
-    .flatMap((stanza) => {
-      const name = /^P:(.+)$/m.exec(stanza)?.[1];
-      return name === undefined ? [] : [`${name} ${/^V:(.+)$/m.exec(stanza)?.[1] ?? ''}`.trim()];
-    })
-    .sort();
-}

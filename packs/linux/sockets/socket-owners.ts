@@ -30,7 +30,10 @@ export class SocketOwners {
     if (this.#isDue(host.nowMs(), inodes)) {
       this.#searchedMs = host.nowMs();
       this.#asked = inodes;
-      this.#names = await this.#search(host, new Set(inodes));
+      const { pids, isComplete } = await socketHolders(host, inodes);
+      const nameOf = (pid: string): string => host.tryText(`/proc/${pid}/comm`)?.trim() ?? '';
+      this.#names = new Map([...pids].map(([inode, pid]) => [inode, nameOf(pid)]));
+      this.#complete = isComplete;
     }
     return this.#names;
   }
@@ -42,24 +45,26 @@ export class SocketOwners {
     if (elapsedMs >= SEARCH_MS_MAX) return true;
     return elapsedMs >= SEARCH_MS_MIN && [...inodes].some((inode) => !this.#asked.has(inode));
   }
+}
 
-  async #search(host: Host, wanted: Set<string>): Promise<Map<string, string>> {
-    const names = new Map<string, string>();
-    let links = 0;
-    let isLimited = false;
-    for (const { pid, link, isLast } of openFiles(host)) {
-      links += 1;
-      isLimited ||= isLast || links >= LINKS_MAX;
-      if (links % LINKS_AT_ONCE === 0) await setImmediate();
-      const inode = socketInode(link);
-      if (inode !== undefined && wanted.delete(inode)) {
-        names.set(inode, host.tryText(`/proc/${pid}/comm`)?.trim() ?? '');
-      }
-      if (wanted.size === 0 || links >= LINKS_MAX) break;
-    }
-    this.#complete = !isLimited || wanted.size === 0;
-    return names;
+/** The oldest process that holds each socket, by inode. */
+export async function socketHolders(
+  host: Host,
+  inodes: ReadonlySet<string>,
+): Promise<{ pids: ReadonlyMap<string, string>; isComplete: boolean }> {
+  const wanted = new Set(inodes);
+  const pids = new Map<string, string>();
+  let links = 0;
+  let isLimited = false;
+  for (const { pid, link, isLast } of openFiles(host)) {
+    links += 1;
+    isLimited ||= isLast || links >= LINKS_MAX;
+    if (links % LINKS_AT_ONCE === 0) await setImmediate();
+    const inode = socketInode(link);
+    if (inode !== undefined && wanted.delete(inode)) pids.set(inode, pid);
+    if (wanted.size === 0 || links >= LINKS_MAX) break;
   }
+  return { pids, isComplete: !isLimited || wanted.size === 0 };
 }
 
 /** @param link such as `socket:[1060]` */

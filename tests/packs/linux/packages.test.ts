@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import configurationFiles from '@/packs/linux/collectors/configuration_files';
-import packages, { fromApk } from '@/packs/linux/collectors/packages';
+import packages from '@/packs/linux/collectors/packages';
+import { fromApk } from '@/packs/linux/package-database';
 import { collectFrom, dataFrom, hostWith } from '../../support/recorded-host';
 
 const STATUS = '/var/lib/dpkg/status';

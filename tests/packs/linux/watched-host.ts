@@ -1,9 +1,10 @@
+import { z } from 'zod';
 import type { Collector } from '@/agent/collectors/define-collector';
 import { flatten } from '@/agent/collectors/flatten';
 import type { Host } from '@/agent/collectors/host';
 import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
-import { collectWith, hostWith } from '../../support/recorded-host';
+import { collectWith, hostWith, memoryOf } from '../../support/recorded-host';
 import { movingHost } from './moving-host';
 
 /** Real collectors and checks of a pack on a host whose state the test supplies. */
@@ -14,9 +15,12 @@ export function watchedHost(pack: string, collectors: Collector[], values = {}) 
   agent.data = { hypervisor: { container: 'none' } };
   return {
     agent,
-    /** Collectors lose their memory too. */
-    restart() {
+    /** Collectors lose their caches too, and by default also their stored memory. */
+    restart({ keepsMemory = false } = {}) {
+      const memory = memoryOf(moving.host);
       moving = movingHost(hostWith({}));
+      for (const key of keepsMemory ? memory.keys() : [])
+        memoryOf(moving.host).set(key, memory.get(key, z.unknown()));
       agent.restart();
     },
     /** @returns the state changes of items during that many 30-second runs */
