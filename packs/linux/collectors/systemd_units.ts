@@ -8,14 +8,20 @@ import type { Host } from '@/agent/collectors/host';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { type Daemon, daemonsOf } from '../systemd/daemons';
 import { enabledServices, endedServices } from '../systemd/enabled-services';
-import { readUnits, type Unit } from '../systemd/read-units';
+import { type EnabledUnit, enabledUnits } from '../systemd/enabled-units';
+import { isRunningOrFailed, readUnits, type Unit } from '../systemd/read-units';
 import {
   runningServices,
   type ServiceTrees,
   serviceTrees,
   usageOfService,
 } from '../systemd/service-groups';
-import { crashLoops, type UnitProblem, unitFailures } from '../systemd/unit-failures';
+import {
+  crashLoops,
+  reloadFailures,
+  type UnitProblem,
+  unitFailures,
+} from '../systemd/unit-failures';
 
 /**
  * Sources: the control groups below `system.slice`, the links of enabled units in
@@ -58,6 +64,17 @@ export default defineCollector({
         'Running services other than jobs and on-demand ones: name, path, kind, starting.',
       ),
     ),
+    reloads: optional(
+      fact<UnitProblem[]>(
+        'Units with a failed reload or an invalid unit file, and units that are reloading.',
+      ),
+    ),
+    active_services: optional(
+      fact<string[]>('Names of active services, including those without a process.'),
+    ),
+    enabled_units: optional(
+      fact<EnabledUnit[]>('Enabled timer, socket, path, automount and swap units: name, state.'),
+    ),
     boot: optional(fact('Identifies the current boot.')),
     running_services: fact<string[]>('Names of running services.'),
     services: each(
@@ -79,7 +96,6 @@ export default defineCollector({
     const enabled = enabledServices(host);
     const units = await readUnits(host, signal);
     const failed = (units ?? []).filter(({ state }) => state === 'failed').map(({ name }) => name);
-    const isWatched = ({ name }: Unit) => !parameters.texts('units_ignored').includes(name);
     const ended_services = endedServices(host, enabled, running, failed);
     const services = Object.fromEntries(
       [...running].map(([name, path]) => [name, metricsOf(host, trees, path, rate)]),
@@ -91,7 +107,7 @@ export default defineCollector({
         enabled: enabled.length,
         ended: ended_services?.length,
         ended_services,
-        ...(units && factsOf(host, units.filter(isWatched), enabled)),
+        ...(units && factsOf(host, units, enabled, parameters.texts('units_ignored'))),
         running_services: [...running.keys()].toSorted(),
         services,
       },
@@ -99,7 +115,17 @@ export default defineCollector({
   },
 });
 
-function factsOf(host: Host, units: readonly Unit[], enabled: readonly string[]) {
+const SHORT_LIST_BYTES_MAX = 15_000;
+
+function factsOf(
+  host: Host,
+  all: readonly Unit[],
+  enabled: readonly string[],
+  ignored: readonly string[],
+) {
+  const isWatched = ({ name }: { readonly name: string }): boolean => !ignored.includes(name);
+  const listed = all.filter(isWatched);
+  const units = listed.filter(isRunningOrFailed);
   const boot = (host.tryText('/proc/sys/kernel/random/boot_id') ?? '').slice(0, 8);
   const [failures, loops] = [unitFailures(units), crashLoops(host, units)];
   const namesOf = (problems: readonly UnitProblem[]) =>
@@ -118,6 +144,14 @@ function factsOf(host: Host, units: readonly Unit[], enabled: readonly string[])
     ),
     loops: withinBytes(loops),
     daemons: withinBytes(daemonsOf(units, enabled)),
+    reloads: withinBytes(reloadFailures(listed), SHORT_LIST_BYTES_MAX),
+    active_services: withinBytes(
+      listed.flatMap(({ name, state }) =>
+        state === 'active' && name.endsWith('.service') ? name : [],
+      ),
+      SHORT_LIST_BYTES_MAX,
+    ),
+    enabled_units: withinBytes(enabledUnits(host, listed).filter(isWatched), SHORT_LIST_BYTES_MAX),
   };
 }
 

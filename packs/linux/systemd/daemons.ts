@@ -1,4 +1,4 @@
-import type { Unit } from './read-units';
+import { isInvalid, type Unit } from './read-units';
 
 /** A service that is meant to keep running. */
 export type Daemon = {
@@ -7,7 +7,7 @@ export type Daemon = {
   readonly path: string;
   /** `supervised`: enabled, with a restart policy. */
   readonly kind: 'supervised' | 'enabled' | 'manual';
-  /** It is starting, or has just restarted after a crash. */
+  /** It is starting, has just restarted after a crash, or has an invalid unit file. */
   readonly starting?: true;
 };
 
@@ -21,6 +21,8 @@ export function daemonsOf(units: readonly Unit[], enabled: readonly string[]): D
     const { name, state, unchangedMs, properties } = unit;
     const kind = kindOf(unit, enabled);
     const path = properties.SourcePath || properties.FragmentPath;
+    // The properties of an invalid unit are defaults, and say nothing about its purpose.
+    if (path && isInvalid(unit)) return [{ name, path, kind: 'manual', starting: true }];
     if (kind === undefined || !path || isOnDemand(unit)) return [];
     const isStarting =
       state !== 'active' || (unchangedMs === 0 && Number(properties.NRestarts) > 0);

@@ -5,17 +5,23 @@ import { perHost } from '../per-host';
 const PROPERTIES = [
   ...['Id', 'SubState', 'Type', 'Restart', 'NRestarts', 'Result', 'ExecMainCode', 'ExecMainStatus'],
   ...['UnitFileState', 'FragmentPath', 'SourcePath', 'TriggeredBy', 'StopWhenUnneeded'],
+  ...['CanReload', 'ReloadResult'],
 ] as const;
 
 type Properties = Readonly<Partial<Record<(typeof PROPERTIES)[number], string>>>;
 
-/** A failed unit, or a service that is running, starting or stopping. */
+/** A unit that is active, starting, stopping, failed or invalid. */
 export interface Unit {
   readonly name: string;
   /** Such as `active`, `activating` or `failed`, which includes a long wait for a restart. */
   readonly state: string;
+  /** Such as `running` or `exited`. */
+  readonly subState: string;
+  /** Such as `loaded` or `bad-setting`. */
+  readonly loadState: string;
   /** How long the agent has seen this invocation in this state; 0 at first. */
   readonly unchangedMs: number;
+  /** Empty for active units other than services. */
   readonly properties: Properties;
 }
 
@@ -25,10 +31,13 @@ interface Reading {
   readonly properties: Properties;
 }
 
-const STATES = '--state=failed,activating,deactivating,reloading,running';
+const STATES =
+  '--state=failed,activating,deactivating,reloading,refreshing,active,bad-setting,error';
 /** Scopes belong to sessions and containers. */
 const TYPES = '--type=service,mount,automount,swap,socket,timer,path';
 const history = perHost(() => new Map<string, Reading>());
+const reloads = perHost(() => ({ mark: '' }));
+const RELOADS_MS_MAX = 10 * 60_000;
 
 /** @returns `undefined` if systemctl fails */
 export async function readUnits(host: Host, signal: AbortSignal): Promise<Unit[] | undefined> {
@@ -36,37 +45,63 @@ export async function readUnits(host: Host, signal: AbortSignal): Promise<Unit[]
     programOutput(host, ['systemctl', ...words], { timeoutMs: 7_000, signal }).catch(
       () => undefined,
     );
+  const reloadMark = reloadMarkOf(host);
   const list = await systemctl('list-units', STATES, TYPES, '--plain', '--no-legend', '--full');
   if (list === undefined) return undefined;
-  const rows = [...list.matchAll(/^[* ]*(\S+) +\S+ +(\S+)/gm)]
-    .map(([, name = '', state = '']) => ({ name, state }))
-    .filter(({ name, state }) => state !== 'active' || name.endsWith('.service'))
-    .filter(({ name }) => !name.startsWith('opsbro-run-'))
-    .map((row) => ({
-      ...row,
-      mark: `${row.state} ${host.readLink(`/run/systemd/units/invocation:${row.name}`)}`,
-    }));
+  const rows = [...list.matchAll(/^[* ]*(\S+) +(\S+) +(\S+) +(\S+)/gm)]
+    .map(([, name = '', loadState = '', state = '', subState = '']) => {
+      const isQueried = state !== 'active' || name.endsWith('.service');
+      const invocation = isQueried && host.readLink(`/run/systemd/units/invocation:${name}`);
+      const mark = `${loadState} ${state} ${invocation}`;
+      return { name, loadState, state, subState, isQueried, mark };
+    })
+    .filter(({ name }) => !name.startsWith('opsbro-run-'));
   const known = history(host);
+  const mayHaveReloaded = (name: string): boolean =>
+    reloads(host).mark !== reloadMark && known.get(name)?.properties.CanReload === 'yes';
   // Reading properties is expensive for systemd, so units are queried only when they change.
   const changed = rows.filter(
-    ({ name, state, mark }) => state === 'activating' || known.get(name)?.mark !== mark,
+    ({ name, state, mark, isQueried }) =>
+      isQueried &&
+      (state === 'activating' || known.get(name)?.mark !== mark || mayHaveReloaded(name)),
   );
   const names = changed.map(({ name }) => name);
   const shown =
     names.length === 0 ? '' : await systemctl('show', `--property=${PROPERTIES}`, '--', ...names);
   if (shown === undefined) return undefined;
+  reloads(host).mark = reloadMark;
   const fresh = parseProperties(shown);
   const before = new Map(known);
   const nowMs = host.nowMs();
   known.clear();
-  return rows.map(({ name, state, mark }) => {
+  return rows.map(({ name, loadState, state, subState, mark }) => {
     const last = before.get(name);
     const atMs = last?.mark === mark ? last.atMs : nowMs;
     const properties = fresh.get(name) ?? last?.properties ?? {};
     known.set(name, { mark, atMs, properties });
     const isDown = last !== undefined && stillAwaitsRestart(last.properties, properties);
-    return { name, state: isDown ? 'failed' : state, unchangedMs: nowMs - atMs, properties };
+    const unchangedMs = nowMs - atMs;
+    return { name, loadState, state: isDown ? 'failed' : state, subState, unchangedMs, properties };
   });
+}
+
+export function isInvalid({ loadState }: Unit): boolean {
+  return loadState === 'bad-setting' || loadState === 'error';
+}
+
+/** Whether it has failed, is starting or stopping, or is a service with a process. */
+export function isRunningOrFailed({ name, state, subState }: Unit): boolean {
+  if (state !== 'active') return state !== 'inactive';
+  return name.endsWith('.service') && subState !== 'exited';
+}
+
+/**
+ * Changes when a unit may have been reloaded, of which systemd leaves no trace in any file.
+ * A reload command is a child of process 1, and adds to its `cminflt` on exit; see proc_pid_stat(5).
+ */
+function reloadMarkOf(host: Host): string {
+  const childFaults = host.tryText('/proc/1/stat')?.split(') ').at(-1)?.split(' ')[8];
+  return `${childFaults} ${Math.floor(host.nowMs() / RELOADS_MS_MAX)}`;
 }
 
 /** systemd reports a crashed service as activating for the whole of its RestartSec. */

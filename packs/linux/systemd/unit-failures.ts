@@ -2,7 +2,7 @@ import type { Host } from '@/agent/collectors/host';
 import { perHost } from '../per-host';
 import { RecentIncrease } from '../recent-increase';
 import { isOnDemand } from './daemons';
-import type { Unit } from './read-units';
+import { isInvalid, type Unit } from './read-units';
 
 /** A unit with a problem. Without a `cause`, it is too early to say whether it has one. */
 export type UnitProblem = {
@@ -36,6 +36,31 @@ export function unitFailures(units: readonly Unit[]): UnitProblem[] {
       })),
     ...undecided.map(({ name }) => ({ name })),
   ];
+}
+
+/** Units that do not run with their current configuration, and those that are reloading. */
+export function reloadFailures(units: readonly Unit[]): UnitProblem[] {
+  const stemOf = (name: string): string => name.slice(0, name.lastIndexOf('.'));
+  // A job is in use while its timer, socket or path unit is active.
+  const inUse = new Set(
+    units.filter(({ state }) => state === 'active').map(({ name }) => stemOf(name)),
+  );
+  return units
+    .filter(({ name, state }) => state === 'reloading' || inUse.has(stemOf(name)))
+    .flatMap(reloadFailureOf);
+}
+
+function reloadFailureOf(unit: Unit): UnitProblem[] {
+  const { name, state, properties } = unit;
+  if (state === 'failed') return [];
+  if (isInvalid(unit))
+    return [{ name, cause: `has an invalid unit file; see systemctl status ${name}` }];
+  if (state === 'reloading') return [{ name }];
+  const { ReloadResult: result = 'success' } = properties;
+  if (result === 'success' || state !== 'active') return [];
+  const reason = result === 'timeout' ? 'in time' : 'and still uses its old configuration';
+  const cause = `failed to reload ${reason}; see journalctl -u ${name}`;
+  return [{ name, cause, daemon: true }];
 }
 
 /**
