@@ -64,6 +64,20 @@ inodes_critical:
   max: 100
   unit: percent
   help: Critical threshold for inode usage.
+tmpfs_warning:
+  type: float
+  default: 90
+  min: 0
+  max: 100
+  unit: percent
+  help: Warning threshold for the space and inodes of file systems in memory, such as /run.
+tmpfs_critical:
+  type: float
+  default: 98
+  min: 0
+  max: 100
+  unit: percent
+  help: Critical threshold for the space and inodes of file systems in memory.
 files_warning:
   type: float
   default: 80
@@ -100,7 +114,7 @@ disk_forecast_hours:
 units_ignored:
   type: strings
   default: []
-  help: Full names of systemd units to exclude from the services, failed-units, crash-loops and restart-required checks.
+  help: Full names of systemd units to exclude from the services, enabled-units, failed-units, crash-loops, frozen, reloads and restart-required checks.
 restart_excluded:
   type: strings
   default: []

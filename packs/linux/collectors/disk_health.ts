@@ -8,6 +8,7 @@ import { type Mount, parseMountinfo } from '../mounts/mount-table';
 import { isReadOnly, unexpectedlyReadOnly } from '../mounts/read-only';
 import { realMounts } from '../mounts/real-mounts';
 import { SpaceForecast } from '../mounts/space-forecast';
+import { type TmpfsUsage, tmpfsUsage } from '../mounts/tmpfs-usage';
 import { perHost } from '../per-host';
 import { detectContainer } from '../virtualisation/container';
 
@@ -26,8 +27,13 @@ export default defineCollector({
         'File systems predicted to fill within disk_forecast_hours. Absent for the first hour.',
       ),
     ),
-    mounted: fact<{ name: string; configured: boolean; unreachable: boolean }[]>(
-      'Mounts other than removable, automounted and container ones: name, configured, unreachable.',
+    mounted: fact<
+      { name: string; configured: boolean; unreachable: boolean; unit_link?: string }[]
+    >(
+      'Mounts other than removable, automounted and container ones: name, configured, unreachable, unit_link.',
+    ),
+    tmpfs: fact<TmpfsUsage[]>(
+      'Writable file systems in memory that diskusage omits, such as /run: name, pct_used, files_pct_used.',
     ),
     file_systems: fact<
       {
@@ -52,10 +58,11 @@ export default defineCollector({
         .filter(([, hours]) => hours < parameters.number('disk_forecast_hours'))
         .map(([point, hours]) => [point, Math.ceil(hours)]),
     );
-    const mounted = lastingMounts(host, table, fstab).map(({ point, isConfigured }) => ({
+    const mounted = lastingMounts(host, table, fstab).map(({ point, isConfigured, unitLink }) => ({
       name: point,
       configured: isConfigured,
       unreachable: unreachable.has(point),
+      ...(unitLink !== '' && { unit_link: unitLink }),
     }));
     const fileSystems = mounts.map((mount) => ({
       name: mount.point,
@@ -75,6 +82,7 @@ export default defineCollector({
             ? [...filling].map(([point, hours]) => `${point} in ${hours} h`)
             : undefined,
         mounted: withinBytes(mounted),
+        tmpfs: await tmpfsUsage(host, table, fstab),
         file_systems: withinBytes(fileSystems),
       },
     };
