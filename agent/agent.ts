@@ -89,6 +89,7 @@ export class Agent {
       allowedLogs: config.logs,
       groups: () => this.groups.names(),
       names: () => [uplink.nodeId, this.name, host.hostname],
+      serverUrl: () => uplink.status().serverUrl,
     });
     const memory = new CollectorMemory({
       clock,

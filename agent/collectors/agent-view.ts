@@ -7,6 +7,8 @@ export interface AgentView {
   watches(): ReadonlyMap<string, Watch>;
   /** `undefined` if the pack is not loaded. */
   parametersOf(pack: string): CollectorParameters | undefined;
+  /** The URL of the agent's server; null without one. */
+  serverUrl(): string | null;
   /** Whether the host's owner allows reading this file or journal unit. */
   isLogAllowed(source: string): boolean;
   /** Keeps lines as evidence. They must not be in collector data, which every viewer can read. */
@@ -17,6 +19,7 @@ export interface AgentView {
 export const NO_AGENT: AgentView = {
   watches: () => new Map(),
   parametersOf: () => undefined,
+  serverUrl: () => null,
   isLogAllowed: () => false,
   keepMatchedLines: () => undefined,
 };

@@ -11,6 +11,7 @@ export interface WatchesDeps {
   readonly groups: () => ReadonlySet<string>;
   /** This node's ID and names. */
   readonly names: () => readonly string[];
+  readonly serverUrl: () => string | null;
 }
 
 export interface MatchedLines {
@@ -56,6 +57,10 @@ export class Watches implements AgentView {
   parametersOf(name: string): CollectorParameters | undefined {
     const pack = this.#packs.find((each) => each.name === name);
     return pack && collectorParameters(pack);
+  }
+
+  serverUrl(): string | null {
+    return this.#deps.serverUrl();
   }
 
   isLogAllowed(source: string): boolean {

@@ -28,6 +28,7 @@ export class PackRig {
     allowedLogs: { units: ['shop'], files: [`${this.directory}/*.log`] },
     groups: () => new Set(['web']),
     names: () => ['web-1'],
+    serverUrl: () => null,
   });
   /** By `pack.parameter`. Set them before the first run. */
   parameters: Record<string, unknown> = {};
