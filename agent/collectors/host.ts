@@ -48,6 +48,8 @@ export interface Host {
   sizeBytes(path: string): number | undefined;
   /** Type and permission bits; `undefined` if the file is missing. */
   mode?(path: string): number | undefined;
+  /** The paths of the setuid-root programs directly in a directory. Absent on recorded hosts. */
+  setuidRootFiles?(directory: string): string[];
 
   /**
    * Space of the file system mounted at `path`, see statvfs(3).

@@ -4,6 +4,8 @@ import {
   constants,
   existsSync,
   fstatSync,
+  lstatSync,
+  opendirSync,
   openSync,
   readdirSync,
   readlinkSync,
@@ -65,6 +67,7 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
     modifiedMs: (path) => orElse(undefined, () => statSync(path).mtimeMs),
     changedMs: (path) => orElse(undefined, () => statSync(path).ctimeMs),
     mode: (path) => orElse(undefined, () => statSync(path).mode),
+    setuidRootFiles: (directory) => orElse([], () => setuidRootFiles(directory)),
     sizeBytes: (path) => orElse(undefined, () => statSync(path).size),
     space: (path) => spaces.read(path),
     run(words, { isPrivileged, ...limits }) {
@@ -131,6 +134,30 @@ function readRegular(path: string, read: (path: string) => string): string | und
   } finally {
     closeSync(file);
   }
+}
+
+const SETUID = 0o4000;
+const EXECUTABLE = 0o111;
+/** A temporary directory can have millions of entries. */
+const ENTRIES_MAX = 20_000;
+
+/** Examines only regular files, because a link or a mount point may lead to a dead file system. */
+function setuidRootFiles(directory: string): string[] {
+  const paths: string[] = [];
+  const entries = opendirSync(directory, { bufferSize: 512 });
+  try {
+    for (let count = 0; count < ENTRIES_MAX; count++) {
+      const entry = entries.readSync();
+      if (entry === null) break;
+      if (!entry.isFile()) continue;
+      const path = `${directory}/${entry.name}`;
+      const { uid, mode = 0 } = lstatSync(path, { throwIfNoEntry: false }) ?? {};
+      if (uid === 0 && mode & SETUID && mode & EXECUTABLE) paths.push(path);
+    }
+  } finally {
+    entries.closeSync();
+  }
+  return paths;
 }
 
 const PIECE_BYTES = 64 * 1024;

@@ -40,9 +40,12 @@ export const UPDATE_CHECKS: readonly string[] = [
   'linux.reboot-required',
 ];
 
+/** A change that grants access on purpose has not broken the host. */
+const GRANTS_CHECK = 'linux.privileges';
+
 /** The signals of a check and its items. An unconfirmed failure adds one. */
 export function checkSignals(check: CheckHealth): HealthSignal[] {
-  if (UPDATE_CHECKS.includes(check.id)) return [];
+  if (UPDATE_CHECKS.includes(check.id) || check.id === GRANTS_CHECK) return [];
   const parent = `check:${check.id}`;
   const signalsOf = (
     keys: Pick<HealthSignal, 'key' | 'parent'>,

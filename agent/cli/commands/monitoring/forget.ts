@@ -4,7 +4,7 @@ import { jsonOption } from '../../json-option';
 
 export default defineCommand({
   path: 'monitoring forget',
-  summary: 'Stop expecting a missing service, mount, disk or container.',
+  summary: 'Stop expecting a missing service, mount, disk or container, or accept a new privilege.',
   options: { json: jsonOption },
   arguments: { item: z.string().min(1).describe('An item, such as /data or cron.service.') },
   async run({ options, arguments: { item }, agent, out }) {

@@ -1,0 +1,42 @@
+import type { Host } from '@/agent/collectors/host';
+
+/** Reads files, and knows whether any of them has changed since. */
+export class TrackedFiles {
+  readonly #host: Host;
+  readonly #changedMs = new Map<string, number | undefined>();
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  get isCurrent(): boolean {
+    const { changedMs } = this.#host;
+    return (
+      changedMs !== undefined && [...this.#changedMs].every(([at, ms]) => changedMs(at) === ms)
+    );
+  }
+
+  /**
+   * @returns empty for a missing file or a directory
+   * @throws {HostFileError} if it is unreadable, so that its grants do not count as revoked
+   */
+  text(path: string): string {
+    const host = this.#host;
+    this.track(path);
+    if (!host.exists(path)) return '';
+    return host.tryText(path) ?? (host.exists(`${path}/.`) ? '' : host.readText(path));
+  }
+
+  /** The sorted paths in a directory. */
+  paths(directory: string): string[] {
+    this.track(directory);
+    return this.#host
+      .list(directory)
+      .map((name) => `${directory}/${name}`)
+      .sort();
+  }
+
+  track(path: string): void {
+    if (!this.#changedMs.has(path)) this.#changedMs.set(path, this.#host.changedMs?.(path));
+  }
+}
