@@ -12,15 +12,29 @@ const UNIT_CHECKS: readonly unknown[] = [
   'linux.services',
   'linux.failed-units',
   'linux.crash-loops',
+  'linux.frozen',
+  'linux.enabled-units',
 ];
 const CONTAINERS = 'docker.containers';
+const RESOLVER = 'linux.resolver';
+const RESOLVER_UNIT =
+  /^(?:systemd-resolved|unbound|dnsmasq|named|bind9|pdns-recursor|kresd|dnscrypt-proxy)[.@]/;
+/** These report a backend that does not respond, as seen from its web server. */
+const WEB_CHECKS: readonly unknown[] = [
+  'webserver.errors',
+  'haproxy.servers',
+  'apache.workers',
+  'nginx.answers',
+  'apache.answers',
+];
 /** A title only counts that many problems of a node. */
 const LEADERS_MAX = 10;
 
 export function mayBeSymptom({ check }: Condition): boolean {
-  return (
-    UNIT_CHECKS.includes(check) || check === CONTAINERS || serviceOfCheck(check ?? '') !== undefined
+  const isListed = [UNIT_CHECKS, WEB_CHECKS, [CONTAINERS, RESOLVER]].some((checks) =>
+    checks.includes(check),
   );
+  return isListed || serviceOfCheck(check ?? '') !== undefined;
 }
 
 /** Whether two problems are probably one stopped or crashed service. */
@@ -68,8 +82,27 @@ function explains(known: Condition, symptom: Condition): boolean {
   if (known.nodeId !== symptom.nodeId || known.check === symptom.check) return false;
   if (known.severity === 'unknown' || symptom.severity === 'unknown') return false;
   if (symptom.check === CONTAINERS) return known.check === 'docker.answers';
+  if (explainsThroughRequests(known, symptom)) return true;
   if (symptom.item === undefined || !UNIT_CHECKS.includes(symptom.check)) return false;
   return UNIT_CHECKS.includes(known.check)
     ? known.item === symptom.item
     : isUnitOfCheck(symptom.item, known.check ?? '');
+}
+
+/** Requests to a frozen backend or a local name server fail elsewhere too. */
+function explainsThroughRequests(known: Condition, symptom: Condition): boolean {
+  const isResolverUnit = ({ check, item = '' }: Condition): boolean =>
+    UNIT_CHECKS.includes(check) && RESOLVER_UNIT.test(item);
+  if (known.check === RESOLVER) return isResolverUnit(symptom);
+  if (symptom.check === RESOLVER) return isResolverUnit(known);
+  if (!WEB_CHECKS.includes(symptom.check)) return false;
+  if (isWebServerDown(known)) return symptom.check === 'webserver.errors';
+  // A frozen service is critical only while connections wait for it.
+  if (known.check !== 'linux.frozen' || known.severity === 'warning') return false;
+  // A status page that is proxied to the backend times out, whereas a stopped server refuses.
+  return !isWebServerDown(symptom) || symptom.severity === 'ok' || /timed out/.test(symptom.text);
+}
+
+function isWebServerDown({ check }: Condition): boolean {
+  return check === 'nginx.answers' || check === 'apache.answers';
 }

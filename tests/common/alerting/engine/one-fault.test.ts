@@ -29,6 +29,18 @@ const FAULTS = [
   ['a killed Redis', down('redis.answers'), failed('redis-server.service')],
   ['a PostgreSQL cluster', down('postgresql.answers'), missing('postgresql@15-main.service')],
   ['PostgreSQL on Red Hat', down('postgresql.answers'), failed('postgresql-16.service')],
+  [
+    'a frozen backend',
+    on('linux.frozen', 'critical', 'shop.service'),
+    on('webserver.errors', 'critical', '/var/log/nginx/access.log'),
+  ],
+  ['a frozen Redis', down('redis.answers'), on('linux.frozen', 'critical', 'redis.service')],
+  ['a stopped name server', missing('unbound.service'), on('linux.resolver', 'critical', 'DNS')],
+  [
+    'a stopped socket',
+    down('docker.answers'),
+    on('linux.enabled-units', 'warning', 'docker.socket'),
+  ],
   ['a stopped engine', down('docker.answers'), missing('docker.service'), failed('docker.socket')],
   [
     'an engine and its container',
@@ -189,4 +201,16 @@ test('a title follows the current value without a notification', () => {
   const disk = (text: string) => ({ ...on('linux.disks', 'warning', '/'), text });
   expect(play(room, MINUTE, disk('/ is 91 % full'), disk('/ is 94 % full'))).toEqual(['problem 1']);
   expect(room.saved().incidents[0].title).toBe('h1: / is 94 % full');
+});
+
+test.each([
+  [on('linux.frozen', 'warning', 'cron.service'), on('webserver.errors', 'warning', 'a.log')],
+  [on('linux.frozen', 'critical', 'shop.service'), down('nginx.answers')],
+  [missing('cron.service'), on('linux.resolver', 'critical', 'DNS')],
+  [on('linux.reloads', 'warning', 'a.service'), failed('a.service')],
+])('unrelated faults of one host stay separate alerts: %#', (first, second) => {
+  expect(play(new Watchroom(settings()), MINUTE, first, second)).toEqual([
+    'problem 1',
+    'problem 2',
+  ]);
 });
