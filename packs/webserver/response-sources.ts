@@ -5,7 +5,8 @@ import { newReading } from '@/agent/collectors/logs/log-reading';
 import { exchange } from '@/agent/collectors/network/exchange';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { messageOf } from '@/common/base/errors';
-import { parseShowStat } from '../haproxy/show-stat';
+import { parseShowStat, type StatLine } from '../haproxy/show-stat';
+import { AbandonedRequests, routeHistory, routeOf } from './abandoned-requests';
 import { recentResponses, withBatch } from './recent-responses';
 import { configOf, HAPROXY, type WebServer } from './servers';
 import { type StatusReader, statusReader } from './status-reader';
@@ -17,10 +18,15 @@ const responseSource = z.object({
   cursor: fileCursor.optional(),
   /** Consecutive lines that match no format. */
   unparsed: z.number().optional(),
-  counters: z.object({ requests: z.number(), errors: z.number() }).optional(),
+  counters: z
+    .object({ requests: z.number(), errors: z.number(), rejected: z.number().optional() })
+    .optional(),
+  routes: routeHistory.optional(),
+  /** Keeps a source without responses listed, so that its recovery is seen. */
+  hasStalled: z.boolean().optional(),
 });
 
-/** By access log or HAProxy frontend. */
+/** By access log, or by HAProxy frontend or backend. */
 export const responseSources = z.record(z.string(), responseSource);
 
 type ResponseSource = z.output<typeof responseSource>;
@@ -66,18 +72,19 @@ async function readAccessLog(
   }: { readers: readonly StatusReader[]; statusPage: string | undefined; atMs: number },
 ): Promise<ResponseSource> {
   const batch = { atMs, requests: 0, errors: 0, successes: 0 };
+  const requests = new AbandonedRequests(known.routes, atMs);
   let { unparsed = 0 } = known;
   const onLine = (line: string): boolean => {
     const status = readers.map((read) => read(line)).find((each) => each !== undefined);
     unparsed = status === undefined ? unparsed + 1 : 0;
-    // 499: the client left before any response.
-    if (
-      status === undefined ||
-      status === 499 ||
-      line.includes(statusPage ?? '\n') ||
-      line.includes('OPTIONS * ')
-    )
+    if (status === undefined || line.includes(statusPage ?? '\n') || line.includes('OPTIONS * '))
       return true;
+    // The client left before any response.
+    if (status === 499) {
+      requests.abandoned(routeOf(line));
+      return true;
+    }
+    if (status < 500) requests.answered(routeOf(line));
     batch.requests += 1;
     batch.errors += Number(status >= 500);
     batch.successes = status >= 500 ? 0 : batch.successes + 1;
@@ -94,23 +101,28 @@ async function readAccessLog(
       ? `${path} does not match its configured log format. Reload ${known.server}.`
       : '';
   const problem = isDeleted ? `${path} was deleted. Reload ${known.server}.` : mismatch;
-  return { ...known, cursor, unparsed, problem, recent: withBatch(known.recent, batch) };
+  const recent = withBatch(known.recent, batch);
+  return { ...known, cursor, unparsed, problem, recent, routes: requests.history };
 }
 
 /** Without a response, the previous values remain. The haproxy pack reports the cause. */
-export async function readFrontends(
+export async function readProxies(
   { host, agent, signal }: CollectContext,
   before: ResponseSources,
 ): Promise<ResponseSources> {
   const server = HAPROXY.name;
   const path = agent.parametersOf(HAPROXY.pack)?.text('socket');
-  const request = { request: 'show stat -1 1 -1\n', signal: timeLimit(signal, 3_000) };
+  const request = { request: 'show stat -1 3 -1\n', signal: timeLimit(signal, 3_000) };
   const response = path && (await exchange({ to: { path }, ...request }).catch(() => undefined));
-  const frontends = parseShowStat(String(response ?? ''));
-  if (frontends === undefined)
+  const proxies = parseShowStat(String(response ?? ''));
+  if (proxies === undefined)
     return Object.fromEntries(Object.entries(before).filter(([, each]) => each.server === server));
   const sources: ResponseSources = {};
-  for (const { proxy, number } of frontends) {
+  for (const line of proxies.filter(({ kind }) => kind === 'backend')) {
+    const name = `backend ${line.proxy}`;
+    sources[name] = backendSource(line, before[name], host.wallMs());
+  }
+  for (const { proxy, number } of proxies.filter(({ kind }) => kind === 'frontend')) {
     const known = before[`frontend ${proxy}`];
     const counts = [2, 3, 4, 5].map((digit) => number(`hrsp_${digit}xx`) ?? 0);
     const counters = {
@@ -126,6 +138,27 @@ export async function readFrontends(
     };
   }
   return sources;
+}
+
+/**
+ * A frontend counts the 5xx responses, so a backend has only abandoned requests as its errors.
+ * HAProxy counts those as 4xx and as client aborts, which also include interrupted downloads.
+ */
+function backendSource(
+  { number }: StatLine,
+  known: ResponseSource | undefined,
+  atMs: number,
+): ResponseSource {
+  const [ok = 0, redirects = 0, rejected = 0] = [2, 3, 4].map((digit) => number(`hrsp_${digit}xx`));
+  const totals = { requests: ok + redirects + rejected, errors: number('cli_abrt') ?? 0 };
+  const counters = { ...totals, rejected };
+  const last = known?.counters ?? counters;
+  const added = increase(last, counters);
+  const abandoned = Math.max(0, Math.min(added.errors, rejected - (last.rejected ?? 0)));
+  const requests = new AbandonedRequests(known?.routes, atMs);
+  if (abandoned > 0) requests.abandoned(undefined, abandoned);
+  if (added.requests > abandoned) requests.answered(undefined, added.requests - abandoned);
+  return { server: HAPROXY.name, counters, problem: '', recent: [], routes: requests.history };
 }
 
 type Counters = NonNullable<ResponseSource['counters']>;

@@ -1,20 +1,21 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { each, fact, gauge, group } from '@/agent/collectors/shape';
+import { stalledRequests } from '../abandoned-requests';
 import { totalOf } from '../recent-responses';
 import {
   type ResponseSources,
   readAccessLogs,
-  readFrontends,
+  readProxies,
   responseSources,
 } from '../response-sources';
 import { detectedServers, HAPROXY } from '../servers';
 
 const SOURCES_MAX = 200;
 
-/** Sources: the status field of the configured access logs, and HAProxy's frontend counters. */
+/** Sources: the status field of the configured access logs, and HAProxy's counters. */
 export default defineCollector({
   name: 'webserver_errors',
-  summary: 'Share of 5xx responses of the local nginx, Apache and HAProxy.',
+  summary: 'Unanswered requests and 5xx responses of the local nginx, Apache and HAProxy.',
   intervalMs: 10_000,
   timeoutMs: 20_000,
   shape: {
@@ -25,9 +26,10 @@ export default defineCollector({
     sources: each(
       'source',
       group({
-        name: fact('Access log or HAProxy frontend.'),
+        name: fact('Access log, or HAProxy frontend or backend.'),
         server: fact('Web server.'),
         problem: fact('Reason that the log cannot be read; otherwise empty.'),
+        stalled: fact('The requests that clients keep abandoning unanswered; otherwise empty.'),
         requests: gauge('count', 'Recent requests: the last 100, or those since the previous run.'),
         errors: gauge('count', 'Recent requests with a 5xx response.'),
         error_percent: gauge('percent', 'Share of recent requests with a 5xx response.'),
@@ -41,18 +43,31 @@ export default defineCollector({
       Object.assign(
         after,
         await (server === HAPROXY
-          ? readFrontends(context, before)
+          ? readProxies(context, before)
           : readAccessLogs(context, server, before)),
       );
+    for (const [name, source] of Object.entries(after))
+      if (before[name]?.hasStalled || stalledRequests(source.routes) !== '')
+        source.hasStalled = true;
     context.memory.set('webserver_errors', after);
     if (Object.keys(after).length === 0)
       return notEligible('no local web server with an access log or stats socket found');
     const rows = Object.entries(after)
-      .map(([name, { server, problem, recent }]) => ({ name, server, problem, ...totalOf(recent) }))
-      .filter(({ requests, problem }) => requests > 0 || problem !== '');
+      .map(([name, { server, problem, recent, routes }]) => ({
+        name,
+        server,
+        problem,
+        stalled: stalledRequests(routes),
+        ...totalOf(recent),
+      }))
+      .filter(
+        ({ name, requests, problem }) => requests > 0 || problem !== '' || after[name]?.hasStalled,
+      );
     const listed =
       rows.length > SOURCES_MAX
-        ? rows.toSorted((a, b) => b.errors - a.errors).slice(0, SOURCES_MAX)
+        ? rows
+            .toSorted((a, b) => b.stalled.length - a.stalled.length || b.errors - a.errors)
+            .slice(0, SOURCES_MAX)
         : rows;
     const sources = Object.fromEntries(
       listed.map((row) => [

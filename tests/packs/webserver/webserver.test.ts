@@ -187,6 +187,51 @@ describe('5xx responses', () => {
     expect(verdict).toMatch(expected);
   });
 
+  const [api, logo] = ['/api/cart', '/logo.png'];
+  const healthy = lines(200, 30, api) + lines(200, 30, logo);
+  const STALLED = 'critical: nginx gets no response from its backend: clients abandon all requests';
+
+  test.each([
+    ['all requests', healthy, lines(499, 5, api), `${STALLED} in Shop.log`],
+    ['requests from the first moment', '', lines(499, 5, api), `${STALLED} in Shop.log`],
+    [
+      'one route',
+      healthy,
+      lines(499, 5, api) + lines(200, 50, logo),
+      `${STALLED} for /api in Shop.log`,
+    ],
+    [
+      'requests with IDs',
+      lines(200, 30, '/a1B2'),
+      lines(499, 5, '/c3D4') + lines(200),
+      `${STALLED} for /* in Shop.log`,
+    ],
+    ['a few requests', healthy, lines(499, 2, api), `${STALLED} in Shop.log`],
+  ])(
+    'a backend that leaves %s unanswered is frozen until it answers',
+    async (_, before, frozen, problem) => {
+      const { rig, checkAfter } = await site();
+      await checkAfter(before);
+      for (let run = 0; run < 7; run++) await checkAfter(frozen);
+      rig.restart();
+      expect(await checkAfter('')).toBe(problem);
+      expect(await checkAfter(lines(404, 1, '/robots.txt'))).toMatch(/^critical/);
+      expect(await checkAfter(frozen.replaceAll(' 499 ', ' 200 '))).toMatch(/^ok/);
+    },
+  );
+
+  test.each([
+    ['every other request', () => (lines(499, 1, api) + lines(200, 1, api)).repeat(20)],
+    ['most requests', () => lines(499, 12, api) + lines(200, 1, api)],
+    ['a burst of requests', (run) => lines(run === 3 ? 499 : 200, 200, api)],
+    ['every beacon', () => lines(499, 9, '/beacon') + lines(200)],
+    ['every beacon at night', (run) => lines(499, 9, '/beacon') + lines(200, Number(run < 3))],
+  ])('users who cancel %s cause no alert', async (_, batch) => {
+    const { checkAfter } = await site();
+    await checkAfter(healthy);
+    for (let run = 0; run < 12; run++) expect(await checkAfter(batch(run))).toMatch(/^ok/);
+  });
+
   test('only successful requests of clients end a problem', async () => {
     const { rig, path, checkAfter } = await site();
     const problem = 'critical: nginx returned 5xx for 20 of the last 20 requests in Shop.log';
