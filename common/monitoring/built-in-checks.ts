@@ -14,7 +14,7 @@ const CHECKS: Readonly<Record<string, string>> = {
   postfix: 'queue running stalled',
   postgresql: 'answers archiving connections permissions replication transactions wraparound',
   rabbitmq: 'alarms answers files permissions',
-  redis: 'answers clients memory persistence replication',
+  redis: 'answers clients memory persistence replication writes',
   sshd: 'failed-logins listens',
   windows: 'cpu memory',
 };

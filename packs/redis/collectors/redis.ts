@@ -16,6 +16,7 @@ import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/
 import { infoData } from '../info-data';
 import { parseInfo } from '../protocol/info';
 import { commandText, parseReplies, type Reply } from '../protocol/resp';
+import { writeProblem } from '../write-refusals';
 
 /**
  * Source: INFO, sent once per run on a new connection. Implementing the protocol takes a few lines,
@@ -73,6 +74,7 @@ export default defineCollector({
     persistence_ok: optional(
       gauge('count', 'Set to 0 if the last RDB save or AOF write failed, otherwise 1.'),
     ),
+    write_problem: optional(fact('Reason that writes are rejected; otherwise empty.')),
     connected_slaves: optional(gauge('count', 'Connected replicas.')),
     replica_lag_bytes: optional(gauge('bytes', 'Lag of the slowest replica.')),
     master_link_up: optional(
@@ -102,7 +104,11 @@ export default defineCollector({
             return refused(parseReplies(answer), login !== '');
           }
           const latencyMs = host.nowMs() - begunMs;
-          const data = infoData(parseInfo(reply.text), { rate, wallMs: host.wallMs() });
+          const info = parseInfo(reply.text);
+          const data = {
+            ...infoData(info, { rate, wallMs: host.wallMs() }),
+            write_problem: writeProblem(info, { host, memory }),
+          };
           return { kind: 'data', data: { available: 1, latency_ms: latencyMs, ...data } };
         },
       },
