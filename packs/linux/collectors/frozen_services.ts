@@ -13,6 +13,8 @@ import { suspendedServices } from '../systemd/suspended-services';
 
 const NAME = 'frozen_services';
 const FINDINGS_MAX = 100;
+/** An outage of the OpsBro server has its own alert. */
+const SERVER_UNIT = 'opsbro-server.service';
 
 const savedState = z.object({
   /** The inodes of sockets that have had a queue since the first run. */
@@ -51,9 +53,8 @@ export default defineCollector({
     );
     memory.set(NAME, { unused, stalled: Object.fromEntries(stalled) }, { isUrgent: true });
     const findings = await findingsOf(host, last.queues, suspendedServices(host));
-    const watched = findings.filter(
-      ({ name }) => !parameters.texts('units_ignored').includes(name),
-    );
+    const ignored = [...parameters.texts('units_ignored'), SERVER_UNIT];
+    const watched = findings.filter(({ name }) => !ignored.includes(name));
     return { kind: 'data', data: { findings: watched.slice(0, FINDINGS_MAX) } };
   },
 });

@@ -1,8 +1,10 @@
 import type { Host } from '@/agent/collectors/host';
 import { grouped } from '@/common/base/grouped';
+import { perHost } from '../per-host';
 import { isBigEndian } from './socket-address';
 import { socketLines } from './socket-lines';
 import { LISTENING, parseSocketLine, stateOf } from './socket-table';
+import { readSocketTotals } from './socket-totals';
 
 /** A listening socket with connections that its program has not accepted. */
 export interface AcceptQueue {
@@ -17,13 +19,25 @@ export interface AcceptQueue {
 /** Sockets of desktop sessions, and abstract ones. */
 const PRIVATE_PATH = /^(?!\/)|^\/(?:run\/user\/|tmp\/\.)/;
 
-/** The queues that are not empty; see proc_net(5). */
+/** A waiting connection that its client has reset is in no total. */
+const UNREAD_MS_MAX = 115_000;
+
+/** The socket totals at the last reading, if that found no queue. */
+const idle = perHost(() => ({ totals: '', untilMs: 0 }));
+
+/** The queues that are not empty; see proc_net(5). A reading takes milliseconds; see `socketLines`. */
 export async function acceptQueues(host: Host): Promise<AcceptQueue[]> {
-  return [
+  const counts = readSocketTotals(host);
+  const totals = `${counts?.used} ${counts?.tcp}`;
+  const last = idle(host);
+  if (counts !== undefined && totals === last.totals && host.nowMs() < last.untilMs) return [];
+  const queues = [
     ...(await tcpQueues(host, '/proc/net/tcp')),
     ...(await tcpQueues(host, '/proc/net/tcp6')),
     ...unixQueues(host.tryText('/proc/net/unix') ?? ''),
   ];
+  Object.assign(last, { totals, untilMs: queues.length > 0 ? 0 : host.nowMs() + UNREAD_MS_MAX });
+  return queues;
 }
 
 /** A listener's `rx_queue` is the length of its queue. A connection has no inode until it is accepted. */

@@ -18,6 +18,7 @@ function shop({ tcp = [], length = tcp.length, unix = [], process = 'S 1', froze
     {
       '/proc/net/tcp': `sl\n${line(0, '0A', length, 500)}${tcp.map((peer) => line(peer, '08', 80, 0)).join('')}`,
       '/proc/net/unix': `Num\n${socket(0, '00010000 0001 01   501')}${unix.map((id) => socket(id, '00000000 0001 02     0')).join('')}`,
+      '/proc/net/sockstat': `sockets: used ${2 + unix.length}\nTCP: inuse ${1 + tcp.length} orphan 0 tw 0\nUDP: inuse 0\n`,
       '/proc/7/cgroup': '0::/system.slice/shop.service\n',
       '/proc/7/stat': `7 (shop) ${process} 7 7`,
       '/run/systemd/system/.keep': '',
@@ -32,7 +33,7 @@ function shop({ tcp = [], length = tcp.length, unix = [], process = 'S 1', froze
 async function run(states: (run: number) => object, first = {}) {
   const watched = watchedHost('linux', [frozenServices]);
   const changes = await watched.see(shop(first), 1);
-  for (let at = 0; at < 6; at++) changes.push(...(await watched.see(shop(states(at)), 1)));
+  for (let at = 0; at < 9; at++) changes.push(...(await watched.see(shop(states(at)), 1)));
   return { ...watched, changes };
 }
 
@@ -53,7 +54,7 @@ test.each([
   const { changes, see, restart } = await run(states);
   expect(changes).toEqual([`frozen ${text}`]);
   restart({ keepsMemory: true });
-  expect(await see(shop(states(6)))).toEqual([]);
+  expect(await see(shop(states(9)))).toEqual([]);
   expect(await see(shop())).toEqual(['frozen ok: shop.service is no longer frozen']);
 });
 
