@@ -91,10 +91,9 @@ async function readAccessLog(
     batch.successes = status >= 500 ? 0 : batch.successes + 1;
     return true;
   };
-  const reading = newReading();
   const cursor = await followFile(path, known.cursor, {
     onLine,
-    reading,
+    reading: newReading(),
     backlogBytesMax: SAMPLE_BYTES,
   });
   const isDeleted = known.recent.length > 0 && !hasFile(cursor, path);
@@ -102,8 +101,7 @@ async function readAccessLog(
     unparsed >= UNPARSED_MAX
       ? `${path} does not match its configured log format. Reload ${known.server}.`
       : '';
-  const deletion = `${path} was deleted. Reload ${known.server}.`;
-  const problem = reading.problem || (isDeleted ? deletion : mismatch);
+  const problem = isDeleted ? `${path} was deleted. Reload ${known.server}.` : mismatch;
   const recent = withBatch(known.recent, batch);
   return { ...known, cursor, unparsed, problem, recent, routes: requests.history };
 }

@@ -18,7 +18,7 @@ const IDLE_MS = 300_000;
 /**
  * Delivers each new line of a file or glob once, across rotations, or counts a gap.
  * @param cursor `undefined` to start at the end
- * @throws {Error} if the files cannot be listed
+ * @throws {Error} if the files cannot be listed, or a sample cannot be read
  */
 export async function followFile(
   source: string,
@@ -38,6 +38,8 @@ export async function followFile(
       list[at] = { ...read, isIdle: idleMs > IDLE_MS };
     }
   }
+  if (options.complete === undefined && options.reading.problem !== '')
+    throw new Error(options.reading.problem);
   return next;
 }
 
