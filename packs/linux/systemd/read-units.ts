@@ -90,7 +90,10 @@ export function isInvalid({ loadState }: Unit): boolean {
 }
 
 /** Whether it has failed, is starting or stopping, or is a service with a process. */
-export function isRunningOrFailed({ name, state, subState }: Unit): boolean {
+export function isRunningOrFailed({ name, loadState, state, subState }: Unit): boolean {
+  // systemd marks an active timer, socket or path unit as failed when it is masked or removed.
+  if (/^(?:masked|not-found)$/.test(loadState) && /\.(?:timer|socket|path|automount)$/.test(name))
+    return false;
   if (state !== 'active') return state !== 'inactive';
   return name.endsWith('.service') && subState !== 'exited';
 }

@@ -137,6 +137,13 @@ test.each([
   expect(await see(after, 6)).toEqual([]);
 });
 
+test.each(['masked', 'not-found'])('a timer that fails by becoming %s is quiet', async (load) => {
+  const { see } = start();
+  await see(systemd({ 'a.timer': 'loaded active waiting' }, TIMER));
+  const after = systemd({ 'a.timer': `${load} failed failed Result=resources` }, TIMER);
+  expect(await see(after, 6)).toEqual([]);
+});
+
 test('a failed timer is one alert', async () => {
   const { see } = start();
   await see(systemd({ 'a.timer': 'loaded active waiting' }, TIMER));
