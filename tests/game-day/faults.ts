@@ -1,3 +1,4 @@
+import { SILENT_FAULTS } from './silent-faults';
 import type { Fault } from './support/fault';
 import { localCheck, service, site, startLoop, stopLoop, tlsSite, unit } from './support/scripts';
 
@@ -331,6 +332,7 @@ export const FAULTS: readonly Fault[] = [
     repair: 'systemctl kill -s CONT postgresql@15-main',
     check: 'postgresql.answers',
     text: /postgresql.*(?:timed out|timeout)/i,
+    also: ['linux.frozen'],
   },
   {
     id: 'collector-denied',
@@ -457,6 +459,7 @@ export const FAULTS: readonly Fault[] = [
     check: 'node',
     text: /h4 is down/,
   },
+  ...SILENT_FAULTS,
 
   {
     id: 'server-stopped',

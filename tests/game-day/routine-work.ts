@@ -1,6 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Fleet, HostSetUp } from './support/fleet';
-import { service, tlsSite, unit } from './support/scripts';
+import {
+  debPackage,
+  NAME_SERVER,
+  proxiedSite,
+  service,
+  startLoop,
+  tlsSite,
+  unit,
+} from './support/scripts';
 
 const DURATION_MS = 20 * 60_000;
 /** The end is left free, so that a late notification still counts. */
@@ -28,6 +36,16 @@ export const ROUTINE_HOST: HostSetUp = {
     unit('lookup.socket', '[Socket]', 'ListenFIFO=/run/lookup'),
     unit('lookup.service', '[Service]', "ExecStart=sh -c 'read line <&3; sleep 150'"),
     'systemctl start lookup.socket',
+    proxiedSite('api', 8090),
+    // Users cancel every third request.
+    startLoop(
+      'users',
+      "curl -s -m 0.2 127.0.0.1:8090/api/slow || curl -s '127.0.0.1:8090/api/[1-2]'",
+    ),
+    NAME_SERVER,
+    'mount -o remount,size=64m /run',
+    "useradd ada; useradd -G sudo bob; echo 'ada ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ada",
+    debPackage('slow', 'sleep 150', 'install -D -m 4755 /bin/true usr/bin/slow'),
   ].join('\n'),
 };
 
@@ -48,6 +66,17 @@ const STEPS = {
   'agent upgrade': 'dpkg -i /srv/opsbro-agent*.deb',
   'repeated deployments': 'for n in 1 2 3 4; do systemctl restart app; sleep 12; done',
   'systemd upgrade': 'systemctl daemon-reexec; systemctl restart systemd-journald',
+  'backend and name server restart': 'systemctl restart api names',
+  'corrected typo': `echo typo >/etc/nginx/conf.d/typo.conf; ! nginx -t; ! systemctl reload nginx
+    sleep 20; rm /etc/nginx/conf.d/typo.conf; systemctl reload nginx postgresql`,
+  'fewer privileges': `echo 'ada ALL=(ALL) ALL' >/etc/sudoers.d/team; rm /etc/sudoers.d/ada
+    gpasswd -d bob sudo; usermod -aG users ada`,
+  'temporary file in /run': 'head -c 40m /dev/zero >/run/upload; sleep 35; rm /run/upload',
+  'timer maintenance': `systemctl restart logrotate.timer; systemctl disable --now apt-daily.timer
+    systemctl mask --now e2scrub_all.timer`,
+  'short read-only period': `set_default() { su postgres -c "psql -c 'alter system set default_transaction_read_only = $1' -c 'select pg_reload_conf()'"; }
+    cd /; set_default on; sleep 20; set_default off`,
+  'slow installation of a setuid program': 'dpkg -i /srv/slow.deb',
 };
 
 /** Twenty minutes of administration, none of which deserves a notification. */

@@ -43,3 +43,56 @@ export function localCheck(name: string, definition: object): string {
     echo '{name: local, version: 1.0.0, summary: Local checks}' >pack.yaml
     echo '${JSON.stringify(definition)}' >checks/${name}.yaml`;
 }
+
+function perlProgram(name: string, code: string): string {
+  return `cat >/usr/local/bin/${name} <<'END'\n#!/usr/bin/perl\nuse IO::Socket;\n${code}\nEND\nchmod +x /usr/local/bin/${name}`;
+}
+
+/**
+ * Installs an HTTP server as a service. While `/run/NAME.deadlock` exists, it accepts connections
+ * and never responds; while `/run/NAME.hang` exists, it accepts none.
+ */
+export function backend(name: string, port: number, backlog = 128): string {
+  const code = String.raw`$SIG{PIPE} = 'IGNORE';
+    $server = IO::Socket::INET->new(LocalAddr => '127.0.0.1:${port}', Listen => ${backlog}, ReuseAddr => 1);
+    while (my $client = $server->accept) {
+      sleep 1 while -e '/run/${name}.hang';
+      if (-e '/run/${name}.deadlock') { $held[$count++ % 100] = $client; next }
+      $request = <$client>;
+      while (<$client>) { last if /^\r?$/ }
+      select undef, undef, undef, 0.5 if $request =~ /slow/;
+      print $client "HTTP/1.0 200 OK\r\n\r\n";
+    }`;
+  return `${perlProgram(name, code)}\n${service(name, name)}`;
+}
+
+/** Proxies `/api` to a backend on the next port, and serves everything else itself. */
+export function proxiedSite(name: string, port: number): string {
+  const locations = `location /api { proxy_pass http://127.0.0.1:${port + 1}; } location / { return 200; }`;
+  return `${backend(name, port + 1)}\n${site(name, `listen ${port}; access_log /var/log/nginx/${name}.log; ${locations}`)}`;
+}
+
+/**
+ * Installs the host's name server, which knows no name. `/run/names.mode` makes it `silent`, or
+ * gives another response code.
+ */
+export const NAME_SERVER = `${perlProgram(
+  'names',
+  `$server = IO::Socket::INET->new(LocalAddr => '127.0.0.1:53', Proto => 'udp');
+    while ($server->recv($query, 512)) {
+      $mode = open(MODE, '/run/names.mode') ? <MODE> : 3;
+      next if $mode =~ /silent/;
+      substr($query, 2, 2) = pack 'n', 0x8180 + $mode;
+      $server->send($query);
+    }`,
+)}
+${service('names', 'names')}
+echo nameserver 127.0.0.1 >/etc/resolv.conf`;
+
+/** Builds `/srv/NAME.deb`. `files` runs in the package's root. */
+export function debPackage(name: string, postinst: string, files = ':'): string {
+  return `cd $(mktemp -d); chmod 755 .; mkdir DEBIAN; ${files}
+    printf 'Package: ${name}\\nVersion: 1\\nArchitecture: all\\nMaintainer: Tests\\nDescription: Test\\n' >DEBIAN/control
+    printf '#!/bin/sh\\n${postinst}\\n' >DEBIAN/postinst; chmod 755 DEBIAN/postinst
+    dpkg-deb --build . /srv/${name}.deb`;
+}
