@@ -46,6 +46,25 @@ test('a list in the original format is read as typed', () => {
   expect(read('times: [12:30, 1_000, 010]', '1.1')).toEqual({ times: ['12:30', '1_000', '010'] });
 });
 
+test.each(['!important failure', '! Configuration error', '&error failed', '!web'])(
+  '%s is no tag or anchor in a pattern',
+  (typed) => {
+    expect(read(`pattern: ${typed}\nexclude:\n  - ${typed}\n`)).toEqual({
+      pattern: typed,
+      exclude: [typed],
+    });
+  },
+);
+
+test('an anchor that is used, and a comment, keep their meaning', () => {
+  const text = 'pattern: &a ERROR # 5 a day\nexclude: [*a] #todo';
+  expect(read(text)).toEqual({ pattern: 'ERROR', exclude: ['ERROR'] });
+});
+
+test.each(['log:\n  pattern: error #1205', 'exclude:\n  - retry #3'])('%j is refused', (text) => {
+  expect(() => read(text)).toThrow(/^a.yaml:2:\d+: .*starts a comment/);
+});
+
 test('numbers stay numbers', () => {
   const text =
     'limit: 0.50\nvalue: 1e3\nrate: { min: 0x10, choices: [0.50] }\nfor_each: [1.0]\nvariables: { a: [2.0] }\nrun: [5]';
