@@ -6,6 +6,9 @@ const BYTE_ORDER_MARKS: readonly (readonly [label: string, mark: readonly number
   ['utf-16be', [0xfe, 0xff]],
 ];
 const LINE_FEED = 10;
+/** The upper half of code page 850, of Western Windows consoles, which no decoder includes. */
+const IBM850 =
+  'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0';
 /** Unassigned bytes, whole words of non-ASCII letters, or symbols in a word, as in Wroc³aw. */
 const NOT_WESTERN = /[\x81\x8d\x8f\x90\x9d]|[^\0-\x7f\xa0]{4}|[£¥³¹¼¾ƒˆ]\p{L}/u;
 
@@ -73,6 +76,8 @@ function markedEncoding(bytes: Uint8Array): string | undefined {
 
 /** @returns undefined for an unknown label, which browsers skip too */
 function tryDecode(bytes: Uint8Array, label: string): string | undefined {
+  if (label === 'ibm850')
+    return Array.from(bytes, (byte) => IBM850[byte - 128] ?? String.fromCharCode(byte)).join('');
   try {
     const decoder = new TextDecoder(label);
     // Without `stream`, some Node.js versions decode Windows-1252 as ISO-8859-1.

@@ -1,4 +1,5 @@
 import { RE2JS } from 're2js';
+import { PATTERN_TOKENS } from './grep-syntax';
 import { logMatcher } from './log-matcher';
 
 interface LogFilter {
@@ -27,17 +28,27 @@ interface Instruction {
 const OP = { alternative: 1, alternativeMatch: 2, assertion: 4, fail: 5, match: 6, rune: 8 };
 /** The flags of `^` and `\A`, and of `$` and `\z`. */
 const [BEGINS, ENDS] = [1 | 4, 2 | 8];
-const TOKENS = /\\Q.*?(?:\\E|$)|\\.|\[\^?\]?(?:\[:\w+:\]|\\.|[^\]])*\]|./gs;
+/** Patterns that can match, but almost certainly not what was meant. */
+const MISTAKES: readonly (readonly [RegExp, string])[] = [
+  [/^\/.+\/(?:i|gi|ig)$/, 'searches for its slashes and flags. Remove them and set ignore_case'],
+  [/(?<![A-Za-z])[A-Z]:\\[a-z]{3}/, 'reads the backslashes of its path as escapes. Double them'],
+];
 
 /** Finds why a valid pattern, or one of its alternatives, can never raise its alert. */
 export function deadPattern(filter: LogFilter): DeadPattern | undefined {
-  const causes = alternativesOf(filter.pattern).map((each) => causeOf(each, filter));
+  const alternatives = alternativesOf(filter.pattern);
+  const causes = alternatives.map((each) => causeOf(each, filter));
   const cause = causes.find((each) => each !== undefined);
-  return cause && { ...cause, isTotal: !causes.includes(undefined) };
+  if (cause !== undefined) return { ...cause, isTotal: !causes.includes(undefined) };
+  const [, advice] =
+    MISTAKES.find(([form]) => [filter.pattern, ...alternatives].some((each) => form.test(each))) ??
+    [];
+  if (advice === undefined) return undefined;
+  return { key: 'pattern', message: `"${filter.pattern}" ${advice}`, isTotal: false };
 }
 
 function causeOf(pattern: string, filter: LogFilter): Omit<DeadPattern, 'isTotal'> | undefined {
-  const never = `${JSON.stringify(pattern)} can never match`;
+  const never = `"${pattern.replace(/\p{Cc}/gu, (each) => JSON.stringify(each).slice(1, -1))}" can never match`;
   const key = 'pattern';
   if (pattern.includes('\b'))
     return {
@@ -70,7 +81,7 @@ function alternativesOf(pattern: string): string[] {
   let depth = 0;
   let groups = 0;
   const body = pattern.replace(/^\(\?[a-z]+\)/, '');
-  for (const [token] of body.matchAll(TOKENS)) {
+  for (const [token] of body.matchAll(PATTERN_TOKENS)) {
     groups += Number(depth === 0);
     depth += Number(token === '(') - Number(token === ')');
     if (token === '|' && depth === 0) parts.push('');

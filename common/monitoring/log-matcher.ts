@@ -1,5 +1,6 @@
 import { createRegex } from '@/common/expression/re2-regex';
 import { compiledPattern } from '@/common/expression/regex';
+import { withGrepSyntax } from './grep-syntax';
 
 export interface LogMatcher {
   /** The longest text that can be searched without blocking the agent. */
@@ -16,14 +17,16 @@ const WORK_MAX = 8_000_000;
 const PLAIN = /^(?:[\w |:;,=/'"<>@#%&!.^$-]|\\[bdw.()[\]])+$/;
 
 /** @throws {Error} for an invalid or overly expensive RE2 pattern */
-export function logMatcher(source: string, ignoreCase: boolean): LogMatcher {
-  const pattern = compiledPattern(regex, source, ignoreCase);
+export function logMatcher(written: string, ignoreCase: boolean): LogMatcher {
+  // Errors and limits refer to the pattern as it was written.
+  const { size } = compiledPattern(regex, written, ignoreCase);
+  const source = withGrepSyntax(written);
+  const pattern = regex.compile(source, { ignoreCase });
   if (PLAIN.test(source)) {
     const native = new RegExp(source, ignoreCase ? 'is' : 's');
     return { lengthMax: Number.POSITIVE_INFINITY, test: (line) => native.test(line) };
   }
-  if (pattern.size > STATES_MAX)
-    throw new Error('the pattern is too complex; use fewer repetitions');
+  if (size > STATES_MAX) throw new Error('the pattern is too complex; use fewer repetitions');
   const lengthMax = Math.floor(WORK_MAX / pattern.size);
   return { lengthMax, test: (line) => pattern.test(line.slice(0, lengthMax)) };
 }

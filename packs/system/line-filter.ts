@@ -16,6 +16,7 @@ const LEGACY_ENCODINGS = [
   'iso-8859-2',
   'iso-8859-15',
   'koi8-r',
+  'ibm850',
   'ibm866',
   'shift_jis',
   'euc-jp',

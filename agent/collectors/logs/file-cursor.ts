@@ -77,7 +77,7 @@ export function trackedOf(cursor: FileCursor, source: string): TrackedFiles {
     current: current === undefined ? [] : [upgraded(source, current)],
     rotated: rotated === undefined ? [] : [upgraded(rotated.path, rotated.position)],
     seen: [],
-    sinceMs: current?.modifiedMs ?? Date.now(),
+    sinceMs: current?.modifiedMs ?? Number.MAX_SAFE_INTEGER,
     directoryMs: 0,
   };
 }

@@ -78,9 +78,9 @@ export class LineSplitter {
     const lineFeed = bytes.indexOf(LINE_FEED, start);
     const end = lineFeed === -1 ? bytes.length : lineFeed + 1;
     const sample = bytes.subarray(start, Math.min(end + 1, start + SAMPLE_BYTES));
-    const evident = encodingOf(sample);
-    if (sample.length >= 4) this.encoding = evident ?? this.encoding;
     const line = bytes.subarray(start, end);
+    const evident = encodingOf(sample) ?? (isWideEnding(line, bytes[end]) ? 'utf-16le' : undefined);
+    if (sample.length >= 4) this.encoding = evident ?? this.encoding;
     return evident ?? (line.length > 5 && isNarrowText(line) ? undefined : this.encoding);
   }
 }
@@ -104,6 +104,12 @@ function plainLine(bytes: Buffer, start: number): Split | undefined {
   return end === 0
     ? undefined
     : { line: { text: trimmed(bytes.toString('utf8', start, end)) }, end };
+}
+
+/** In Chinese UTF-16LE without any ASCII, only the line break has a zero. */
+function isWideEnding(line: Buffer, next: number | undefined): boolean {
+  if (next !== 0 || line.length % 2 === 0 || line.includes(0) || isUtf8(line)) return false;
+  return line.filter((byte) => byte > 127).length > line.length / 8;
 }
 
 function isNarrowText(bytes: Buffer): boolean {

@@ -23,6 +23,10 @@ export class LogListing {
     this.#complete = complete;
   }
 
+  get allowsTruncation(): boolean {
+    return this.#complete?.allowsTruncation === true;
+  }
+
   /**
    * @param origins the names of logs that were tracked
    * @param hasMoved a file may have been renamed, to any name

@@ -4,6 +4,9 @@ const COMPRESSED = /\.(?:gz|xz|bz2|zst|lz4|zip|7z|lzma|lz|br|Z)$/;
 const MONTH = /(?<![a-z])(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(?![a-z])/gi;
 /** An index or a date, as in `.1`, `-20270101` and `__2027-01-01T10-00-00Z`. */
 const STAMP = /^(?:[._-]*\d[\d._:+ TZW-]*|[._-]old)$/;
+/** A UUID, a hexadecimal or decimal number, or a weekday. */
+const VARIABLE =
+  /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{8,}|\d+|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b/gi;
 
 export function isCompressed(name: string): boolean {
   return COMPRESSED.test(name);
@@ -42,5 +45,5 @@ export function rotationOf(name: string, log: string): 'suffix' | 'infix' | unde
 
 /** Equal for the files that one rotation scheme produces. */
 export function schemeOf(name: string): string {
-  return withoutCompression(name).replace(MONTH, '1').replace(/\d+/g, '#');
+  return withoutCompression(name).replace(MONTH, '1').replace(VARIABLE, '#');
 }

@@ -14,11 +14,20 @@ import { isCompressed, rotationOf, schemeOf, withoutCompression } from './log-na
 
 const ROTATED_MAX = 8;
 const SEEN_MAX = 64;
+const PROOF_BYTES = 64;
 
 /** Compression keeps a file's time, but some programs round it to seconds. */
 const secondOf = (ms: number): number => Math.floor(ms / 1_000);
 const isOlder = ({ stats }: DiskFile, { modifiedMs }: TrackedFile): boolean =>
   secondOf(stats.mtimeMs) < secondOf(modifiedMs);
+
+/** Written without a change in size. Unlike a write, `touch` also sets the access time. */
+function isRewritten(tracked: TrackedFile, file: DiskFile): boolean {
+  const { size, atimeMs, mtimeMs } = file.stats;
+  const isSameSize = size === tracked.size && size === tracked.offset;
+  if (file.path !== tracked.path || !isSameSize || isUnchanged(tracked, file)) return false;
+  return !isSameFile(tracked, file) || atimeMs !== mtimeMs;
+}
 
 /**
  * Assigns each file of a log's directory to a tracked file, or treats it as new or as seen.
@@ -137,9 +146,21 @@ export class RotationScan {
     // Yesterday's file is not decompressed to find that it got no more lines.
     const isSettled = (file: DiskFile): boolean =>
       !isCurrent && tracked.isIdle === true && this.#isArchiveOf(tracked, file);
-    return [...new Set([...same, ...copies])]
-      .filter((file) => !isSettled(file))
+    const related = [...new Set([...same, ...copies])]
+      .filter(
+        (file) =>
+          !isSettled(file) && !(this.#listing.allowsTruncation && isRewritten(tracked, file)),
+      )
       .sort((a, b) => rank(a) - rank(b));
+    // As in latest.log and 2027-01-01-1.log.gz. A short text may also be that of another log.
+    const unrelated = free.filter(
+      (file) =>
+        offset >= PROOF_BYTES &&
+        isCompressed(file.path) &&
+        !isRelated(file) &&
+        !isOlder(file, tracked),
+    );
+    return [...related, ...unrelated];
   }
 
   /** Adds a file that the source names, or an archive that came and went between two runs. */
@@ -167,13 +188,26 @@ export class RotationScan {
     if (isBeside && isCompressed(name) && listing.matchesGlob(name))
       return withoutCompression(name);
     const logs = [{ path: listing.source }, ...listing.live, ...this.#before.current].map(nameOf);
-    return logs.find(
+    const origin = logs.find(
       (log) =>
         rotationOf(name, log) !== undefined &&
         // A subdirectory with a log of the same name belongs to another program.
         (isBeside || !listing.has(join(dirname(file.path), log))) &&
         this.#mayBeRotatedTo(log, file),
     );
+    return (
+      origin ?? this.#before.current.find((each) => this.#followsSuccessor(each, file))?.origin
+    );
+  }
+
+  /** Whether a file is newer than a rotated log, and named like it, in whatever scheme. */
+  #followsSuccessor(tracked: TrackedFile, file: DiskFile): boolean {
+    const successor = this.#successors.get(tracked);
+    if (successor === undefined || successor.path === tracked.path) return false;
+    const { birthtimeMs, mtimeMs } = file.stats;
+    const isNewer =
+      mtimeMs >= successor.stats.mtimeMs && (birthtimeMs || mtimeMs) > tracked.modifiedMs;
+    return isNewer && schemeOf(file.path) === schemeOf(successor.path);
   }
 
   #mayBeRotatedTo(log: string, file: DiskFile): boolean {
@@ -246,7 +280,7 @@ export class RotationScan {
       (offset === 0 && origin !== nameOf(tracked)) ||
       (isGlob(this.#listing.source) && isIdle === true && !isReplaced);
     if (isFinished) return successor === undefined && progress !== 'done' && size > 0;
-    if (offset > 0) return successor === undefined;
+    if (offset > 0) return successor === undefined || isRewritten(tracked, successor);
     return (successor === undefined || successor.path === path) && this.#wasEmptied(tracked);
   }
 
@@ -260,9 +294,8 @@ export class RotationScan {
       return (
         added > 1 && this.#known.some(isOwn) && this.#listing.all.filter(isOwn).length === added
       );
-    const stats = this.#successors.get(tracked)?.stats;
-    // Unlike a truncation, `touch` also sets the access time.
-    return stats === undefined || (stats.size === 0 && stats.atimeMs !== stats.mtimeMs);
+    const successor = this.#successors.get(tracked);
+    return successor === undefined || isRewritten(tracked, successor);
   }
 
   /** The newest rotated files, and those that are unread or that the source names. */

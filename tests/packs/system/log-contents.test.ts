@@ -1,5 +1,6 @@
 import { closeSync, openSync, truncateSync, writeSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { logMatcher } from '@/common/monitoring/log-matcher';
 import { readCheck } from '@/common/monitoring/read-check';
 import { logAlert } from './log-alert';
 
@@ -39,6 +40,8 @@ describe('the encoding of a log is detected', () => {
     ['Windows-1252', '', hex('c96368656320392080' + '0a'), 'Échec 9 €'],
     ['Windows-1251', '', hex('cef8e8e1eae00a'), 'Ошибка'],
     ['Windows-1250', '', hex('42b3b9640a'), 'Błąd'],
+    ['code page 850', '', hex('756e67816c7469670a'), 'ungültig'],
+    ['UTF-16 without any ASCII', le('服务已经启动完成\n'), le('数据库连接错误\n'), '错误$'],
     ['Shift JIS', '', hex('83478389815b0a'), 'エラー'],
     ['GBK', '', hex('b4edcef30a'), '错误'],
   ])('%s', async (_name, content, added, pattern) => {
@@ -102,6 +105,24 @@ test('a preallocated log is searched as it fills', async () => {
   expect(await check()).toContain(': 2 lines');
 });
 
+// GNU grep -E in a UTF-8 locale finds the first line of each, and not the second.
+test.each([
+  ['\\<ERROR\\>', 'an ERROR here', 'NOERRORS'],
+  ['ERROR.{,20}disk', 'ERROR on the disk', `ERROR ${'.'.repeat(30)} disk`],
+  ['\\béchec\\b', 'un échec grave', 'préchec'],
+  ['\\bошибка\\b', 'ошибка диска', 'безошибкас'],
+  ['\\<échoué\\>', 'a échoué.', 'échouée'],
+  ['user \\w+ failed', 'user José failed', 'user - failed'],
+  ['user [[:alpha:]]+ failed', 'user José failed', 'user 1 failed'],
+  ['a\\Wb', 'a-b', 'aéb'],
+  ['C:\\\\<dir', 'C:\\<dir', 'C:dir'],
+])('the pattern %s agrees with grep', (pattern, found, other) => {
+  expect([found, other].map((line) => logMatcher(pattern, false).test(line))).toEqual([
+    true,
+    false,
+  ]);
+});
+
 const problemOf = (log: object) =>
   readCheck({ document: { summary: 'A', log: { source: '/a', ...log } }, pack: 'a', name: 'b' })
     .problem?.message;
@@ -141,12 +162,12 @@ test('the line break of a YAML block is no part of a pattern', async () => {
   expect(await check()).toContain(': 1 line matched "ERROR|FATAL" in');
 });
 
-test.each(['ERROR|at\\nCaused', '(?i)(error|variable $user)'])(
+test.each(['ERROR|at\\nCaused', '(?i)(error|variable $user)', 'ERROR|/fatal/i', 'ERROR|C:\\data'])(
   'the deployed pattern %s still alerts, but is never OK',
   async (pattern) => {
     const { rig, path, check, append } = await logAlert();
     rig.watch = { log: { source: path, pattern } };
-    expect(await check()).toMatch(/^unknown: .* can never match/);
+    expect(await check()).toMatch(/^unknown: Invalid pattern: /);
     append('ERROR\n');
     expect(await check()).toMatch(/^critical/);
   },

@@ -11,6 +11,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { deflateRawSync, gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { logAlert } from './log-alert';
@@ -57,6 +58,51 @@ describe('lines that may have been destroyed are a gap', () => {
   });
 });
 
+describe.each([
+  ['in place', (path, text) => writeFileSync(path, text)],
+  [
+    'as a new file',
+    (path, text) => {
+      writeFileSync(`${path}~`, text);
+      renameSync(`${path}~`, path);
+    },
+  ],
+])('a log that is rewritten %s at the same size', (_name, rewrite) => {
+  const report = (line) => `${line}\n${'fine\n'.repeat(500)}`;
+  test.each([
+    ['ERROR x', false, GAP],
+    ['OK    x', false, GAP],
+    ['ERROR x', true, /: 1 line/],
+    ['OK    x', true, /: 1 line/],
+  ])('after %s, with allow_truncation: %s', async (old, allow_truncation, verdict) => {
+    const { path, check } = await logAlert({ allow_truncation }, report(old));
+    rewrite(path, report('ERROR x'));
+    expect(await check()).toMatch(verdict);
+  });
+});
+
+test.each([
+  ['2026-12-31-1.log', '2026-12-31-2.log'],
+  ['2026-12-31-1.log.gz', '2026-12-31-2.log.gz'],
+  ['2026-12-31-9-app.log', '2026-12-31-10-app.log'],
+  ['app.log.Wed', 'app.log.Thu'],
+  ['app-19c0ffee.log', 'app-b7e04d5a.log'],
+  ['@400000005f00000000000001.s', '@400000005f0000000a00bc02.s'],
+])('reads two rotations to %s and %s', async (...names) => {
+  const { rig, path, check, append } = await logAlert({}, 'started\n'.repeat(20));
+  for (const name of names) {
+    append(`ERROR in ${name}\n`);
+    await sleep(12);
+    if (name.endsWith('.gz')) rig.write(name, gzipSync(readFileSync(path)));
+    else renameSync(path, `${rig.directory}/${name}`);
+    rmSync(path, { force: true });
+  }
+  rig.write('other-2026-12-31.log', 'ERROR elsewhere\n');
+  append('fine\n');
+  expect(await check()).toContain(': 2 lines');
+  expect(await check(300_000)).toMatch(/^ok/);
+});
+
 describe('stays quiet', () => {
   test.each([
     ['a backup copy', (path) => copyFileSync(path, `${path}.bak`)],
@@ -84,8 +130,8 @@ describe('stays quiet', () => {
     expect(await check()).toMatch(/^ok/);
   });
 
-  test('about an empty log that is touched', async () => {
-    const { path, check } = await logAlert({}, '');
+  test.each(['', 'ERROR old\n'])('about the log %j that is touched', async (content) => {
+    const { path, check } = await logAlert({}, content);
     const now = new Date();
     utimesSync(path, now, now);
     expect(await check()).toMatch(/^ok/);
