@@ -76,9 +76,9 @@ const profileReading = z.strictObject({
   path: machineText(4_096),
   summary: machineText(512),
   attempts: z.number().int().min(1),
-  expressions: checkDescriptor.shape.expressions.optional(),
+  expressions: checkDescriptor.shape.expressions.exactOptional(),
   /** It has conditions, even if overrides disable all its items. */
-  isCheck: z.boolean().optional(),
+  isCheck: z.boolean().exactOptional(),
   metrics: z
     .array(
       z.strictObject({
@@ -129,10 +129,10 @@ const deviceReading = z.strictObject({
   profiles: z.array(profileReading).max(POLL_LIMITS.profiles),
   /** The IDs of the profiles that apply, but whose table is empty. */
   emptyProfiles: z.array(profileReading.shape.id),
-  failures: z.array(readFailure).optional(),
+  failures: z.array(readFailure).exactOptional(),
   /** The number of interfaces beyond the limit. */
-  omittedPorts: z.number().int().min(0).optional(),
-  portThresholds: z.array(portThresholds).optional(),
+  omittedPorts: z.number().int().min(0).exactOptional(),
+  portThresholds: z.array(portThresholds).exactOptional(),
 });
 
 export type DeviceReading = z.output<typeof deviceReading>;
