@@ -1,6 +1,8 @@
 import { messageOf } from '@/common/base/errors';
 import { type JsonAssertion, parseJsonAssertion } from './json-assertion';
+import { isLargeInteger } from './json-numbers';
 import { jsonPathProblem } from './json-path';
+import { jsonValueProblem } from './json-value-problem';
 
 const OPERATORS = 'expected one of the operators =, !=, <, <=, > and >=';
 
@@ -17,7 +19,12 @@ const FOREIGN_PATHS: readonly (readonly [RegExp, string])[] = [
     "expected an index, a slice or a filter such as [?@.name=='db'] in the brackets",
   ],
   [/\[\s*\(/, 'expected an index or a filter in the brackets; the last entry is items[-1]'],
-  [/^\/[^.[]+\/[^.[]+$/, 'expected dots between keys, such as db.status'],
+  [/^#?\/|^\{|\?(?:\.|\s*$)/, 'expected only keys with dots between them, such as db.status'],
+  [
+    /(?:^|\.)#(?:[.(]|\s*$)/,
+    'expected items.length for the size of a list, or items[*] for its entries',
+  ],
+  [/[“”„‘«»`\p{Cf}]/u, 'expected a path with straight quotes and no invisible characters'],
   [/(?:~|\s[*^$])$/, OPERATORS],
 ];
 const WORD_OPERATOR =
@@ -35,17 +42,33 @@ export function jsonAssertionProblem(text: string): string | undefined {
   }
 }
 
-function problemOf({ place, query, comparison }: JsonAssertion): string | undefined {
+function problemOf({ place, query, comparison, countedIn }: JsonAssertion): string | undefined {
+  if (countedIn !== undefined && !/^[^\d"']+\d+$/.test(comparison))
+    return 'expected a comparison with a number, such as count(checks[*]) > 0';
+  const path = countedIn === undefined ? place : place.slice('count('.length, -1).trim();
+  const problem = pathProblem(path, comparison);
+  if (problem !== undefined) return problem;
+  if (FOREIGN_VALUE.test(comparison))
+    return `${OPERATORS}, then one value; quote a value that is spelled so`;
+  const invalid = query === undefined ? undefined : jsonPathProblem(query);
+  return invalid === undefined
+    ? jsonValueProblem(comparison)
+    : `expected a JSONPath such as checks[?@.name=='db'].status: ${invalid}`;
+}
+
+function pathProblem(place: string, comparison: string): string | undefined {
   const unquoted = place.replace(/(?<=^|[.[(,=\s])(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')/g, '_');
   if (unquoted.split('[').length !== unquoted.split(']').length || /(?:^|\.)["']/.test(unquoted))
     return 'expected a closing bracket or quote';
-  const keys = unquoted.replace(/\[(?:[^[\]]*,)?\s*\?.*\]/s, '[_]');
+  const keys = unquoted.replace(/\[(?:[^[\]]*,)?\s*\?.*\]/s, '[?]');
+  if (/(?:\*\]?|\[\?\]|[:,][-\d\s]*\])\.length$/.test(keys)) {
+    const matches = place.slice(0, -'.length'.length);
+    return `expected count(${matches}) for the number of matches, or ${matches}['length'] for a field of each`;
+  }
+  if (unquoted.match(/(?<=[=!]=\s*)-?\d+|\d+(?=\s*[=!]=)/g)?.some(isLargeInteger))
+    return 'expected no integer beyond 2^53 in a filter, which would round it; compare it after the path';
   const foreign =
     FOREIGN_PATHS.find(([pattern]) => pattern.test(keys))?.[1] ??
     (comparison === '' && WORD_OPERATOR.test(keys) ? OPERATORS : undefined);
-  if (foreign !== undefined) return `${foreign}; quote a key that is spelled so`;
-  if (FOREIGN_VALUE.test(comparison))
-    return `${OPERATORS}, then one value; quote a value that is spelled so`;
-  const problem = query === undefined ? undefined : jsonPathProblem(query);
-  return problem && `expected a JSONPath such as checks[?@.name=='db'].status: ${problem}`;
+  return foreign && `${foreign}; quote a key that is spelled so`;
 }

@@ -1,4 +1,5 @@
 import { parseJson } from '@/common/base/json';
+import { isLargeInteger, numberOf, quoteLargeIntegers } from './json-numbers';
 
 export interface JsonAssertion {
   readonly text: string;
@@ -8,15 +9,26 @@ export interface JsonAssertion {
   readonly query?: string;
   /** The keys to follow from the document, or from each match of the query. */
   readonly path: readonly string[];
+  /** Set for `count(…)`: the query for the list or object whose matches are counted. */
+  readonly countedIn?: string;
+  /** The value is a large integer, so `holds` expects those of the response as strings. */
+  readonly isExact: boolean;
   /** The operator and the value as written. */
   readonly comparison: string;
   readonly holds: (value: unknown) => boolean;
 }
 
-/** Returns the values that a JSONPath query matches. */
-export type SelectJson = (query: string, document: unknown) => unknown[];
+export interface JsonMatch {
+  readonly value: unknown;
+  readonly location: readonly (string | number)[];
+}
 
-const ORDERINGS: Readonly<Record<string, (a: number, b: number) => boolean>> = {
+/** Evaluates a JSONPath query. */
+export type SelectJson = (query: string, document: unknown) => JsonMatch[];
+
+type Ordering = (a: number | bigint, b: number | bigint) => boolean;
+
+const ORDERINGS: Readonly<Record<string, Ordering>> = {
   '<': (a, b) => a < b,
   '<=': (a, b) => a <= b,
   '>': (a, b) => a > b,
@@ -25,7 +37,8 @@ const ORDERINGS: Readonly<Record<string, (a: number, b: number) => boolean>> = {
 const QUOTED = /^(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')/s;
 /** Brackets that hold more than an index or an unquoted key. */
 const SELECTOR = /^\[(?!\d+\]$)(?:\s*(?:["'?]|\*\s*[,\]])|[-\d\s:,]+(?:[\]"'?*]))/;
-const DECIMAL = /^\s*[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?\s*$/i;
+/** A segment that can match several values. */
+const PLURAL = /^(?:\.\.|\[\s*[?*]|\[[-\d\s]*[:,])/;
 
 /** @param text such as `status=UP`, `checks[*].ms<100`, or a path whose value must not be null or false */
 export function parseJsonAssertion(text: string): JsonAssertion {
@@ -46,20 +59,26 @@ export function parseJsonAssertion(text: string): JsonAssertion {
       'expected one comparison per assertion; add another assertion, or quote the value',
     );
   }
+  const isExact = isLargeInteger(expected);
+  const limit = isExact ? BigInt(expected) : Number(expected);
   const holds = (value: unknown): boolean => {
     if (operator === '') return value !== null && value !== false;
-    if (ordering !== undefined) return ordering(numberOf(value), Number(expected));
+    if (ordering !== undefined) return ordering(numberOf(value), limit);
     const isEqual =
       value === expected || JSON.stringify(value) === JSON.stringify(parseJson(expected));
     return operator.startsWith('!') ? !isEqual : isEqual;
   };
-  return { text, place: place.trim(), comparison, holds, ...pathOf(tokens) };
+  const paths = countOf(place) ?? pathOf(tokens);
+  return { text, place: place.trim(), comparison, holds, isExact, ...paths };
 }
 
-/** Many APIs, such as that of Prometheus, return numbers as text. */
-function numberOf(value: unknown): number {
-  if (typeof value === 'string' && DECIMAL.test(value)) return Number(value);
-  return typeof value === 'number' ? value : Number.NaN;
+function countOf(place: string): Pick<JsonAssertion, 'query' | 'path' | 'countedIn'> | undefined {
+  const [, inner = ''] = /^count\(\s*(.*)\)\s*$/s.exec(place) ?? [];
+  const segments = writtenSteps(pathTokens(inner)).map(segmentOf);
+  const first = segments.findIndex((segment) => PLURAL.test(segment));
+  if (first < 0) return undefined;
+  const countedIn = `$${segments.slice(0, first).join('')}`;
+  return { path: [], query: `$${segments.join('')}`, countedIn };
 }
 
 /** Splits the text before the operator into `$`, dots, names and brackets. */
@@ -94,10 +113,17 @@ function pathOf(tokens: readonly string[]): Pick<JsonAssertion, 'query' | 'path'
     const keys = steps.join('').trim();
     return { path: keys.split(/[.[\]]/).filter(Boolean) };
   }
-  const written = steps.map((step) => step.trim()).filter((step) => !['', '.'].includes(step));
+  const written = writtenSteps(tokens);
   // JSONPath has no step for the length of a list.
   const path = written.at(-1) === 'length' && written.at(-2) !== '..' ? written.splice(-1) : [];
   return { path, query: `$${written.map(segmentOf).join('')}` };
+}
+
+function writtenSteps(tokens: readonly string[]): string[] {
+  return tokens
+    .slice(Number(tokens[0] === '$'))
+    .map((step) => step.trim())
+    .filter((step) => !['', '.'].includes(step));
 }
 
 /** Keys need no quotes, and `.0` is an index or a key, as in a plain path. */
@@ -122,18 +148,34 @@ export function jsonProblem(
   if (assertions.length === 0) return undefined;
   const document = parseJson(body.trim());
   if (document === undefined) return 'the response is not JSON, or exceeds 1 MiB';
-  for (const { text, place, query, path, holds } of assertions) {
-    const values = (query === undefined ? [document] : select(query, document))
-      .map((match) => path.reduce<unknown>(child, match))
-      .filter((value) => value !== undefined);
-    if (values.length === 0)
-      return `the response has no JSON field ${query === undefined ? path.join('.') : place}`;
+  for (const assertion of assertions) {
+    const { text, place, query, path, holds } = assertion;
+    const values = valuesOf(assertion, { body: body.trim(), document }, select);
+    const field = query === undefined ? path.join('.') : place.replace(/^count\((.*)\)$/s, '$1');
+    if (values.length === 0) return `the response has no JSON field ${field}`;
     if (!values.every(holds)) return `the response does not satisfy ${text}`;
   }
   return undefined;
 }
 
-function child(parent: unknown, key: string): unknown {
+function valuesOf(
+  { query, path, countedIn, isExact }: JsonAssertion,
+  { body, document }: { readonly body: string; readonly document: unknown },
+  select: SelectJson,
+): unknown[] {
+  const matches = query === undefined ? [{ location: [] }] : select(query, document);
+  if (countedIn !== undefined) {
+    // An error response without the list must not count as zero matches.
+    const hasList = select(countedIn, document).some(({ value }) => value === Object(value));
+    return hasList ? [matches.length] : [];
+  }
+  const source = isExact ? parseJson(quoteLargeIntegers(body)) : document;
+  return matches
+    .map(({ location }) => [...location, ...path].reduce<unknown>(child, source))
+    .filter((value) => value !== undefined);
+}
+
+function child(parent: unknown, key: string | number): unknown {
   return typeof parent === 'object' && parent !== null && Object.hasOwn(parent, key)
     ? Reflect.get(parent, key)
     : undefined;

@@ -8,6 +8,7 @@ import {
 import { messageOf } from '@/common/base/errors';
 import { createRegex } from '@/common/expression/re2-regex';
 import type { Pattern } from '@/common/expression/regex';
+import type { JsonMatch } from './json-assertion';
 
 /** Enough to search the largest response several times. Nested searches can be exponential. */
 const STEPS_MAX = 2_000_000;
@@ -20,7 +21,7 @@ const regex = createRegex();
  * Evaluates a JSONPath query (RFC 9535) with a limit on its work.
  * @throws {Error} if the query is invalid or exceeds the limit
  */
-export function selectJson(query: string, document: unknown): unknown[] {
+export function selectJson(query: string, document: unknown): JsonMatch[] {
   let stepsLeft = STEPS_MAX;
   const spend = (steps: number): void => {
     stepsLeft -= steps;
@@ -30,8 +31,7 @@ export function selectJson(query: string, document: unknown): unknown[] {
   const environment = new JSONPathEnvironment({ maxRecursionDepth: DEPTH_MAX });
   for (const name of ['match', 'search'])
     environment.functionRegister.set(name, regexFunction(name, spend));
-  const matches = environment.lazyQuery(query, metered(document, spend) as JSONValue);
-  return Array.from(matches, ({ value }) => value);
+  return [...environment.lazyQuery(query, metered(document, spend) as JSONValue)];
 }
 
 /** Why a query cannot be evaluated. Unlike the RFC, this includes an invalid regular expression. */

@@ -17,7 +17,8 @@ const DOCUMENT = {
 };
 
 async function run(assertion: string, document: unknown = DOCUMENT): Promise<string> {
-  const response = `HTTP/1.0 200 OK\r\n\r\n${JSON.stringify(document)}`;
+  const body = typeof document === 'string' ? document : JSON.stringify(document);
+  const response = `HTTP/1.0 200 OK\r\n\r\n${body}`;
   await using site = await smallServer((socket) => socket.once('data', () => socket.end(response)));
   return await runMonitor(monitor(assertion, site.port));
 }
@@ -58,6 +59,22 @@ test.each([
   '$..ms > 1',
   'Disk Space.free > 100',
   'Disk Space.free <= 217.5',
+  // Counts.
+  "count(my-checks[?(@.status=='UP')]) > 0",
+  "count($.my-checks[?@.status=='GONE']) = 0",
+  'count(my-checks[*].tags[*]) = 3',
+  'count(none[*]) = 0',
+  // Literal values.
+  'status != "DOWN, FAILED"',
+  "status != 'False'",
+  'status != \'say "no"\'',
+  'status != Service Unavailable',
+  "status != it's down",
+  'status != https://shop.example/a?b#c',
+  'status != none',
+  'status != null',
+  'my-checks != []',
+  'my-checks[1].tags = ["a", "b"]',
 ])('%s is accepted and holds', async (assertion) => {
   expect(enteredMonitor.safeParse(monitor(assertion)).error).toBeUndefined();
   expect(await run(assertion)).toMatch(/^ok/);
@@ -74,6 +91,9 @@ test.each([
   ['texts.empty < 1', /does not satisfy/],
   ['texts.hex > 1', /does not satisfy/],
   ['texts.nan < 1', /does not satisfy/],
+  ["count(my-checks[?@.status=='DOWN']) = 0", /does not satisfy/],
+  ["count(absent[?@.status=='DOWN']) = 0", /no JSON field absent/],
+  ["count(status[?@.status=='DOWN']) = 0", /no JSON field status/],
   ["texts[?match(@, '(a+)+')]", /no JSON field/],
   ['$..[?$..[?$..[?$..[?$..[?$..x]]]]]', /too many steps/],
 ])('%s fails', async (assertion, output) => {
@@ -106,11 +126,80 @@ test.each([
   'size => 1',
   'status != DOWN and errors < 1',
   'status == any(UP, OK)',
+  ...[
+    'False',
+    'TRUE',
+    'None',
+    'NULL',
+    'nil',
+    'undefined',
+    '5xx',
+    '500-599',
+    '1..5',
+    '+5',
+    '$.other',
+  ]
+    .concat([
+      '“DOWN”',
+      '‘DOWN’',
+      '«DOWN»',
+      '`DOWN`',
+      '"DOWN',
+      'DOWN"',
+      "'DOWN",
+      "DOWN'",
+      'DOWN\u200b',
+    ])
+    .concat(['DOWN, FAILED', 'DOWN|FAILED', 'DOWN or FAILED', 'DOWN/FAILED', 'DOWN FAILED'])
+    .concat(['["DOWN","FAILED"]', '[DOWN]', '(DOWN)', '"A", "B"', "'A' or 'B'", '"A" && b = 1'])
+    .concat(['/down/i', '^DOWN', 'DOWN$', 'DOWN*', 'ERR.+', '%DOWN%', 'E\\d', '!UP'])
+    .concat(['DOWN;', '"DOWN";', 'DOWN # why', 'false // why', 'DOWN -- why'])
+    .map((value) => `status != ${value}`),
+  'ok = True',
+  'status = UP|OK',
+  'ids = [9007199254740993]',
+  'items[?@.id == 9007199254740993]',
+  "checks[?(@.status=='UP')].length > 0",
+  "checks[?@.status=='GONE'].length = 0",
+  'checks[*].length = 2',
+  'checks[0:2].length = 2',
+  'count(checks) = 2',
+  'count(checks[*])',
+  'checks.# = 2',
+  'checks.#.status = UP',
+  '/status = UP',
+  '#/status = UP',
+  'db?.status = UP',
+  '{.status} = UP',
+  'parts[“db”] = UP',
 ])('%s is refused when entered, but a stored one loads', (assertion) => {
   expect(enteredMonitor.safeParse(monitor(assertion)).error?.issues).toMatchObject([
     { path: ['json'], message: expect.stringMatching(/^expected/) },
   ]);
   expect(monitorDefinition.safeParse(monitor(assertion)).success).toBe(true);
+});
+
+test.each([
+  ['id = 9007199254740993', 'ok'],
+  ['id = 9007199254740992', 'critical'],
+  ['id != 9007199254740992', 'ok'],
+  ['id != 9007199254740993', 'critical'],
+  ['id > 9007199254740992', 'ok'],
+  ['id > 5', 'ok'],
+  ['text <= 9007199254740992', 'critical'],
+  ['list[?@ < -5] = -9007199254740993', 'ok'],
+  ['list[?@ < -5] = -9007199254740992', 'critical'],
+  ['up > 5', 'ok'],
+  ['up < 5', 'critical'],
+  ['down < 5', 'ok'],
+  ['up = +Inf', 'ok'],
+  ['nan >= 0', 'critical'],
+  ['nan != NaN', 'critical'],
+])('with extreme numbers, %s is %s', async (assertion, state) => {
+  const body = `{"id":9007199254740993,"text":"9007199254740993","list":[-9007199254740993],
+    "fraction":0.12345678901234567890,"up":"+Inf","down":"-Inf","nan":"NaN"}`;
+  expect(enteredMonitor.safeParse(monitor(assertion)).error).toBeUndefined();
+  expect((await run(assertion, body)).split(':')[0]).toBe(state);
 });
 
 test('a search through a response of nearly 1 MiB is within the limit', async () => {
