@@ -1,4 +1,5 @@
-import { parseJson } from '@/common/base/json';
+import { reportsFailure } from './failure-text';
+import { bodyFields, type Field, formFields, type HeartbeatBody } from './heartbeat-fields';
 
 export type SignalKind = 'failure' | 'start' | 'log' | 'success';
 
@@ -12,14 +13,14 @@ export interface HeartbeatRequest {
   /** The path segment after the token. */
   readonly suffix: string;
   readonly query: string;
-  readonly body: string;
+  readonly body: HeartbeatBody;
 }
 
-type Field = readonly [name: string, value: string];
 /** `unclear` may be a failure. */
 type Vote = SignalKind | 'unclear' | undefined;
 
 const MESSAGE_LENGTH_MAX = 200;
+const TEXT_NAME = /^(?:error|msg|message|text|content)$/;
 /** Windows exit codes have 32 bits and may be negative. */
 const EXIT_CODE = /^(?:[+-]?\d+|0x[\da-f]+)$/i;
 const WORDS: readonly (readonly [SignalKind, RegExp])[] = [
@@ -52,9 +53,15 @@ export function readSignal({ suffix, query, body }: HeartbeatRequest): Heartbeat
 }
 
 function signalOf(votes: readonly Vote[], fields: readonly Field[]): HeartbeatSignal {
-  if (votes.includes('failure')) {
-    const [, text = ''] =
-      fields.find(([name, value]) => /^(?:error|msg|message)$/.test(name) && value !== '') ?? [];
+  const texts = fields.filter(([name, value]) => TEXT_NAME.test(name) && value !== '');
+  // Without any signal, a message such as "Backup failed" decides.
+  const isDescribedFailure =
+    votes.every((vote) => vote === undefined) &&
+    texts.some(
+      ([name, value, place]) => name !== 'error' && place !== 'nested' && reportsFailure(value),
+    );
+  if (votes.includes('failure') || isDescribedFailure) {
+    const [, text = ''] = texts.find(([, , place]) => place !== 'nested') ?? texts[0] ?? [];
     const message = text.slice(0, MESSAGE_LENGTH_MAX).replace(/\p{C}+/gu, ' ');
     return { kind: 'failure', message: message.trim() };
   }
@@ -80,11 +87,12 @@ function votesOf(fields: readonly Field[]): Vote[] {
   // Gatus ignores the error of a successful result.
   const ignoresErrors = fields.some((field) => field.join('=') === 'success=true');
   const seen = new Set<string>();
-  return fields.map(([name, value]) => {
-    if (/^(?:errors?|fail|failed|failure)$/.test(name))
+  return fields.map(([name, value, place]) => {
+    if (place === 'nested') return nestedVote([name, value]);
+    if (/^(?:errors?|exception|fail|failed|failure)$/.test(name))
       return ignoresErrors ? undefined : errorVote([name, value]);
     const vote = valueVote([name, value]);
-    const isRepeated = vote === 'success' && seen.has(name);
+    const isRepeated = vote === 'success' && place === undefined && seen.has(name);
     seen.add(name);
     return isRepeated ? 'unclear' : vote;
   });
@@ -95,7 +103,19 @@ function errorVote([name, value]: Field): Vote {
   return isNone || (value === '' && name !== 'fail') ? undefined : 'failure';
 }
 
-function valueVote([name, value]: Field): Vote {
+/** Nested objects also hold statistics and settings, so only an explicit failure counts. */
+function nestedVote([name, value]: Field): Vote {
+  const isOutcome = /^(?:status|state|(?:parsed)?result|outcome|success|ok)$/.test(name);
+  const isFailure =
+    (isOutcome && wordVote(value) === 'failure') ||
+    (name === 'exitcode' && exitCodeVote(value) === 'failure') ||
+    // An exception of .NET, which Duplicati sends instead of a result.
+    name === 'stacktracestring';
+  return isFailure ? 'failure' : undefined;
+}
+
+function valueVote([name, value, place]: Field): Vote {
+  if (place === 'nested' || name === 'parsedresult') return nestedVote([name, value]);
   if (name === 'status') return wordVote(value) ?? 'unclear';
   if (/^(?:state|result|outcome)$/.test(name)) return wordVote(value);
   if (/^(?:success|ok)$/.test(name))
@@ -114,42 +134,4 @@ function wordVote(word = ''): SignalKind | undefined {
 function exitCodeVote(code = ''): SignalKind | undefined {
   if (!EXIT_CODE.test(code)) return undefined;
   return Number(code) === 0 ? 'success' : 'failure';
-}
-
-/** The fields of a JSON object or a form. Other text is a log, unless it is one line of error. */
-function bodyFields(source: string): Field[] {
-  const body = source.trim();
-  if (/^'?\{/.test(body)) return jsonFields(body);
-  if (body.startsWith('--'))
-    return pairs(body, /; name="?([\w-]+)"?\r\n(?:[^\r\n]+\r\n){0,3}\r\n([^\r]*)/g);
-  if (body.includes('\n')) return [];
-  if (/^[\w%.[\]-]+=/.test(body) && !/^[^&]*\s/.test(body)) return formFields(body);
-  const isError = wordVote(/^"?(\w+)(?:[:!"]|\s*$|\s-)/.exec(body)?.[1]) === 'failure';
-  return isError ? [['error', body]] : [];
-}
-
-function jsonFields(body: string): Field[] {
-  const document = parseJson(body);
-  // Shell scripts often fail to quote a message, and cmd.exe removes the quotes.
-  if (document === undefined)
-    return pairs(body, /[{,]\s*\\?["']?([\w-]+)\\?["']?\s*:\s*\\?["']?([^"'\\,}]*)/g);
-  const entries = Object.entries(Object(document));
-  // Alertmanager's watchdog alert is a heartbeat whose status is "firing".
-  if (entries.some(([name]) => name === 'alerts')) return [];
-  return entries.map(([name, value]) =>
-    fieldOf(name, typeof value === 'string' ? value : JSON.stringify(value)),
-  );
-}
-
-function pairs(text: string, pattern: RegExp): Field[] {
-  return Array.from(text.matchAll(pattern), ([, name = '', value = '']) => fieldOf(name, value));
-}
-
-function formFields(text: string): Field[] {
-  return Array.from(new URLSearchParams(text), ([name, value]) => fieldOf(name, value));
-}
-
-/** `Exit-Code`, `exit_code` and `exitCode[]` are one name. */
-function fieldOf(name: string, value: string): Field {
-  return [name.toLowerCase().replace(/\[.*|[^a-z]/gs, ''), value.trim()];
 }
