@@ -45,6 +45,12 @@ export function serviceError(where: string, cause: unknown, signal: AbortSignal)
   if (cause instanceof ServiceError) return cause;
   if (signal.aborted) return new ServiceError('silent', `${where} timed out`);
   const code = codeOf(cause);
+  if (code.startsWith('HPE_')) {
+    const fault = wordsOf(cause, code).replace(/^Parse Error: /, '');
+    return new ServiceError('broken', `${where} sent an invalid HTTP response: ${fault}`, {
+      cause,
+    });
+  }
   const [kind, reason] = KINDS[code] ?? ofCertificate(cause) ?? ['broken', wordsOf(cause, code)];
   return new ServiceError(kind, `cannot connect to ${where}: ${reason}`, { cause });
 }

@@ -31,8 +31,6 @@ export interface HttpFinding extends ProbeFinding {
   readonly times?: SocketTimes;
 }
 
-const REDIRECTS = [301, 302, 303, 307, 308];
-
 /** Requests a URL and times each phase. */
 export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFinding> {
   const beganMs = run.nowMs();
@@ -42,7 +40,7 @@ export async function probeHttp(probe: HttpProbe, run: ProbeRun): Promise<HttpFi
     const { response, times, firstByteMs } = await sendRequest(cookies.addTo(request), run);
     const { statusCode: status = 0, headers } = response;
     const { location } = headers;
-    if (probe.follow === 0 || !REDIRECTS.includes(status) || !location) {
+    if (probe.follow === 0 || Math.floor(status / 100) !== 3 || !location) {
       const finding = await evaluate(probe, request, response, run);
       return { ...finding, status, firstByteMs, totalMs: run.nowMs() - beganMs, times };
     }

@@ -29,7 +29,7 @@ export function redirected(
   if (to.hostname === first.servername && to.port === home.port) to.hostname = home.hostname;
   const isSameHost = to.hostname === home.hostname;
   const becomesGet =
-    status === 303 ? last.method !== 'HEAD' : status < 303 && last.method === 'POST';
+    status === 303 ? last.method !== 'HEAD' : [301, 302].includes(status) && last.method === 'POST';
   const body = becomesGet ? undefined : last.body;
   const dropped = [
     ...(to.origin === home.origin ? [] : first.privateHeaders),

@@ -122,6 +122,12 @@ test('redirect chains give the same requests and result as curl', { timeout: 60_
   );
 });
 
+test.each([300, 304, 305, 306, 399])('HTTP %i is followed as in curl', async (status) => {
+  hops = [{ status, location: '/next' }];
+  const { curl, ours } = await both(`${ORIGINS[0]}/`, { body: BODY }, ['-d', BODY]);
+  expect(ours).toEqual(curl);
+});
+
 test.each([0, 1, 2, 3])('a Host header follows a redirect as in curl (%i)', async (index) => {
   const origin = ORIGINS[index] ?? '';
   // curl 7.88 also sends this cookie to other hosts.

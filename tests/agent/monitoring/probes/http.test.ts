@@ -91,3 +91,16 @@ test.each([
   });
   expect(received).toEqual([undefined, sent]);
 });
+
+test.each([
+  ['Content-Length: 2\r\nContent-Length: 2', 'Duplicate Content-Length'],
+  ['X Bad : a', 'Invalid header token'],
+  ['Content-Length: two', 'Invalid character in Content-Length'],
+])('the header %j is reported as an invalid response', async (header, reason) => {
+  const response = `HTTP/1.1 200 OK\r\n${header}\r\n\r\nok`;
+  await using site = await smallServer((socket) => socket.once('data', () => socket.end(response)));
+  const target = `http://127.0.0.1:${site.port}/`;
+  expect(await runMonitor({ type: 'http', target })).toContain(
+    `${target} sent an invalid HTTP response: ${reason}`,
+  );
+});
