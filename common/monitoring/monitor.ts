@@ -6,6 +6,7 @@ import { parentRefs } from '@/common/fleet/parent';
 import { nextCronRunMs } from './cron-schedule';
 import { groupSetText } from './group-set-text';
 import { jsonAssertionProblem } from './json-assertion-problem';
+import { contentLengthProblem, slowProblem, targetProblem } from './monitor-mistakes';
 import { MONITORS_MAX } from './monitor-path';
 import { normalizeMonitor } from './monitor-spelling';
 import { PROBE_SCHEMAS, PROBE_TIMEOUT_MS_LIMIT } from './probe-definition';
@@ -128,11 +129,14 @@ export const enteredMonitor = monitorDefinition.superRefine((monitor, context) =
 export function monitorMistakes(monitor: MonitorDefinition): { key: string; message: string }[] {
   const found = (key: string, message: string | undefined) => (message ? [{ key, message }] : []);
   if (monitor.type === 'heartbeat') return found('timezone', timeZoneProblem(monitor.timezone));
-  if (monitor.type !== 'http') return [];
-  const secretInUrl =
-    'a secret is not replaced in a URL; send it in a header or the body, or write $ as %24';
+  const general = [
+    ...found('target', targetProblem(monitor)),
+    ...found('slow', slowProblem(monitor)),
+  ];
+  if (monitor.type !== 'http') return general;
   return [
-    ...(secretsIn(monitor.target).length > 0 ? found('target', secretInUrl) : []),
+    ...general,
+    ...found('headers', contentLengthProblem(monitor)),
     ...monitor.json.flatMap((assertion) => found('json', jsonAssertionProblem(assertion))),
   ];
 }
