@@ -1,4 +1,4 @@
-import { DAY_MS, MINUTE_MS } from './duration';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from './duration';
 import { AppError } from './errors';
 import { timeZoneProblem } from './time-zone';
 import { isSkippedWallTime, momentOf, wallTimeOf } from './zoned-time';
@@ -23,21 +23,29 @@ const FORMATS = [
   String.raw`${WEEKDAY}${MONTH} (?<day>\d\d?) ${CLOCK}${ZONE} (?<year>\d{4})`,
 ].map((format) => new RegExp(`^${format}$`, 'i'));
 const OFFSET = /^(?:Z|([+-])(0\d|1[0-4])(?::?([0-5]\d))?)$/i;
+/** These name both a standard time and a zone that has summer time. */
+const SEASONAL: Readonly<Record<string, readonly [offsetHours: number, zone: string]>> = {
+  WET: [0, 'Europe/Lisbon'],
+  CET: [1, 'Europe/Paris'],
+  MET: [1, 'Europe/Paris'],
+  EET: [2, 'Europe/Athens'],
+};
 
 /**
  * Reads a date and time that a user typed. A time that a clock change repeats is the first one.
  * @param timeZone applies unless the text has its own zone or offset
  */
 export function readTime(text: string, timeZone: string): ReadTime {
-  const { atMs: wallMs, problem, zone = timeZone } = readWallTime(text);
+  const { atMs: wallMs, problem, zone: typedZone } = readWallTime(text);
   if (problem !== undefined) return refused(problem);
+  const zone = typedZone ?? timeZone;
   const offset = OFFSET.exec(zone);
   if (offset !== null) {
     const [, sign, hours = 0, minutes = 0] = offset;
     const offsetMs = (Number(hours) * 60 + Number(minutes)) * MINUTE_MS;
     return { atMs: sign === '-' ? wallMs + offsetMs : wallMs - offsetMs };
   }
-  const unknown = timeZoneProblem(zone);
+  const unknown = timeZoneProblem(zone) ?? seasonProblem(wallMs, typedZone);
   if (unknown !== undefined) return refused(unknown);
   const atMs = momentOf(wallMs, zone);
   if (!isSkippedWallTime(wallMs, zone)) return { atMs };
@@ -45,6 +53,13 @@ export function readTime(text: string, timeZone: string): ReadTime {
   return refused(
     `${typed} does not exist in ${zone} because of a clock change; use another day, or ${later}`,
   );
+}
+
+function seasonProblem(wallMs: number, abbreviation = ''): string | undefined {
+  const [hours = 0, zone] = SEASONAL[abbreviation.toUpperCase()] ?? [];
+  const standardMs = wallMs - hours * HOUR_MS;
+  if (zone === undefined || momentOf(wallMs, abbreviation) === standardMs) return undefined;
+  return `${abbreviation} is ambiguous on a date with summer time; write ${zone} or +0${hours + 1}:00 for summer time, or +0${hours}:00 for standard time`;
 }
 
 /**

@@ -31,6 +31,10 @@ test.runIf(process.platform === 'linux').each([
   ['2024-10-06 02:15', 'Australia/Lord_Howe'],
   ['2024-09-08 00:00', 'America/Santiago'],
   ['2011-12-30 12:00', 'Pacific/Apia'],
+  ['2027-01-03 22:00 CET', 'UTC'],
+  ['2027-01-03 22:00 EET', 'UTC'],
+  ['2027-07-03 22:00 GMT', 'Europe/London'],
+  ['2027-07-03 22:00', 'CET'],
 ])('%s in %s is read or refused as by GNU date', (text, zone) => {
   const env = { PATH: process.env.PATH, TZ: zone };
   const { status, stdout } = spawnSync('date', ['-d', text, '+%s%3N'], { env });
@@ -41,6 +45,11 @@ test.each([
   ['2037-04-31 02:00', /last day is 2037-04-30/],
   ['2027-03-28 02:30', /does not exist in Europe\/Paris .* 2027-03-28 03:30/],
   ['2027-07-03 02:00 BST', /Europe\/London/],
+  ['2027-07-03 22:00 CET', /Europe\/Paris or \+02:00 .* \+01:00/],
+  ['2027-07-03 22:00 met', /\+02:00 .* \+01:00/],
+  ['3 Jul 2027 22:00 EET', /\+03:00 .* \+02:00/],
+  ['Sat Jul 3 22:00:00 WET 2027', /\+01:00 .* \+00:00/],
+  ['2027-03-28 03:00 CET', /\+02:00 .* \+01:00/],
   ['03/04/2027 02:00', /such as "2027-01-03 22:00"/],
 ])('%s is refused with a suggestion', (text, problem) => {
   expect(readTime(text, 'Europe/Paris').problem).toMatch(problem);
