@@ -10,7 +10,7 @@ storage_critical:
   help: Usage of a device's file system that is critical. With its default reserve, ext4 is full just below 95 %.
 storage_ignored:
   type: string
-  default: ^/(proc|sys|snap|var/lib/snapd/snap|dev/(shm|fd|pts|mqueue|hugepages)|run/(lock|shm|user|credentials|snapd))(/|$)|^/(dev|run)$
+  default: ^/(proc|sys|snap|var/lib/snapd/snap|dev/(fd|pts|mqueue|hugepages)|run/(lock|user|credentials|snapd))(/|$)|^/dev$
   help: Regular expression for the mount points of devices to ignore.
 ups_load_warning:
   type: float

@@ -8,6 +8,7 @@ import {
   type SnmpCredentials,
   type SnmpTarget,
 } from '@/common/monitoring/devices/snmp-target';
+import { acceptLegacyTypes } from './legacy-types';
 import { SnmpError } from './snmp-error';
 import { decodedValue, type SnmpValue } from './snmp-value';
 
@@ -100,6 +101,7 @@ export class SnmpSession implements SnmpReader {
     const found = await untilAborted(lookup(host, { all: true }), signal).catch(() => []);
     const ip = found.find(({ family }) => family === 4) ?? found[0];
     if (ip === undefined) throw new SnmpError(`Cannot resolve the host name ${host}.`, 'silent');
+    acceptLegacyTypes();
     const session = createSession(ip, port, target.credentials);
     return new SnmpSession(session, target, { signal, durationMs });
   }

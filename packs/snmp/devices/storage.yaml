@@ -28,9 +28,12 @@ variables:
   is_pseudo: >-
     regexp_match('(^|type: )(dev|fdesc|kern|(junos|lin)?proc|(lin)?sys)fs\\b|/packages/mnt/', {{variables.text}})
     or ({{variables.used}} == {{variables.size}} and 0 < {{variables.size}} * {{variables.block_bytes}} <= 8192)
+  # Optical discs, AppImages and live systems, which many agents report as fixed disks.
+  is_image_path: >-
+    regexp_match('^(/mnt|(/run)?/media(/[^/]+)?)?/(cdrom|cdrecorder|dvd|dvdrom|sr)[0-9]*$|/[.]mount_[^/]+$|^/rofs$|^/(run|lib)/live/(mount/)?(medium$|rootfs/)|^/run/initramfs/live$', {{variables.mount}})
   # A read-only image is always full.
   is_image: >-
-    {{variables.used}} == {{variables.size}} and ({{item.access||1}} == 2
+    {{variables.used}} == {{variables.size}} and ({{item.access||1}} == 2 or {{variables.is_image_path}}
     or (regexp_match('^/dev/(md|loop|vn)[0-9]+([.]uzip)?,|^/rom$|type: (cd9660|squashfs)', {{variables.text}})
     and not regexp_match('/(tmp|mfs|var|config)(/|$)', {{variables.mount}})))
   is_ignored: >-

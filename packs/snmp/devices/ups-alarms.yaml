@@ -40,12 +40,15 @@ variables:
     ['test in progress'] + (['low battery', 'depleted battery'] if int({{item.battery||0}}) in (3, 4) else [])
     + {2: ['output off', 'system off', 'output off as requested', 'UPS off as requested'],
     4: ['on bypass'], 5: ['on battery', 'input out of range', 'bypass out of range']}.get(int({{item.source||0}}), [])
-  faults: "sorted(set_difference({{item.alarms}}, {{variables.covered}}))"
+  # Some units report the result of a test without an alarm.
+  test_faults: "{2: ['self-test warning'], 3: ['self-test failed']}.get(int({{item.test_result||0}}), [])"
+  faults: "sorted(set_difference({{item.alarms}} + {{variables.test_faults}}, {{variables.covered}}))"
   # Without a list, a running test accounts for itself and for being on battery.
   expected: "len({{item.alarms}}) or (2 if int({{item.test_result||0}}) == 5 else 0)"
   text: "string_join({{variables.faults}}, ', ') or '%d without a description' % {{variables.count}}"
 warning_if: >-
-  0 < {{variables.count}} < 1000 and (len({{variables.faults}}) > 0 or {{variables.count}} > {{variables.expected}})
+  len({{variables.test_faults}}) > 0 or (0 < {{variables.count}} < 1000
+  and (len({{variables.faults}}) > 0 or {{variables.count}} > {{variables.expected}}))
 unknown_if: "not 0 <= {{variables.count}} < 1000"
 ok_output: UPS reports no fault
 warning_output: "UPS reports an alarm: {{variables.text}}"

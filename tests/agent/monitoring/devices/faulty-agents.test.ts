@@ -156,6 +156,8 @@ const extended = (values: Objects) => row(IF_X, 1, values);
 
 test.each<[string, Objects, object]>([
   ['a status as text', basic({ 8: '2' }), { status: 'down' }],
+  ['a UInteger32', extended({ 15: tagged(0x47, Buffer.of(71)) }), { speedMbps: 71 }],
+  ['an NsapAddress', extended({ 1: tagged(0x45, Buffer.from('GE')) }), { name: 'GE' }],
   ['a counter as text', extended({ 6: '77' }), { counters: [77, 6_000, 0, 0] }],
   ['an opaque counter', extended({ 6: opaque(0x76, '0100') }), { counters: [256, 6_000, 0, 0] }],
   [

@@ -32,7 +32,16 @@ test.each<[string, number[], number, string]>([
   ['/var/dhcpd/dev, type: devfs, dev: devfs', FULL, 4, ''],
   ['/var/jail/dev', [1, 1], 4, ''],
   ['/rom', FULL, 4, ''],
-  ['/dev/shm', FULL, 4, ''],
+  ['/dev/shm', FULL, 4, '/dev/shm critical 100'],
+  ['/run', FULL, 4, '/run critical 100'],
+  ['/media/cdrom0', FULL, 4, ''],
+  ['/mnt/dvd', FULL, 4, ''],
+  ['/cdrom', FULL, 4, ''],
+  ['/tmp/.mount_app1', FULL, 4, ''],
+  ['/run/live/rootfs/filesystem.squashfs', FULL, 4, ''],
+  ['/media/cdrom0', [100, 97], 4, '/media/cdrom0 critical 97'],
+  ['/mnt/cdrom-archive', FULL, 4, '/mnt/cdrom-archive critical 100'],
+  ['/srv/dvd', FULL, 4, '/srv/dvd critical 100'],
   ['D:\\ Label:Setup', FULL, 7, ''],
 ])('the storage "%s" with %j blocks', async (name, blocks, type, expected) => {
   expect(await summary(storage(1, name, blocks, type), /storage/)).toBe(expected);
@@ -132,6 +141,10 @@ test.each<[string, Objects, number[], string[]]>([
   ['only a count', { '6.1.0': 2 }, [], ['warning: UPS reports an alarm: 2 without a description']],
   ['a power failure', { '4.1.0': 5 }, [2, 6], ['warning: UPS is on battery']],
   ['a self-test', TESTING, [2, 24], []],
+  ['a failed test', { '7.3.0': 3 }, [], ['warning: UPS reports an alarm: self-test failed']],
+  ['a test alarm', { '7.3.0': 3 }, [19], ['warning: UPS reports an alarm: self-test failed']],
+  ['a test warning', { '7.3.0': 2 }, [], ['warning: UPS reports an alarm: self-test warning']],
+  ['an aborted test', { '7.3.0': 4 }, [], []],
   ['a calibration', { ...CALIBRATING, '2.1.0': 3 }, [2, 3, 24], []],
   [
     'a low battery in a self-test',
