@@ -50,7 +50,11 @@ export function parseJsonAssertion(text: string): JsonAssertion {
     /^(?:(={1,3}|!==?|[<>]=?)\s*([^\s=].*))?$/.exec(comparison) ?? [];
   const expected = written.replace(/^'(.*)'$/, (_, inner: string) => JSON.stringify(inner));
   const ordering = ORDERINGS[operator];
-  if (place === '' || match === undefined || (ordering && Number.isNaN(Number(expected)))) {
+  if (
+    place === '' ||
+    match === undefined ||
+    (ordering !== undefined && Number.isNaN(Number(expected)))
+  ) {
     throw new Error('expected an assertion such as status=UP or queue.size<100');
   }
   // As a literal value, a second condition would make `!=` always true.
@@ -59,13 +63,17 @@ export function parseJsonAssertion(text: string): JsonAssertion {
       'expected one comparison per assertion; add another assertion, or quote the value',
     );
   }
+  // `True` is the text that Kubernetes sends, and the constant as Python prints it.
+  const constant = /^(?:true|false|null)$/i.test(expected)
+    ? expected.toLowerCase()
+    : expected.replace(/^None$/, 'null');
   const isExact = isLargeInteger(expected);
   const limit = isExact ? BigInt(expected) : Number(expected);
   const holds = (value: unknown): boolean => {
     if (operator === '') return value !== null && value !== false;
     if (ordering !== undefined) return ordering(numberOf(value), limit);
     const isEqual =
-      value === expected || JSON.stringify(value) === JSON.stringify(parseJson(expected));
+      value === expected || JSON.stringify(value) === JSON.stringify(parseJson(constant));
     return operator.startsWith('!') ? !isEqual : isEqual;
   };
   const paths = countOf(place) ?? pathOf(tokens);

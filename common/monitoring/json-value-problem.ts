@@ -3,10 +3,12 @@ import { quoteLargeIntegers } from './json-numbers';
 
 const ONE_VALUE = 'expected one value; write one assertion with != for each value to exclude';
 
+/** Text such as `ready, 3 workers (ok)`, which is plausible as an expected value. */
+const SENTENCE = /^(?=.*\p{Ll})(?!.* (?:or|--) )[\p{L}\p{N}][\p{L}\p{N} ,;:.=/()_+-]*$/u;
+
 /** Unquoted text that its author hardly means literally. The first match applies. */
 const NOT_LITERAL: readonly (readonly [RegExp, string])[] = [
-  [/^(?:true|false|null|nil|undefined)$/i, 'expected true, false or null in lower case'],
-  [/^None$/, 'expected null instead of None'],
+  [/^(?:nil|undefined)$/i, 'expected null'],
   [/\p{Cf}/u, 'expected a value without invisible characters'],
   [/;|\s(?:#|\/\/|\/\*|--\s)/, 'expected a value without a semicolon or comment'],
   [/[,|]|^[[({]|\s(?:or|and)\s/i, ONE_VALUE],
@@ -31,13 +33,16 @@ export function jsonValueProblem(comparison: string): string | undefined {
   if (value === undefined || /^'[^']*'$/.test(value)) return undefined;
   const parsed = parseJson(value);
   const isNegated = operator?.startsWith('!');
-  if (parsed === undefined) {
-    const isWordList = isNegated && /^[A-Z_]{2,}(?: +[A-Z_]{2,})+$/.test(value);
-    const problem = isWordList ? ONE_VALUE : NOT_LITERAL.find(([form]) => form.test(value))?.[1];
-    return problem && `${problem}; put literal text in straight quotes`;
-  }
+  if (parsed === undefined) return unquotedProblem(value, isNegated === true);
   if (isNegated && Array.isArray(parsed) && parsed.length > 0) return ONE_VALUE;
   return typeof parsed === 'object' && quoteLargeIntegers(value) !== value
     ? 'expected an integer beyond 2^53 as the whole value, such as ids[0] = NUMBER'
     : undefined;
+}
+
+function unquotedProblem(value: string, isNegated: boolean): string | undefined {
+  if (!isNegated && /[ ,;(]/.test(value) && SENTENCE.test(value)) return undefined;
+  const isWordList = isNegated && /^[A-Z_]{2,}(?: +[A-Z_]{2,})+$/.test(value);
+  const problem = isWordList ? ONE_VALUE : NOT_LITERAL.find(([form]) => form.test(value))?.[1];
+  return problem && `${problem}; put literal text in straight quotes`;
 }

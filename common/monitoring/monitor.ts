@@ -129,16 +129,20 @@ export const enteredMonitor = monitorDefinition.superRefine((monitor, context) =
 export function monitorMistakes(monitor: MonitorDefinition): { key: string; message: string }[] {
   const found = (key: string, message: string | undefined) => (message ? [{ key, message }] : []);
   if (monitor.type === 'heartbeat') return found('timezone', timeZoneProblem(monitor.timezone));
-  const general = [
-    ...found('target', targetProblem(monitor)),
-    ...found('slow', slowProblem(monitor)),
-  ];
+  const general = found('target', targetProblem(monitor));
   if (monitor.type !== 'http') return general;
   return [
     ...general,
     ...found('headers', contentLengthProblem(monitor)),
     ...monitor.json.flatMap((assertion) => found('json', jsonAssertionProblem(assertion))),
   ];
+}
+
+/** The mistakes, and settings that have no effect. */
+export function monitorWarnings(monitor: MonitorDefinition): string[] {
+  const slow = monitor.type === 'heartbeat' ? undefined : slowProblem(monitor);
+  const idle = slow === undefined ? [] : [{ key: 'slow', message: slow }];
+  return [...monitorMistakes(monitor), ...idle].map(({ key, message }) => `${key}: ${message}.`);
 }
 
 export type MonitorDefinition = z.output<typeof monitorDefinition>;

@@ -4,7 +4,7 @@ import type { CheckState } from '@/common/base/check-state';
 import type { Clock } from '@/common/base/clock';
 import { DAY_MS } from '@/common/base/duration';
 import type { CheckSpan } from '@/common/monitoring/check-span';
-import { monitorMistakes } from '@/common/monitoring/monitor';
+import { monitorWarnings } from '@/common/monitoring/monitor';
 import type { MonitorQuery } from '@/common/monitoring/monitor-input';
 import { type MonitorLabel, monitorLabel, targetOf } from '@/common/monitoring/monitor-label';
 import {
@@ -169,9 +169,7 @@ async function rowReader(
     const { status = null, spans = [], availability = [], token } = histories.get(name) ?? {};
     const { key } = monitorSubject(name);
     const unreachableBehind = unreachable.get(key);
-    const warnings = (definition === null ? [] : monitorMistakes(definition)).map(
-      (mistake) => `${mistake.key}: ${mistake.message}.`,
-    );
+    const warnings = definition === null ? [] : monitorWarnings(definition);
     const showsUrl =
       definition?.type === 'heartbeat' && user.role !== 'viewer' && token !== undefined;
     return {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { jsonProblem, parseJsonAssertion } from '@/common/monitoring/json-assertion';
 import { enteredMonitor, monitorDefinition } from '@/common/monitoring/monitor';
 import { runMonitor } from '../../agent/monitoring/probes/run-monitor';
 import { smallServer } from '../../support/small-server';
@@ -126,19 +127,7 @@ test.each([
   'size => 1',
   'status != DOWN and errors < 1',
   'status == any(UP, OK)',
-  ...[
-    'False',
-    'TRUE',
-    'None',
-    'NULL',
-    'nil',
-    'undefined',
-    '5xx',
-    '500-599',
-    '1..5',
-    '+5',
-    '$.other',
-  ]
+  ...['nil', 'undefined', '5xx', '500-599', '1..5', '+5', '$.other']
     .concat([
       '“DOWN”',
       '‘DOWN’',
@@ -155,7 +144,6 @@ test.each([
     .concat(['/down/i', '^DOWN', 'DOWN$', 'DOWN*', 'ERR.+', '%DOWN%', 'E\\d', '!UP'])
     .concat(['DOWN;', '"DOWN";', 'DOWN # why', 'false // why', 'DOWN -- why'])
     .map((value) => `status != ${value}`),
-  'ok = True',
   'status = UP|OK',
   'ids = [9007199254740993]',
   'items[?@.id == 9007199254740993]',
@@ -206,3 +194,29 @@ test('a search through a response of nearly 1 MiB is within the limit', async ()
   const items = Array.from({ length: 20_000 }, (_, id) => ({ id, state: { up: true }, tags: [1] }));
   expect(await run('$..[?@.id >= 0].state.up', { items })).toMatch(/^ok/);
 });
+
+test.each([
+  ['True', true],
+  ['True', 'True'],
+  ['FALSE', false],
+  ['None', null],
+  ['None', 'None'],
+  ['NULL', null],
+])('%s equals %j', (written, value) => {
+  const holds = (operator: string) => {
+    const assertion = `a ${operator} ${written}`;
+    expect(enteredMonitor.safeParse(monitor(assertion)).error).toBeUndefined();
+    return jsonProblem(JSON.stringify({ a: value }), [parseJsonAssertion(assertion)]) === undefined;
+  };
+  expect([holds('='), holds('!=')]).toEqual([true, false]);
+});
+
+test.each(['ready, 3 workers (ok)', 'text/html; charset=utf-8', 'up and running'])(
+  'the expected text %s needs no quotes, as in 0.2.0',
+  (text) => {
+    expect(enteredMonitor.safeParse(monitor(`a = ${text}`)).error).toBeUndefined();
+    expect(
+      jsonProblem(JSON.stringify({ a: text }), [parseJsonAssertion(`a = ${text}`)]),
+    ).toBeUndefined();
+  },
+);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { enteredMonitor, monitorDefinition } from '@/common/monitoring/monitor';
+import { enteredMonitor, monitorDefinition, monitorWarnings } from '@/common/monitoring/monitor';
 
 const http = (fields: object) => ({ type: 'http', target: 'https://shop.example/', ...fields });
 
@@ -8,8 +8,6 @@ test.each<[object, RegExp]>([
   [http({ body: 'é', headers: ['content-length: 1'] }), /2 bytes/],
   [http({ headers: ['Content-Length: 5'] }), /0 bytes/],
   [http({ body: `\${KEY}`, headers: ['Content-Length: 6'] }), /secret/],
-  [http({ slow: '10s' }), /timeout of 5s/],
-  [{ type: 'ping', target: 'gateway', slow: '2000ms', timeout: '2s' }, /timeout of 2s/],
   [{ type: 'ping', target: '127.0.0.256' }, /IPv4/],
   [{ type: 'ping', target: '127.0.0.010' }, /IPv4/],
   [{ type: 'ping', target: '192.0.2' }, /IPv4/],
@@ -35,4 +33,11 @@ test.each([
   { type: 'tcp', target: '192.0.2.10:22' },
 ])('%j is accepted', (monitor) => {
   expect(enteredMonitor.safeParse(monitor).error).toBeUndefined();
+});
+
+test.each([
+  [http({ slow: '10s' }), /^slow: .*timeout of 5s/],
+  [{ type: 'ping', target: 'gateway', slow: '2000ms', timeout: '2s' }, /^slow: .*timeout of 2s/],
+])('%j works, so it is accepted with a warning', (monitor, warning) => {
+  expect(monitorWarnings(enteredMonitor.parse(monitor))).toEqual([expect.stringMatching(warning)]);
 });
