@@ -1,5 +1,5 @@
 'use client';
-import { type ComponentProps, type ReactNode, useId, useState } from 'react';
+import { type ComponentProps, type ReactNode, useEffect, useId, useState } from 'react';
 import { cx } from '@/app/_lib/cx';
 import { Input } from './input';
 
@@ -28,6 +28,21 @@ export function TextField({
 }: TextFieldProps) {
   const id = useId();
   const [errorOnLeaving, setErrorOnLeaving] = useState<string>();
+  // A browser reports an impossible date as empty, which a form would submit as its default.
+  useEffect(() => {
+    const input = document.getElementById(id);
+    if (!(input instanceof HTMLInputElement)) return;
+    const { form } = input;
+    const refuse = (event: Event): void => {
+      if (!input.validity.badInput) return;
+      event.preventDefault();
+      event.stopPropagation();
+      setErrorOnLeaving(badInputText(input));
+      input.focus();
+    };
+    form?.addEventListener('submit', refuse);
+    return () => form?.removeEventListener('submit', refuse);
+  }, [id]);
   const error = errorOnLeaving ?? errorOfForm;
   const note = error ?? hint;
   return (
@@ -46,7 +61,7 @@ export function TextField({
             if (errorOnLeaving !== undefined) setErrorOnLeaving(validate?.(event.target.value));
             onChange?.(event);
           }}
-          onBlur={(event) => setErrorOnLeaving(errorOf(event.target.value, validate))}
+          onBlur={(event) => setErrorOnLeaving(errorOf(event.target, validate))}
         />
         {end !== undefined && (
           <div className="absolute inset-y-0 right-1 flex items-center">{end}</div>
@@ -65,6 +80,13 @@ export function TextField({
 }
 
 /** Tabbing through an empty field does not trigger an error. */
-function errorOf(value: string, validate: TextFieldProps['validate']): string | undefined {
-  return value === '' ? undefined : validate?.(value);
+function errorOf(input: HTMLInputElement, validate: TextFieldProps['validate']): string | undefined {
+  if (input.validity.badInput) return badInputText(input);
+  return input.value === '' ? undefined : validate?.(input.value);
+}
+
+function badInputText({ type }: HTMLInputElement): string {
+  return type === 'number'
+    ? 'Enter a number.'
+    : 'This date or time is incomplete or does not exist. Correct it, or clear the field.';
 }
