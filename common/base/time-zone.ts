@@ -45,7 +45,7 @@ export function timeZoneProblem(name: string): string | undefined {
   const expected = `expected a name such as ${meanings ?? zone ?? similarZone(name)}`;
   return zone === undefined
     ? `unknown time zone ${found}; ${expected}`
-    : `ambiguous time zone ${found}, which is read as ${zone}; ${expected}`;
+    : `ambiguous time zone ${found}, which can mean ${zone}; ${expected}`;
 }
 
 /** @throws {AppError} INVALID with a suggestion */

@@ -26,7 +26,7 @@ export function watchCheck(check: string, { summary, severity, if_group, running
       for: running.for,
     };
   }
-  const output = `${value('source')}: ${value('matches')} {{variables.lines}} matched "${value('pattern')}" in the last ${value('window')}`;
+  const output = `${value('source')}: ${value('matches')} {{variables.lines}} matched "${value('pattern')}" in the last ${value('window')}${value('place')}`;
   return {
     ...common,
     if: `${value('matches')} >= 0`,

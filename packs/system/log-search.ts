@@ -29,6 +29,8 @@ export const logSearch = z.object({
   isBehind: z.boolean().optional(),
   lastGapMs: z.number().optional(),
   lastGap: z.string().optional(),
+  /** The file of the last match. */
+  lastFile: z.string().optional(),
   /** Since when the alert has not applied to this node. */
   suspendedMs: z.number().optional(),
   totals: z.object({ gaps: z.number(), skipped_bytes: z.number(), long_lines: z.number() }),
@@ -84,6 +86,7 @@ export async function searchLog(context: CollectContext, task: SearchTask) {
     const matched = filter.match(line);
     if (matched !== undefined) {
       count += 1;
+      search.lastFile = reading.file;
       if (lines.push(matched) > EVIDENCE_LINES) lines.shift();
     } else if (filter.isTooLong(line)) addLongLine(reading, watch.source);
     return host.nowMs() < deadlineMs;
@@ -102,6 +105,7 @@ export async function searchLog(context: CollectContext, task: SearchTask) {
   const gap = hasGap ? (search.lastGap ?? `Lines of ${watch.source} were skipped.`) : '';
   return {
     source: watch.source,
+    place: placeOf(search),
     pattern: watch.pattern,
     window: formatDuration(windowMs),
     threshold: watch.count,
@@ -140,6 +144,11 @@ async function read(
     throw new Error(
       `Unit ${source} does not exist and has no journal entries. Correct the source.`,
     );
+}
+
+function placeOf({ source, matches, lastFile }: LogSearch): string {
+  const isNamed = isGlob(source) && matches.length > 0 && lastFile !== undefined;
+  return isNamed ? `, most recently in ${lastFile}` : '';
 }
 
 function forbiddenText(source: string): string {

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import {
   type FileCursor,
   isUnchanged,
@@ -61,6 +62,7 @@ async function readFile(
     // The next run locates a file that was rotated just now.
     if (file?.stats.ino !== tracked.inode) return tracked;
     if (!isArchive && !(await file.contains(tracked))) return tracked;
+    reading.file = isRotated ? tracked.origin : basename(tracked.path);
     return await readLines(file, tracked, isRotated || isArchive, options);
   } catch (error) {
     reading.problem = problemText(error);

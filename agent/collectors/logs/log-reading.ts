@@ -29,6 +29,8 @@ export interface LogReading {
   longLines: number;
   /** Lines remain for the next run. */
   isBehind: boolean;
+  /** The name, before any rotation, of the file whose lines are being delivered. */
+  file?: string;
   /** Why a file cannot be read now. Its position is kept. */
   problem: string;
 }

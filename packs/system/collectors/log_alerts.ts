@@ -24,6 +24,7 @@ export default defineOpenCollector({
     'check',
     group({
       source: fact('File or journal unit.'),
+      place: fact('For a glob: the end of the output, which names the file of the last match.'),
       pattern: fact('Search pattern.'),
       window: fact('Period in which matches are counted.'),
       threshold: fact<number>('Matches that raise the alert.'),

@@ -253,7 +253,9 @@ describe('a glob', () => {
     for (const name of ['c.log', 'c.txt', '.c.log', 'folder.log/d']) rig.write(name, 'ERROR c\n');
     symlinkSync('c.log', `${rig.directory}/current.log`);
     expect(await check()).toMatch(/^critical: \*.log: 3 lines/);
-    expect(await check(300_000)).toMatch(/^ok/);
+    append('ERROR d\n');
+    expect(await check()).toMatch(/4 lines .* 5 min, most recently in app.log$/);
+    expect(await check(300_000)).toMatch(/^ok: .* 5 min$/);
   });
 
   test('is quiet when an old file is deleted, but not an active one', async () => {
