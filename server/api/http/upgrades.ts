@@ -68,7 +68,7 @@ function socketsFor(
   request: IncomingMessage,
 ): WebSocketServer | string {
   const { headers } = request;
-  if (!hosts.allows(headers.host)) return 'host name not allowed';
+  if (!hosts.allows(headers.host)) return 'host name not allowed; add it to OPSBRO_NAMES';
   if (path === '/ws') {
     if (headers.origin === undefined && announcesToken(request)) return userSockets;
     return hosts.isOwnPage(request) ? userSockets : 'origin not allowed';
