@@ -80,7 +80,10 @@ export function TextField({
 }
 
 /** Tabbing through an empty field does not trigger an error. */
-function errorOf(input: HTMLInputElement, validate: TextFieldProps['validate']): string | undefined {
+function errorOf(
+  input: HTMLInputElement,
+  validate: TextFieldProps['validate'],
+): string | undefined {
   if (input.validity.badInput) return badInputText(input);
   return input.value === '' ? undefined : validate?.(input.value);
 }
