@@ -44,6 +44,11 @@ export async function followFile(
   return next;
 }
 
+/** A padded file is written without a change in size. */
+function isRead({ path, progress, offset, size }: TrackedFile): boolean {
+  return progress === 'done' && (isCompressed(path) || offset >= size);
+}
+
 async function readFile(
   tracked: TrackedFile,
   found: DiskFile | undefined,
@@ -52,8 +57,7 @@ async function readFile(
 ): Promise<TrackedFile> {
   const { reading, complete } = options;
   const isArchive = isCompressed(tracked.path);
-  const isRead = tracked.progress === 'done' && (isArchive || tracked.offset >= tracked.size);
-  if (isRead && found !== undefined && isUnchanged(tracked, found)) return tracked;
+  if (isRead(tracked) && found !== undefined && isUnchanged(tracked, found)) return tracked;
   // It was empty when it was located, so a truncation since then would go unnoticed.
   if (!isRotated && tracked.offset === 0) return tracked;
   if (reading.isBehind) return { ...tracked, progress: 'unread' };
