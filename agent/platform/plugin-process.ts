@@ -122,19 +122,25 @@ async function drained(outputs: readonly BoundedText[], clock: Clock): Promise<v
   for (const output of outputs) output.close();
 }
 
-/** Sends SIGTERM to the group, then SIGKILL. */
+/** Sends SIGTERM to the group, then SIGKILL unless it has ended. */
 function endGroup(child: ChildProcess, clock: Clock): void {
-  signalGroup(child, 'SIGTERM');
-  clock.after(KILL_GRACE_MS, () => signalGroup(child, 'SIGKILL'));
+  if (!signalGroup(child, 'SIGTERM')) return;
+  const cancel = clock.after(KILL_GRACE_MS, () => void signalGroup(child, 'SIGKILL'));
+  child.once('exit', () => {
+    if (!signalGroup(child, 0)) cancel();
+  });
 }
 
-/** A process group keeps its leader's PID while it has members. */
-function signalGroup({ pid, exitCode }: ChildProcess, signal: NodeJS.Signals): void {
-  if (pid === undefined || (isWindows && exitCode !== null)) return;
+/**
+ * A process group keeps its leader's PID while it has members.
+ * @returns whether it has any
+ */
+function signalGroup({ pid, exitCode }: ChildProcess, signal: NodeJS.Signals | 0): boolean {
+  if (pid === undefined || (isWindows && exitCode !== null)) return false;
   try {
     // Windows has no process groups, so the program's children survive there.
-    process.kill(isWindows ? pid : -pid, signal);
+    return process.kill(isWindows ? pid : -pid, signal);
   } catch {
-    // No process is left in the group.
+    return false;
   }
 }

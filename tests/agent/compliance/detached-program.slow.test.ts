@@ -102,3 +102,12 @@ test('a command outlives an agent that is killed, and the next one does not star
       rmSync(machine.at(path), { recursive: true });
   }
 });
+
+test('an aborted program that ends leaves no timer', async () => {
+  const controller = new AbortController();
+  const call = { words: ['sleep', '60'], searchPath: '/usr/bin:/bin', timeoutMs: 60_000 };
+  const exit = runPlugin({ ...call, signal: controller.signal }, clock);
+  controller.abort();
+  expect(await exit).toEqual({ is: 'failed', reason: 'terminated by SIGTERM' });
+  expect(clock.pendingTimers).toBe(0);
+});
