@@ -161,7 +161,9 @@ test('an alert opens live, notifies, is acknowledged and silenced, and moves to 
   await page.getByLabel('Reason').fill('the disk is being changed');
   await page.getByText(/Suppresses 1 current problem/).waitFor();
   const starts = page.getByLabel('Starts');
-  await starts.pressSequentially('04312037\t0200A');
+  await starts.pressSequentially('04312037');
+  await page.keyboard.press('Tab');
+  await page.keyboard.type('0200A');
   await page.getByRole('button', { name: 'Create silence' }).click();
   await page.getByText(/incomplete or does not exist/).waitFor();
   await starts.fill('2037-04-30T02:00');
