@@ -22,8 +22,10 @@ export default defineCommand({
       else printDetail(detail, out);
       return detail.data === null ? 1 : 0;
     }
-    const known = await client.collectors();
-    const details = await Promise.all(known.map(({ collector }) => client.collector(collector)));
+    const details: CollectorDetail[] = [];
+    // One at a time, because there are more collectors than the agent accepts connections.
+    for (const { collector } of await client.collectors())
+      details.push(await client.collector(collector));
     details.sort((left, right) => left.collector.localeCompare(right.collector));
     if (options.json) out.json(details);
     else printAll(details, options.short, out);
