@@ -59,7 +59,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await open(link('Add monitor'), dialog());
   await open(button('Test now'), dialog().getByText('Expected a URL'));
   await dialog().getByLabel('URL').fill(`http://127.0.0.1:${port}/health`);
-  await dialog().getByLabel('Name').fill('Shop');
+  await dialog().getByLabel('Name', { exact: true }).fill('Shop');
   await dialog().getByLabel('Interval').fill('5s');
   await button('Test now').click();
   await dialog().getByText('HTTP 200').waitFor();
