@@ -136,7 +136,7 @@ test.each([
   [
     ['silence', ...nightly, '--time-zone', 'Europe/Paris', 'why'],
     2,
-    /--from: 02:30 on 2027-03-28 does not exist in Europe\/Paris/,
+    /--from: 2027-03-28 02:30 does not exist in Europe\/Paris/,
   ],
   [['silence', '--node', 'web', 'why'], 1, /Node web not found\./],
   [['unsilence', 'xyz'], 1, /silence xyz not found/],
