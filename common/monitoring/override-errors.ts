@@ -8,7 +8,7 @@ import {
   overrideLines,
   parseOverride,
 } from './check-override';
-import { PORTS_CHECK } from './devices/device-reading';
+import { PORTS_CHECK } from './devices/port-format';
 import { isSameItem } from './item-name';
 
 export interface OverriddenPack {

@@ -1,9 +1,9 @@
 import {
   type DeviceReading,
   FAILURE_ITEM,
-  PORTS_CHECK,
   type ProfileReading,
 } from '@/common/monitoring/devices/device-reading';
+import { PORTS_CHECK } from '@/common/monitoring/devices/port-format';
 import { hashOfText } from '@/common/node/text-hash';
 import type { Report } from '@/common/protocol/report';
 import { advanceCheck, type MeasuredCheck } from './advance-check';

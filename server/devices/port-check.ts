@@ -1,8 +1,8 @@
 import type { ResultState } from '@/common/base/check-state';
 import { MINUTE_MS } from '@/common/base/duration';
 import { formatNumber } from '@/common/base/format';
-import { PORTS_CHECK, type PortThresholds } from '@/common/monitoring/devices/device-reading';
-import { formatPortSpeed } from '@/common/monitoring/devices/port-format';
+import type { PortThresholds } from '@/common/monitoring/devices/device-reading';
+import { formatPortSpeed, PORTS_CHECK } from '@/common/monitoring/devices/port-format';
 import { usagePercent } from '@/common/monitoring/devices/port-speed';
 import { isSameItem } from '@/common/monitoring/item-name';
 import type { ItemResult, MeasuredCheck } from './advance-check';

@@ -10,10 +10,10 @@ import { pathsOf } from '@/common/expression/paths-of';
 import { createProgram, type Program } from '@/common/expression/program';
 import {
   POLL_LIMITS,
-  PORTS_CHECK,
   type ProfileReading,
   profileMetricName,
 } from '@/common/monitoring/devices/device-reading';
+import { PORTS_CHECK } from '@/common/monitoring/devices/port-format';
 import { withItemRoot } from '@/common/monitoring/listed-items';
 import { type CompiledCheck, checkExpressions, compileCheck } from '../checks/compiled-check';
 

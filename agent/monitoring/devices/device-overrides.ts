@@ -4,11 +4,8 @@ import {
   isOverrideOf,
   matchingOverrides,
 } from '@/common/monitoring/check-override';
-import {
-  PORTS_CHECK,
-  type PolledDevice,
-  type PortThresholds,
-} from '@/common/monitoring/devices/device-reading';
+import type { PolledDevice, PortThresholds } from '@/common/monitoring/devices/device-reading';
+import { PORTS_CHECK } from '@/common/monitoring/devices/port-format';
 import { type CheckVariant, isEnabled, readOverrides } from '../checks/check-variants';
 
 /** The overrides of one check that apply to a device, by item. */

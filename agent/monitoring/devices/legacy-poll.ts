@@ -1,4 +1,5 @@
-import { PORTS_CHECK, type PollResult } from '@/common/monitoring/devices/device-reading';
+import type { PollResult } from '@/common/monitoring/devices/device-reading';
+import { PORTS_CHECK } from '@/common/monitoring/devices/port-format';
 import type { SnmpTarget } from '@/common/monitoring/devices/snmp-target';
 import { type PollDeviceDeps, pollDevice } from './poll-device';
 

@@ -6,12 +6,12 @@ import { ITEM_LIMITS } from '@/common/monitoring/check';
 import {
   type DeviceReading,
   POLL_LIMITS,
-  PORTS_CHECK,
   type PolledDevice,
   type PollResult,
   type ProfileReading,
   type ReadFailure,
 } from '@/common/monitoring/devices/device-reading';
+import { PORTS_CHECK } from '@/common/monitoring/devices/port-format';
 import type { SnmpTarget } from '@/common/monitoring/devices/snmp-target';
 import type { Evaluator } from '../expression/evaluator';
 import { ColumnWalker } from './column-walker';

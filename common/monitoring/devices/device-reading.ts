@@ -15,9 +15,6 @@ export const POLL_LIMITS = {
   durationMs: 45_000,
 } as const;
 
-/** The check that the server evaluates from a device's ports. */
-export const PORTS_CHECK = { id: 'snmp.ports', pack: 'snmp', name: 'ports' } as const;
-
 /** The item that shows why a table could not be read. */
 export const FAILURE_ITEM = 'SNMP table';
 

@@ -1,5 +1,8 @@
 import { formatNumber } from '@/common/base/format';
 
+/** The check that the server evaluates from a device's ports. */
+export const PORTS_CHECK = { id: 'snmp.ports', pack: 'snmp', name: 'ports' } as const;
+
 export function formatPortSpeed(speedMbps: number): string {
   return speedMbps >= 1_000 ? `${speedMbps / 1_000} Gbit/s` : `${speedMbps} Mbit/s`;
 }

@@ -15,8 +15,11 @@ import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatNumber, NOT_KNOWN } from '@/common/base/format';
 import type { DeviceDetail, PortView } from '@/common/monitoring/devices/device';
-import { PORTS_CHECK } from '@/common/monitoring/devices/device-reading';
-import { formatBitRate, formatPortSpeed } from '@/common/monitoring/devices/port-format';
+import {
+  formatBitRate,
+  formatPortSpeed,
+  PORTS_CHECK,
+} from '@/common/monitoring/devices/port-format';
 import { SortableTh } from '../../_components/sort-th';
 import { firstDirection, PORT_SORTS, type PortSort, portUsage, sortPorts } from './sort-ports';
 import { useDevice } from './use-device';
