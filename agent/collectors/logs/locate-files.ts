@@ -4,6 +4,7 @@ import {
   hasFile,
   isSameFile,
   isUnchanged,
+  START,
   type TrackedFile,
   type TrackedFiles,
 } from './file-cursor';
@@ -147,7 +148,8 @@ async function isContinued(tracked: TrackedFile, found: DiskFile): Promise<boole
   if (tracked.offset === 0 || found.stats.size <= tracked.offset) return false;
   try {
     await using file = await LogFile.open(found.path);
-    return (await file?.contains(tracked)) === true;
+    if (file === undefined || !(await file.contains(tracked))) return false;
+    return await file.contains(tracked.head ?? START);
   } catch {
     // Reading it reports the error.
     return true;

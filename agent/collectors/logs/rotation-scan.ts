@@ -111,12 +111,17 @@ export class RotationScan {
     if (!isCurrent) this.#known.push(tracked);
     for (const file of this.#candidates(tracked, isCurrent)) {
       // An archive is not decompressed again to prove that it is the same.
-      if (!isCompressed(tracked.path) && !(await this.#listing.contains(file, tracked))) continue;
+      if (!isCompressed(tracked.path) && !(await this.#continues(file, tracked))) continue;
       this.#successors.set(tracked, file);
       const list = isCurrent && file.path === tracked.path ? this.#current : this.#rotated;
       const progress = isUnchanged(tracked, file) ? tracked.progress : 'unread';
       return this.#add(list, { ...tracked, ...placeOf(file), progress });
     }
+  }
+
+  async #continues(file: DiskFile, tracked: TrackedFile): Promise<boolean> {
+    const listing = this.#listing;
+    return (await listing.contains(file, tracked.head ?? START)) && listing.contains(file, tracked);
   }
 
   /** The files that may continue a moved one, the most likely first. */

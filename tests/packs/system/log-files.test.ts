@@ -71,7 +71,7 @@ describe.each([
   const report = (line) => `${line}\n${'fine\n'.repeat(500)}`;
   test.each([
     ['ERROR x', false, GAP],
-    ['OK    x', false, GAP],
+    ['OK    x', false, /: 1 line/],
     ['ERROR x', true, /: 1 line/],
     ['OK    x', true, /: 1 line/],
   ])('after %s, with allow_truncation: %s', async (old, allow_truncation, verdict) => {
@@ -101,6 +101,13 @@ test.each([
   append('fine\n');
   expect(await check()).toContain(': 2 lines');
   expect(await check(300_000)).toMatch(/^ok/);
+});
+
+test('a log that is rewritten with another start, the same middle and more lines is searched', async () => {
+  const middle = 'fine\n'.repeat(500);
+  const { path, check } = await logAlert({}, `OK    x\n${middle}`);
+  writeFileSync(path, `ERROR x\n${middle}done\n`);
+  expect(await check()).toContain(': 1 line');
 });
 
 describe('stays quiet', () => {
