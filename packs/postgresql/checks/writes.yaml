@@ -8,7 +8,7 @@ skip_if: "{{item.write_problem}} != '' and not {{item.remembered}}"
 remember_if: "{{item.write_problem}} == '' and not {{item.standby}}"
 critical_if: "{{item.remembered}} and not {{item.standby}} and {{item.write_problem}} != ''"
 variables:
-  role: "'is a standby' if {{item.standby}} else 'accepts writes'"
+  role: "'is a standby' if {{item.standby}} else 'is not blocking writes server-wide'"
 ok_output: "{{item.name}} {{variables.role}}"
 critical_output: "{{item.name}} does not accept writes: {{item.write_problem}}"
 # A switchover must not alert.
