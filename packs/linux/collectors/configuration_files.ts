@@ -3,8 +3,8 @@ import { defineCollector, notEligible } from '@/agent/collectors/define-collecto
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge } from '@/agent/collectors/shape';
 
-/** A fixed list of world-readable files, because hashes of secret files would help guessing. */
-const FILES = [
+/** A fixed list without password files, because their hashes would help guessing. */
+const SYSTEM = [
   '/etc/passwd',
   '/etc/group',
   '/etc/hosts',
@@ -19,36 +19,62 @@ const FILES = [
   '/etc/ssh/ssh_config',
   '/etc/apt/sources.list',
   '/etc/apk/repositories',
+  '/etc/apt/sources.list.d/*',
+  '/etc/cron.d/*',
+  '/etc/modules-load.d/*',
+  '/etc/ssh/sshd_config.d/*',
+  '/etc/sysctl.d/*',
+  '/etc/yum.repos.d/*',
 ];
-const FOLDERS = [
-  '/etc/apt/sources.list.d',
-  '/etc/cron.d',
-  '/etc/modules-load.d',
-  '/etc/ssh/sshd_config.d',
-  '/etc/sysctl.d',
-  '/etc/yum.repos.d',
+
+/** These may contain passwords, so only world-readable ones are hashed. */
+const SERVICES = [
+  '/etc/environment',
+  '/etc/nftables.conf',
+  '/etc/security/limits.conf',
+  '/etc/security/limits.d/*',
+  '/etc/systemd/system/*.service.d/*',
+  '/etc/docker/daemon.json',
+  '/etc/haproxy/haproxy.cfg',
+  '/etc/memcached.conf',
+  '/etc/mongod.conf',
+  '/etc/my.cnf',
+  '/etc/my.cnf.d/*',
+  '/etc/mysql/*.d/*',
+  '/etc/postfix/main.cf',
+  '/etc/postgresql/*/*/postgresql.conf',
+  '/etc/postgresql/*/*/conf.d/*',
+  '/etc/rabbitmq/rabbitmq.conf',
+  '/etc/redis/redis.conf',
+  '/etc/nginx/nginx.conf',
+  '/etc/nginx/conf.d/*',
+  '/etc/nginx/sites-enabled/*',
+  '/etc/apache2/apache2.conf',
+  '/etc/apache2/ports.conf',
+  '/etc/apache2/sites-enabled/*',
+  '/etc/httpd/conf/httpd.conf',
+  '/etc/httpd/conf.d/*',
 ];
 
 const FILES_MAX = 300;
 const SIZE_BYTES_MAX = 262_144;
+const WORLD_READABLE = 0o004;
 
 /** Lets files be compared across hosts and time without exposing their content. */
 export default defineCollector({
   name: 'configuration_files',
-  summary: 'Hashes of world-readable system configuration files.',
+  summary: 'Hashes of the configuration files of the system and of common services.',
   intervalMs: 60_000,
   shape: {
     count: gauge('count', 'Files that were read.'),
     files: fact<string[]>('SHA-256 of each file.'),
   },
   async collect({ host }) {
-    const inFolders = FOLDERS.flatMap((folder) =>
-      host
-        .list(folder)
-        .toSorted()
-        .map((name) => `${folder}/${name}`),
-    );
-    const files = [...FILES, ...inFolders].slice(0, FILES_MAX).flatMap((path) => {
+    const inEtc = new Set(host.list('/etc'));
+    const find = (patterns: readonly string[]): string[] =>
+      patterns.flatMap((one) => (inEtc.has(one.split('/')[2] ?? '') ? expand(host, one) : []));
+    const open = find(SERVICES).filter((path) => (host.mode?.(path) ?? 0) & WORLD_READABLE);
+    const files = [...find(SYSTEM), ...open].slice(0, FILES_MAX).flatMap((path) => {
       const text = textOf(host, path);
       if (text === undefined) return [];
       return [`${path} ${createHash('sha256').update(text).digest('hex')}`];
@@ -58,6 +84,16 @@ export default defineCollector({
     return { kind: 'data', data: { count: files.length, files } };
   },
 });
+
+/** A `*` matches the start of a name. */
+function expand(host: Host, pattern: string): string[] {
+  const [, folder, suffix = '', rest = ''] = /^(.*?)\/\*([^/]*)(.*)$/.exec(pattern) ?? [];
+  if (folder === undefined) return [pattern];
+  const names = host.list(folder).filter((name) => name.endsWith(suffix));
+  return names
+    .sort()
+    .flatMap((name) => (name.includes('*') ? [] : expand(host, `${folder}/${name}${rest}`)));
+}
 
 /** @returns `undefined` if the path is missing, not a file, unreadable or too large */
 function textOf(host: Host, path: string): string | undefined {

@@ -13,7 +13,7 @@ const LIST_BYTES_MAX = 500_000;
 export default defineCollector({
   name: 'packages',
   summary: 'Installed packages and their versions.',
-  intervalMs: 300_000,
+  intervalMs: 60_000,
   timeoutMs: 60_000,
   shape: {
     count: gauge('count', 'Packages installed.'),

@@ -92,4 +92,24 @@ describe('configuration files', () => {
       ],
     });
   });
+
+  test('of services are reported only if everyone can read them', async () => {
+    const paths = [
+      '/etc/nginx/nginx.conf',
+      '/etc/nginx/sites-enabled/shop',
+      '/etc/postgresql/15/main/postgresql.conf',
+      '/etc/systemd/system/app.service.d/override.conf',
+    ];
+    const others = [
+      '/etc/redis/redis.conf',
+      '/etc/postgresql/15/main/pg_hba.conf',
+      '/etc/nginx/tls.key',
+    ];
+    const host = {
+      ...hostWith(Object.fromEntries([...paths, ...others].map((path) => [path, 'x']))),
+      mode: (path: string) => (path.includes('redis') ? 0o100640 : 0o100644),
+    };
+    const { files } = await dataFrom(configurationFiles, host);
+    expect(files.map((one) => one.split(' ')[0]).sort()).toEqual(paths);
+  });
 });
