@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
+import { machineText } from '@/common/base/text';
 import { nodeMoment } from '@/common/fleet/node-snapshot';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
@@ -24,6 +25,19 @@ export const historyRouter = router({
   changes: viewerProcedure
     .input(z.strictObject({ fromMs: moment, toMs: moment.optional() }))
     .query(({ ctx, input }) => ctx.services.past.changes(input.fromMs, input.toMs)),
+
+  /** List a node's changed packages, files, parameters and kernel in the 30 minutes before a time. */
+  changesBefore: viewerProcedure
+    .input(nodeMoment.required())
+    .query(({ ctx, input }) => ctx.services.past.changesBefore(input.nodeId, input.atMs)),
+
+  /**
+   * List what a node has that its peers do not, among those on which a check is OK. Null if it has
+   * fewer than two such peers.
+   */
+  peers: viewerProcedure
+    .input(z.strictObject({ nodeId: machineText(64, 1), check: machineText(200, 1).optional() }))
+    .query(({ ctx, input }) => ctx.services.past.peers(input)),
 
   /**
    * Compare two nodes, or one node at two times. Covers facts, groups, packages, parameters,

@@ -1,6 +1,7 @@
 import type { FleetChanges, PastCompliance, PastFleet } from '@/common/admin/history-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import type { HostChanges, PeerComparison } from '@/common/fleet/host-difference';
 import type { PastProcesses } from '@/common/fleet/inventory';
 import {
   differenceOf,
@@ -15,6 +16,9 @@ import type { Database } from '@/server/db/database';
 import { fleetChanges } from './change-queries';
 import { rulesAt } from './compliance-history';
 import { nodesAt } from './fleet-history';
+import { changesBefore } from './host-changes';
+import { compareWithPeers } from './peer-comparison';
+import type { Problem } from './peer-queries';
 import { findProcesses } from './process-store';
 import { PRESENT, SNAPSHOT_SOURCES } from './snapshot-source-queries';
 import { findSnapshots, firstSnapshotMs } from './snapshot-store';
@@ -61,6 +65,12 @@ export function createHistoryService({ database, clock }: HistoryServiceDeps) {
       const [one, other] = [await partsOf(left), await partsOf(right)];
       return SNAPSHOT_PARTS.map((part) => differenceOf(part, one.get(part), other.get(part)));
     },
+
+    peers: (problem: Problem): Promise<PeerComparison | null> =>
+      compareWithPeers(database, problem, clock.wallMs()),
+
+    changesBefore: (nodeId: string, startMs: number): Promise<HostChanges> =>
+      changesBefore(database, nodeId, { startMs, nowMs: clock.wallMs() }),
 
     processes: (nodeId: string, atMs: number): Promise<PastProcesses | null> =>
       findProcesses(database, nodeId, atMs),

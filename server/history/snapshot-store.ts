@@ -80,6 +80,36 @@ function recordedOf({ lastAt, wholeAt, rows, size, whole, changes }: Row): Recor
   };
 }
 
+export interface Version {
+  readonly atMs: number;
+  readonly entries: SnapshotEntries;
+}
+
+/** Bounds the cost of a part that changes constantly. */
+const VERSIONS_MAX = 100;
+
+/** A part's state at the start of a period, if known, and after each of its latest changes. */
+export async function findVersions(
+  sql: Sql,
+  wanted: { nodeId: string; part: SnapshotPart; fromMs: number; toMs: number },
+): Promise<Version[]> {
+  const { nodeId, part, fromMs, toMs } = wanted;
+  const { rows } = await sql.query<{ at: Date; isWhole: boolean; changes: string }>(
+    `SELECT at, at = "wholeAt" AS "isWhole", changes FROM "NodePast"
+     WHERE "nodeId" = $1 AND part = $2 AND at > $3 AND at <= $4 ORDER BY at DESC LIMIT ${VERSIONS_MAX}`,
+    [nodeId, part, new Date(fromMs), new Date(toMs)],
+  );
+  const startMs = rows.reduce((_, { at }) => at.getTime() - 1, fromMs);
+  const first = (await findSnapshots(sql, part, startMs, [nodeId])).get(nodeId);
+  const versions: Version[] = first ? [{ atMs: startMs, entries: first.entries }] : [];
+  for (const { at, isWhole, changes } of rows.toReversed()) {
+    const before = isWhole ? {} : Object.fromEntries(versions.at(-1)?.entries ?? []);
+    const entries = entriesOf([before, JSON.parse(changes) as SnapshotChanges]);
+    versions.push({ atMs: at.getTime(), entries });
+  }
+  return versions;
+}
+
 export interface NewSnapshot {
   readonly nodeId: string;
   readonly part: SnapshotPart;
