@@ -81,9 +81,19 @@ export interface IncidentDetail extends IncidentRow {
   readonly events: readonly IncidentEvent[];
   /** Newest first; at most 200. */
   readonly deliveries: readonly DeliveryRow[];
-  /** Related changes within 30 minutes of the start, oldest first. */
-  readonly related: readonly TimelineEntry[];
+  /** When the current problems began. Later than `openedMs` if the incident was reopened. */
+  readonly startMs: number;
+  /** Related changes within 30 minutes of `startMs`, oldest first. */
+  readonly related: readonly RelatedChange[];
 }
+
+export interface RelatedChange extends TimelineEntry {
+  /** For a deployment, the input of `packs.differences` that shows what it changed. */
+  readonly revision?: { readonly scope: string; readonly from: number; readonly to: number };
+}
+
+/** Starts the event that records why an incident ended without a notification. */
+export const NOT_NOTIFIED = 'not notified: ';
 
 /** A subject of an incident. */
 export interface IncidentMember {

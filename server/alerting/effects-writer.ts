@@ -4,13 +4,15 @@ import type {
   OutgoingMessage,
 } from '@/common/alerting/engine/alert-effects';
 import type { Incident } from '@/common/alerting/engine/incident';
-import { withheldBy } from '@/common/alerting/engine/suppression';
+import { suppressionText, withheldBy } from '@/common/alerting/engine/suppression';
+import { NOT_NOTIFIED } from '@/common/alerting/incident';
 import { notificationText } from '@/common/alerting/notification-text';
 import type { Clock } from '@/common/base/clock';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
 import type { NewEntry, TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { utcText } from '@/server/platform/utc-text';
 import { listChannels } from './channels/channel-store';
 import { addDeliveries } from './channels/delivery-store';
 import { type AckRequest, completeAcks } from './incidents/ack-store';
@@ -23,6 +25,7 @@ import {
 } from './incidents/incident-record';
 import {
   deleteMembers,
+  findUnnotified,
   writeIncidents,
   writeMembers,
   writeNotified,
@@ -73,6 +76,7 @@ export class EffectsWriter {
     const timeline = timelineOf(effects.history, find);
     const { members, incidents, departed } = this.#record.changes(effects.incidents, holds);
     if (isNothing(effects) && acks.length === 0 && incidents.length === 0) return;
+    const unnotified = await this.#unnotifiedEvents(effects);
     // Safe to write early, because recovery re-evaluates the subjects.
     for (let from = 0; from < members.length; from += MEMBERS_AT_ONCE) {
       await database.transaction(async (sql) => {
@@ -90,7 +94,7 @@ export class EffectsWriter {
       await writeNotified(sql, effects);
       await addDeliveries(sql, messages, names);
       await this.#writeHistory(sql, withoutDone(effects, acks), names);
-      await addEvents(sql, withheld);
+      await addEvents(sql, [...withheld, ...unnotified]);
       return entries.add(sql, timeline);
     });
     for (const entry of added) bus.publish({ kind: 'timeline', entry });
@@ -133,6 +137,25 @@ export class EffectsWriter {
       const name = names.get(limit.channelId) ?? limit.channelId;
       const text = notificationText(withheldNotification(limit, name));
       return { incidentId, atMs, kind: 'changed', actor: 'server', text };
+    });
+  }
+
+  /** A recovery clears the suppression, which is the only record of why nobody was notified. */
+  async #unnotifiedEvents({ history, told }: AlertEffects): Promise<readonly NewEvent[]> {
+    const closed = history
+      .filter(({ kind }) => kind === 'closed')
+      .map(({ incidentId }) => incidentId)
+      .filter((id) => told.every(({ incidentId }) => incidentId !== id));
+    if (closed.length === 0) return [];
+    const atMs = this.#deps.clock.wallMs();
+    return (await findUnnotified(this.#deps.database, closed)).flatMap(({ incidentId, hold }) => {
+      // A digest may still report it.
+      if (withheldBy(hold).length > 0) return [];
+      const reason =
+        hold.by === 'gathering'
+          ? 'it ended before its notification was due'
+          : suppressionText(hold, utcText);
+      return { incidentId, atMs, kind: 'changed', actor: 'server', text: NOT_NOTIFIED + reason };
     });
   }
 

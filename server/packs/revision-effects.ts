@@ -36,7 +36,7 @@ export async function entriesAffecting(
 }
 
 /** An entry stores only its text. Version 0.1.0 wrote the second form. */
-function revisionOf({ kind, text }: TimelineEntry): Revision | undefined {
+export function revisionOf({ kind, text }: TimelineEntry): Revision | undefined {
   const [, number, scope = GLOBAL_SCOPE] =
     /\(revision (\d+)(?: of (\S+))?\)$/.exec(text) ??
     /revision (\d+) of the packs for (\S+?):?(?: |$)/.exec(text) ??

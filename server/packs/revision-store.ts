@@ -50,6 +50,15 @@ export async function findChanged(
   return rows[0]?.changed ?? [];
 }
 
+/** The revision before this one; 0 if there is none. Numbers are skipped after a restore. */
+export async function findFormerNumber(sql: Sql, scope: string, number: number): Promise<number> {
+  const { rows } = await sql.query<{ former: number | null }>(
+    'SELECT max(number) AS former FROM "PackRevision" WHERE scope = $1 AND number < $2',
+    [scope, number],
+  );
+  return rows[0]?.former ?? 0;
+}
+
 /** The files that changed since a time, or after a revision. */
 export async function findRecentPaths(
   sql: Sql,

@@ -43,9 +43,10 @@ export async function findIncident(
     findEvents(database, id),
     deliveriesOfIncident(database, id),
   ]);
-  const related = await changesAround({ database, entries }, members, row.openedMs);
+  const startMs = events.findLast(({ kind }) => kind === 'opened')?.atMs ?? row.openedMs;
+  const related = await changesAround({ database, entries }, members, startMs);
   const shared = row.check === null ? sharedText(rows[0]?.cause ?? '') : [];
-  return { ...row, shared, members, events, deliveries, related };
+  return { ...row, shared, members, events, deliveries, startMs, related };
 }
 
 interface StoredMember {

@@ -2,6 +2,7 @@ import type { Condition, Severity } from '@/common/alerting/alert';
 import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Incident, IncidentSubject } from '@/common/alerting/engine/incident';
 import type { NotifiedIncident } from '@/common/alerting/engine/notified';
+import type { Suppression } from '@/common/alerting/engine/suppression';
 import type { Acknowledgement } from '@/common/alerting/silence';
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { Sql } from '@/server/db/database';
@@ -230,6 +231,18 @@ export async function writeNotified(
     const sent = JSON.stringify(sentMs);
     await sql.query('UPDATE "AlertChannel" SET sent = $2::jsonb WHERE id = $1', [channelId, sent]);
   }
+}
+
+/** The stored suppression of each of these incidents that was never queued for a channel. */
+export async function findUnnotified(sql: Sql, ids: readonly string[]) {
+  const { rows } = await sql.query<{ incidentId: string; hold: Suppression }>(
+    `SELECT DISTINCT ON ("incidentId") "incidentId"::text, hold FROM "AlertMember" member
+     WHERE "incidentId" = ANY($1::int8[]) AND hold IS NOT NULL AND NOT EXISTS (
+       SELECT FROM "AlertTold" told WHERE told."incidentId" = member."incidentId")
+     ORDER BY "incidentId", rank`,
+    [ids.map(BigInt)],
+  );
+  return rows;
 }
 
 export async function findIncidentTitle(sql: Sql, id: bigint) {

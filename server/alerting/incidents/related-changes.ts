@@ -1,9 +1,11 @@
-import type { AlertSubject } from '@/common/alerting/alert';
+import type { AlertSubject, Condition } from '@/common/alerting/alert';
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import type { Incident } from '@/common/alerting/engine/incident';
+import type { RelatedChange } from '@/common/alerting/incident';
 import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 import type { Sql } from '@/server/db/database';
-import { entriesAffecting } from '@/server/packs/revision-effects';
+import { entriesAffecting, revisionOf } from '@/server/packs/revision-effects';
+import { findFormerNumber } from '@/server/packs/revision-store';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 
 /** The window before and after the start of an incident. */
@@ -48,7 +50,7 @@ export async function changesAround(
   { database, entries }: Stores,
   subjects: readonly Pick<AlertSubject, 'nodeId' | 'check'>[],
   openedMs: number,
-): Promise<readonly TimelineEntry[]> {
+): Promise<readonly RelatedChange[]> {
   const nodeIds = [...new Set(subjects.flatMap(({ nodeId }) => nodeId ?? []))].slice(0, NODES_MAX);
   const checks = subjects.flatMap(({ check }) => check ?? []);
   const within = async (fromMs: number, untilMs: number): Promise<TimelineEntry[]> => {
@@ -56,10 +58,28 @@ export async function changesAround(
     return entriesAffecting(database, await entries.within(span), checks);
   };
   // Separate limits keep later changes from displacing the possible causes.
-  return [
+  const found = [
     ...(await within(openedMs - AROUND_MS, openedMs)).slice(-SHOWN_MAX),
     ...(await within(openedMs + 1, openedMs + AROUND_MS)).slice(-LATER_MAX),
   ];
+  return Promise.all(found.map((entry) => withRevision(database, entry)));
+}
+
+async function withRevision(sql: Sql, entry: TimelineEntry): Promise<RelatedChange> {
+  const revision = revisionOf(entry);
+  if (revision === undefined) return entry;
+  const { scope, number: to } = revision;
+  return { ...entry, revision: { scope, from: await findFormerNumber(sql, scope, to), to } };
+}
+
+/** A reopened incident has a new cause, which precedes the problems that are firing now. */
+export function startOf(
+  openedMs: number,
+  conditions: readonly Pick<Condition, 'severity' | 'sinceMs'>[],
+): number {
+  const firing = conditions.filter(({ severity }) => severity !== 'ok');
+  const earliestMs = firing.reduce((ms, { sinceMs }) => Math.min(ms, sinceMs), Infinity);
+  return firing.length === 0 ? openedMs : Math.max(openedMs, earliestMs);
 }
 
 /** Adds the changes made shortly before each new incident to a message, newest first and once. */
@@ -76,7 +96,14 @@ export async function withRelated(
     const isNew = place < INCIDENTS_MAX && incident.changes.some(({ from }) => from === 'ok');
     const found =
       isNew && nodeIds.size > 0
-        ? await changesBefore(entries, [...nodeIds], incident.openedMs)
+        ? await changesBefore(
+            entries,
+            [...nodeIds],
+            startOf(
+              incident.openedMs,
+              subjects.map(({ condition }) => condition),
+            ),
+          )
         : [];
     const checks = subjects.flatMap(({ condition: { check } }) => check ?? []);
     const related = [
