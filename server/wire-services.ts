@@ -204,6 +204,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
       ...tlsProblemsOf(deps),
     ],
   });
+  const collectors = createCollectorService(shared);
   const services: Services = {
     clock,
     audit,
@@ -227,11 +228,11 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     agentBuilds,
     devices,
     search: createSearchService(sources),
-    summary: createSummaryService({ ...sources, nodes, health }),
+    summary: createSummaryService({ ...sources, nodes, health, collectors }),
     thresholds: createThresholdService(forms),
     watches: createWatchService(forms),
     customChecks: createCustomCheckService({ ...forms, previewRules: queryRules.preview }),
-    collectors: createCollectorService(shared),
+    collectors,
     demonstration: createDemonstrationService(),
     exec: createExecService(shared),
     patches,

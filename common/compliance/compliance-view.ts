@@ -103,6 +103,8 @@ export interface ComplianceOverview {
   /** Least compliant first. */
   readonly rows: readonly RuleRow[];
   readonly files: readonly RulesHead[];
+  /** False while only the built-in audits run: no rule was added, enforced or waived. */
+  readonly isInUse: boolean;
 }
 
 /** One column per node and one row per rule. */

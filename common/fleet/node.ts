@@ -299,6 +299,19 @@ export interface Attention extends Health {
   readonly check: string | null;
   /** Number of affected nodes. */
   readonly nodes: number;
+  /** Its open alert; for a check, the one on `nodeId`. */
+  readonly alert?: AlertOfProblem;
+}
+
+/** Who knows about a problem. */
+export interface AlertOfProblem {
+  readonly id: string;
+  /** The channels that accepted a notification about the problem. */
+  readonly notified: readonly string[];
+  /** Why notifications are suppressed, pending or undelivered; otherwise empty. */
+  readonly notice: string;
+  /** A notification could not be delivered. */
+  readonly isUndelivered: boolean;
 }
 
 export interface NodeEdit {

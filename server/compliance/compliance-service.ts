@@ -70,6 +70,7 @@ function complianceReads(deps: ComplianceServiceDeps) {
         days: days.get('') ?? [],
         rows: await withTitles(database, rows.sort(byLeastCompliant)),
         files: await store.heads(),
+        isInUse: await store.isInUse(),
       };
     },
 

@@ -52,6 +52,15 @@ export function createComplianceStore(database: Database) {
       return [...rows];
     },
 
+    async isInUse(): Promise<boolean> {
+      const { rows } = await database.query(
+        `SELECT FROM "RuleWaiver" UNION ALL
+         SELECT FROM (SELECT DISTINCT ON (key) json FROM "NodeDocument" WHERE kind = 'rules') file
+         WHERE json ->> 'level' <> 'core' OR json ->> 'mode' <> 'audit' LIMIT 1`,
+      );
+      return rows.length > 0;
+    },
+
     /** A rule's most common definition; `undefined` if no node has it. */
     async definition(
       rules: string,

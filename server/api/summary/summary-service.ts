@@ -3,12 +3,12 @@ import type { IncidentRow } from '@/common/alerting/incident';
 import { metricRuleState } from '@/common/alerting/metric-rule-state';
 import type { HealthCount, ProblemSummary } from '@/common/alerting/problem-summary';
 import { CHECK_STATES_BY_RANK, type CheckCounts, countsOf } from '@/common/base/check-counts';
-import type { Clock } from '@/common/base/clock';
+import { grouped } from '@/common/base/grouped';
 import { HEALTH_ORDER, type Health, needsAttention } from '@/common/base/health';
 import type { Attention, Overview } from '@/common/fleet/node';
 import { attentionOfCheck, attentionOfNode, byAttention } from '@/common/monitoring/attention';
+import type { NodeProblems } from '@/common/monitoring/node-problem';
 import { findDeliveryProblems } from '@/server/alerting/channels/delivery-health';
-import type { Sql } from '@/server/db/database';
 import type { NodeService } from '@/server/fleet/nodes/node-service';
 import { firingAlerts, problemKeys } from '@/server/metric-rules/rule-alerts';
 import type { QueryRuleService } from '@/server/metric-rules/rules-module';
@@ -18,6 +18,8 @@ import type { DeployedMonitors } from '@/server/monitors/deployed-monitors';
 import { withStates } from '@/server/monitors/monitor-reader';
 import { findMonitors } from '@/server/monitors/monitor-store';
 import type { HealthService } from '../health/health-service';
+import { type Alerted, alertOf, findAlerted } from './node-problem-queries';
+import { type NodeProblemDeps, problemsOfNode } from './node-problems';
 import {
   countOpenAlerts,
   findAlertedChannels,
@@ -25,10 +27,8 @@ import {
   withoutAlerted,
 } from './summary-queries';
 
-interface SummaryServiceDeps {
-  readonly database: Sql;
-  readonly clock: Clock;
-  readonly nodes: Pick<NodeService, 'fleet' | 'byHealth'>;
+interface SummaryServiceDeps extends NodeProblemDeps {
+  readonly nodes: Pick<NodeService, 'fleet' | 'byHealth' | 'find'>;
   readonly checks: Pick<ReturnType<typeof createCheckService>, 'counts' | 'problems'>;
   readonly deployedMonitors: Pick<DeployedMonitors, 'list'>;
   readonly queryRules: Pick<QueryRuleService, 'list'>;
@@ -38,10 +38,15 @@ interface SummaryServiceDeps {
 export interface SummaryService {
   get(): Promise<ProblemSummary>;
   overview(): Promise<Overview>;
+  ofNode(nodeId: string): Promise<NodeProblems>;
 }
 
 export function createSummaryService(deps: SummaryServiceDeps): SummaryService {
-  return { get: () => summaryOf(deps), overview: () => overviewOf(deps) };
+  return {
+    get: () => summaryOf(deps),
+    overview: () => overviewOf(deps),
+    ofNode: (nodeId) => problemsOfNode(deps, nodeId),
+  };
 }
 
 async function summaryOf(deps: SummaryServiceDeps): Promise<ProblemSummary> {
@@ -93,10 +98,19 @@ function attentionOfAlert({
   title,
   openedMs,
   node,
+  held,
+  notifications = [],
 }: IncidentRow): Attention {
   const about = { ...NO_NODE, ...(node && { nodeId: node.id, nodeName: node.name, nodes: 1 }) };
   const shown = { title, text: title, path: `/alerts/${id}`, sinceMs: openedMs };
-  return { ...about, kind: 'alert', state: severity, handling, ...shown };
+  return {
+    ...about,
+    kind: 'alert',
+    state: severity,
+    handling,
+    ...shown,
+    alert: alertOf(id, held, notifications),
+  };
 }
 
 async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
@@ -114,15 +128,30 @@ async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
     ...(await withoutAlerted(database, deps.health.server().problems)),
     ...(await findDeliveryProblems(database, await findAlertedChannels(database))),
   ];
-  const all = [
+  const ofNodes = [
     ...fleet.nodes.flatMap((node) => attentionOfNode(node, nowMs)),
     ...(await findProblems(database, nowMs, true)).map(attentionOfCheck),
-    ...monitors.map(({ name, title, state, handling }): Attention => {
+  ];
+  const alerted = await findAlerted(
+    database,
+    [...new Set(ofNodes.map((one) => one.nodeId))],
+    listed,
+  );
+  const alertOfKeys = (keys: readonly string[]): Pick<Attention, 'alert'> => {
+    const alert = alerted.find(({ key }) => keys.includes(key))?.alert;
+    return alert ? { alert } : {};
+  };
+  const ofNode = grouped(alerted, ({ nodeId }) => nodeId);
+  const all = [
+    ...ofNodes.map((item) => withAlert(item, ofNode.get(item.nodeId) ?? [])),
+    ...monitors.map(({ name, title, state, handling, keys }): Attention => {
       const { output: text = '', sinceMs = null } = stored.get(name)?.status ?? {};
-      const path = `/monitors/${name}`;
-      return { ...NO_NODE, kind: 'monitor', state, handling, title, text, sinceMs, path };
+      const shown = { title, text, sinceMs, path: `/monitors/${name}`, ...alertOfKeys(keys) };
+      return { ...NO_NODE, kind: 'monitor', state, handling, ...shown };
     }),
-    ...rules.map(({ keys: _, count: __, ...rule }): Attention => ({ ...RULE, ...rule })),
+    ...rules.map(
+      ({ keys, count: _, ...rule }): Attention => ({ ...RULE, ...rule, ...alertOfKeys(keys) }),
+    ),
     ...alerts.map(attentionOfAlert),
     ...server.map((text): Attention => ({ ...SERVER, handling: null, text })),
   ].sort(byAttention);
@@ -132,6 +161,16 @@ async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
     attention: all.filter(needsAttention),
     handled: all.filter(({ handling }) => handling !== null),
   };
+}
+
+/** @param alerted the open problems of the item's node */
+function withAlert(item: Attention, alerted: readonly Alerted[]): Attention {
+  const own = alerted.find(({ kind, check }) =>
+    item.check === null
+      ? kind === 'node' && item.kind.startsWith('node-')
+      : kind === 'check' && check === item.check,
+  );
+  return own === undefined ? item : { ...item, alert: own.alert };
 }
 
 /** The monitors that are not paused. */

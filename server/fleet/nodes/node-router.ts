@@ -30,6 +30,11 @@ export const nodeRouter = router({
     .input(z.strictObject({ nodeId }))
     .query(({ ctx, input }) => ctx.services.nodes.find(input.nodeId)),
 
+  /** List a node's failing checks, items and collectors, its alerts and its newly failing rules. */
+  problems: viewerProcedure
+    .input(z.strictObject({ nodeId }))
+    .query(({ ctx, input }) => ctx.services.summary.ofNode(input.nodeId)),
+
   /**
    * Get a node's availability over 1, 7, 30 and 90 days. Maintenance and missing data are counted
    * separately.

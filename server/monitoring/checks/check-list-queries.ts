@@ -82,6 +82,15 @@ export async function findProblems(sql: Sql, nowMs: number, byHandling = false) 
   return rows;
 }
 
+export async function findFailingChecks(sql: Sql, nodeId: string): Promise<CheckRow[]> {
+  const { rows } = await sql.query<StoredCheck>(
+    `SELECT ${CHECK_COLUMNS} FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"
+     WHERE c."nodeId" = $1 AND c.applies AND c.rank <= ${LAST_PROBLEM} ORDER BY c."check"`,
+    [nodeId],
+  );
+  return rows.map(checkRow);
+}
+
 export async function countHandledChecks(sql: Sql, nowMs: number) {
   const { rows } = await sql.query<HealthCount>(
     `SELECT state, handling, count(*)::int4 AS count FROM ${HANDLED_CHECKS} handled

@@ -1,0 +1,207 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { DAY_MS } from '@/common/base/duration';
+import { requestAck } from '@/server/alerting/incidents/ack-store';
+import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
+import { problemsOfNode } from '@/server/api/summary/node-problems';
+import { createNodeService } from '@/server/fleet/nodes/node-service';
+import { createNodeStore } from '@/server/fleet/nodes/node-store';
+import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
+import { AlertRig } from '../../alerting/alert-rig';
+
+let rig: AlertRig;
+let collectors: object[];
+beforeAll(async () => {
+  rig = await AlertRig.start();
+});
+afterAll(() => rig[Symbol.asyncDispose]());
+beforeEach(async () => {
+  await rig.reset();
+  await rig.addNodes('db-1', 'db-2');
+  await rig.addChannel('ops');
+  collectors = [];
+});
+
+function problems() {
+  const { database, clock, bus } = rig;
+  const maintenanceAt = async () => () => null;
+  const nodes = createNodeService({
+    database,
+    clock,
+    bus,
+    maintenanceAt,
+    nodes: createNodeStore(database),
+  });
+  return problemsOfNode(
+    { database, clock, nodes, collectors: { list: async () => collectors } },
+    'db-1',
+  );
+}
+
+async function disks(states: Record<string, string>) {
+  const items = Object.entries(states).map(([name, state]) => ({
+    ...{ name, state, sinceMs: rig.clock.wallMs(), output: `${name} is ${state}`, soft: null },
+    ...{
+      isFlapping: false,
+      neverWorked: false,
+      isMissing: false,
+      canForget: false,
+      isOutdated: false,
+    },
+  }));
+  await rig.check('db-1', 'linux.disks', Object.values(states)[0]);
+  await rig.database.prisma.nodeCheck.updateMany({
+    where: { check: 'linux.disks' },
+    data: { items },
+  });
+}
+
+async function rule(name: string, ...events: [agoMs: number, from: string, to: string][]) {
+  const about = { nodeId: 'db-1', rules: 'baseline.ssh', rule: name };
+  const state = events.at(-1)?.[2] ?? '';
+  await rig.database.prisma.nodeRule.create({
+    data: { ...about, state, since: new Date(rig.clock.wallMs()) },
+  });
+  await rig.database.prisma.ruleEvent.createMany({
+    data: events.map(([agoMs, from, to]) => ({
+      ...about,
+      from,
+      to,
+      text: '',
+      at: new Date(rig.clock.wallMs() - agoMs),
+    })),
+  });
+}
+
+async function acknowledge() {
+  const ack = { by: 'ada', atMs: rig.clock.wallMs(), comment: '', untilMs: null, isSticky: false };
+  for (const { id } of await rig.database.prisma.alertIncident.findMany())
+    await requestAck(rig.database, String(id), ack);
+  await rig.look();
+}
+
+describe('the problems of a node', () => {
+  test('are its failing checks, items, collectors and new rule failures, worst first', async () => {
+    await rig.check('db-1', 'linux.cpu', 'ok');
+    await rig.check('db-2', 'linux.cpu', 'critical');
+    await rig.check('db-1', 'linux.reboot-required', 'warning', 'reboot required');
+    await rig.pass(1_000);
+    await disks({ '/data': 'critical', '/': 'warning', '/boot': 'ok' });
+    await rule('root', [60_000, 'compliant', 'drifted']);
+    collectors = ['ok', 'not-eligible', 'missing-configuration', 'error'].map((state) => {
+      return { collector: state, pack: 'redis', state, reason: 'why', fix: 'how', sinceMs: 0 };
+    });
+    expect((await problems()).rows.map(({ state, title }) => `${state}: ${title}`)).toEqual([
+      'critical: /data is critical',
+      'warning: / is warning',
+      'warning: reboot required',
+      'collector-failing: Collector error: why',
+      'needs-setup: Collector missing-configuration: why',
+      'warning: Rule failing: root',
+    ]);
+  });
+
+  test('include a rule only if it stopped being compliant within a week', async () => {
+    await rule('first audit', [60_000, 'pending', 'drifted']);
+    await rule('old', [9 * DAY_MS, 'compliant', 'drifted'], [60_000, 'pending', 'drifted']);
+    await rule('restarted', [DAY_MS, 'compliant', 'drifted'], [60_000, 'pending', 'drifted']);
+    await rule('while stopped', [9 * DAY_MS, 'pending', 'compliant'], [DAY_MS, 'pending', 'error']);
+    await rule('recovered', [DAY_MS, 'compliant', 'drifted'], [60_000, 'drifted', 'compliant']);
+    await rule('waived', [DAY_MS, 'compliant', 'drifted']);
+    const expiresAt = new Date(rig.clock.wallMs() + DAY_MS);
+    await rig.database.prisma.ruleWaiver.create({
+      data: {
+        id: 'w',
+        rules: 'baseline.ssh',
+        rule: 'waived',
+        nodeId: '',
+        group: '',
+        reason: '',
+        createdBy: 'ada',
+        owner: 'ada',
+        createdAt: new Date(0),
+        expiresAt,
+      },
+    });
+    const sinceMs = rig.clock.wallMs() - DAY_MS;
+    expect(await problems()).toMatchObject({
+      rows: [
+        { title: 'Rule failing: restarted', sinceMs },
+        { title: 'Rule failing: while stopped', sinceMs },
+      ],
+      otherFailingRules: 2,
+    });
+  });
+
+  test.each([
+    ['delivered', 200, true, { notified: ['ops'], notice: '', isUndelivered: false }],
+    [
+      'failing',
+      500,
+      true,
+      { notified: [], notice: expect.stringContaining('ops is failing'), isUndelivered: true },
+    ],
+    ['not routed', 200, false, { notified: [], notice: 'no route matches' }],
+  ])('say who knows when the notification is %s', async (_, status, isRouted, alert) => {
+    rig.receiver.status = status;
+    if (isRouted) await rig.route('ops');
+    else await rig.database.prisma.alertChannel.deleteMany();
+    await rig.check('db-1', 'linux.cpu', 'critical');
+    await rig.pass(60_000);
+    await rig.pass(60_000);
+    expect((await problems()).rows).toMatchObject([{ alert }]);
+  });
+
+  test('are not muted by the acknowledgement of another item or a milder state', async () => {
+    await disks({ '/data': 'warning', '/': 'warning' });
+    await rig.pass(60_000);
+    await acknowledge();
+    await disks({ '/data': 'critical', '/': 'warning', '/boot': 'warning' });
+    expect((await problems()).rows.map(({ item, handling }) => [item, handling])).toEqual([
+      ['/data', null],
+      ['/boot', null],
+      ['/', 'acknowledged'],
+    ]);
+  });
+
+  test('of an offline node start with its outage, and mark the rest as outdated', async () => {
+    await rig.check('db-1', 'linux.cpu', 'critical');
+    rig.offline.add('db-1');
+    for (let minute = 0; minute < 4; minute += 1) await rig.pass(60_000);
+    expect((await problems()).rows).toMatchObject([
+      { kind: 'node', title: 'db-1 is not reporting', alert: {} },
+      { check: 'linux.cpu', isOutdated: true },
+    ]);
+  });
+});
+
+describe('an alert', () => {
+  const find = () => findIncident(rig.database, createTimelineStore(rig.database), '1');
+  async function become(state: 'critical' | 'ok') {
+    await rig.check('db-1', 'linux.cpu', state);
+    await rig.pass(60_000);
+    await rig.pass(60_000);
+  }
+
+  test('records why it ended without a notification', async () => {
+    await rig.database.prisma.alertChannel.deleteMany();
+    await become('critical');
+    await become('ok');
+    expect((await find()).events.at(-1)?.text).toBe('not notified: no route matches');
+  });
+
+  test('that reopens names the change before its second failure', async () => {
+    await rig.route('ops');
+    await become('critical');
+    await become('ok');
+    const at = new Date(rig.clock.wallMs());
+    await rig.database.prisma.timelineEntry.create({
+      data: { at, kind: 'node-edited', nodeId: 'db-1', actor: 'ada', text: 'was edited' },
+    });
+    await rig.pass(1_000);
+    await become('critical');
+    const { startMs, events } = await find();
+    expect(startMs).toBeGreaterThan(at.getTime());
+    expect(events.map(({ text }) => text).join()).not.toContain('not notified');
+    expect(rig.receiver.messages.at(-1).incidents[0].related).toEqual(['db-1 was edited (ada)']);
+  });
+});
