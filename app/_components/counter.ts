@@ -30,8 +30,8 @@ export function counterOf(counts: readonly HealthCount[]) {
   return {
     attention,
     verb,
-    /** Without the pending ones, because a check is pending until it is known not to apply. */
-    total: sum(settled),
+    /** Without revoked nodes, and without checks that are pending until they are known to apply. */
+    total: sum(settled.filter(({ state }) => state !== 'revoked')),
     /** Undefined if there is nothing to count. Zero is OK only if there are results behind it. */
     look: first && lookOf(first),
     /** `2 critical, 1 silenced` */

@@ -450,7 +450,7 @@ test('a monitor warns of an expiring certificate, and an unnamed TCP monitor is 
 
 test('search finds the threshold form, which disables a check for a group', async () => {
   await openAt('/');
-  await page.getByRole('region', { name: 'Top compliance fixes' }).waitFor();
+  await page.getByRole('region', { name: 'Needs attention' }).waitFor();
   await openPalette(page);
   await page.keyboard.type('threshold');
   await page.getByRole('option', { name: 'Edit memory thresholds' }).click();

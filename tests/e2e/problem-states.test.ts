@@ -226,10 +226,19 @@ async function expectOverview(expected: Expected, { needing }: OpenAlerts): Prom
     const badge = new RegExp(count === 0 ? `^${label}$` : `^${label} ${count} needs? attention$`);
     await reads(menu.getByRole('link', { name: label }), badge);
   }
-  const muted = page.getByRole('region', { name: 'Acknowledged or suppressed' });
-  await reads(muted.locator('h3'), handling === null ? '' : `${WORDS[handling]} ${handled}`);
   const attention = page.getByRole('region', { name: 'Needs attention' });
-  await reads(attention.locator('a[href="/nodes/db"]'), handling === null ? /^db/ : '');
+  const folded = attention.locator('summary');
+  await reads(folded, handling === null ? '' : `${handled} acknowledged or suppressed`);
+  const listed = attention.getByRole('list', { name: 'Problems' });
+  if (handling === null) await attention.getByRole('button', { name: /^Show \d+ more/ }).click();
+  await reads(listed.getByRole('link', { name: /^db / }), handling === null ? /^db is / : '');
+  if (handling !== null) {
+    await folded.click();
+    await shows(
+      attention.getByRole('list', { name: 'Acknowledged or suppressed' }),
+      WORDS[handling],
+    );
+  }
   for (const name of NODES) await shows(rowOf(page, name), wordOf(name));
 }
 
@@ -275,6 +284,9 @@ async function expectSubjects({ handling, wordOf, counts }: Expected): Promise<v
   await shows(page.getByRole('region', { name: 'Status' }), wordOf('shop'));
   if (handling === 'unreachable') return;
 
+  await open('/nodes/web');
+  const problems = page.getByRole('region', { name: 'Problems' }).getByRole('listitem');
+  await shows(problems.filter({ hasText: 'own.queue' }), wordOf('own.queue'));
   await open('/nodes/web/checks');
   await shows(rowOf(page, 'own.queue'), wordOf('own.queue'));
   await open('/checks');

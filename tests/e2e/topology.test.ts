@@ -97,7 +97,7 @@ test('the first screen of the overview shows 15 nodes beside their problems', as
   const { page } = await open('/');
   await page
     .getByRole('region', { name: 'Needs attention' })
-    .locator(`a[href$="${down.id}"]`)
+    .getByRole('link', { name: `${down.name} is` })
     .waitFor();
   const box = await page
     .getByRole('table', { name: 'Fleet' })

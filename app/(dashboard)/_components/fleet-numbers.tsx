@@ -19,26 +19,23 @@ const COUNTERS = [
   { section: 'metricRules', label: 'Metric rules', href: '/checks/rules' },
 ] as const;
 
-/** One counter for each source of problems. Each links to what it counts. */
+/** One counter for each source of problems that is in use. Each links to what it counts. */
 export function FleetNumbers({ compliance }: { compliance: ComplianceOverview }): ReactElement {
   const { sections } = useSummary();
+  const used = COUNTERS.filter(
+    ({ section }) => section === 'alerts' || sections[section].length > 0,
+  );
   const score = scorePercent(scoreOf(compliance.counts));
   const failingRules = compliance.rows.filter(
     (row) => row.counts.drifted + row.counts.error > 0,
   ).length;
   return (
-    <dl className="grid grid-cols-3 gap-px overflow-hidden rounded-lg border border-line bg-line xl:grid-cols-6">
-      {COUNTERS.map(({ section, ...link }) => {
+    <dl className="flex flex-wrap gap-px overflow-hidden rounded-lg border border-line bg-line">
+      {used.map(({ section, ...link }) => {
         const { attention, verb, total, look, text } = counterOf(sections[section]);
         const shown = look ?? (section === 'alerts' ? { kind: 'ok' as const } : undefined);
         return (
-          <NumberCell
-            key={section}
-            {...link}
-            look={shown}
-            unit={verb}
-            note={shown ? text : 'none active'}
-          >
+          <NumberCell key={section} {...link} look={shown} unit={verb} note={text}>
             {formatCount(attention)}
             {total > 0 && (
               <span className="text-small font-normal text-ink-3"> / {formatCount(total)}</span>
@@ -46,15 +43,17 @@ export function FleetNumbers({ compliance }: { compliance: ComplianceOverview })
           </NumberCell>
         );
       })}
-      <NumberCell
-        href="/compliance"
-        label="Compliance"
-        unit="score"
-        look={failingRules > 0 ? { kind: 'warning' } : undefined}
-        note={failingRules > 0 ? formatPlural(failingRules, 'failing rule') : ''}
-      >
-        {score === null ? NOT_KNOWN : `${Math.floor(score)}%`}
-      </NumberCell>
+      {compliance.isInUse && (
+        <NumberCell
+          href="/compliance"
+          label="Compliance"
+          unit="score"
+          look={failingRules > 0 ? { kind: 'warning' } : undefined}
+          note={failingRules > 0 ? formatPlural(failingRules, 'failing rule') : ''}
+        >
+          {score === null ? NOT_KNOWN : `${Math.floor(score)}%`}
+        </NumberCell>
+      )}
     </dl>
   );
 }
@@ -82,7 +81,7 @@ function NumberCell({
   return (
     <div
       className={cx(
-        'relative bg-surface px-2.5 py-2 transition-colors has-[a:hover]:bg-hover sm:px-4',
+        'relative flex-1 basis-36 bg-surface px-3 py-2 transition-colors has-[a:hover]:bg-hover sm:px-4',
         look !== undefined && look.kind !== 'ok' && textClass(look),
       )}
     >

@@ -21,7 +21,6 @@ import { LatestEvents } from './latest-events';
 import { NeedsAttention } from './needs-attention';
 import type { SetUpProgress } from './setup-checklist';
 import { SetupChecklist } from './setup-checklist';
-import { TopFixes } from './top-fixes';
 import { useFleet } from './use-fleet';
 import { WaitingForAgent } from './waiting-for-agent';
 
@@ -34,7 +33,7 @@ function useCompliance(first: ComplianceOverview): ComplianceOverview {
       initialData: first,
       staleTime: COMPLIANCE_REFRESH_MS,
       gcTime: 0,
-      refetchInterval: paused ? false : COMPLIANCE_REFRESH_MS,
+      refetchInterval: !paused && first.isInUse && COMPLIANCE_REFRESH_MS,
     }),
   ).data;
 }
@@ -105,15 +104,16 @@ export function OverviewLive({
         <BroWall fleet={fleet} compliance={compliance} />
       ) : (
         <>
-          <FleetNumbers compliance={compliance} />
-          {/* In one column, the fleet follows the problems and precedes everything else. */}
-          <div className="grid grid-cols-1 items-start gap-4 md:gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
-            <div className="contents min-w-0 flex-col gap-5 *:first:-order-2 xl:col-start-2 xl:flex">
+          {/* In one column, the problems precede the counters, and the fleet follows the first steps. */}
+          <div className="grid grid-cols-1 items-start gap-4 md:gap-5 xl:grid-cols-[minmax(19rem,3fr)_minmax(43rem,5fr)]">
+            <div className="xl:col-span-2">
+              <FleetNumbers compliance={compliance} />
+            </div>
+            <div className="contents min-w-0 flex-col gap-5 max-xl:*:first:-order-1 xl:flex">
               <NeedsAttention {...fleet} />
               {mayAdd && <SetupChecklist nodes={nodes.length + leftOut} {...progress} />}
-              <TopFixes compliance={compliance} />
             </div>
-            <div className="contents min-w-0 flex-col gap-5 *:first:-order-1 xl:col-start-1 xl:row-start-1 xl:flex">
+            <div className="contents min-w-0 flex-col gap-5 xl:flex">
               {nodes.length === 0 ? <WaitingForAgent /> : <Fleet nodes={nodes} leftOut={leftOut} />}
               <LatestEvents first={firstEvents} />
             </div>

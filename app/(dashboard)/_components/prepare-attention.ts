@@ -1,5 +1,5 @@
 import { formatPlural } from '@/common/base/format';
-import type { NodeCounts } from '@/common/fleet/node';
+import type { Attention, NodeCounts } from '@/common/fleet/node';
 
 /** Empty-state text for when nothing needs attention. */
 export function noProblemsText({ pending, live }: NodeCounts): string {
@@ -8,4 +8,16 @@ export function noProblemsText({ pending, live }: NodeCounts): string {
     return 'No problems. All nodes are reporting, and no checks or collectors are failing.';
   const those = formatPlural(pending, 'node has', 'nodes have');
   return `No problems so far. ${those} not reported yet.`;
+}
+
+/** A problem as one sentence. It links to its alert, unless it is on several nodes. */
+export function lineOf(item: Attention): { title: string; detail: string; href: string } {
+  const { kind, title, text, check, nodes, nodeName, path, alert } = item;
+  const href = alert && nodes <= 1 ? `/alerts/${alert.id}` : path;
+  if (check !== null) {
+    const others = nodes > 1 ? ` and ${formatPlural(nodes - 1, 'other node')}` : '';
+    return { title: `${nodeName}${others}: ${title}`, detail: check, href };
+  }
+  if (text === '' || text === title) return { title, detail: '', href };
+  return { title: `${title}${kind.startsWith('node-') ? ' ' : ': '}${text}`, detail: '', href };
 }

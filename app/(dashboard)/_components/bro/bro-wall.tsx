@@ -13,7 +13,7 @@ import { useKiosk } from '../../dashboards/_components/use-kiosk';
 import { FleetNumbers } from '../fleet-numbers';
 import { FleetTiles } from '../fleet-tiles';
 import { moodOf } from '../health-status';
-import { AttentionLine } from '../needs-attention';
+import { AttentionList } from '../needs-attention';
 import { TRIANGLE_BOX, trianglesOf } from './triangles';
 
 const MOODS = {
@@ -81,11 +81,7 @@ export function BroWall({ fleet: { nodes, attention }, compliance }: BroWallProp
       </div>
       {attention.length > 0 && (
         <Card flush title="Needs attention">
-          <ul className="py-1.5">
-            {attention.slice(0, PROBLEMS_MAX).map((item) => (
-              <AttentionLine key={item.path + item.text} item={item} hasStatus />
-            ))}
-          </ul>
+          <AttentionList label="Problems" items={attention} shownAtFirst={PROBLEMS_MAX} />
         </Card>
       )}
       <div className="[&_a]:bg-surface [&_a]:shadow-raised">

@@ -2,6 +2,7 @@ import { AvailabilityCard } from '@/app/_components/availability-card';
 import { ParentsCard } from '@/app/_components/parents/parents-card';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { NodeProblems } from './_components/node-problems';
 import { NodeVitals } from './_components/node-vitals';
 import { PortTable } from './_components/port-table';
 import { SummaryCharts } from './_components/summary-charts';
@@ -12,13 +13,15 @@ export default async function NodePage({ params }: PageProps<'/nodes/[nodeId]'>)
   await requireUser(`/nodes/${nodeId}`);
   const node = await findNode(nodeId);
   const api = await serverApi();
-  const [device, collectors, availability] = await Promise.all([
+  const [device, collectors, availability, problems] = await Promise.all([
     lookUpDevice(nodeId),
     api.collectors.list({ nodeId }),
     api.nodes.availability({ nodeId }),
+    api.nodes.problems({ nodeId }),
   ]);
   return (
     <>
+      <NodeProblems firstNode={node} first={problems} />
       <NodeVitals first={node} />
       {device === undefined ? (
         <SummaryCharts node={node} first={collectors} />

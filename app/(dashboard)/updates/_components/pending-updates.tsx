@@ -15,6 +15,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural, NOT_KNOWN } from '@/common/base/format';
 import { pendingNote, pendingText } from '@/common/patching/patch-run';
 import { InventoryTable } from '../../nodes/inventory/_components/inventory-table';
+import { patchPath } from './patch-path';
 
 const VIEWS = [
   { value: 'node', label: 'By node' },
@@ -119,7 +120,7 @@ function ByNode({ q, group }: Filter): ReactElement {
                 <Td className="sm:text-right">
                   {mayEdit && (
                     <Link
-                      href={`/updates/new?${patchQuery(nodeId, name)}`}
+                      href={patchPath(nodeId, name)}
                       prefetch={false}
                       aria-label={`Patch ${name}`}
                       className="touch-target text-accent hover:underline"
@@ -135,9 +136,4 @@ function ByNode({ q, group }: Filter): ReactElement {
       </div>
     </>
   );
-}
-
-function patchQuery(nodeId: string, name: string): URLSearchParams {
-  const targets = `node::${/^[\w.-]+$/.test(name) ? name : nodeId}`;
-  return new URLSearchParams({ targets, kind: 'all' });
 }

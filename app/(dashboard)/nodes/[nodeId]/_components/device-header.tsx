@@ -14,6 +14,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { LazyDeviceDialog } from '@/app/(dashboard)/_components/devices/add-device-button';
 import { formatSeconds, NOT_KNOWN } from '@/common/base/format';
 import type { NodeDetail } from '@/common/fleet/node';
+import { groupsInOrder } from '@/common/fleet/node';
 import type { DeviceDetail } from '@/common/monitoring/devices/device';
 import { GroupLinks } from './group-links';
 import { Fact } from './node-facts';
@@ -57,7 +58,7 @@ export function DeviceHeader({
                 last read <RelativeTime atMs={node.lastReportMs} />
               </span>
             )}
-            <GroupLinks node={node} />
+            <GroupLinks groups={groupsInOrder(node)} />
           </div>
         }
         actions={

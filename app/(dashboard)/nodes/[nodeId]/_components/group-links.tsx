@@ -1,10 +1,9 @@
 import Link from 'next/link';
 import type { ReactElement } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
-import { groupsInOrder, type NodeRow } from '@/common/fleet/node';
 
-export function GroupLinks({ node }: { readonly node: NodeRow }): ReactElement[] {
-  return groupsInOrder(node).map((group) => (
+export function GroupLinks({ groups }: { readonly groups: readonly string[] }): ReactElement[] {
+  return groups.map((group) => (
     <Link
       key={group}
       href={`/nodes/groups/${encodeURIComponent(group)}`}

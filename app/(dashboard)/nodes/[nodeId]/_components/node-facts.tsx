@@ -6,7 +6,8 @@ import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
 import { formatVersion } from '@/common/base/commit';
 import { formatBytes, formatMs, formatSeconds, NOT_KNOWN } from '@/common/base/format';
-import { type NodeDetail, nodeState } from '@/common/fleet/node';
+import { groupsInOrder, type NodeDetail, nodeState } from '@/common/fleet/node';
+import { GroupLinks } from './group-links';
 
 const SKEW_MS_SHOWN = 2_000;
 
@@ -39,6 +40,12 @@ export function NodeFacts({ node }: { node: NodeDetail }) {
       </Fact>
       {node.through !== null && <Fact name="Reports through">{node.through.name}</Fact>}
       <ClockSkew clockSkewMs={node.clockSkewMs} />
+      <div className="col-span-full basis-full">
+        <dt className="text-small text-ink-3">Groups</dt>
+        <dd className="mt-1 flex flex-wrap gap-1.5">
+          <GroupLinks groups={groupsInOrder(node)} />
+        </dd>
+      </div>
     </dl>
   );
 }

@@ -5,17 +5,16 @@ import Link from 'next/link';
 import { useState } from 'react';
 import { peerText } from '@/app/_components/membership/peer-text';
 import { useEvidence } from '@/app/_components/membership/use-evidence';
-import { Button, IconButton } from '@/app/_components/ui/button';
+import { Button } from '@/app/_components/ui/button';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
-import { cx } from '@/app/_lib/cx';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import { useNow } from '@/app/_lib/now';
 import { HOUR_MS } from '@/common/base/duration';
 import { formatElapsed, formatExact } from '@/common/base/format';
-import { type NodeDetail, nodeState, nodeStatus, STALE_AFTER_MS } from '@/common/fleet/node';
+import { type NodeDetail, nodeState, nodeStatus } from '@/common/fleet/node';
 import { STATUS_PROBLEMS } from '@/common/monitoring/attention';
 import { AdmissionBanner } from './admission-banner';
 import { GroupLinks } from './group-links';
@@ -67,7 +66,6 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
     onNode: 'opsbro agent info',
   });
   const [showsDetails, setShowsDetails] = useState(false);
-  const detailsClass = cx('contents', !showsDetails && 'max-sm:hidden');
   const [editing, setEditing] = useState(false);
   useHotkey('e', 'Edit this node', () => mayEdit && setEditing(true));
   return (
@@ -75,16 +73,16 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
       <PageHeader
         title={node.name}
         trail={[{ href: '/nodes', label: 'Nodes' }]}
-        note={<Evidence node={node} detailsClass={detailsClass} />}
+        note={<Evidence node={node} />}
         actions={
           <>
-            <IconButton
-              label="Host details"
+            <Button
               icon={Info}
               aria-expanded={showsDetails}
               onClick={() => setShowsDetails(!showsDetails)}
-              className="sm:hidden"
-            />
+            >
+              Host details
+            </Button>
             {mayEdit && (
               <Button icon={Pencil} onClick={() => setEditing(true)}>
                 Edit
@@ -96,23 +94,23 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
       />
       <AdmissionBanner node={node} mayDecide={mayDecide} onChanged={refresh} />
       {node.admission === 'active' && <OfflineBanner node={node} />}
-      <div className={detailsClass}>
-        <NodeFacts node={node} />
-      </div>
+      {showsDetails && <NodeFacts node={node} />}
       {editing && <EditDialog node={node} onClose={() => setEditing(false)} />}
     </div>
   );
 }
 
-/** Status, last report and groups. */
-function Evidence({ node, detailsClass }: { node: NodeDetail; detailsClass: string }) {
+/** Status, last report and assigned groups. */
+function Evidence({ node }: { node: NodeDetail }) {
   const { lastReportMs } = node;
-  const lastSeen = useNow((nowMs) => lastSeenText(node, nowMs));
+  const lastSeen = useNow((nowMs) =>
+    lastReportMs === null ? 'no report yet' : `last report ${formatElapsed(nowMs - lastReportMs)}`,
+  );
   return (
     <div className="mt-1 flex flex-wrap items-center gap-x-2 gap-y-1.5">
       <NodeHealth withStatus node={node} />
       <MaintenanceMark maintenance={node.maintenance} />
-      <div className={detailsClass}>
+      <div className="contents max-sm:hidden">
         <span
           className="text-ink-3"
           title={lastReportMs === null ? undefined : formatExact(lastReportMs)}
@@ -121,18 +119,10 @@ function Evidence({ node, detailsClass }: { node: NodeDetail; detailsClass: stri
           {lastSeen}
         </span>
         {node.admission === 'active' && <PeerEvidence node={node} />}
-        <GroupLinks node={node} />
+        <GroupLinks groups={node.groups} />
       </div>
     </div>
   );
-}
-
-/** The last report time and the staleness limit. */
-function lastSeenText(node: NodeDetail, nowMs: number): string {
-  if (node.lastReportMs === null) return 'no report yet';
-  const lastSeen = `last report ${formatElapsed(nowMs - node.lastReportMs)}`;
-  if (nodeStatus(node, nowMs) !== 'live') return lastSeen;
-  return `${lastSeen}; marked “No data” after ${STALE_AFTER_MS / 1_000} s without a report`;
 }
 
 /** Shows the age of an offline node's data, which remains readable. */

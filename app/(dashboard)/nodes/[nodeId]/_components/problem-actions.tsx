@@ -1,0 +1,112 @@
+'use client';
+import { BellOff } from 'lucide-react';
+import dynamic from 'next/dynamic';
+import { type ReactElement, useState } from 'react';
+import { ForgetItemButton } from '@/app/_components/forget-item-button';
+import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
+import { Button, ButtonLink, IconButton } from '@/app/_components/ui/button';
+import { useMayEdit } from '@/app/_lib/role';
+import type { SilenceStart } from '@/app/(dashboard)/alerts/_components/silence-form';
+import { patchPath } from '@/app/(dashboard)/updates/_components/patch-path';
+import type { NodeRow } from '@/common/fleet/node';
+import type { NodeProblemRow } from '@/common/monitoring/node-problem';
+
+const AcknowledgeDialog = dynamic(
+  () =>
+    import('@/app/(dashboard)/alerts/_components/acknowledge-dialog').then(
+      (module) => module.AcknowledgeDialog,
+    ),
+  { ssr: false },
+);
+const SilenceDialog = dynamic(
+  () =>
+    import('@/app/(dashboard)/alerts/_components/silence-dialog').then(
+      (module) => module.SilenceDialog,
+    ),
+  { ssr: false },
+);
+
+/** A patch run installs updates, restarts services and reboots. */
+const PATCH_LABELS: Readonly<Record<string, string>> = {
+  'linux.updates': 'Patch',
+  'linux.restart-required': 'Patch and restart',
+  'linux.reboot-required': 'Patch and reboot',
+};
+
+interface ProblemActionsProps {
+  readonly node: NodeRow;
+  readonly row: NodeProblemRow;
+}
+
+/** The next step for a problem, and the ways to stop its notifications. */
+export function ProblemActions({ node, row }: ProblemActionsProps): ReactElement | null {
+  const [dialog, setDialog] = useState<'acknowledge' | 'silence'>();
+  const close = (): void => setDialog(undefined);
+  const { id, name } = node;
+  const { alert, check, item, handling } = row;
+  const subject = item ?? check ?? name;
+  if (!useMayEdit()) return null;
+  const ofItem = item === undefined ? {} : { mount: item };
+  return (
+    <>
+      <NextStep node={node} row={row} />
+      {handling === null && alert && (
+        <Button onClick={() => setDialog('acknowledge')}>Acknowledge</Button>
+      )}
+      {row.canForget && item !== undefined && <ForgetItemButton nodeId={id} item={item} />}
+      {check !== null && (
+        <EditThresholds
+          check={check}
+          nodeId={id}
+          {...ofItem}
+          iconLabel={`Thresholds of ${subject}`}
+        />
+      )}
+      {handling === null && (check !== null || (row.kind === 'node' && alert)) && (
+        <IconButton
+          label={`Silence ${subject}`}
+          icon={BellOff}
+          onClick={() => setDialog('silence')}
+        />
+      )}
+      {dialog === 'acknowledge' && alert && (
+        <AcknowledgeDialog
+          ids={[alert.id]}
+          title={`${alert.id}: ${row.title}`}
+          onDone={close}
+          onClose={close}
+        />
+      )}
+      {dialog === 'silence' && (
+        <SilenceDialog starts={[silenceStartOf({ node, row })]} onDone={close} onClose={close} />
+      )}
+    </>
+  );
+}
+
+function silenceStartOf({ node: { id, name }, row }: ProblemActionsProps): SilenceStart {
+  const scope = { nodes: [{ id, name }], checks: row.check === null ? [] : [row.check] };
+  return row.item === undefined ? scope : { ...scope, items: [row.item] };
+}
+
+function NextStep({ node, row }: ProblemActionsProps): ReactElement | null {
+  const step = stepOf({ node, row });
+  if (step === undefined) return null;
+  return (
+    <ButtonLink href={step.href} prefetch={false}>
+      {step.label}
+    </ButtonLink>
+  );
+}
+
+function stepOf({ node, row }: ProblemActionsProps): { label: string; href: string } | undefined {
+  const { kind, state, check, path } = row;
+  if (kind === 'rule') return { label: 'Fix or waive', href: path };
+  if (kind === 'collector')
+    return { label: state === 'needs-setup' ? 'Set up' : 'Details', href: path };
+  if (check === null || row.isOutdated || node.deviceState !== undefined) return undefined;
+  const label = PATCH_LABELS[check];
+  if (label !== undefined && state === 'warning')
+    return { label, href: patchPath(node.id, node.name) };
+  return { label: 'View logs', href: `/nodes/${node.id}/logs?check=${encodeURIComponent(check)}` };
+}
