@@ -196,7 +196,12 @@ attempts: 1
   );
   const { page, faults } = await open('/alerts?check=own.root');
   await page.getByRole('link', { name: `${hostname()}: / is in use` }).click();
-  await page.getByRole('heading', { name: 'diskusage./.pct_used' }).waitFor();
+  await page.getByRole('heading', { name: 'diskusage.pct_used' }).waitFor();
+  const shown = await page.locator('main').innerText();
+  expect(shown.match(/is in use/g)).toHaveLength(1);
+  expect(shown).not.toContain('{{');
+  await page.getByText('How the check was evaluated').click();
+  await page.getByText('critical_if', { exact: true }).waitFor();
   await page.getByRole('table', { name: 'Processes by memory' }).getByRole('row').nth(1).waitFor();
   const dialog = await openWindow(page, page.getByRole('button', { name: 'Silence', exact: true }));
   expect(await dialog.getByLabel('Items').inputValue()).toBe('/');

@@ -225,7 +225,7 @@ test('a check fails live, its page shows the value and source, and it recovers',
   expect(faults).toEqual([]);
 });
 
-test('a numeric alert charts the value and the threshold it crossed', async () => {
+test('an alert shows its chart and the diff of its cause, and its node starts with it', async () => {
   const check = `summary: More than nothing
 interval: 5s
 attempts: 1
@@ -237,6 +237,17 @@ critical_if: "{{collector.memory.phys_used}} >= 0.1"
   const chart = page.getByRole('figure').filter({ hasText: 'memory.phys_used' });
   await chart.getByRole('rowheader', { name: 'critical threshold' }).waitFor();
   await chart.locator('canvas').first().waitFor();
+  const cause = page.getByRole('region', { name: 'Likely cause' }).getByRole('listitem').first();
+  await cause.getByText('+ summary: More than nothing').waitFor();
+  await page.getByRole('region', { name: 'Notifications' }).getByText('no route matches').waitFor();
+
+  await page.getByRole('link', { name: hostname(), exact: true }).first().click();
+  const problems = page.getByRole('region', { name: 'Problems' }).getByRole('listitem');
+  const problem = problems.filter({ hasText: 'linux.shown' });
+  await problem.getByText('Nobody notified: no route matches').waitFor();
+  await problem.getByRole('button', { name: 'Acknowledge' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge' }).click();
+  await problem.getByText('Acknowledged', { exact: true }).waitFor();
   expect(faults).toEqual([]);
 });
 

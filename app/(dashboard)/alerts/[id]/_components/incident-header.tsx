@@ -1,6 +1,6 @@
 'use client';
 import { useMutation } from '@tanstack/react-query';
-import { BellOff, Check, Undo2, UserCheck } from 'lucide-react';
+import { BellOff, Check, Undo2 } from 'lucide-react';
 import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PageHeader } from '@/app/_components/ui/page-header';
@@ -8,7 +8,6 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentDetail } from '@/common/alerting/incident';
 import { formatPlural, formatSeconds } from '@/common/base/format';
-import { NotificationStatus } from '../../_components/notification-status';
 import { SEVERITY_STATUS, SeverityStatus } from '../../_components/severity-status';
 import { openText } from '../../_components/status-text';
 import { useIncidentActions } from '../../_components/use-incident-actions';
@@ -66,30 +65,31 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
         }
       />
       <FormError>{release.error?.message}</FormError>
-      <SuppressionNotice incident={incident} />
-      {(incident.notifications ?? []).length > 0 && (
-        <p className="text-ink-2 [overflow-wrap:anywhere]">
-          <NotificationStatus row={{ ...incident, held: '' }} />
-        </p>
-      )}
       {actions.dialog}
     </>
   );
 }
 
 function IncidentState({ incident }: { readonly incident: IncidentDetail }) {
-  const { id, severity, worst, openedMs, closedMs, subjects, shared, isGone } = incident;
+  const { id, severity, worst, openedMs, startMs, closedMs, subjects, shared, isGone } = incident;
+  const isReopened = incident.events.filter(({ kind }) => kind === 'opened').length > 1;
   return (
     <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
       <SeverityStatus severity={severity} isGone={isGone} handling={incident.handling} />
       {closedMs === null ? (
         <span>
           started <RelativeTime atMs={openedMs} />
+          {isReopened && (
+            <>
+              , reopened <RelativeTime atMs={startMs} />
+            </>
+          )}
         </span>
       ) : (
         <span>
           {isGone ? 'ended without a recovery' : 'resolved'} <RelativeTime atMs={closedMs} />, after{' '}
-          {formatSeconds((closedMs - openedMs) / 1_000)}
+          {formatSeconds((closedMs - (isReopened ? startMs : openedMs)) / 1_000)}
+          {isReopened && ' since it reopened'}
           {`; highest severity: ${SEVERITY_STATUS[worst].word.toLowerCase()}`}
         </span>
       )}
@@ -101,28 +101,5 @@ function IncidentState({ incident }: { readonly incident: IncidentDetail }) {
       {shared.length > 0 && <span className="text-ink-3">grouped because {shared.join('; ')}</span>}
       <span className="text-ink-3">ID {id}</span>
     </div>
-  );
-}
-
-/** Why notifications are suppressed, if they are. */
-function SuppressionNotice({
-  incident: { ack, held, standing, closedMs },
-}: Pick<IncidentHeaderProps, 'incident'>) {
-  if (closedMs !== null || standing === 'needs-you') return null;
-  const Icon = standing === 'acknowledged' ? UserCheck : BellOff;
-  return (
-    <p className="flex items-start gap-2 rounded-md bg-pending-tint px-3 py-2">
-      <Icon aria-hidden className="mt-0.5 size-4 shrink-0 text-ink-2" strokeWidth={1.75} />
-      <span className="min-w-0 [overflow-wrap:anywhere]">
-        {ack === null || standing === 'held' ? (
-          <span className="block first-letter:uppercase">{held}</span>
-        ) : (
-          <>
-            Acknowledged by {ack.by} <RelativeTime atMs={ack.atMs} />
-            {ack.comment !== '' && `: ${ack.comment}`}
-          </>
-        )}
-      </span>
-    </p>
   );
 }

@@ -19,7 +19,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentDetail, IncidentEvent } from '@/common/alerting/incident';
-import { timelineOf } from './prepare-incident';
+import { eventText, timelineOf } from './prepare-incident';
 
 interface IncidentTimelineProps {
   readonly incident: IncidentDetail;
@@ -35,7 +35,7 @@ export function IncidentTimeline({ incident, mayAct }: IncidentTimelineProps) {
       <ol className="py-1.5">
         {lines.map((line) =>
           line.is === 'event' ? (
-            <EventLine key={`event ${line.event.id}`} event={line.event} />
+            <EventLine key={`event ${line.event.id}`} event={line.event} title={incident.title} />
           ) : (
             <DeliveryLine key={`delivery ${line.delivery.id}`} delivery={line.delivery} />
           ),
@@ -55,7 +55,9 @@ const ICONS: Readonly<Record<IncidentEvent['kind'], LucideIcon>> = {
   closed: CircleCheck,
 };
 
-function EventLine({ event: { kind, text, actor, atMs } }: { readonly event: IncidentEvent }) {
+function EventLine({ event, title }: { readonly event: IncidentEvent; readonly title: string }) {
+  const { kind, actor, atMs } = event;
+  const text = eventText(event, title);
   const Icon = ICONS[kind];
   return (
     <li className="flex items-start gap-2.5 px-4 py-1.5">

@@ -1,21 +1,24 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { parseAsString, useQueryState } from 'nuqs';
+import { type ReactElement, useState } from 'react';
 import { CheckDiagnosis } from '@/app/_components/check-why';
-import { Card } from '@/app/_components/ui/card';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
-import { subjectName } from '@/common/alerting/alert';
 import type { IncidentDetail } from '@/common/alerting/incident';
 import { MonitorContext } from '../../../monitors/_components/monitor-context';
 import { Evidence } from './evidence';
 import { IncidentHeader } from './incident-header';
 import { IncidentTimeline } from './incident-timeline';
+import { LikelyCause } from './likely-cause';
 import { MemberTable } from './member-table';
+import { NotificationSummary } from './notification-summary';
+import { PeerDifferences } from './peer-differences';
 import { type CheckMember, explainedMember } from './prepare-incident';
-import { RelatedChanges } from './related-changes';
+import { SingleProblem } from './single-problem';
 import { ValueChart } from './value-chart';
 
 interface IncidentViewProps {
@@ -24,8 +27,8 @@ interface IncidentViewProps {
   readonly mayReadLogs: boolean;
 }
 
-/** An incident with its cause, notifications and related changes. */
-export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps) {
+/** What is wrong, who was notified, the chart and evidence, and then the likely cause. */
+export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps): ReactElement {
   const trpc = useTRPC();
   const {
     data: incident,
@@ -40,7 +43,10 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps) 
     input: { id: first.id },
   });
   const [of, setOf] = useQueryState('of', parseAsString.withOptions({ history: 'push' }));
-  const explained = explainedMember(incident.members, of);
+  const { members, subjects } = incident;
+  const explained = explainedMember(members, of);
+  const subject = explained ?? members[0];
+  const node = subject?.nodeId ? { id: subject.nodeId, name: subject.nodeName } : undefined;
   return (
     <>
       <IncidentHeader incident={incident} mayAct={mayAct} />
@@ -49,32 +55,39 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps) 
           {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,3fr)_minmax(0,2fr)]">
-        <div className="flex min-w-0 flex-col gap-5">
+      {subjects === 1 && subject && <SingleProblem member={subject} title={incident.title} />}
+      <NotificationSummary incident={incident} />
+      <div className="flex flex-col gap-5 xl:flex-row xl:items-start">
+        <div className="flex min-w-0 flex-1 flex-col gap-5 empty:hidden">
+          {subjects > 1 && (
+            <MemberTable
+              members={members}
+              total={subjects}
+              explained={explained?.key}
+              onExplain={(key) => void setOf(key)}
+            />
+          )}
           {explained !== undefined && (
             <ValueChart key={`chart ${explained.key}`} member={explained} incident={incident} />
           )}
           {explained?.evidence !== undefined && (
             <Evidence evidence={explained.evidence} mayReadLogs={mayReadLogs} />
           )}
-          <MemberTable
-            members={incident.members}
-            total={incident.subjects}
-            explained={explained?.key}
-            onExplain={(key) => void setOf(key)}
-          />
-          {incident.members.map(
+          {members.map(
             ({ key, monitor, isGone, isUnreachable }) =>
               monitor &&
               !isGone &&
               !isUnreachable && <MonitorContext key={key} name={monitor.name} />,
           )}
-          {explained !== undefined && !explained.isGone && (
-            <ExplainedCheck key={explained.key} member={explained} mayRun={mayAct} />
-          )}
         </div>
-        <div className="flex min-w-0 flex-col gap-5">
-          <RelatedChanges entries={incident.related} openedMs={incident.openedMs} />
+        <div className="flex min-w-0 flex-1 flex-col gap-5">
+          <LikelyCause incident={incident} node={node} />
+          {node && subject && subject.severity !== 'ok' && (
+            <PeerDifferences node={node} check={subject.check} />
+          )}
+          {explained !== undefined && !explained.isGone && (
+            <Evaluation key={explained.key} member={explained} mayRun={mayAct} />
+          )}
           <IncidentTimeline incident={incident} mayAct={mayAct} />
         </div>
       </div>
@@ -82,22 +95,29 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps) 
   );
 }
 
-interface ExplainedCheckProps {
+interface EvaluationProps {
   readonly member: CheckMember;
   /** Whether the user may run checks. */
   readonly mayRun: boolean;
 }
 
-/** Explains the state of one of the incident's checks. */
-function ExplainedCheck({ member, mayRun }: ExplainedCheckProps) {
-  const { nodeId, nodeName, check } = member;
-  const trpc = useTRPC();
-  const { data } = useQuery(trpc.checks.get.queryOptions({ nodeId, check }));
+/** The items and expressions of one of the incident's checks, loaded when they are unfolded. */
+function Evaluation({ member: { nodeId, check, item }, mayRun }: EvaluationProps): ReactElement {
+  const [wasOpened, setOpened] = useState(false);
+  const { data } = useQuery(
+    useTRPC().checks.get.queryOptions({ nodeId, check }, { enabled: wasOpened }),
+  );
   // Passive checks cannot be run.
   const canRun = data?.definitions.every(({ card }) => card.way !== 'passive') ?? false;
   return (
-    <Card title={`Explanation of ${subjectName(member)} on ${nodeName}`}>
-      <CheckDiagnosis nodeId={nodeId} check={check} item={member.item} mayRun={mayRun && canRun} />
-    </Card>
+    <Disclosure
+      summary="How the check was evaluated"
+      onToggle={() => setOpened(true)}
+      className="rounded-lg border border-line bg-surface px-4 py-1.5 open:pb-4"
+    >
+      {wasOpened && (
+        <CheckDiagnosis nodeId={nodeId} check={check} item={item} mayRun={mayRun && canRun} />
+      )}
+    </Disclosure>
   );
 }

@@ -1,5 +1,5 @@
 'use client';
-import { Activity, ExternalLink } from 'lucide-react';
+import { Activity } from 'lucide-react';
 import Link from 'next/link';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
@@ -11,6 +11,7 @@ import { subjectName } from '@/common/alerting/alert';
 import type { IncidentMember } from '@/common/alerting/incident';
 import { formatPlural } from '@/common/base/format';
 import { SeverityStatus } from '../../_components/severity-status';
+import { CheckName } from './check-name';
 import { isCheck } from './prepare-incident';
 
 interface MemberTableProps {
@@ -25,7 +26,7 @@ interface MemberTableProps {
 /** An incident's problems, with their states and notifications. */
 export function MemberTable({ members, total, explained, onExplain }: MemberTableProps) {
   return (
-    <Card flush title="Problems" note={total > 1 && formatPlural(total, 'problem')}>
+    <Card flush title="Problems" note={formatPlural(total, 'problem')}>
       <Table
         caption="Problems in this alert"
         className="cards-on-phones max-h-144 overflow-y-auto [&_tbody_tr:last-child>*]:border-b-0"
@@ -35,10 +36,7 @@ export function MemberTable({ members, total, explained, onExplain }: MemberTabl
           {members.map((member) => (
             <tr
               key={member.key}
-              className={cx(
-                'align-top',
-                member.key === explained && total > 1 && 'bg-accent-tint/40',
-              )}
+              className={cx('align-top', member.key === explained && 'bg-accent-tint/40')}
             >
               <Td className="w-28 align-top">
                 {member.isUnreachable && member.severity !== 'ok' ? (
@@ -104,7 +102,7 @@ function Subject({ member }: { readonly member: IncidentMember }) {
           </Link>
         )}
       </p>
-      <p className="line-clamp-3 text-ink-2 [overflow-wrap:anywhere]">{text}</p>
+      <p className="text-ink-2 [overflow-wrap:anywhere]">{text}</p>
       <p className="flex flex-wrap gap-x-3 text-small text-ink-3 [overflow-wrap:anywhere]">
         {isFlapping && (
           <span className="inline-flex items-center gap-1">
@@ -116,45 +114,5 @@ function Subject({ member }: { readonly member: IncidentMember }) {
         {why !== '' && why !== text && <span>{why}</span>}
       </p>
     </>
-  );
-}
-
-/** External alerts link to their source. */
-function CheckName({ member, check }: { readonly member: IncidentMember; readonly check: string }) {
-  const { kind, nodeId, link } = member;
-  const className = 'touch-target rounded-sm font-medium hover:underline';
-  if (member.monitor !== undefined) {
-    const { name, title, target } = member.monitor;
-    return (
-      <>
-        <Link
-          href={`/monitors/${name}`}
-          prefetch={false}
-          className={cx(className, 'text-accent underline')}
-        >
-          {title}
-        </Link>{' '}
-        <span className="text-ink-2">{target}</span>
-      </>
-    );
-  }
-  if (link !== '') {
-    return (
-      <a href={link} rel="noreferrer noopener" target="_blank" className={className}>
-        {check}
-        <ExternalLink aria-label="elsewhere" className="ml-1 inline size-3 text-ink-3" />
-      </a>
-    );
-  }
-  if (kind === 'external') return <span className="font-medium">{check}</span>;
-  const node = nodeId === null ? '' : `?node=${nodeId}`;
-  return (
-    <Link
-      href={`/checks/${encodeURIComponent(check)}${node}`}
-      prefetch={false}
-      className={className}
-    >
-      {check}
-    </Link>
   );
 }

@@ -1,4 +1,10 @@
-import type { DeliveryRow, IncidentEvent, IncidentMember } from '@/common/alerting/incident';
+import {
+  type DeliveryRow,
+  type IncidentDetail,
+  type IncidentEvent,
+  type IncidentMember,
+  NOT_NOTIFIED,
+} from '@/common/alerting/incident';
 
 /** An incident member that is a check on a managed node. */
 export interface CheckMember extends IncidentMember {
@@ -17,6 +23,47 @@ export function explainedMember(
 
 export function isCheck(member: IncidentMember): member is CheckMember {
   return member.kind === 'check' && member.nodeId !== null && member.check !== null;
+}
+
+const REASONS_MAX = 3;
+
+/** The title may have slightly older numbers. */
+function wording(text: string): string {
+  return text.toLowerCase().replace(/\d[\d.,]*/g, '0');
+}
+
+/** The part of a problem's output that the title does not already say. */
+export function beyondTitle(text: string, title: string): string {
+  const ends = [...text.matchAll(/$|\n|; | \(/g)].map(({ index }) => index);
+  const end = ends.findLast((at) => wording(title).includes(wording(text.slice(0, at)))) ?? 0;
+  return text
+    .slice(end)
+    .replace(/^;?\s*/, '')
+    .replace(/^\(([^()]*)\)$/, '$1');
+}
+
+/** An event's text, without repeating the title. */
+export function eventText({ kind, text }: IncidentEvent, title: string): string {
+  if (kind === 'opened' && wording(text) === wording(title)) return 'Alert opened';
+  if (kind === 'opened' && text === `reopened: ${title}`) return 'Alert reopened';
+  return kind === 'closed' && text === title ? 'Alert closed' : text;
+}
+
+/** Why notifications are or were suppressed. Channels report their own delivery failures. */
+export function reasonsOf(incident: IncidentDetail): readonly string[] {
+  const { closedMs, toldMs, events, members, held, standing, notifications = [] } = incident;
+  if (closedMs !== null) {
+    const last = events.findLast(
+      ({ kind, text }) => kind === 'changed' && text.startsWith(NOT_NOTIFIED),
+    );
+    return last && toldMs === null ? [last.text.slice(NOT_NOTIFIED.length)] : [];
+  }
+  if (standing === 'held') return [held];
+  if (standing === 'acknowledged' || notifications.length > 0) return [];
+  const reasons = members.flatMap(({ severity, why }) =>
+    severity === 'ok' || why === '' ? [] : why,
+  );
+  return [...new Set(reasons)].slice(0, REASONS_MAX);
 }
 
 export type TimelineLine =

@@ -17,7 +17,7 @@ export function valueSpecOf(
   const isShare = first.unit === 'percent';
   return {
     id: `value ${check}`,
-    title: isAsIs ? line.path : `Values used by ${check}`,
+    title: isAsIs ? first.metric : `Values used by ${check}`,
     collector: first.path.split('.')[0] ?? '',
     select: selected.map(({ metric, labels }) => ({ metric, labels })),
     unit: isAsIs || isShare ? first.unit : 'ratio',
