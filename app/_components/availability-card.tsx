@@ -29,18 +29,18 @@ export function AvailabilityCard({ availability, note }: AvailabilityCardProps) 
 
 function Spent({ downMs, maintenanceMs, unknownMs, ...spent }: Availability) {
   const percent = availablePercent({ ...spent, downMs });
+  const measuredMs = spent.upMs + downMs;
+  const periods = (measuredMs + maintenanceMs + unknownMs) / (spent.days * 86_400_000);
   // The times of several nodes are summed, so they can exceed the period.
-  const nodes = Math.max(
-    1,
-    Math.round((spent.upMs + downMs + maintenanceMs + unknownMs) / (spent.days * 86_400_000)),
-  );
+  const nodes = Math.max(1, Math.round(periods));
+  const isNew = periods < 0.999;
+  // A new node's time before its enrolment is unknown, so its measured time says more.
+  const isMostlyUnknown = unknownMs > measuredMs;
   const parts = [
     ['down', downMs],
     ['maintenance', maintenanceMs],
-    // For a new monitor or node, the measured time says more than the rest of the period.
-    unknownMs > spent.upMs + downMs
-      ? (['measured', spent.upMs + downMs] as const)
-      : (['without data', unknownMs] as const),
+    ['measured', isNew || isMostlyUnknown ? measuredMs : 0],
+    ['without data', isNew || !isMostlyUnknown ? unknownMs : 0],
   ] as const;
   return (
     <>

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import { Status } from '@/app/_components/ui/status';
-import { formatExact } from '@/common/base/format';
+import { formatMinute } from '@/common/base/format';
 import { isResolved, NOTE_STATUS_LABELS, type NoteUpdate } from '@/common/monitoring/incident-note';
 import type { PublicNote } from '@/common/monitoring/public-status';
 
@@ -36,7 +36,7 @@ export function IncidentArticle({ note, actions, updateAction }: IncidentArticle
             <p className="flex flex-wrap items-center gap-x-2">
               <span className="font-medium">{NOTE_STATUS_LABELS[update.status]}</span>
               <span className="text-small text-ink-3">
-                {formatExact(update.atMs, 'UTC')}
+                {formatMinute(update.atMs, 'UTC')}
                 {update.editedMs > update.atMs && ' (edited)'}
               </span>
               {updateAction?.(update)}

@@ -15,6 +15,7 @@ import { percentText } from '@/common/monitoring/availability';
 import { isResolved } from '@/common/monitoring/incident-note';
 import {
   FEED_PATH,
+  maintenanceText,
   type PublicComponent,
   type PublicNote,
   type PublicPeriod,
@@ -71,7 +72,9 @@ export function StatusView({ status }: { status: PublicStatus }) {
         {HEADLINES[state] ?? 'Status is partly unavailable'}
       </p>
       <Notes title="Current incidents" notes={notes.filter((note) => !isResolved(note))} />
-      {maintenance.length > 0 && <Periods title="Scheduled maintenance" periods={maintenance} />}
+      {maintenance.length > 0 && (
+        <Periods title="Scheduled maintenance" periods={maintenance} textOf={maintenanceText} />
+      )}
       <Card flush title="Services" note="last 90 days">
         <ul>
           {components.map((component, index) => (
@@ -81,7 +84,7 @@ export function StatusView({ status }: { status: PublicStatus }) {
         </ul>
       </Card>
       <Notes title="Resolved incidents" notes={notes.filter(isResolved)} />
-      <Periods title="Outages in the last 14 days" periods={incidents} />
+      <Periods title="Outages in the last 14 days" periods={incidents} textOf={periodText} />
     </main>
   );
 }
@@ -93,7 +96,7 @@ const BARS: Readonly<Partial<Record<CheckState, readonly [height: number, classN
 };
 
 function ComponentLine({ component, todayMs }: { component: PublicComponent; todayMs: number }) {
-  const { label, state, uptimePercent, days } = component;
+  const { label, state, uptimePercent, days, daysBeforeStart } = component;
   const outages = days.filter((day) => day === 'critical').length;
   return (
     <li className="flex flex-col gap-2 border-line px-4 py-3 not-first:border-t">
@@ -112,7 +115,9 @@ function ComponentLine({ component, todayMs }: { component: PublicComponent; tod
         className="h-7 w-full"
       >
         {days.map((day, index) => {
-          const [height, className] = BARS[day ?? 'stale'] ?? [6, 'fill-line-strong'];
+          const isBeforeStart = index < daysBeforeStart;
+          const [height, className] =
+            BARS[day ?? 'stale'] ?? (isBeforeStart ? [1, 'fill-line'] : [6, 'fill-line-strong']);
           const date = new Date(todayMs - (days.length - 1 - index) * DAY_MS)
             .toISOString()
             .slice(0, 10);
@@ -125,7 +130,7 @@ function ComponentLine({ component, todayMs }: { component: PublicComponent; tod
               height={height}
               className={className}
             >
-              <title>{`${date}: ${STATE_LABELS[day ?? 'stale']}`}</title>
+              <title>{`${date}: ${isBeforeStart ? 'Not monitored yet' : STATE_LABELS[day ?? 'stale']}`}</title>
             </rect>
           );
         })}
@@ -134,7 +139,13 @@ function ComponentLine({ component, todayMs }: { component: PublicComponent; tod
   );
 }
 
-function Periods({ title, periods }: { title: string; periods: readonly PublicPeriod[] }) {
+interface PeriodsProps {
+  readonly title: string;
+  readonly periods: readonly PublicPeriod[];
+  readonly textOf: (period: PublicPeriod) => string;
+}
+
+function Periods({ title, periods, textOf }: PeriodsProps) {
   return (
     <Card title={title}>
       {periods.length === 0 && <p className="text-ink-2">None.</p>}
@@ -145,7 +156,7 @@ function Periods({ title, periods }: { title: string; periods: readonly PublicPe
             className="flex flex-wrap justify-between gap-x-4"
           >
             <span className="font-medium [overflow-wrap:anywhere]">{period.label}</span>
-            <span className="text-ink-2">{periodText(period)}</span>
+            <span className="text-ink-2">{textOf(period)}</span>
           </li>
         ))}
       </ul>

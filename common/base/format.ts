@@ -127,6 +127,11 @@ export function formatExact(atMs: number, timeZone?: string): string {
   return `${date} ${part.hour}:${part.minute}:${part.second} ${part.timeZoneName}`;
 }
 
+/** As `formatExact`, without seconds: `2026-11-22 14:03 UTC`. */
+export function formatMinute(atMs: number, timeZone?: string): string {
+  return formatExact(atMs, timeZone).replace(/:\d\d /, ' ');
+}
+
 /**
  * Creating a formatter costs 50 times as much as using it, and a page has hundreds of timestamps.
  */

@@ -33,6 +33,8 @@ export interface AvailabilityRow extends TimeSpent {
   readonly availabilityPercent: number | null;
   /** The share of the time outside maintenance that has data; null if it was all maintenance. */
   readonly coveragePercent: number | null;
+  /** When it was created, if that was during the month. Earlier time is not counted. */
+  readonly sinceMs?: number;
 }
 
 export interface AvailabilityReport {

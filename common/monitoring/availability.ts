@@ -8,7 +8,7 @@ export const AVAILABILITY_DAYS = [1, 7, 30, 90] as const;
 /** `unknown`: not observable, or nothing to observe. */
 type Use = 'up' | 'down' | 'unknown';
 
-/** Milliseconds in each state. The four values add up to the period. */
+/** Milliseconds in each state. The four values add up to the part of the period in which it existed. */
 export interface Availability {
   readonly days: (typeof AVAILABILITY_DAYS)[number];
   readonly upMs: number;
@@ -49,6 +49,8 @@ const CHECK_USES: Readonly<Record<CheckState, Use>> = {
 };
 
 interface Past {
+  /** When the subject was created, if known. Earlier time is not counted. */
+  readonly createdMs?: number | undefined;
   readonly node: readonly StateSince<NodeStatusName | 'unwatched'>[];
   /** A check's states. Omit for the node's own availability. */
   readonly check?: readonly StateSince<CheckState>[];
@@ -62,7 +64,10 @@ interface Past {
  */
 export function availabilityOf(past: Past, nowMs: number): readonly Availability[] {
   const uses = usesOf(past, nowMs);
-  return AVAILABILITY_DAYS.map((days) => ({ days, ...timeSpent(uses, nowMs, days * DAY_MS) }));
+  return AVAILABILITY_DAYS.map((days) => ({
+    days,
+    ...timeSpent(uses, Math.max(nowMs - days * DAY_MS, past.createdMs ?? -Infinity), nowMs),
+  }));
 }
 
 export type TimeSpent = Omit<Availability, 'days'>;
@@ -80,13 +85,17 @@ export function availabilityBetween(
   const starts = observed.filter(
     ({ use }, index) => use === 'down' && observed[index - 1]?.use !== 'down',
   );
-  return { ...timeSpent(uses, endMs, endMs - startMs), outages: starts.length };
+  return {
+    ...timeSpent(uses, Math.max(startMs, past.createdMs ?? startMs), endMs),
+    outages: starts.length,
+  };
 }
 
-function timeSpent(uses: ReturnType<typeof usesOf>, endMs: number, periodMs: number): TimeSpent {
+function timeSpent(uses: ReturnType<typeof usesOf>, startMs: number, endMs: number): TimeSpent {
+  const periodMs = Math.max(0, endMs - startMs);
   const spent = { up: 0, down: 0, unknown: 0, maintenance: 0 };
   for (const { fromMs, untilMs, use } of uses) {
-    spent[use] += Math.max(0, untilMs - Math.max(fromMs, endMs - periodMs));
+    spent[use] += Math.max(0, untilMs - Math.max(fromMs, startMs));
   }
   const { up: upMs, down: downMs, maintenance: maintenanceMs } = spent;
   return { upMs, downMs, maintenanceMs, unknownMs: periodMs - upMs - downMs - maintenanceMs };

@@ -1,5 +1,5 @@
 import type { CheckState } from '@/common/base/check-state';
-import { formatExact, formatSeconds } from '@/common/base/format';
+import { formatMinute, formatSeconds } from '@/common/base/format';
 import { type IncidentNote, isResolved } from './incident-note';
 
 export const FEED_PATH = '/status/feed.atom';
@@ -36,6 +36,8 @@ export interface PublicComponent {
   readonly uptimePercent: number | null;
   /** The worst state of each of the last 90 UTC days; null without data. */
   readonly days: readonly (CheckState | null)[];
+  /** How many of the first `days` ended before monitoring began. */
+  readonly daysBeforeStart: number;
 }
 
 /** Everything that the status page publishes. It has no targets, node names or outputs. */
@@ -84,8 +86,15 @@ export function worstState(
   return WORST_FIRST.find((state) => all.has(state)) ?? 'pending';
 }
 
-/** `2026-01-04 02:00:00 UTC, for 2 h` */
+/** `2026-01-04 02:00 UTC, for 2 h` */
 export function periodText({ startMs, endMs }: PublicPeriod): string {
   const length = endMs === null ? 'ongoing' : `for ${formatSeconds((endMs - startMs) / 1_000)}`;
-  return `${formatExact(startMs, 'UTC')}, ${length}`;
+  return `${formatMinute(startMs, 'UTC')}, ${length}`;
+}
+
+/** As `periodText`, in whole minutes. */
+export function maintenanceText({ startMs, endMs, label }: PublicPeriod): string {
+  const lengthMs =
+    endMs === null ? null : Math.max(1, Math.round((endMs - startMs) / 60_000)) * 60_000;
+  return periodText({ label, startMs, endMs: lengthMs && startMs + lengthMs });
 }

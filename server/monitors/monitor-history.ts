@@ -6,7 +6,7 @@ import type { MonitorStatus } from '@/common/monitoring/monitor-view';
 import { findPastMaintenance } from '@/server/alerting/silences/silence-store';
 import type { Sql } from '@/server/db/database';
 import { monitorMaintenance } from './monitor-maintenance';
-import { findMonitorSpans, findMonitors } from './monitor-store';
+import { findCreationTimes, findMonitorSpans, findMonitors } from './monitor-store';
 
 export const HISTORY_DAYS = 90;
 /** How far the status page looks back for outages and ahead for maintenance. */
@@ -15,6 +15,8 @@ export const NOTICE_MS = 14 * DAY_MS;
 export interface MonitorHistory {
   readonly status: MonitorStatus;
   readonly token: string;
+  /** Undefined if it is older than its history. */
+  readonly createdMs: number | undefined;
   readonly spans: readonly CheckSpan[];
   readonly availability: readonly Availability[];
   /** Past and planned. */
@@ -30,6 +32,7 @@ export async function readMonitorHistory(
   const within = { startMs: nowMs - HISTORY_DAYS * DAY_MS, endMs: nowMs + NOTICE_MS };
   const stored = await findMonitors(sql, names);
   const changes = await findMonitorSpans(sql, names);
+  const created = await findCreationTimes(sql, names, nowMs);
   const silences = await findPastMaintenance(sql, within.startMs);
   const maintenanceOf = monitorMaintenance(silences, within);
   const histories = new Map<string, MonitorHistory>();
@@ -39,12 +42,14 @@ export async function readMonitorHistory(
     const spans = [...(changes.get(name) ?? []), ...gap];
     const maintenance = maintenanceOf(name);
     const node = [{ fromMs: 0, state: 'live' } as const];
+    const createdMs = created.get(name);
     histories.set(name, {
       status: isStale ? { ...status, state: 'stale' } : status,
       token,
+      createdMs,
       spans,
       maintenance,
-      availability: availabilityOf({ node, check: spans, maintenance }, nowMs),
+      availability: availabilityOf({ node, check: spans, maintenance, createdMs }, nowMs),
     });
   }
   return histories;

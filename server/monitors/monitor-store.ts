@@ -152,6 +152,23 @@ export async function findMonitorSpans(
   return new Map(rows.map(({ name, spans }) => [name, spans]));
 }
 
+/**
+ * When these monitors were created: the time of their first state. Omits those whose first states
+ * may have expired, so that the time without them counts as missing.
+ */
+export async function findCreationTimes(
+  sql: Sql,
+  names: readonly string[],
+  nowMs: number,
+): Promise<Map<string, number>> {
+  const { rows } = await sql.query<{ name: string; at: Date }>(
+    `SELECT name, min(at) AS at FROM "MonitorEvent" WHERE name = ANY($1::text[])
+     GROUP BY name HAVING count(*) < ${EVENTS_MAX} AND min(at) >= $2`,
+    [names, new Date(nowMs - EVENT_RETENTION_MS)],
+  );
+  return new Map(rows.map(({ name, at }) => [name, at.getTime()]));
+}
+
 /** @returns whether the previous heartbeat was a failure; undefined for an unknown token */
 export async function saveHeartbeat(
   sql: Sql,

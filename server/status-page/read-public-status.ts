@@ -116,7 +116,14 @@ function componentOf(
     ),
     uptimePercent: longest === undefined ? null : availablePercent(longest),
     days: dailyStates(service, nowMs),
+    daysBeforeStart: daysBeforeStart(service, nowMs),
   };
+}
+
+function daysBeforeStart({ history }: Service, nowMs: number): number {
+  const createdMs = history === undefined ? nowMs : (history.createdMs ?? 0);
+  const ageDays = Math.floor(nowMs / DAY_MS) - Math.floor(createdMs / DAY_MS);
+  return Math.max(0, HISTORY_DAYS - 1 - ageDays);
 }
 
 /** A day is coloured by its results outside maintenance, not by the time without any. */

@@ -1,5 +1,10 @@
 import { NOTE_STATUS_LABELS } from '@/common/monitoring/incident-note';
-import { FEED_PATH, type PublicStatus, periodText } from '@/common/monitoring/public-status';
+import {
+  FEED_PATH,
+  maintenanceText,
+  type PublicStatus,
+  periodText,
+} from '@/common/monitoring/public-status';
 import { xmlText } from './xml-text';
 
 const ENTRIES_MAX = 100;
@@ -63,7 +68,7 @@ function entriesOf({ notes, incidents, maintenance }: PublicStatus): Entry[] {
     ...maintenance.map((window) => ({
       id: `maintenance-${window.startMs}-${window.endMs}`,
       title: `Maintenance: ${window.label}`,
-      text: periodText(window),
+      text: maintenanceText(window),
       updatedMs: window.announcedMs,
     })),
   ];

@@ -19,7 +19,7 @@ import type { Database } from '@/server/db/database';
 import { findNodeRoles } from '@/server/fleet/nodes/document-store';
 import type { DeployedMonitors } from '@/server/monitors/deployed-monitors';
 import { monitorMaintenance } from '@/server/monitors/monitor-maintenance';
-import { ROLE_PREFIX } from '@/server/monitors/monitor-store';
+import { findCreationTimes, ROLE_PREFIX } from '@/server/monitors/monitor-store';
 import { findStateChanges, findTrackedMonitors } from './availability-queries';
 
 export interface ReportServiceDeps {
@@ -35,7 +35,7 @@ export interface ReportService {
 
 const RULE = [
   'Availability is uptime divided by uptime plus downtime, rounded down. Planned maintenance and missing data count as neither.',
-  'Coverage is the share of the time outside maintenance that has data. Data is missing before the first result, while no server runs, while a result is unknown or a monitor is paused, and after a node leaves.',
+  'Coverage is the share of the time outside maintenance that has data. It starts when a monitor or role is created or a node enrols. Data is missing while no server runs, while a result is pending or unknown or a monitor is paused, and after a node leaves.',
   'A monitor is down from a confirmed failure until it recovers; a warning counts as up. A role is down while none of its members is healthy. A node is down while its status is down or stale.',
   'Deleted monitors and removed nodes are not included.',
 ];
@@ -121,17 +121,17 @@ async function monitorRows(
   const node = [{ fromMs: 0, state: 'live' } as const];
   const rows: AvailabilityRow[] = [];
   for (const batch of chunked(monitors, BATCH_SIZE)) {
-    const changes = await findStateChanges(
-      database,
-      'MonitorEvent',
-      batch.map(({ name }) => name),
-      period,
-    );
+    const names = batch.map(({ name }) => name);
+    const changes = await findStateChanges(database, 'MonitorEvent', names, period);
+    const created = await findCreationTimes(database, names, nowMs);
     for (const { name, checkedMs, expiresMs } of batch) {
+      const createdMs = created.get(name);
+      if (createdMs !== undefined && createdMs >= period.endMs) continue;
       // A gap is recorded only when results resume.
       const gap = nowMs > expiresMs ? [{ fromMs: checkedMs + 1, state: 'stale' } as const] : [];
       const check = [...(changes.get(name) ?? []), ...gap];
-      rows.push(rowOf(subjectOf(name), { node, check, maintenance: maintenanceOf(name) }, period));
+      const past = { node, check, maintenance: maintenanceOf(name), createdMs };
+      rows.push(rowOf(subjectOf(name), past, period));
     }
   }
   return rows;
@@ -143,7 +143,7 @@ async function nodeRows(
 ): Promise<AvailabilityRow[]> {
   const enrolled = await database.prisma.node.findMany({
     where: { enrolledAt: { lt: new Date(period.endMs) }, admission: { not: 'pending' } },
-    select: { id: true, name: true, memberOf: true },
+    select: { id: true, name: true, memberOf: true, enrolledAt: true },
   });
   const nodes = enrolled.map((node) => ({ ...node, kind: 'node' as const })).filter(includes);
   const maintenanceOf = pastMaintenance(silences, await findNodeRoles(database, silences), period);
@@ -156,9 +156,9 @@ async function nodeRows(
       period,
     );
     for (const node of batch) {
-      rows.push(
-        rowOf(node, { node: changes.get(node.id) ?? [], maintenance: maintenanceOf(node) }, period),
-      );
+      const states = changes.get(node.id) ?? [];
+      const createdMs = Math.min(node.enrolledAt.getTime(), states[0]?.fromMs ?? Infinity);
+      rows.push(rowOf(node, { node: states, maintenance: maintenanceOf(node), createdMs }, period));
     }
   }
   return rows;
@@ -170,7 +170,8 @@ function rowOf(
   { startMs, endMs }: SilenceSpan,
 ): AvailabilityRow {
   const spent = availabilityBetween(past, startMs, endMs);
-  const expectedMs = endMs - startMs - spent.maintenanceMs;
+  const expectedMs = spent.upMs + spent.downMs + spent.unknownMs;
+  const { createdMs = startMs } = past;
   const coveragePercent =
     expectedMs === 0 ? null : (100 * (spent.upMs + spent.downMs)) / expectedMs;
   return {
@@ -179,6 +180,7 @@ function rowOf(
     name,
     availabilityPercent: availablePercent(spent),
     coveragePercent,
+    ...(createdMs > startMs && { sinceMs: createdMs }),
     ...spent,
   };
 }

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { asCsv } from '@/common/base/csv';
 import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import { reportCsvRows } from '@/common/monitoring/availability-report';
+import { readMonitorHistory } from '@/server/monitors/monitor-history';
 import { FakeClock } from '../../../support/fake-clock';
 import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
 import { addNodes } from '../../fleet/nodes/fleet';
@@ -50,7 +51,7 @@ test('an outage is split at midnight in the chosen time zone', async () => {
 });
 
 test.each([
-  ['a late start', { '2026-03-22': 'ok' }, NOW],
+  ['a late first result', { '2026-03-01': 'pending', '2026-03-22': 'ok' }, NOW],
   ['a pause', { '2026-01-01': 'ok', '2026-03-11': 'pending' }, NOW],
   ['an unknown result', { '2026-01-01': 'unknown', '2026-03-22': 'ok' }, NOW],
   ['a server outage', { '2026-01-01': 'ok', '2026-03-02': 'stale', '2026-03-23': 'ok' }, NOW],
@@ -63,10 +64,72 @@ test.each([
   });
 });
 
+test.each([
+  ['a monitor', 'shop', { '2026-03-22': 'ok' }, { upMs: 10 * DAY_MS, unknownMs: 0 }],
+  ['a role', 'role:web.shop', { '2026-03-22': 'ok' }, { upMs: 10 * DAY_MS, unknownMs: 0 }],
+  [
+    'one that starts down',
+    'shop',
+    { '2026-03-30': 'critical' },
+    { downMs: 2 * DAY_MS, unknownMs: 0, coveragePercent: 100 },
+  ],
+  [
+    'one with a later gap',
+    'shop',
+    { '2026-03-22': 'ok', '2026-03-27': 'stale' },
+    { upMs: 5 * DAY_MS, unknownMs: 5 * DAY_MS, coveragePercent: 50 },
+  ],
+  ['one without a result', 'shop', { '2026-03-30': 'unknown' }, { unknownMs: 2 * DAY_MS }],
+])('no data is missing before the creation of %s', async (_, name, states, expected) => {
+  await seed(name, states);
+  const sinceMs = Date.parse(Object.keys(states)[0] ?? '');
+  expect((await report()).rows).toMatchObject([{ ...expected, sinceMs }]);
+  expect((await report({ month: '2026-02' })).rows).toEqual([]);
+});
+
+test('a new monitor has neither earlier maintenance nor earlier gaps, on any page', async () => {
+  await seed('shop', { '2026-04-09T12:00Z': 'ok' });
+  const past = { reason: 'move', startsMs: Date.parse('2026-04-02'), duration: '2h' };
+  const recurrence = { rule: 'FREQ=WEEKLY', timeZone: 'UTC' };
+  await server
+    .as(admin)
+    .silences.create({
+      ...past,
+      recurrence,
+      kind: 'maintenance',
+      matcher: { checks: ['monitors.shop'] },
+    });
+  const spent = { upMs: DAY_MS, maintenanceMs: 0, unknownMs: 0 };
+  expect(await report({ month: 'current' })).toMatchObject({
+    warnings: ['The month is not over.'],
+    rows: [spent],
+  });
+  const history = (await readMonitorHistory(server.database, ['shop'], NOW)).get('shop');
+  expect(history?.availability).toMatchObject([spent, spent, spent, spent]);
+});
+
+test('no data is missing before a node was enrolled', async () => {
+  const { prisma } = server.database;
+  const at = new Date('2026-03-22');
+  await addNodes(server, [{ id: 'a' }], NOW);
+  await prisma.node.updateMany({ data: { enrolledAt: at } });
+  await prisma.nodeEvent.create({ data: { nodeId: 'a', at, state: 'live' } });
+  expect(asCsv(reportCsvRows(await report()).slice(1))).toContain(',100,100,0,864000,0,0,0,true');
+});
+
+test('history that was dropped at the limit of state changes is missing', async () => {
+  await seed('shop', { '2026-03-22': 'ok' });
+  await server.database.query(
+    `INSERT INTO "MonitorEvent" (name, at, state)
+     SELECT 'shop', '2026-04-02'::timestamptz + i * interval '1 s', 'ok' FROM generate_series(2, 20000) i`,
+  );
+  expect((await report()).rows).toMatchObject([{ unknownMs: 21 * DAY_MS }]);
+});
+
 test('a month beyond the history has no availability and says why', async () => {
-  await seed('shop', { '2025-04-01': 'ok' });
+  await seed('shop', { '2025-03-02': 'ok' });
   expect((await report({ month: '2025-04' })).warnings).toEqual([]);
-  const { rows, warnings } = await report({ month: '2025-03' });
+  const { rows, warnings } = await report({ month: '2025-02' });
   expect(rows).toMatchObject([{ availabilityPercent: null, coveragePercent: 0 }]);
   expect(warnings).toContain('History is retained for 13 months.');
 });

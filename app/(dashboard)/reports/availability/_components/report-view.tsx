@@ -10,6 +10,7 @@ import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { WarningList } from '@/app/_components/ui/warning-list';
 import { saveFile } from '@/app/_lib/save-file';
 import { asCsv } from '@/common/base/csv';
+import { formatMinute } from '@/common/base/format';
 import {
   type AvailabilityReport,
   type AvailabilityRow,
@@ -61,6 +62,7 @@ export function ReportView({ report, search, children }: ReportViewProps) {
         <ReportTable
           key={kind}
           title={KIND_LABELS[kind]}
+          timeZone={report.timeZone}
           rows={rows.filter((row) => row.kind === kind)}
         />
       ))}
@@ -79,8 +81,14 @@ function hrefOf({ kind, id }: AvailabilityRow): string {
   return kind === 'role' ? '/nodes/roles' : `/${kind}s/${encodeURIComponent(id)}`;
 }
 
+interface ReportTableProps {
+  readonly title: string;
+  readonly timeZone: string;
+  readonly rows: readonly AvailabilityRow[];
+}
+
 /** Not paginated, so that it prints whole. */
-function ReportTable({ title, rows }: { title: string; rows: readonly AvailabilityRow[] }) {
+function ReportTable({ title, timeZone, rows }: ReportTableProps) {
   if (rows.length === 0) return null;
   const columns = Object.entries(REPORT_COLUMNS);
   return (
@@ -109,6 +117,11 @@ function ReportTable({ title, rows }: { title: string; rows: readonly Availabili
                 >
                   {row.name}
                 </a>
+                {row.sinceMs !== undefined && (
+                  <span className="block text-small text-ink-3">
+                    since {formatMinute(row.sinceMs, timeZone)}
+                  </span>
+                )}
               </RowTh>
               {columns.map(([label, cell]) => (
                 <Td key={label} numeric label={label}>
