@@ -43,6 +43,17 @@ export interface MonitorStatus extends MonitorResult {
   readonly latencies: readonly (number | null)[];
 }
 
+export const RECENT_PROBES_MAX = 50;
+
+/** One probe, or one received or missed heartbeat. */
+export interface RecentProbe {
+  readonly atMs: number;
+  /** Its own result, which retries may not have confirmed. */
+  readonly state: CheckState;
+  /** For a heartbeat, the time since the job's start signal. */
+  readonly latencyMs: number | null;
+}
+
 export interface MonitorRow {
   readonly name: string;
   readonly title: string;
@@ -58,6 +69,8 @@ export interface MonitorRow {
   readonly warnings?: readonly string[];
   /** States over the last day. */
   readonly spans: readonly CheckSpan[];
+  /** Up to 50, oldest first. */
+  readonly recentProbes: readonly RecentProbe[];
   readonly availability: readonly Availability[];
   /** The secret URL of a heartbeat monitor; null for viewers and other types. */
   readonly heartbeatUrl: string | null;

@@ -28,6 +28,7 @@ import type { MonitorSecrets } from './monitor-secrets';
 import { findMonitorStates, findOutputs } from './monitor-store';
 import { outagesOf } from './outages';
 import { needsNode } from './probing-node-queries';
+import { findRecentProbes } from './recent-probe-store';
 
 export interface MonitorReaderDeps {
   readonly database: Database;
@@ -165,6 +166,7 @@ async function rowReader(
 ): Promise<(monitor: DeployedMonitor) => MonitorRow> {
   const unreachable = await findUnreachable(database);
   const handlingOf = await findHandling(database);
+  const probes = await findRecentProbes(database, [...histories.keys()]);
   return ({ name, definition }) => {
     const { status = null, spans = [], availability = [], token } = histories.get(name) ?? {};
     const { key } = monitorSubject(name);
@@ -181,6 +183,7 @@ async function rowReader(
       ...(unreachableBehind !== undefined && { unreachableBehind }),
       ...(warnings.length > 0 && { warnings }),
       spans: spansSince(spans, clock.wallMs() - DAY_MS),
+      recentProbes: probes.get(name) ?? [],
       availability,
       heartbeatUrl: showsUrl ? `${origin}/api/heartbeat/${token}` : null,
     };

@@ -4,6 +4,7 @@ import type { CheckSpan } from '@/common/monitoring/check-span';
 import type { MonitorLabel } from '@/common/monitoring/monitor-label';
 import { nextStatus, type StatusPolicy } from '@/common/monitoring/monitor-lifecycle';
 import { plainResult } from '@/common/monitoring/monitor-state';
+import type { RecentProbe } from '@/common/monitoring/monitor-view';
 import {
   LATENCY_METRIC,
   MONITOR_SOURCE,
@@ -26,6 +27,7 @@ import {
   saveMonitorEvents,
   saveMonitorStatuses,
 } from './monitor-store';
+import { addRecentProbes } from './recent-probe-store';
 import {
   archiveMonitors,
   findRemovedMonitors,
@@ -53,6 +55,7 @@ export class MonitorRecorder {
   readonly #versions = new Map<string, readonly string[]>();
   #unsaved = new Map<string, MonitorStatus>();
   readonly #events: MonitorEvent[] = [];
+  #probes = new Map<string, readonly RecentProbe[]>();
   #affectsAlerts = false;
 
   static async open(deps: MonitorRecorderDeps): Promise<MonitorRecorder> {
@@ -99,16 +102,26 @@ export class MonitorRecorder {
     return status;
   }
 
+  /** Adds a result that was just recorded to the monitor's recent probes. */
+  recordProbe(name: string, { state, latencyMs }: MonitorResult): void {
+    const atMs = this.#statuses.get(name)?.checkedMs;
+    if (atMs !== undefined)
+      this.#probes.set(name, [...(this.#probes.get(name) ?? []), { atMs, state, latencyMs }]);
+  }
+
   async flush(): Promise<void> {
     const { database, claim } = this.#deps;
     const statuses = this.#unsaved;
     if (statuses.size === 0) return;
     this.#unsaved = new Map();
     const events = this.#events.splice(0);
+    const probes = this.#probes;
+    this.#probes = new Map();
     await database.transaction(async (sql) => {
       await claim.assertHeld(sql);
       await saveMonitorStatuses(sql, statuses, this.#versions);
       await saveMonitorEvents(sql, events);
+      await addRecentProbes(sql, probes);
     });
     if (this.#affectsAlerts) this.#announce();
     this.#affectsAlerts = false;

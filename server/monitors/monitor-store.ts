@@ -7,6 +7,7 @@ import type { Heartbeat } from '@/common/monitoring/monitor-state';
 import type { MonitorStatus } from '@/common/monitoring/monitor-view';
 import type { Sql } from '@/server/db/database';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
+import { appendedProbesSql } from './recent-probe-store';
 
 /** Roles are tracked like monitors, but their checks raise the alerts. */
 export const ROLE_PREFIX = 'role:';
@@ -169,6 +170,12 @@ export async function findCreationTimes(
   return new Map(rows.map(({ name, at }) => [name, at.getTime()]));
 }
 
+/** The heartbeat in `$2` and `$3` as a recent probe. A start from before a pause does not count. */
+const RECEIVED = `jsonb_build_array(jsonb_build_array(
+  round(extract(epoch FROM $2::timestamptz) * 1000), CASE WHEN $3 THEN 'critical' ELSE 'ok' END,
+  CASE WHEN extract(epoch FROM monitor."startedAt") * 1000 >= (monitor.status ->> 'activeMs')::numeric
+    THEN greatest(0, round(extract(epoch FROM $2::timestamptz - monitor."startedAt") * 1000)) END))`;
+
 /** @returns whether the previous heartbeat was a failure; undefined for an unknown token */
 export async function saveHeartbeat(
   sql: Sql,
@@ -179,7 +186,8 @@ export async function saveHeartbeat(
     `UPDATE "Monitor" monitor SET "pingAt" = $2, "pingFailed" = $3, "startedAt" = NULL,
        "failureMessage" = CASE WHEN $3 THEN $4 ELSE monitor."failureMessage" END,
        "failedAt" = CASE WHEN $3 THEN $2::timestamptz ELSE monitor."failedAt" END,
-       "failureRecorded" = monitor."failureRecorded" AND NOT $3
+       "failureRecorded" = monitor."failureRecorded" AND NOT $3,
+       "recentProbes" = ${appendedProbesSql(RECEIVED)}
      FROM "Monitor" previous WHERE monitor.token = $1 AND previous.name = monitor.name
      RETURNING previous."pingFailed"`,
     [token, new Date(atMs), isFailure, storable(message)],

@@ -77,9 +77,7 @@ export class PassiveMonitors {
     for (const monitor of monitors) {
       const failure = failures.get(monitor.name);
       if (failure !== undefined) await this.#holdFailure(monitor, failure);
-      const result = this.#resultOf(monitor, heartbeats.get(monitor.name));
-      if (result !== undefined)
-        this.#record(monitor, this.#withStart(monitor, result, starts.get(monitor.name)));
+      this.#evaluate(monitor, heartbeats.get(monitor.name), starts.get(monitor.name));
     }
   }
 
@@ -95,6 +93,22 @@ export class PassiveMonitors {
       if (awaitsAgents && role !== undefined && role.silent > 0) continue;
       this.#record({ name, definition: null }, roleResult(role));
     }
+  }
+
+  #evaluate(
+    monitor: DeployedMonitor,
+    heartbeat: Heartbeat | undefined,
+    startedMs: number | undefined,
+  ): void {
+    const plain = this.#resultOf(monitor, heartbeat);
+    if (plain === undefined) return;
+    const result = this.#withStart(monitor, plain, startedMs);
+    const before = this.#recorder.status(monitor.name);
+    this.#record(monitor, result);
+    // A reported failure became a recent probe when it arrived.
+    const isReported = heartbeat?.isFailure && heartbeat.atMs >= (before?.activeMs ?? Infinity);
+    if (result.state === 'critical' && before?.state !== 'critical' && !isReported)
+      this.#recorder.recordProbe(monitor.name, result);
   }
 
   #resultOf(

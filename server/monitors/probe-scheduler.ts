@@ -100,6 +100,7 @@ export class ProbeScheduler {
       policy,
       Math.round(clock.wallMs()),
     );
+    recorder.recordProbe(name, counted);
     const isUnsure = status.failingSinceMs !== null || status.state === 'unknown';
     // A slightly late start does not shift the following ones.
     const baseMs = dueMs > 0 && startedMs - dueMs < intervalMs / 2 ? dueMs : startedMs;

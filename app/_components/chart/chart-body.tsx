@@ -66,7 +66,10 @@ interface ChartBodyProps extends Omit<LinesProps, 'range'> {
 export function ChartBody({ range, asTable, cursor, ...rest }: ChartBodyProps) {
   const { spec, rows, span, collector } = rest;
   if (range === undefined) return <ChartPlaceholder {...rest} />;
-  if (rows.every(({ statistics }) => statistics.last === null)) {
+  const hasOutage = spec.outages?.some(
+    ({ startMs, endMs }) => startMs < span.toMs && (endMs ?? Infinity) > span.fromMs,
+  );
+  if (!hasOutage && rows.every(({ statistics }) => statistics.last === null)) {
     return <NoSamples collector={collector} />;
   }
   const { title, unit } = spec;
@@ -84,6 +87,12 @@ export function ChartBody({ range, asTable, cursor, ...rest }: ChartBodyProps) {
         <Lines {...rest} range={range} />
       )}
       <ChartLegend title={title} rows={rows} unit={unit} cursor={cursor} />
+      {hasOutage && !asTable && (
+        <p className="flex h-6 items-center gap-2 text-small text-ink-2">
+          <span aria-hidden className="h-3 w-5 bg-critical/25" />
+          Outage
+        </p>
+      )}
     </div>
   );
 }
@@ -120,6 +129,7 @@ const Lines = memo(function Lines(props: LinesProps) {
       span={span}
       stacked={stacked}
       marks={marks}
+      outages={spec.outages}
       events={events}
       unit={spec.unit}
       valueMax={spec.valueMax}

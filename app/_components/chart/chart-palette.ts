@@ -9,6 +9,7 @@ export interface ChartPalette {
   readonly axis: string;
   readonly cursor: string;
   readonly surface: string;
+  readonly critical: string;
   readonly font: string;
 }
 
@@ -25,6 +26,7 @@ export function chartPalette(): ChartPalette {
     axis: colour('ink-3'),
     cursor: colour('ink-3'),
     surface: colour('surface'),
+    critical: colour('critical'),
     font: `11px ${getComputedStyle(document.body).fontFamily}`,
   };
 }

@@ -1,9 +1,10 @@
 'use client';
 import uPlot from 'uplot';
+import type { ChartOutage } from './chart-series';
 import 'uplot/dist/uPlot.min.css';
 import { type RefObject, useEffect, useRef } from 'react';
 import type { Unit } from '@/common/base/metric';
-import { chartPalette, useShownTheme } from './chart-palette';
+import { chartPalette, tinted, useShownTheme } from './chart-palette';
 import { type PlotEvents, plotOptions } from './plot-options';
 import { drawRibbon } from './plot-ribbon';
 import type { Plot } from './prepare-plot';
@@ -36,6 +37,25 @@ function hatch(chart: uPlot, fromMs: number | undefined, colour: string): void {
   ctx.restore();
 }
 
+/** Keeps a short outage visible in a long range. */
+const OUTAGE_PX_MIN = 2;
+
+function shade(chart: uPlot, outages: Drawing['outages'], colour: string): void {
+  const { ctx, bbox } = chart;
+  ctx.save();
+  ctx.beginPath();
+  ctx.rect(bbox.left, bbox.top, bbox.width, bbox.height);
+  ctx.clip();
+  ctx.fillStyle = tinted(colour, 0.22);
+  const xOf = (atMs: number) => chart.valToPos(atMs, 'x', true);
+  for (const { startMs, endMs } of outages ?? []) {
+    const right = endMs === null ? bbox.left + bbox.width : xOf(endMs);
+    const width = Math.max(right - xOf(startMs), OUTAGE_PX_MIN * devicePixelRatio);
+    ctx.fillRect(xOf(startMs), bbox.top, width, bbox.height);
+  }
+  ctx.restore();
+}
+
 interface Drawing {
   readonly plot: Plot;
   readonly span: TimeSpan;
@@ -43,6 +63,7 @@ interface Drawing {
   readonly partialFromMs: number | undefined;
   /** Change markers. */
   readonly marks: readonly ChangeMark[];
+  readonly outages: readonly ChartOutage[] | undefined;
 }
 
 export interface ChartPlotProps extends Drawing {
@@ -64,18 +85,19 @@ export function ChartPlot(props: ChartPlotProps) {
 }
 
 function Canvas({ unit, valueMax, stacked, events, ...drawing }: ChartPlotProps) {
-  const { plot, span, partialFromMs, marks } = drawing;
+  const { plot, span, partialFromMs, marks, outages } = drawing;
   const frame = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot | undefined>(undefined);
   const latest = useRef<Drawing & { readonly events: PlotEvents }>({ ...drawing, events });
 
   useEffect(() => {
-    latest.current = { plot, span, partialFromMs, marks, events };
+    latest.current = { plot, span, partialFromMs, marks, outages, events };
   });
 
   useEffect(() => {
-    if (chart.current !== undefined) draw(chart.current, { plot, span, partialFromMs, marks });
-  }, [plot, span, partialFromMs, marks]);
+    if (chart.current !== undefined)
+      draw(chart.current, { plot, span, partialFromMs, marks, outages });
+  }, [plot, span, partialFromMs, marks, outages]);
 
   useEffect(() => {
     const element = frame.current;
@@ -87,6 +109,7 @@ function Canvas({ unit, valueMax, stacked, events, ...drawing }: ChartPlotProps)
     options.hooks = {
       ...options.hooks,
       drawClear: [
+        (drawn) => shade(drawn, latest.current.outages, palette.critical),
         (drawn) => hatch(drawn, latest.current.partialFromMs, palette.grid),
         (drawn) => drawRibbon(drawn, latest.current.marks, palette),
       ],

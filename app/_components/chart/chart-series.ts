@@ -23,6 +23,12 @@ export interface ChartSeries {
   readonly offScale?: boolean;
 }
 
+export interface ChartOutage {
+  readonly startMs: number;
+  /** Null while it lasts. */
+  readonly endMs: number | null;
+}
+
 /** Converts query results to chart series. */
 export interface ChartDisplay {
   readonly title: string;
@@ -35,6 +41,8 @@ export interface ChartDisplay {
   readonly hidesCreateAlert?: boolean;
   /** Why the data is approximate or incomplete. */
   readonly warnings?: readonly string[];
+  /** Shaded behind the lines. */
+  readonly outages?: readonly ChartOutage[];
   prepare(range: Range): readonly ChartSeries[];
 }
 

@@ -50,20 +50,21 @@ export function HeartbeatBar({ spans, lastReportMs }: HeartbeatBarProps) {
 }
 
 /** Height also encodes the state, so the bar does not rely on colour. */
-const LOOKS: Readonly<Record<CheckState, { readonly height: number; readonly className: string }>> =
-  {
-    ok: { height: 9, className: 'fill-ok/70' },
-    warning: { height: 14, className: 'fill-warning-bar' },
-    critical: { height: 20, className: 'fill-critical' },
-    unknown: { height: 12, className: 'fill-unknown' },
-    stale: { height: 6, className: 'fill-stale' },
-    pending: { height: 4, className: 'fill-pending/60' },
-  };
+export const STATE_BARS: Readonly<
+  Record<CheckState, { readonly height: number; readonly className: string }>
+> = {
+  ok: { height: 9, className: 'fill-ok/70' },
+  warning: { height: 14, className: 'fill-warning-bar' },
+  critical: { height: 20, className: 'fill-critical' },
+  unknown: { height: 12, className: 'fill-unknown' },
+  stale: { height: 6, className: 'fill-stale' },
+  pending: { height: 4, className: 'fill-pending/60' },
+};
 const NOBODY_KNOWS = { height: 2, className: 'fill-line-strong' };
 
 /** One element per run of ticks, since a page can have a hundred bars. */
 function TickMarks({ run }: { readonly run: TickRun }) {
-  const { height, className } = run.state === null ? NOBODY_KNOWS : LOOKS[run.state];
+  const { height, className } = run.state === null ? NOBODY_KNOWS : STATE_BARS[run.state];
   const word = run.state === null ? 'unknown' : HEALTH_STATES[run.state].word;
   const marks = Array.from({ length: run.ticks }, (_, index) => {
     return `M${(run.first + index) * 4} ${20 - height}h3v${height}h-3z`;

@@ -7,6 +7,7 @@ import { createHeartbeatHandler } from '@/server/api/http/heartbeat-handler';
 import { MonitorJob } from '@/server/monitors/monitor-job';
 import { createMonitorService } from '@/server/monitors/monitor-service';
 import { findMonitorSpans, findMonitors } from '@/server/monitors/monitor-store';
+import { findRecentProbes } from '@/server/monitors/recent-probe-store';
 import { HELD } from '@/server/platform/jobs/claims';
 import { smallServer } from '../../support/small-server';
 import { quietLog } from '../../support/test-database';
@@ -76,6 +77,56 @@ test.each(['/256', '/1603', '/-1', '/3221225477', '/0xC0000005', '/FAIL', '/Fals
     expect(await states()).toEqual(['pending', 'critical']);
   },
 );
+
+const recent = async () => (await findRecentProbes(rig.database, ['job'])).get('job') ?? [];
+
+test('each heartbeat is one recent probe, and waiting or running is none', async () => {
+  await report('/log', '/start');
+  await pass(70);
+  expect(await recent()).toEqual([]);
+  await report('', '', '/fail', '/0');
+  await pass(70);
+  expect((await recent()).map(({ state, latencyMs }) => [state, latencyMs])).toEqual([
+    ['ok', expect.closeTo(70_010, -4)],
+    ['ok', null],
+    ['critical', null],
+    ['ok', null],
+  ]);
+});
+
+test('a missed heartbeat is one failed probe, also across a restart', async () => {
+  await report('');
+  rig.clock.freeze(2 * 86_400_000);
+  await pass(70);
+  await restart();
+  await pass(10);
+  expect((await recent()).map(({ state }) => state)).toEqual(['ok', 'critical']);
+});
+
+test('only the latest 50 probes are stored', async () => {
+  await report('/fail', ...Array<string>(50).fill(''));
+  expect((await recent()).map(({ state }) => state)).toEqual(Array(50).fill('ok'));
+});
+
+test('a probe is stored with its own result before retries confirm it', async () => {
+  await job.stop();
+  const probed = monitorDefinition.parse({ type: 'tcp', target: 'db:5432', attempts: 3 });
+  const results = [
+    { state: 'critical', latencyMs: null },
+    { state: 'unknown', latencyMs: null },
+    { state: 'ok', latencyMs: 12.5 },
+  ];
+  const queue = [...results];
+  job = new MonitorJob({
+    ...(deps() as object),
+    deployed: { list: async () => [{ name: 'job', sha256: '', definition: probed, error: '' }] },
+    received: { takeFrom: async () => undefined },
+    probe: async () => ({ output: '', nodes: [], ...queue.shift() }),
+  } as never);
+  await pass(35);
+  expect(await recent()).toMatchObject(results);
+  expect(await states()).toEqual(['pending', 'ok']);
+});
 
 test('each failure is in the history, and a retried request counts once', async () => {
   await report('/1', '/1', '/0', '/fail', '');

@@ -1,7 +1,7 @@
 'use client';
 
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { type ReactElement, useRef } from 'react';
+import { type ReactElement, useMemo, useRef } from 'react';
 import { ChartFigure } from '@/app/_components/chart/chart-figure';
 import type { ChartDisplay, Values } from '@/app/_components/chart/chart-series';
 import { TimeControls } from '@/app/_components/chart/time-controls';
@@ -44,6 +44,7 @@ export function LatencyChart({
   interval: string;
 }): ReactElement {
   const downSinceMs = outages.find(({ endMs }) => endMs === null)?.startMs;
+  const spec = useMemo(() => ({ ...SPEC, outages }), [outages]);
   const frame = useRef<HTMLElement>(null);
   const intervalMs = parseConfiguredDuration(interval) ?? 60_000;
   // The default range reaches back to before an ongoing outage.
@@ -71,7 +72,7 @@ export function LatencyChart({
         intervalMs={intervalMs}
         time={time}
         onTime={onTime}
-        spec={SPEC}
+        spec={spec}
         changes={NO_CHANGES}
         range={data}
         error={error === null ? undefined : new Error(error.message)}

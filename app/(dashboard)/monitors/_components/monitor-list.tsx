@@ -8,6 +8,7 @@ import { Button } from '@/app/_components/ui/button';
 import { Chip } from '@/app/_components/ui/chip';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
+import { FilterBar } from '@/app/_components/ui/filter-bar';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Pagination } from '@/app/_components/ui/pagination';
 import { QueryField } from '@/app/_components/ui/query-field';
@@ -52,23 +53,33 @@ export function MonitorList({ first }: { readonly first: MonitorPage }): ReactEl
   const filter = (change: Partial<ListQuery>): void => void setQuery({ page: 0, ...change });
   const selected = data.names.filter((name) => ticked.has(name));
   const hasNone = data.names.length === 0 && [query.query, query.tag, query.label].join('') === '';
+  // On phones they follow the list, which leaves the first screen to the monitors.
+  const secondaryActions = (
+    <>
+      <ReportLinks />
+      {mayEdit && (
+        <Button icon={ListPlus} onClick={() => void setAdd('many')}>
+          Import
+        </Button>
+      )}
+    </>
+  );
   return (
     <>
       <PageHeader
         title="Monitors"
-        note="Websites, ports, certificates, DNS, ping and cron jobs."
+        note={
+          <span className="max-sm:hidden">
+            Websites, ports, certificates, DNS, ping and cron jobs.
+          </span>
+        }
         actions={
           <>
-            <ReportLinks />
+            <div className="contents max-sm:hidden">{secondaryActions}</div>
             {mayEdit && (
-              <>
-                <Button icon={ListPlus} onClick={() => void setAdd('many')}>
-                  Import
-                </Button>
-                <Button variant="primary" icon={Plus} onClick={() => void setAdd('http')}>
-                  Add monitor
-                </Button>
-              </>
+              <Button variant="primary" icon={Plus} onClick={() => void setAdd('http')}>
+                Add monitor
+              </Button>
             )}
           </>
         }
@@ -96,6 +107,7 @@ export function MonitorList({ first }: { readonly first: MonitorPage }): ReactEl
         pages={Math.ceil(data.names.length / MONITORS_PER_PAGE)}
         onPage={(page) => filter({ page })}
       />
+      <div className="flex flex-wrap gap-2 sm:hidden">{secondaryActions}</div>
       {selected.length > 0 && (
         <SelectionActions names={selected} onClear={() => setTicked(new Set())} />
       )}
@@ -132,13 +144,17 @@ function Filters({ page: { labels, tags }, query, onChange }: FiltersProps): Rea
     label: value || 'All',
   }));
   return (
-    <div className="flex flex-wrap items-center gap-2">
-      <QueryField
-        label="Filter monitors"
-        placeholder="Name, target or tag"
-        value={query.query}
-        onChange={(text) => onChange({ query: text })}
-      />
+    <FilterBar
+      isActive={query.label !== null || query.tag !== ''}
+      query={
+        <QueryField
+          label="Filter monitors"
+          placeholder="Name, target or tag"
+          value={query.query}
+          onChange={(text) => onChange({ query: text })}
+        />
+      }
+    >
       {MONITOR_LABELS.filter((label) => label in labels || label === query.label).map((label) => (
         <Chip
           key={label}
@@ -158,6 +174,6 @@ function Filters({ page: { labels, tags }, query, onChange }: FiltersProps): Rea
           onChange={(tag) => onChange({ tag })}
         />
       )}
-    </div>
+    </FilterBar>
   );
 }

@@ -7,9 +7,12 @@ import { shownMonitorState } from '@/common/monitoring/shown-monitor-state';
 
 const WORDS: Readonly<Partial<Record<CheckState, string>>> = { ok: 'Up', critical: 'Down' };
 
-function StateLabel({ state }: { state: CheckState }) {
-  const { kind, word } = HEALTH_STATES[state];
-  return <Status kind={kind} word={WORDS[state] ?? word} />;
+export function stateWord(state: CheckState): string {
+  return WORDS[state] ?? HEALTH_STATES[state].word;
+}
+
+export function StateLabel({ state }: { state: CheckState }) {
+  return <Status kind={HEALTH_STATES[state].kind} word={stateWord(state)} />;
 }
 
 export function MonitorState({ monitor }: { monitor: MonitorRow }) {

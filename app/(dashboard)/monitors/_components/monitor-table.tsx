@@ -3,7 +3,6 @@
 import Link from 'next/link';
 import type { ReactElement } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
-import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useMayEdit } from '@/app/_lib/role';
 import { formatMs, formatPlural, NOT_KNOWN } from '@/common/base/format';
@@ -11,6 +10,7 @@ import { availablePercent, percentText } from '@/common/monitoring/availability'
 import type { MonitorPage, MonitorRow } from '@/common/monitoring/monitor-view';
 import { targetText } from './monitor-form';
 import { MonitorState } from './monitor-status';
+import { ProbeBar } from './probe-bar';
 
 interface MonitorTableProps {
   readonly page: MonitorPage;
@@ -19,7 +19,7 @@ interface MonitorTableProps {
   readonly onTag: (tag: string) => void;
 }
 
-const WIDE_ONLY = 'max-lg:hidden';
+const WIDE_ONLY = 'max-xl:hidden';
 
 export function MonitorTable({ page: { rows, names }, ...rest }: MonitorTableProps): ReactElement {
   const { selected, onSelect } = rest;
@@ -31,7 +31,7 @@ export function MonitorTable({ page: { rows, names }, ...rest }: MonitorTablePro
     >
       <thead>
         <tr>
-          <Th className="w-3/5 lg:w-1/3">
+          <Th className="w-3/5 sm:w-1/3">
             <span className="flex items-center gap-3">
               <Tick
                 label={`Select all ${formatPlural(names.length, 'monitor')}`}
@@ -42,7 +42,7 @@ export function MonitorTable({ page: { rows, names }, ...rest }: MonitorTablePro
             </span>
           </Th>
           <Th>Status</Th>
-          <Th className="w-64 max-xl:hidden">Last 24 h</Th>
+          <Th className="w-52 max-sm:hidden xl:w-64">Recent probes</Th>
           <Th numeric className={`${WIDE_ONLY} w-32`}>
             Uptime, 30 days
           </Th>
@@ -66,7 +66,7 @@ function MonitorLine({
   onSelect,
   onTag,
 }: Omit<MonitorTableProps, 'page'> & { monitor: MonitorRow }): ReactElement {
-  const { name, title, definition, status, spans, availability } = monitor;
+  const { name, title, definition, status, availability } = monitor;
   const month = availability.find(({ days }) => days === 30);
   const uptime = month === undefined ? null : availablePercent(month);
   return (
@@ -104,6 +104,7 @@ function MonitorLine({
             <span className="block truncate text-small text-ink-3">{targetText(definition)}</span>
           </div>
         </div>
+        <ProbeBar monitor={monitor} className="h-6 py-0.5 sm:hidden" />
       </RowTh>
       <Td>
         <MonitorState monitor={monitor} />
@@ -113,8 +114,8 @@ function MonitorLine({
           </span>
         )}
       </Td>
-      <Td className="max-xl:hidden">
-        <HeartbeatBar spans={spans} lastReportMs={Number.POSITIVE_INFINITY} />
+      <Td className="max-sm:hidden">
+        <ProbeBar monitor={monitor} className="h-6" />
       </Td>
       <Td numeric className={WIDE_ONLY}>
         {uptime === null ? NOT_KNOWN : percentText(uptime)}

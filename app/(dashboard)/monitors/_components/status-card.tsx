@@ -8,21 +8,23 @@ import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { ExactTime } from '@/app/_components/ui/exact-time';
 import { FormError } from '@/app/_components/ui/form-error';
-import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { WarningList } from '@/app/_components/ui/warning-list';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { checkOf } from '@/common/alerting/problem-sources';
+import { formatPlural } from '@/common/base/format';
 import type { MonitorDetail } from '@/common/monitoring/monitor-view';
 import { MonitorState, ProbeResults } from './monitor-status';
+import { ProbeBar } from './probe-bar';
 import { usePolling } from './use-polling';
 
 const LINK = 'text-accent underline';
 
 /** The current result, with the alert and silences that concern the monitor. */
 export function StatusCard({ monitor }: { monitor: MonitorDetail }): ReactElement {
-  const { name, definition, status, spans, silences } = monitor;
+  const { name, definition, status, silences } = monitor;
+  const [oldest] = monitor.recentProbes;
   const trpc = useTRPC();
   const test = useMutation(trpc.monitors.test.mutationOptions());
   const { data: alerts } = useQuery(
@@ -53,10 +55,14 @@ export function StatusCard({ monitor }: { monitor: MonitorDetail }): ReactElemen
       }
     >
       <div className="flex flex-col items-start gap-2 [overflow-wrap:anywhere]">
-        <div className="flex w-full flex-wrap items-center gap-x-4 gap-y-2">
-          <MonitorState monitor={monitor} />
-          <HeartbeatBar spans={spans} lastReportMs={Number.POSITIVE_INFINITY} />
-        </div>
+        <MonitorState monitor={monitor} />
+        <ProbeBar monitor={monitor} className="h-8" />
+        {oldest !== undefined && (
+          <p className="self-end text-small text-ink-3">
+            {formatPlural(monitor.recentProbes.length, 'result')} since{' '}
+            <RelativeTime atMs={oldest.atMs} />
+          </p>
+        )}
         {monitor.unreachableBehind !== undefined && (
           <p>Behind {monitor.unreachableBehind}, whose alert covers this monitor.</p>
         )}

@@ -44,6 +44,16 @@ export function PackView({ detail, checks, ...server }: PackViewProps) {
         trail={[{ href: '/packs', label: 'Packs' }]}
         note={summary === '' ? 'Reported by nodes, but not active on any' : summary}
       />
+      {name === 'http' && (
+        <p className="rounded-lg border border-line bg-surface p-4">
+          To watch a website or API, use{' '}
+          <Link href="/monitors" prefetch={false} className="text-accent underline">
+            Monitors
+          </Link>
+          , which record uptime and outages. This pack probes URLs from every node on which it is
+          configured.
+        </p>
+      )}
       <PackErrorList faults={faults} />
       {forms.length > 0 && <PackVariants forms={mergeVariants(forms)} />}
       <PackLevels name={name} {...server} />

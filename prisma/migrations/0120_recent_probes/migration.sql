@@ -1,0 +1,2 @@
+ALTER TABLE "Monitor" ADD COLUMN "recentProbes" JSONB NOT NULL DEFAULT '[]';
+ALTER TABLE "RemovedMonitor" ADD COLUMN "recentProbes" JSONB NOT NULL DEFAULT '[]';
