@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ChartSeries, Values } from '@/app/_components/chart/chart-series';
+import { type ChartColour, withDashes } from '@/app/_components/chart/chart-series';
 import {
   axisLabel,
   axisRange,
@@ -151,4 +152,18 @@ describe('axes', () => {
     expect(timeLabel(noon, 60_000)).toBe('12:30');
     expect(timeLabel(new Date(2026, 10, 22).getTime(), 60_000)).toBe('22 Nov');
   });
+});
+
+test('32 series differ in colour or dash pattern, and the first eight are solid', () => {
+  const many = Array.from({ length: 32 }, (_, index) => ({
+    key: `${index}`,
+    label: '',
+    colour: ((index % 8) + 1) as ChartColour,
+    mean: [],
+    min: [],
+    max: [],
+  }));
+  const drawn = withDashes(many);
+  expect(new Set(drawn.map(({ colour, dash }) => `${colour} ${dash}`)).size).toBe(32);
+  expect(drawn.slice(0, 8)).toEqual(many.slice(0, 8));
 });

@@ -1,5 +1,5 @@
 'use client';
-import { memo, useMemo, useSyncExternalStore } from 'react';
+import { memo, useMemo, useState, useSyncExternalStore } from 'react';
 import type { CollectorView } from '@/common/fleet/node';
 import type { Range } from '@/common/metrics/range';
 import { Button } from '../ui/button';
@@ -29,7 +29,7 @@ function LazyPlot(props: ChartPlotProps) {
     () => Loaded,
     () => undefined,
   );
-  return Plot === undefined ? <Skeleton className="h-[190px]" /> : <Plot {...props} />;
+  return Plot === undefined ? <Skeleton className="h-60" /> : <Plot {...props} />;
 }
 
 async function load(): Promise<void> {
@@ -47,7 +47,7 @@ function subscribe(listener: () => void): () => void {
 
 function NotLoaded() {
   return (
-    <p className="flex h-[190px] items-center text-ink-2">
+    <p className="flex h-60 items-center text-ink-2">
       Failed to load the chart script. Reload the page or switch to the table view.
     </p>
   );
@@ -65,6 +65,9 @@ interface ChartBodyProps extends Omit<LinesProps, 'range'> {
 /** The plot, the table, or the reason that neither is available. */
 export function ChartBody({ range, asTable, cursor, ...rest }: ChartBodyProps) {
   const { spec, rows, span, collector } = rest;
+  const [onlyKey, setOnlyKey] = useState<string>();
+  const only = rows.find(({ series }) => series.key === onlyKey);
+  const drawn = useMemo(() => (only === undefined ? rows : [only]), [only, rows]);
   if (range === undefined) return <ChartPlaceholder {...rest} />;
   const hasOutage = spec.outages?.some(
     ({ startMs, endMs }) => startMs < span.toMs && (endMs ?? Infinity) > span.fromMs,
@@ -84,9 +87,16 @@ export function ChartBody({ range, asTable, cursor, ...rest }: ChartBodyProps) {
           buckets={bucketsIn(range, span)}
         />
       ) : (
-        <Lines {...rest} range={range} />
+        <Lines {...rest} range={range} rows={drawn} />
       )}
-      <ChartLegend title={title} rows={rows} unit={unit} cursor={cursor} />
+      <ChartLegend
+        title={title}
+        rows={rows}
+        unit={unit}
+        cursor={cursor}
+        onlyKey={only?.series.key}
+        onOnly={setOnlyKey}
+      />
       {hasOutage && !asTable && (
         <p className="flex h-6 items-center gap-2 text-small text-ink-2">
           <span aria-hidden className="h-3 w-5 bg-critical/25" />
@@ -152,7 +162,7 @@ function ChartPlaceholder({
   return (
     <div className="px-4 pb-4">
       {error === undefined ? (
-        <Skeleton className="h-[190px]" />
+        <Skeleton className="h-60" />
       ) : (
         <ErrorCard
           title={`Failed to load ${spec.title}`}
@@ -168,7 +178,7 @@ function ChartPlaceholder({
 function NoSamples({ collector }: { collector: CollectorView | undefined }) {
   const reason = collector?.state === 'ok' ? '' : collector?.reason;
   return (
-    <div className="flex min-h-[190px] flex-col justify-center px-4 pb-4 text-ink-2">
+    <div className="flex min-h-60 flex-col justify-center px-4 pb-4 text-ink-2">
       <p>No samples in this range.</p>
       {reason !== undefined && reason !== '' && (
         <p className="mt-1 text-small text-ink-3 [overflow-wrap:anywhere]">

@@ -144,7 +144,7 @@ const Figure = memo(function Figure(props: FigureProps) {
     <figure
       ref={frame}
       aria-labelledby={id}
-      className="group/chart relative flex min-w-0 flex-col rounded-lg border border-line bg-surface [contain-intrinsic-size:auto_300px] [content-visibility:auto]"
+      className="group/chart relative flex min-w-0 flex-col rounded-lg border border-line bg-surface [contain-intrinsic-size:auto_360px] [content-visibility:auto]"
     >
       <figcaption className="flex h-10 items-center gap-2 pr-1.5 pl-4">
         <h2 id={id} className="truncate font-medium">

@@ -10,41 +10,57 @@ interface ChartLegendProps {
   readonly unit: Unit;
   /** The hovered bucket, whose values replace the latest ones. */
   readonly cursor: number | undefined;
+  /** The key of the series that is drawn alone. */
+  readonly onlyKey: string | undefined;
+  readonly onOnly: (key: string | undefined) => void;
 }
 
-/** Series names and statistics. Values are as of the node's last report. */
-export function ChartLegend({ title, rows, unit, cursor }: ChartLegendProps) {
+/**
+ * Series names and statistics, as of the node's last report. A long legend scrolls, so that it is
+ * never taller than its plot.
+ */
+export function ChartLegend({ title, rows, unit, cursor, onlyKey, onOnly }: ChartLegendProps) {
   return (
-    <table className="w-full text-small">
-      <caption className="sr-only">{title}, values by series</caption>
-      <thead>
-        <tr className="text-ink-3">
-          <th scope="col" className="h-6 text-left font-normal">
-            <span className="sr-only">Series</span>
-          </th>
-          <HeadOf>{cursor === undefined ? 'last' : 'cursor'}</HeadOf>
-          <HeadOf>min</HeadOf>
-          <HeadOf>mean</HeadOf>
-          <HeadOf>max</HeadOf>
-        </tr>
-      </thead>
-      <tbody>
-        {rows.map(({ series, statistics: { last, min, mean, max } }) => (
-          <tr key={series.key} className="text-ink-2">
-            <th scope="row" className="h-5 max-w-0 w-full truncate pr-2 text-left font-normal">
-              <Swatch colour={series.colour} role={series.role} down={series.down} />
-              {series.label}
+    <div className="relative max-h-39 overflow-y-auto print:max-h-none">
+      <table className="w-full text-small">
+        <caption className="sr-only">{title}, values by series</caption>
+        <thead className="sticky top-0 z-[1] bg-surface">
+          <tr className="text-ink-3">
+            <th scope="col" className="h-6 text-left font-normal">
+              <span className="sr-only">Series</span>
             </th>
-            <td className="pl-3 text-right whitespace-nowrap text-ink">
-              {formatValue(cursor === undefined ? last : series.mean[cursor], unit)}
-            </td>
-            <NumberOf value={min} unit={unit} />
-            <NumberOf value={mean} unit={unit} />
-            <NumberOf value={max} unit={unit} />
+            <HeadOf>{cursor === undefined ? 'last' : 'cursor'}</HeadOf>
+            <HeadOf>min</HeadOf>
+            <HeadOf>mean</HeadOf>
+            <HeadOf>max</HeadOf>
           </tr>
-        ))}
-      </tbody>
-    </table>
+        </thead>
+        <tbody>
+          {rows.map(({ series, statistics: { last, min, mean, max } }) => (
+            <tr key={series.key} className="text-ink-2">
+              <th scope="row" className="w-full max-w-0 pr-2 text-left font-normal">
+                <button
+                  type="button"
+                  aria-pressed={series.key === onlyKey}
+                  title={series.key === onlyKey ? 'Show all series' : `Show only ${series.label}`}
+                  onClick={() => onOnly(series.key === onlyKey ? undefined : series.key)}
+                  className="flex h-6 w-full items-center gap-2 text-left -outline-offset-2 hover:text-ink aria-pressed:font-medium aria-pressed:text-ink print:flex!"
+                >
+                  <Swatch series={series} isHidden={(onlyKey ?? series.key) !== series.key} />
+                  <span className="truncate">{series.label}</span>
+                </button>
+              </th>
+              <td className="pl-3 text-right whitespace-nowrap text-ink">
+                {formatValue(cursor === undefined ? last : series.mean[cursor], unit)}
+              </td>
+              <NumberOf value={min} unit={unit} />
+              <NumberOf value={mean} unit={unit} />
+              <NumberOf value={max} unit={unit} />
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
   );
 }
 
@@ -63,35 +79,31 @@ function NumberOf({ value, unit }: { value: number | null; unit: Unit }) {
 }
 
 const COLOUR_CLASSES: Readonly<Record<ChartColour, string>> = {
-  1: 'bg-chart-1',
-  2: 'bg-chart-2',
-  3: 'bg-chart-3',
-  4: 'bg-chart-4',
-  5: 'bg-chart-5',
-  6: 'bg-chart-6',
-  7: 'bg-chart-7',
-  8: 'bg-chart-8',
+  1: 'stroke-chart-1',
+  2: 'stroke-chart-2',
+  3: 'stroke-chart-3',
+  4: 'stroke-chart-4',
+  5: 'stroke-chart-5',
+  6: 'stroke-chart-6',
+  7: 'stroke-chart-7',
+  8: 'stroke-chart-8',
 };
 
-const DASHED = '[mask-image:linear-gradient(90deg,#000_40%,transparent_40%_60%,#000_60%)]';
-
-interface SwatchProps {
-  readonly colour: ChartColour;
-  readonly role: ChartSeries['role'];
-  readonly down: boolean | undefined;
-}
-
-/** Matches the line style: thick, dashed or thin. */
-function Swatch({ colour, role, down = false }: SwatchProps) {
+/** Matches the line: its colour, dashes and weight. */
+function Swatch({ series, isHidden }: { series: ChartSeries; isHidden: boolean }) {
+  const { colour, role, down, dash = down ? [4, 2] : undefined } = series;
   return (
-    <span
+    <svg
       aria-hidden
-      className={cx(
-        'mr-2 inline-block w-2.5 align-middle',
-        down ? DASHED : 'rounded-full',
-        role === undefined ? 'h-[3px]' : 'h-px opacity-80',
-        COLOUR_CLASSES[colour],
-      )}
-    />
+      viewBox="0 0 22 4"
+      className={cx('h-1 w-5.5 shrink-0', isHidden && 'opacity-25')}
+    >
+      <path
+        d="M0 2h22"
+        strokeWidth={role === undefined ? 3 : 1}
+        strokeDasharray={dash?.join(' ')}
+        className={COLOUR_CLASSES[colour]}
+      />
+    </svg>
   );
 }

@@ -73,13 +73,15 @@ export interface ChartPlotProps extends Drawing {
   readonly events: PlotEvents;
 }
 
-const HEIGHT = 190;
+const HEIGHT = 240;
 
 /** A time series canvas. Pointer, drag and double-click go to `events`. */
 export function ChartPlot(props: ChartPlotProps) {
   // The canvas is reused for new data as long as its structure is unchanged.
   const theme = useShownTheme();
-  const lines = props.plot.lines.map((line) => `${line.colour}${line.style}${line.offScale}`);
+  const lines = props.plot.lines.map(
+    (line) => `${line.colour}${line.style}${line.dash}${line.offScale}`,
+  );
   const bands = props.plot.bands.map(({ upper, lower }) => `${upper}-${lower}`);
   return <Canvas key={[theme, ...lines, ...bands].join()} {...props} />;
 }
@@ -131,7 +133,7 @@ function Canvas({ unit, valueMax, stacked, events, ...drawing }: ChartPlotProps)
     };
   }, [unit, valueMax, stacked]);
 
-  return <div ref={frame} className="h-[190px] w-full min-w-0 cursor-crosshair overflow-hidden" />;
+  return <div ref={frame} className="h-60 w-full min-w-0 cursor-crosshair overflow-hidden" />;
 }
 
 /** Forwards to the latest handlers, because the canvas outlives a render. */

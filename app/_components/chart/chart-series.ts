@@ -21,6 +21,8 @@ export interface ChartSeries {
   readonly down?: boolean;
   /** Excluded from axis scaling. */
   readonly offScale?: boolean;
+  /** Lengths of dashes and gaps in pixels. Set by `withDashes`. */
+  readonly dash?: readonly number[];
 }
 
 export interface ChartOutage {
@@ -54,6 +56,21 @@ export interface ChartSpec extends ChartDisplay {
   readonly select: readonly SeriesSelector[];
   /** For optional features: whether the node's series show that the chart applies. */
   isThere?(rows: readonly SeriesRow[]): boolean;
+}
+
+const DASHES = [[], [9, 4], [2, 3], [9, 3, 2, 3]] as const;
+
+/** Gives each reuse of a colour another dash pattern, which makes 32 distinct lines. */
+export function withDashes(series: readonly ChartSeries[]): ChartSeries[] {
+  const uses = new Map<string, number>();
+  return series.map((one) => {
+    if (one.role !== undefined) return one;
+    const look = `${one.colour} ${one.down === true}`;
+    const earlier = uses.get(look) ?? 0;
+    uses.set(look, earlier + 1);
+    const dash = DASHES[earlier % DASHES.length] ?? [];
+    return dash.length === 0 ? one : { ...one, dash };
+  });
 }
 
 /** The first series of a metric, with the labels given. */

@@ -20,7 +20,7 @@ export function ChartTable({ title, range, rows, unit, buckets }: ChartTableProp
     rows.some(({ series }) => (series.mean[index] ?? null) !== null),
   );
   return (
-    <ScrollArea label={`${title} as a table`} className="h-[190px] overflow-auto">
+    <ScrollArea label={`${title} as a table`} className="h-60 overflow-auto">
       <table className="w-full text-small">
         <caption className="sr-only">
           {title}, {range.stepMs / 1_000}-second averages, newest first

@@ -126,6 +126,7 @@ function seriesOf(line: PlotLine, fill: number | undefined, look: PlotDisplay): 
       filter: alone,
     },
     ...STYLES[line.style](colour),
+    ...(line.dash && { dash: line.dash.map((length) => length * devicePixelRatio) }),
     ...(fill === undefined ? {} : { fill: tinted(colour, fill), fillTo: 0 }),
   };
 }

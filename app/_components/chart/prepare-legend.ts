@@ -1,7 +1,7 @@
 import { formatValue } from '@/common/base/format';
 import type { Unit } from '@/common/base/metric';
 import type { Range } from '@/common/metrics/range';
-import type { ChartSeries } from './chart-series';
+import { type ChartSeries, withDashes } from './chart-series';
 import type { TimeSpan } from './time-range';
 
 /** Statistics for the visible range; null without data. */
@@ -23,7 +23,7 @@ export function legendRows(
   span: TimeSpan,
 ): readonly LegendRow[] {
   const buckets = bucketsIn(range, span);
-  return series.map((one) => ({ series: one, statistics: statisticsOf(one, buckets) }));
+  return withDashes(series).map((one) => ({ series: one, statistics: statisticsOf(one, buckets) }));
 }
 
 /** The bucket containing a time; undefined if out of range. */

@@ -9,6 +9,8 @@ export interface PlotLine {
   /** A band's `edge` is not stroked. */
   readonly style: 'line' | 'down' | 'edge' | 'peak' | 'reference';
   readonly offScale: boolean;
+  /** Replaces the style's dash pattern. */
+  readonly dash?: readonly number[];
   readonly values: Column;
 }
 
@@ -109,7 +111,8 @@ function styleOf({ role, down = false }: ChartSeries): PlotLine['style'] {
 }
 
 function lineOf(series: ChartSeries, values: Column, style: PlotLine['style']): PlotLine {
-  return { colour: series.colour, style, offScale: series.offScale === true, values };
+  const { colour, dash, offScale = false } = series;
+  return { colour, style, offScale, values, ...(dash && { dash }) };
 }
 
 function signed({ down = false }: ChartSeries, values: Values): Values {
