@@ -1,12 +1,13 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
+import { DialogFooter } from '@/app/_components/ui/dialog';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { handleReauth } from '@/app/_lib/reauth';
 import { signOut } from '@/app/_lib/sign-out';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { Button } from '../ui/button';
 import { Dialog } from '../ui/dialog';
-import { FormError } from '../ui/form-error';
 import { PasswordField } from '../ui/password-field';
 import { TextField } from '../ui/text-field';
 import { HiddenUsername } from './hidden-username';
@@ -40,10 +41,12 @@ export function ReauthDialog() {
 
   return (
     <Dialog title="Confirm your identity" onClose={refuse} className="sm:max-w-sm">
-      <form
+      <DialogForm
         method="post"
         onSubmit={(event) => void submit(event)}
-        className="flex flex-col gap-4 p-4"
+        does="Confirm"
+        saving={{ isPending: busy, error: error === undefined ? null : { message: error } }}
+        onCancel={refuse}
       >
         <p className="text-ink-2">
           Sensitive actions require confirmation, which is valid for five minutes. Your action
@@ -61,16 +64,7 @@ export function ReauthDialog() {
             required
           />
         )}
-        <FormError>{error}</FormError>
-        <div className="flex justify-end gap-2">
-          <Button variant="quiet" onClick={refuse}>
-            Cancel
-          </Button>
-          <Button type="submit" variant="primary" busy={busy}>
-            Confirm
-          </Button>
-        </div>
-      </form>
+      </DialogForm>
     </Dialog>
   );
 }
@@ -86,14 +80,14 @@ function NoPassword({ onClose }: { onClose: () => void }) {
           Sensitive actions require a recent sign-in. Your account has no password, so sign out,
           sign in again and retry within five minutes.
         </p>
-        <div className="flex justify-end gap-2">
+        <DialogFooter>
           <Button variant="quiet" onClick={onClose}>
             Cancel
           </Button>
           <Button variant="primary" onClick={() => void signOut()}>
             Sign out
           </Button>
-        </div>
+        </DialogFooter>
       </div>
     </Dialog>
   );

@@ -1,8 +1,8 @@
 'use client';
 import { type FormEvent, useState } from 'react';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { localText, readLocalTime, zoneName } from '@/app/_lib/local-time';
 import { shownNowMs } from '@/app/_lib/now';
-import { Button } from '../ui/button';
 import { Dialog } from '../ui/dialog';
 import { TextField } from '../ui/text-field';
 import { parseTimeRange, spanOf, type TimeRange } from './time-range';
@@ -36,7 +36,13 @@ export function TimeDialog({ time, onTime, onClose }: TimeDialogProps) {
 
   return (
     <Dialog title="Time range" onClose={onClose} className="sm:max-w-lg">
-      <form onSubmit={submit} className="flex flex-col gap-4 p-4">
+      <DialogForm
+        onSubmit={submit}
+        does="Show"
+        saving={{ isPending: false, error: null }}
+        note={`Times are in ${zoneName()}.`}
+        onCancel={onClose}
+      >
         <div className="grid gap-4 sm:grid-cols-2">
           <TextField
             label="From"
@@ -58,13 +64,7 @@ export function TimeDialog({ time, onTime, onClose }: TimeDialogProps) {
             error={error}
           />
         </div>
-        <div className="flex items-center gap-3">
-          <p className="text-small text-ink-3">Times are in {zoneName()}.</p>
-          <Button type="submit" variant="primary" className="ml-auto">
-            Show
-          </Button>
-        </div>
-      </form>
+      </DialogForm>
     </Dialog>
   );
 }

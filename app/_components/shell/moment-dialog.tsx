@@ -1,5 +1,6 @@
 'use client';
 import { type FormEvent, useState } from 'react';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { localText, readLocalTime, zoneName } from '@/app/_lib/local-time';
 import { shownNowMs } from '@/app/_lib/now';
 import { HOUR_MS } from '@/common/base/duration';
@@ -33,7 +34,13 @@ export function MomentDialog({ onMoment, onClose }: MomentDialogProps) {
 
   return (
     <Dialog title="View a past snapshot" onClose={onClose} className="sm:max-w-md">
-      <form onSubmit={submit} className="flex flex-col gap-4 p-4">
+      <DialogForm
+        onSubmit={submit}
+        does="Show"
+        saving={{ isPending: false, error: null }}
+        note={`Times are in ${zoneName()}.`}
+        onCancel={onClose}
+      >
         <div className="flex flex-wrap gap-2">
           {OFFERED.map(({ label, agoMs }) => (
             <Button key={label} onClick={() => onMoment(Math.round(shownNowMs() - agoMs))}>
@@ -51,13 +58,7 @@ export function MomentDialog({ onMoment, onClose }: MomentDialogProps) {
           onChange={(event) => setText(event.target.value)}
           error={error}
         />
-        <div className="flex items-center gap-3">
-          <p className="text-small text-ink-3">Times are in {zoneName()}.</p>
-          <Button type="submit" variant="primary" className="ml-auto">
-            Show
-          </Button>
-        </div>
-      </form>
+      </DialogForm>
     </Dialog>
   );
 }

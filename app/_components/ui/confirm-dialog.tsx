@@ -1,8 +1,7 @@
 'use client';
 import { type FormEvent, type ReactNode, useState } from 'react';
-import { Button } from './button';
 import { Dialog } from './dialog';
-import { FormError } from './form-error';
+import { DialogForm } from './dialog-form';
 import { TextField } from './text-field';
 
 interface ConfirmDialogProps {
@@ -44,7 +43,14 @@ export function ConfirmDialog({
 
   return (
     <Dialog title={title} onClose={onClose}>
-      <form onSubmit={submit} className="flex flex-col gap-4 p-4">
+      <DialogForm
+        onSubmit={submit}
+        does={does}
+        saving={{ isPending: busy, error: error === undefined ? null : { message: error } }}
+        disabled={!ready}
+        isDangerous={!harmless}
+        onCancel={onClose}
+      >
         <div className="flex flex-col gap-2 text-ink-2 [overflow-wrap:anywhere]">{children}</div>
         {typedName !== undefined && (
           <TextField
@@ -60,21 +66,7 @@ export function ConfirmDialog({
             }
           />
         )}
-        <FormError>{error}</FormError>
-        <div className="flex flex-wrap justify-end gap-2">
-          <Button variant="quiet" onClick={onClose}>
-            Cancel
-          </Button>
-          <Button
-            type="submit"
-            variant={harmless ? 'primary' : 'danger'}
-            busy={busy}
-            disabled={!ready}
-          >
-            {does}
-          </Button>
-        </div>
-      </form>
+      </DialogForm>
     </Dialog>
   );
 }

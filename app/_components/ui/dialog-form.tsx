@@ -1,5 +1,6 @@
 import type { ComponentProps, ReactNode } from 'react';
 import { Button } from './button';
+import { DialogFooter } from './dialog';
 import { FormError } from './form-error';
 
 interface DialogFormProps extends Omit<ComponentProps<'form'>, 'className'> {
@@ -11,6 +12,8 @@ interface DialogFormProps extends Omit<ComponentProps<'form'>, 'className'> {
     readonly error: { readonly message: string } | null;
   };
   readonly disabled?: boolean;
+  /** An irreversible action: the button is red. */
+  readonly isDangerous?: boolean;
   /** Shown before the buttons, to explain why they are disabled. */
   readonly note?: ReactNode;
   readonly onCancel: () => void;
@@ -21,6 +24,7 @@ export function DialogForm({
   does,
   saving,
   disabled = false,
+  isDangerous = false,
   note,
   onCancel,
   children,
@@ -29,7 +33,7 @@ export function DialogForm({
   return (
     <form {...form} className="flex flex-col gap-5 p-4">
       {children}
-      <div className="sticky bottom-0 -m-4 flex flex-wrap items-center justify-end gap-2 bg-raised p-4">
+      <DialogFooter>
         <div className="w-full not-has-[p]:contents">
           <FormError>{saving.error?.message}</FormError>
         </div>
@@ -37,10 +41,15 @@ export function DialogForm({
         <Button variant="quiet" onClick={onCancel}>
           Cancel
         </Button>
-        <Button type="submit" variant="primary" busy={saving.isPending} disabled={disabled}>
+        <Button
+          type="submit"
+          variant={isDangerous ? 'danger' : 'primary'}
+          busy={saving.isPending}
+          disabled={disabled}
+        >
           {does}
         </Button>
-      </div>
+      </DialogFooter>
     </form>
   );
 }

@@ -65,8 +65,22 @@ export function Dialog({ title, onClose, children, bare = false, className }: Di
           </h2>
           {!bare && <IconButton label="Close" icon={X} onClick={onClose} className="ml-auto" />}
         </header>
-        <div className="min-h-0 overflow-y-auto has-[form]:scroll-pb-20">{children}</div>
+        <div className="min-h-0 overflow-y-auto has-data-dialog-footer:scroll-pb-20">
+          {children}
+        </div>
       </div>
     </dialog>
+  );
+}
+
+/** A dialog's buttons, which stay visible while it scrolls. Place it last in content with `p-4`. */
+export function DialogFooter({ children }: { children: ReactNode }) {
+  return (
+    <div
+      data-dialog-footer
+      className="sticky bottom-0 z-20 -mx-4 -mb-4 flex flex-wrap items-center justify-end gap-2 border-t border-line bg-raised px-4 py-3"
+    >
+      {children}
+    </div>
   );
 }

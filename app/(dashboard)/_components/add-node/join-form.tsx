@@ -1,10 +1,9 @@
 'use client';
 import type { FormEvent } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
-import { Button } from '@/app/_components/ui/button';
 import { CheckField } from '@/app/_components/ui/check-field';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { Disclosure } from '@/app/_components/ui/disclosure';
-import { FormError } from '@/app/_components/ui/form-error';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { addressRangeError } from '@/app/_lib/address-range';
@@ -43,7 +42,13 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
   }
 
   return (
-    <form onSubmit={submit} className="flex flex-col gap-5 p-4">
+    <DialogForm
+      onSubmit={submit}
+      does="Show install command"
+      saving={{ isPending: busy, error: error === undefined ? null : { message: error } }}
+      disabled={wanted === undefined}
+      onCancel={onClose}
+    >
       <LoopbackNotice />
       <p className="text-ink-2">
         Generate a command to run as root on the new host. It downloads the agent from this server,
@@ -86,16 +91,7 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
       <Permissions fields={fields} onChange={set} />
       <More fields={fields} onChange={set} />
       <CopyAs path="enrolment.create" input={wanted} />
-      <FormError>{error}</FormError>
-      <div className="flex justify-end gap-2">
-        <Button variant="quiet" onClick={onClose}>
-          Cancel
-        </Button>
-        <Button type="submit" variant="primary" busy={busy} disabled={wanted === undefined}>
-          Show install command
-        </Button>
-      </div>
-    </form>
+    </DialogForm>
   );
 }
 

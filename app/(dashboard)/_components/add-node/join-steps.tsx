@@ -2,6 +2,7 @@
 import { useEffect, useRef } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { CodeLine } from '@/app/_components/ui/code-line';
+import { DialogFooter } from '@/app/_components/ui/dialog';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useNow } from '@/app/_lib/now';
@@ -84,9 +85,9 @@ export function JoinSteps({ token, allow, usesMax, onClose }: JoinStepsProps) {
           )}
         </Disclosure>
       </div>
-      <div className="flex justify-end">
+      <DialogFooter>
         <Button onClick={onClose}>Close</Button>
-      </div>
+      </DialogFooter>
     </div>
   );
 }

@@ -2,8 +2,8 @@
 import { useMutation } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { type FormEvent, useState } from 'react';
-import { Button } from '@/app/_components/ui/button';
 import { Dialog } from '@/app/_components/ui/dialog';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { useTRPC } from '@/app/_lib/trpc';
 
@@ -36,7 +36,13 @@ export function DashboardEditor({ name, text: first, onClose }: DashboardEditorP
 
   return (
     <Dialog title={`Edit dashboard ${name}`} onClose={onClose} className="sm:max-w-3xl">
-      <form onSubmit={submit} noValidate className="flex flex-col gap-4 p-4">
+      <DialogForm
+        onSubmit={submit}
+        noValidate
+        does="Save"
+        saving={{ isPending: save.isPending, error: null }}
+        onCancel={onClose}
+      >
         <TextArea
           label="File"
           name="text"
@@ -48,15 +54,7 @@ export function DashboardEditor({ name, text: first, onClose }: DashboardEditorP
           error={save.error?.message}
           hint="Same YAML format as pack dashboards. Stored under dashboards/ in the server data directory."
         />
-        <div className="flex justify-end gap-2">
-          <Button variant="quiet" onClick={onClose}>
-            Cancel
-          </Button>
-          <Button type="submit" variant="primary" busy={save.isPending}>
-            Save
-          </Button>
-        </div>
-      </form>
+      </DialogForm>
     </Dialog>
   );
 }

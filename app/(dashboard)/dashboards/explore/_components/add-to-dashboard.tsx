@@ -5,7 +5,7 @@ import { useRouter } from 'next/navigation';
 import { type FormEvent, useId, useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { Dialog } from '@/app/_components/ui/dialog';
-import { FormError } from '@/app/_components/ui/form-error';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import { slugOf } from '@/common/base/slug';
@@ -60,7 +60,7 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
 
   return (
     <Dialog title="Add to a dashboard" onClose={onClose}>
-      <form onSubmit={submit} noValidate className="flex flex-col gap-4 p-4">
+      <DialogForm onSubmit={submit} noValidate does="Add" saving={add} onCancel={onClose}>
         <TextField
           label="Panel title"
           name="title"
@@ -89,11 +89,7 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
             </option>
           ))}
         </datalist>
-        <FormError>{add.error?.message}</FormError>
-        <Button type="submit" variant="primary" busy={add.isPending} className="self-end">
-          Add
-        </Button>
-      </form>
+      </DialogForm>
     </Dialog>
   );
 }

@@ -3,7 +3,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
 import { Button } from '@/app/_components/ui/button';
-import { Dialog } from '@/app/_components/ui/dialog';
+import { Dialog, DialogFooter } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { StatusIcon } from '@/app/_components/ui/status';
@@ -134,11 +134,11 @@ function Sent({ node, revision, onClose }: SentProps) {
             ? `The agent is running revision ${revision}.`
             : `Revision ${revision} was saved and sent; the agent is running ${node.appliedRevision}. An offline agent applies it when it reconnects.`}
         </p>
-        <div className="flex justify-end">
+        <DialogFooter>
           <Button variant="primary" onClick={onClose}>
             {isRunning ? 'Done' : 'Close without waiting'}
           </Button>
-        </div>
+        </DialogFooter>
       </div>
     </Dialog>
   );

@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { CopyButton } from '@/app/_components/ui/copy-button';
+import { DialogFooter } from '@/app/_components/ui/dialog';
 import { saveFile } from '@/app/_lib/save-file';
 
 interface BackupCodesProps {
@@ -30,7 +31,7 @@ export function BackupCodes({ codes, email, children, onDone }: BackupCodesProps
           <CopyButton text={text} label="Copy codes" />
         </span>
       </div>
-      <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
+      <DialogFooter>
         <Button
           icon={Download}
           onClick={() =>
@@ -43,10 +44,10 @@ export function BackupCodes({ codes, email, children, onDone }: BackupCodesProps
           Save as a file
         </Button>
         <CheckField label="I have saved these codes" checked={kept} onChange={setKept} />
-        <Button variant="primary" disabled={!kept} onClick={onDone} className="ml-auto">
+        <Button variant="primary" disabled={!kept} onClick={onDone}>
           Done
         </Button>
-      </div>
+      </DialogFooter>
     </div>
   );
 }

@@ -1,8 +1,7 @@
 'use client';
 import { type FormEvent, type ReactNode, useState } from 'react';
 import { HiddenUsername } from '@/app/_components/account/hidden-username';
-import { Button } from '@/app/_components/ui/button';
-import { FormError } from '@/app/_components/ui/form-error';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { PasswordField } from '@/app/_components/ui/password-field';
 
 export const WRONG_PASSWORD = { INVALID_PASSWORD: 'Incorrect password.' };
@@ -41,23 +40,17 @@ export function PasswordStep({
   }
 
   return (
-    <form
+    <DialogForm
       method="post"
       onSubmit={(event) => void submit(event)}
-      className="flex flex-col gap-4 p-4"
+      does={does}
+      saving={{ isPending: busy, error: error === undefined ? null : { message: error } }}
+      isDangerous={dangerous}
+      onCancel={onCancel}
     >
       <p className="text-ink-2">{children}</p>
       <HiddenUsername email={email} />
       <PasswordField label="Password" name="password" autoComplete="current-password" required />
-      <FormError>{error}</FormError>
-      <div className="flex justify-end gap-2">
-        <Button variant="quiet" onClick={onCancel}>
-          Cancel
-        </Button>
-        <Button type="submit" variant={dangerous ? 'danger' : 'primary'} busy={busy}>
-          {does}
-        </Button>
-      </div>
-    </form>
+    </DialogForm>
   );
 }

@@ -1,10 +1,9 @@
 'use client';
 import { type FormEvent, useState } from 'react';
 import { encode } from 'uqr';
-import { Button } from '@/app/_components/ui/button';
 import { CodeLine } from '@/app/_components/ui/code-line';
+import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { Disclosure } from '@/app/_components/ui/disclosure';
-import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { authErrorMessage, authRequest } from '@/app/_lib/auth-request';
 import { cx } from '@/app/_lib/cx';
@@ -37,10 +36,12 @@ export function ScanStep({ address, onProved, onCancel }: ScanStepProps) {
   }
 
   return (
-    <form
+    <DialogForm
       method="post"
       onSubmit={(event) => void submit(event)}
-      className="flex flex-col gap-4 p-4"
+      does="Turn on"
+      saving={{ isPending: busy, error: error === undefined ? null : { message: error } }}
+      onCancel={onCancel}
     >
       <div className="flex flex-col gap-4 sm:flex-row">
         <QrCode
@@ -68,16 +69,7 @@ export function ScanStep({ address, onProved, onCancel }: ScanStepProps) {
         required
         hint="Enter a valid code to finish setup."
       />
-      <FormError>{error}</FormError>
-      <div className="flex justify-end gap-2">
-        <Button variant="quiet" onClick={onCancel}>
-          Cancel
-        </Button>
-        <Button type="submit" variant="primary" busy={busy}>
-          Turn on
-        </Button>
-      </div>
-    </form>
+    </DialogForm>
   );
 }
 

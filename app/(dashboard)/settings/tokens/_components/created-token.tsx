@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { CodeLine } from '@/app/_components/ui/code-line';
-import { Dialog } from '@/app/_components/ui/dialog';
+import { Dialog, DialogFooter } from '@/app/_components/ui/dialog';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { clientExample, curlExample } from './prepare-example';
@@ -50,11 +50,11 @@ export function CreatedToken({ token, scopes, pin, onClose }: CreatedTokenProps)
             history.
           </p>
         </div>
-        <div className="flex justify-end">
+        <DialogFooter>
           <Button variant="primary" onClick={onClose}>
             I have saved the token
           </Button>
-        </div>
+        </DialogFooter>
       </div>
     </Dialog>
   );

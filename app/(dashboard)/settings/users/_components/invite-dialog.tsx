@@ -3,7 +3,7 @@ import { useMutation } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
 import { Button } from '@/app/_components/ui/button';
-import { Dialog } from '@/app/_components/ui/dialog';
+import { Dialog, DialogFooter } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -40,11 +40,11 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
           <OneTimeLink link={invite.data}>
             {`Send this link to ${name.trim()} so they can set a password and sign in.`}
           </OneTimeLink>
-          <div className="flex justify-end">
+          <DialogFooter>
             <Button variant="primary" onClick={onClose}>
               Done
             </Button>
-          </div>
+          </DialogFooter>
         </div>
       </Dialog>
     );

@@ -4,7 +4,7 @@ import Link from 'next/link';
 import { CopyAs } from '@/app/_components/copy-as';
 import { Evidence } from '@/app/_components/rule-evidence';
 import { Button } from '@/app/_components/ui/button';
-import { Dialog } from '@/app/_components/ui/dialog';
+import { Dialog, DialogFooter } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { Skeleton } from '@/app/_components/ui/skeleton';
@@ -69,7 +69,7 @@ export function RemediateDialog({
             .
           </p>
         )}
-        <div className="flex flex-wrap items-center justify-end gap-2">
+        <DialogFooter>
           <Button variant="quiet" onClick={onClose}>
             Close
           </Button>
@@ -97,7 +97,7 @@ export function RemediateDialog({
               Fix now
             </Button>
           )}
-        </div>
+        </DialogFooter>
       </div>
     </Dialog>
   );
