@@ -1,5 +1,6 @@
 import { findAll } from '@/common/base/fuzzy';
 import { ExpressionError, type Span } from '@/common/expression/errors';
+import { isGroupName } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import type { GroupName } from '@/common/monitoring/group-view';
 
@@ -19,6 +20,13 @@ export function problemOf(text: string): SetProblem | undefined {
     if (error instanceof ExpressionError) return { sentence: error.sentence, span: error.span };
     throw error;
   }
+}
+
+/** For a field that accepts one group. @returns undefined for valid or empty input */
+export function oneGroupError(text: string): string | undefined {
+  return text.trim() === '' || isGroupName(text.trim())
+    ? undefined
+    : 'Enter one group name, such as web.';
 }
 
 const NAME_SIGN = /[A-Za-z0-9_.:@/+=-]/;

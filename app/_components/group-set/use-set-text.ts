@@ -1,11 +1,21 @@
 'use client';
-import { type KeyboardEvent, useRef, useState } from 'react';
+import { type KeyboardEvent, useEffect, useRef, useState } from 'react';
 import { stepped } from '../ui/suggestion-list';
-import { problemOf, suggestionsAt, withName } from './prepare-group-set';
+import { suggestionsAt, withName } from './prepare-group-set';
 import { useGroupNames } from './use-set-count';
 
+interface SetTextOptions {
+  /** Reports every edit, valid or not, and lets Enter submit the form. */
+  readonly isInForm: boolean;
+  readonly validate: (text: string) => string | undefined;
+}
+
 /** Draft text, suggestions and commit handling for a group set input. */
-export function useSetText(value: string, onChange: (value: string) => void) {
+export function useSetText(
+  value: string,
+  onChange: (value: string) => void,
+  { isInForm, validate }: SetTextOptions,
+) {
   const input = useRef<HTMLInputElement>(null);
   const [text, setText] = useFollowing(value);
   const [caret, setCaret] = useState(value.length);
@@ -14,17 +24,36 @@ export function useSetText(value: string, onChange: (value: string) => void) {
   const [chosen, setChosen] = useState<number>();
   const names = useGroupNames(isTyping);
   const offers = isOffering ? suggestionsAt(names, text, caret) : [];
+  const problem = validate(text);
+  const [refusedText, setRefusedText] = useState<string>();
+
+  // Otherwise a form would submit the last valid value, which may match all nodes.
+  useEffect(() => {
+    const form = input.current?.form;
+    if (problem === undefined) return;
+    const refuse = (event: Event): void => {
+      event.preventDefault();
+      event.stopPropagation();
+      input.current?.closest('details')?.setAttribute('open', '');
+      input.current?.focus();
+      setOffering(false);
+      setRefusedText(text);
+    };
+    form?.addEventListener('submit', refuse);
+    return () => form?.removeEventListener('submit', refuse);
+  }, [problem, text]);
 
   function edit(next: { readonly text: string; readonly caret: number }): void {
     setText(next.text);
     setCaret(next.caret);
     setChosen(undefined);
+    if (isInForm) onChange(next.text);
   }
 
   function commit(wanted: string): void {
     setOffering(false);
     const trimmed = wanted.trim();
-    if (problemOf(trimmed) === undefined && trimmed !== value) onChange(trimmed);
+    if (!isInForm && validate(trimmed) === undefined && trimmed !== value) onChange(trimmed);
   }
 
   function take(name: string): void {
@@ -59,13 +88,16 @@ export function useSetText(value: string, onChange: (value: string) => void) {
   return {
     input,
     text,
-    problem: problemOf(text),
+    problem,
+    showsProblem: problem !== undefined && (!isTyping || refusedText === text),
     offers,
     chosen,
-    isTyping,
     take,
     reach,
-    press: (event: KeyboardEvent) => pressed(event, keys),
+    press(event: KeyboardEvent) {
+      if (isInForm && event.key === 'Enter' && chosen === undefined) setOffering(false);
+      else pressed(event, keys);
+    },
     move: setCaret,
     type(typed: string, at: number) {
       edit({ text: typed, caret: at });

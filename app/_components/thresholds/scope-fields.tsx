@@ -1,6 +1,8 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
+import { oneGroupError } from '@/app/_components/group-set/prepare-group-set';
+import { GroupSetField } from '@/app/_components/group-set-field';
 import { NodePicker } from '@/app/_components/node-picker';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -47,7 +49,6 @@ export function ScopeFields({
   const node = useQuery(
     trpc.nodes.find.queryOptions({ nodeId }, { enabled: nodeId !== '', retry: false }),
   );
-  const groups = useQuery(trpc.groups.names.queryOptions(undefined, { enabled: kind === 'group' }));
   const optionsOf = (names: readonly string[]) =>
     [...new Set(['', ...names])].map((value) => ({ value, label: value || 'Select…' }));
   return (
@@ -67,9 +68,11 @@ export function ScopeFields({
         />
       )}
       {kind === 'group' && (
-        <SelectField
+        <GroupSetField
           label="Group"
-          options={optionsOf([...(groups.data ?? []).map(({ name }) => name), choice.group])}
+          name="group"
+          placeholder="web"
+          validate={oneGroupError}
           value={choice.group}
           onChange={(group) => onChange({ ...choice, group })}
         />

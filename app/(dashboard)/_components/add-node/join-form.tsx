@@ -1,6 +1,7 @@
 'use client';
 import type { FormEvent } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
+import { GroupSetField } from '@/app/_components/group-set-field';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { Disclosure } from '@/app/_components/ui/disclosure';
@@ -71,16 +72,15 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
           options={expiries.map((value) => ({ value, label: EXPIRY_LABELS[value] }))}
         />
       </div>
-      <TextField
+      <GroupSetField
         label="Groups"
         name="groups"
-        autoComplete="off"
-        spellCheck={false}
-        autoCapitalize="none"
+        placeholder="web canary"
+        showsCount={false}
         value={fields.groups}
         validate={groupsError}
-        hint="Space-separated, for example: web canary. You can change them later."
-        onChange={({ target }) => set({ groups: target.value })}
+        hint="Existing or new groups, separated by spaces. You can change them later."
+        onChange={(groups) => set({ groups })}
       />
       <CheckField
         label="Require approval"

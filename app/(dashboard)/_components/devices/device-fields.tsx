@@ -1,5 +1,6 @@
 'use client';
 import type { ComponentProps, ReactElement } from 'react';
+import { GroupSetField } from '@/app/_components/group-set-field';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { FormSection } from '@/app/_components/ui/form-section';
 import { Segmented } from '@/app/_components/ui/segmented';
@@ -71,7 +72,14 @@ export function DeviceFields({
             label="Interval in seconds"
             inputMode="numeric"
           />
-          <Field {...props} name="group" label="From group" placeholder="All nodes" />
+          <GroupSetField
+            name="group"
+            label="From group"
+            placeholder="All nodes"
+            value={form.group}
+            error={errors.group}
+            onChange={(group) => onChange({ group })}
+          />
           <Field
             {...props}
             name="nodes"

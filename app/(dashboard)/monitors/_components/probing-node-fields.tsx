@@ -3,13 +3,14 @@
 import { useQuery } from '@tanstack/react-query';
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { GroupSetField } from '@/app/_components/group-set-field';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Chip } from '@/app/_components/ui/chip';
 import { ChipSet } from '@/app/_components/ui/chip-set';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
-import { Field, type MonitorFieldsProps, Section } from './form-parts';
+import { type MonitorFieldsProps, Section } from './form-parts';
 
 const COUNTS = ['1', '2', '3', '4', '5'].map((value) => ({ value, label: value }));
 
@@ -44,7 +45,14 @@ export function ProbingNodes(props: MonitorFieldsProps): ReactElement {
       </div>
       {nodes.length === 0 && (
         <>
-          <Field {...props} name="group" label="From group" placeholder="All nodes" />
+          <GroupSetField
+            name="group"
+            label="From group"
+            placeholder="All nodes"
+            value={form.group}
+            error={errors.group}
+            onChange={(group) => onChange({ group })}
+          />
           <SelectField
             label="Number of nodes"
             options={COUNTS}

@@ -2,10 +2,10 @@
 
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
+import { GroupSetField } from '@/app/_components/group-set-field';
 import { NodePicker } from '@/app/_components/node-picker';
 import { FormError } from '@/app/_components/ui/form-error';
 import { SelectField } from '@/app/_components/ui/select-field';
-import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
 
 const KINDS = [
@@ -60,14 +60,13 @@ export function CheckScopeFields({
         onChange={(next) => onChange({ ...scope, kind: next })}
       />
       {kind === 'group' && (
-        <TextField
+        <GroupSetField
           label="Group"
           name="group"
-          autoComplete="off"
           placeholder="web & !canary"
           value={group}
           error={error}
-          onChange={({ target }) => onChange({ ...scope, group: target.value })}
+          onChange={(next) => onChange({ ...scope, group: next })}
         />
       )}
       {kind === 'node' && (

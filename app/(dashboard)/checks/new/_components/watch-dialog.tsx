@@ -2,6 +2,7 @@
 
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
+import { GroupSetField } from '@/app/_components/group-set-field';
 import { NodePicker } from '@/app/_components/node-picker';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
@@ -179,7 +180,14 @@ export function WatchDialog({ kind, saved, onSaved, onClose }: WatchDialogProps)
             }}
           />
           {(scope === 'group' || texts.if_group !== '') && (
-            <TextField label="Group" placeholder="web & !staging" {...field('if_group')} />
+            <GroupSetField
+              label="Group"
+              name="if_group"
+              placeholder="web & !staging"
+              value={texts.if_group}
+              error={errors.fields.if_group}
+              onChange={(group) => setTexts({ ...texts, if_group: group })}
+            />
           )}
           {scope === 'node' && (
             <NodePicker

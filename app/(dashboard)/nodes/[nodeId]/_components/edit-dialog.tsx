@@ -2,6 +2,7 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
+import { GroupSetField } from '@/app/_components/group-set-field';
 import { Button } from '@/app/_components/ui/button';
 import { Dialog, DialogFooter } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
@@ -52,16 +53,15 @@ export function EditDialog({ node, onClose }: EditDialogProps) {
           hint="Default: the host name."
           onChange={({ target }) => setFields({ ...fields, displayName: target.value })}
         />
-        <TextField
+        <GroupSetField
           label="Groups"
           name="groups"
-          autoComplete="off"
-          spellCheck={false}
-          autoCapitalize="none"
+          placeholder="web canary"
+          showsCount={false}
           value={fields.groups}
           validate={groupsError}
-          hint="Space-separated, for example: web canary par"
-          onChange={({ target }) => setFields({ ...fields, groups: target.value })}
+          hint="Existing or new groups, separated by spaces."
+          onChange={(groups) => setFields({ ...fields, groups })}
         />
         {node.deviceState === undefined && (
           <Intervals node={node} fields={fields} onChange={setFields} />

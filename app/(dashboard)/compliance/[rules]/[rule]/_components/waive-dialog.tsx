@@ -1,7 +1,9 @@
 'use client';
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useMutation } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
+import { oneGroupError } from '@/app/_components/group-set/prepare-group-set';
+import { GroupSetField } from '@/app/_components/group-set-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
@@ -9,7 +11,6 @@ import { TextField } from '@/app/_components/ui/text-field';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import { DAY_MS } from '@/common/base/duration';
-import type { GroupName } from '@/common/monitoring/group-view';
 
 /** The target node; empty means all nodes. */
 export interface Waived {
@@ -32,8 +33,6 @@ const ENDS = [
   { value: '365', label: 'in a year' },
 ] as const;
 
-const ALL_NODES = { value: '', label: 'on all nodes' };
-
 /** Waives a rule, with an owner and an expiry. */
 export function WaiveDialog(props: WaiveDialogProps) {
   const { rules, rule, title, nodeId, nodeName, onDone, onClose } = props;
@@ -42,13 +41,12 @@ export function WaiveDialog(props: WaiveDialogProps) {
   const [owner, setOwner] = useState('');
   const [days, setDays] = useState<(typeof ENDS)[number]['value']>('30');
   const [group, setGroup] = useState('');
-  const groups = useQuery(trpc.groups.names.queryOptions(undefined, { enabled: nodeId === '' }));
   const save = useMutation(trpc.compliance.waive.mutationOptions({ onSuccess: onDone }));
   const wanted = () => ({
     rules,
     rule,
     nodeId,
-    group,
+    group: group.trim(),
     reason: reason.trim(),
     owner: owner.trim(),
     expiresMs: shownNowMs() + Number(days) * DAY_MS,
@@ -73,14 +71,6 @@ export function WaiveDialog(props: WaiveDialogProps) {
           {nodeId === '' ? 'The rule' : `On ${nodeName}, the rule`} is not scored or enforced until
           the waiver expires. It is still evaluated, and all users can see who waived it.
         </p>
-        {nodeId === '' && (
-          <SelectField
-            label="Scope"
-            value={group}
-            onChange={setGroup}
-            options={[ALL_NODES, ...(groups.data ?? []).map(groupOption)]}
-          />
-        )}
         <TextField
           label="Reason"
           name="reason"
@@ -98,13 +88,19 @@ export function WaiveDialog(props: WaiveDialogProps) {
           hint="A person or a team."
           onChange={({ target }) => setOwner(target.value)}
         />
+        {nodeId === '' && (
+          <GroupSetField
+            label="Group"
+            name="group"
+            placeholder="All nodes"
+            validate={oneGroupError}
+            value={group}
+            onChange={setGroup}
+          />
+        )}
         <SelectField label="Expires" value={days} onChange={setDays} options={ENDS} />
         <CopyAs path="compliance.waive" input={isReady ? wanted() : undefined} />
       </DialogForm>
     </Dialog>
   );
-}
-
-function groupOption({ name }: GroupName) {
-  return { value: name, label: `on nodes in ${name}` };
 }
