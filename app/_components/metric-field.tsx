@@ -1,7 +1,9 @@
 'use client';
 
-import { useId } from 'react';
+import { useId, useState } from 'react';
 import type { CatalogueMetric } from '@/common/metrics/explore';
+import { findMetrics } from './find-metrics';
+import { SuggestionList, stepped } from './ui/suggestion-list';
 import { TextField } from './ui/text-field';
 
 interface MetricFieldProps {
@@ -13,7 +15,9 @@ interface MetricFieldProps {
   readonly error?: string | undefined;
 }
 
-/** A metric's name, with suggestions from the catalogue. */
+const OFFERED_MAX = 50;
+
+/** A metric's name, found by its name, description or labels. */
 export function MetricField({
   metrics,
   value,
@@ -22,28 +26,68 @@ export function MetricField({
   error,
 }: MetricFieldProps) {
   const id = useId();
-  const help = metrics.find(({ metric }) => metric === value)?.help;
+  const [isOpen, setOpen] = useState(false);
+  const [chosen, setChosen] = useState<number>();
+  const selected = metrics.find(({ metric }) => metric === value);
+  const found = findMetrics(metrics, value);
+  const offers = isOpen ? found.slice(0, OFFERED_MAX) : [];
+  const isUnmatched = metrics.length > 0 && found.length === 0;
+
+  function accept(index: number): void {
+    onChange(offers[index]?.metric ?? value);
+    setOpen(false);
+  }
+
+  const keys: Partial<Record<string, () => void>> = {
+    ArrowDown: () => setChosen(stepped(chosen, offers.length, 1)),
+    ArrowUp: () => setChosen(stepped(chosen, offers.length, -1)),
+    Enter: () => accept(chosen ?? 0),
+    Escape: () => setOpen(false),
+  };
+
   return (
-    <div className="min-w-0">
+    <div className="relative min-w-0">
       <TextField
         label="Metric"
         name="metric"
-        list={id}
+        role="combobox"
+        aria-expanded={offers.length > 0}
+        aria-controls={id}
+        aria-autocomplete="list"
+        aria-activedescendant={offers[chosen ?? -1] && `${id}-${chosen}`}
         autoComplete="off"
+        autoCapitalize="none"
         spellCheck={false}
-        placeholder="Type to search: memory, disk, load"
-        hint={help || hint}
+        placeholder="Search by name or description"
+        hint={isUnmatched ? 'No reported metric matches.' : selected?.help || hint}
         error={error}
         value={value}
-        onChange={({ target }) => onChange(target.value)}
+        onClick={() => setOpen(true)}
+        onBlurCapture={() => setOpen(false)}
+        onChange={({ target }) => {
+          onChange(target.value);
+          setChosen(undefined);
+          setOpen(!metrics.some(({ metric }) => metric === target.value));
+        }}
+        onKeyDown={(event) => {
+          if (event.key === 'ArrowDown') setOpen(true);
+          const act = offers.length > 0 ? keys[event.key] : undefined;
+          if (act === undefined) return;
+          event.preventDefault();
+          act();
+        }}
       />
-      <datalist id={id}>
-        {metrics.map((one) => (
-          <option key={one.metric} value={one.metric}>
-            {one.help}
-          </option>
-        ))}
-      </datalist>
+      <SuggestionList
+        id={id}
+        label="Suggestions"
+        offers={offers.map(({ metric, help }) => ({
+          key: metric,
+          label: metric,
+          description: help,
+        }))}
+        chosen={chosen}
+        onAccept={accept}
+      />
     </div>
   );
 }

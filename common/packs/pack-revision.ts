@@ -184,8 +184,10 @@ export interface CatalogueRow {
   readonly summary: string;
   /** The built-in version; empty for a custom pack. */
   readonly version: string;
-  /** Number of nodes on which it is active. */
+  /** Number of nodes that have loaded it. */
   readonly nodes: number;
+  /** Number of nodes to which one of its checks, collectors or rules applies. */
+  readonly nodesUsing: number;
   /** The server's override levels, lowest first. */
   readonly levels: readonly CatalogueLevel[];
 }

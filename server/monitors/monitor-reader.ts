@@ -167,13 +167,13 @@ async function rowReader(
   const unreachable = await findUnreachable(database);
   const handlingOf = await findHandling(database);
   const probes = await findRecentProbes(database, [...histories.keys()]);
+  const urlOf = (token: string | undefined): string | null =>
+    user.role === 'viewer' || token === undefined ? null : `${origin}/api/heartbeat/${token}`;
   return ({ name, definition }) => {
     const { status = null, spans = [], availability = [], token } = histories.get(name) ?? {};
     const { key } = monitorSubject(name);
     const unreachableBehind = unreachable.get(key);
     const warnings = definition === null ? [] : monitorWarnings(definition);
-    const showsUrl =
-      definition?.type === 'heartbeat' && user.role !== 'viewer' && token !== undefined;
     return {
       name,
       title: definition?.title || name,
@@ -185,7 +185,7 @@ async function rowReader(
       spans: spansSince(spans, clock.wallMs() - DAY_MS),
       recentProbes: probes.get(name) ?? [],
       availability,
-      heartbeatUrl: showsUrl ? `${origin}/api/heartbeat/${token}` : null,
+      heartbeatUrl: definition?.type === 'heartbeat' ? urlOf(token) : null,
     };
   };
 }

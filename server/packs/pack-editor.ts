@@ -28,6 +28,7 @@ import type { Database, Sql } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
 import { revisionOf } from './commit-revision';
 import { listPacks } from './configuration/pack-store';
+import { countNodesUsing } from './pack-use-queries';
 import { DeployedParameters, type DraftChanges, nodeOfScope } from './parameter-queries';
 import { findOrigins, findTexts } from './revision-store';
 import { findRulePacks } from './rule-packs';
@@ -142,6 +143,7 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
       const levels: CatalogueLevel[] = [];
       for (const scope of scopes) levels.push({ scope, files: await lineages(scope) });
       const onNodes = new Map((await listPacks(database)).map((row) => [row.name, row]));
+      const using = await countNodesUsing(database);
       const manifests = manifestsOf(shipped());
       const pushed = levels.flatMap(({ files }) => files.map(({ path }) => packOf(path)));
       const names = [...new Set([...manifests.keys(), ...onNodes.keys(), ...pushed])].sort();
@@ -150,6 +152,7 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
         summary: manifests.get(name)?.summary ?? onNodes.get(name)?.summary ?? '',
         version: manifests.get(name)?.version ?? '',
         nodes: onNodes.get(name)?.nodes ?? 0,
+        nodesUsing: using.get(name) ?? 0,
         levels: levels
           .map(({ scope, files }) => ({
             scope,

@@ -1,6 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
+import { findMetrics } from '@/app/_components/find-metrics';
 import { GroupSetField } from '@/app/_components/group-set-field';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button } from '@/app/_components/ui/button';
@@ -10,7 +11,7 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { cx } from '@/app/_lib/cx';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatCount, formatPlural } from '@/common/base/format';
-import type { Catalogue, CatalogueMetric } from '@/common/metrics/explore';
+import type { Catalogue } from '@/common/metrics/explore';
 import { CatalogueTree } from './catalogue-tree';
 
 interface Choice {
@@ -37,7 +38,7 @@ interface CataloguePanelProps {
 export function CataloguePanel(props: CataloguePanelProps) {
   const { catalogue, error, group, node, over, onChoice, onAdd, className } = props;
   const [query, setQuery] = useState('');
-  const found = foundMetrics(catalogue?.metrics ?? [], query);
+  const found = findMetrics(catalogue?.metrics ?? [], query);
   return (
     <section
       aria-label="Available metrics"
@@ -116,25 +117,4 @@ function ChosenNode({ node, onNode }: ChosenNodeProps) {
       )}
     </div>
   );
-}
-
-/** Metrics whose name, help or label values contain every query word. */
-function foundMetrics(
-  metrics: readonly CatalogueMetric[],
-  query: string,
-): readonly CatalogueMetric[] {
-  const words = query.toLowerCase().split(/\s+/).filter(Boolean);
-  if (words.length === 0) return metrics;
-  return metrics.filter((metric) => {
-    const text = textOf(metric);
-    return words.every((word) => text.includes(word));
-  });
-}
-
-function textOf({ metric, help, labels }: CatalogueMetric): string {
-  const fixed = Object.entries(labels).flatMap(([label, values]) => [
-    label,
-    ...values.map(({ value }) => value),
-  ]);
-  return [metric, help, ...fixed].join(' ').toLowerCase();
 }
