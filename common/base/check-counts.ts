@@ -34,7 +34,7 @@ export function sumOfCounts(
 
 /** `19 checks, 3 pending`. Until its first run, a check is pending even if it does not apply. */
 export function checkCountText(total: number, pending: number): string {
-  return formatPlural(total - pending, 'check') + (pending > 0 ? `, ${pending} pending` : '');
+  return formatPlural(total, 'check') + (pending > 0 ? `, ${pending} of them pending` : '');
 }
 
 /** A failing check, aggregated over reporting nodes. */

@@ -58,12 +58,9 @@ export function formatCount(count: number): string {
   return scaled(count, 1_000, COUNT_UNITS, 0);
 }
 
-/** One decimal where it matters: `0.4%`, `42%`, `99.6%`; `100%` only when full. */
+/** As in check outputs, with at most one decimal: `0.4 %`, `33.6 %`; `100 %` only when full. */
 export function formatPercent(percent: number): string {
-  const whole = Math.abs(percent) >= 9.95 && !(percent > 99 && percent < 100);
-  if (whole) return `${Math.round(percent)}%`;
-  const tenth = percent > 99 ? Math.floor(percent * 10) / 10 : percent;
-  return `${formatNumber(tenth, 1)}%`;
+  return `${formatNumber(percent < 100 ? Math.min(percent, 99.9) : percent, 1)} %`;
 }
 
 /** Limits decimals, drops trailing zeros and groups thousands: `1,234.5`. */

@@ -23,7 +23,7 @@ export type ComplianceState = (typeof COMPLIANCE_STATES)[number];
 
 /** The reason while a rule waits to remediate. It is constant, so that it causes no events. */
 export const WAITS_FOR_TURN =
-  'remediation is queued: at most 10% of the cluster starts changing at once';
+  'remediation is queued: at most 10 % of the cluster starts changing at once';
 
 /** The reason prefix of a rule blocked by the kill switch. */
 export const FLEET_IS_PAUSED = 'the fleet is paused';

@@ -176,7 +176,7 @@ describe('collectors', () => {
     ];
     const lines = treeLines('diskusage', rows, { '/var': { type: 'ext4' }, list: [] });
     expect(lines.map(({ path, value }) => `${path} = ${value}`)).toEqual([
-      'collector.diskusage./var.pct_used = 12%',
+      'collector.diskusage./var.pct_used = 12 %',
       'collector.diskusage./var.type = "ext4"',
       'collector.diskusage.list = []',
     ]);

@@ -2,7 +2,7 @@ import { subjectName } from '@/common/alerting/alert';
 import type { DeliveryRow, IncidentDetail, IncidentMember } from '@/common/alerting/incident';
 import { notificationText } from '@/common/alerting/notification-text';
 import { formatAgo, formatDuration } from '@/common/base/duration';
-import { formatBytes } from '@/common/base/format';
+import { formatBytes, formatPercent } from '@/common/base/format';
 import type { Output } from '../output';
 import { timestampText } from './timestamp-text';
 
@@ -71,7 +71,9 @@ function deliveryLine({ channelName, createdMs, kind, response, state }: Deliver
 
 function processLines({ nodeName, evidence }: IncidentMember): readonly string[] {
   if (!evidence?.processes) return [];
-  const cpu = evidence.processes.by_cpu.map((one) => `${one.name} ${one.cpu_percent ?? 0} %`);
+  const cpu = evidence.processes.by_cpu.map(
+    (one) => `${one.name} ${formatPercent(one.cpu_percent ?? 0)}`,
+  );
   const memory = evidence.processes.by_memory.map(
     (one) => `${one.name} ${formatBytes(one.rss_bytes)}`,
   );

@@ -53,7 +53,7 @@ export function FleetNumbers({ compliance }: { compliance: ComplianceOverview })
         look={failingRules > 0 ? { kind: 'warning' } : undefined}
         note={failingRules > 0 ? formatPlural(failingRules, 'failing rule') : ''}
       >
-        {score === null ? NOT_KNOWN : `${Math.floor(score)}%`}
+        {score === null ? NOT_KNOWN : `${Math.floor(score)} %`}
       </NumberCell>
     </dl>
   );

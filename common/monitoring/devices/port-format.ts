@@ -1,4 +1,4 @@
-import { formatNumber } from '@/common/base/format';
+import { formatNumber, formatPercent } from '@/common/base/format';
 
 /** The check that the server evaluates from a device's ports. */
 export const PORTS_CHECK = { id: 'snmp.ports', pack: 'snmp', name: 'ports' } as const;
@@ -17,6 +17,6 @@ export function formatBitRate(bytesPerSecond: number): string {
 /** Such as `250 Mbit/s (25 %)`; empty without a rate. */
 export function formatTraffic(bytesPerSecond: number | null, percent: number | null): string {
   if (bytesPerSecond === null) return '';
-  const share = percent === null ? '' : ` (${formatNumber(percent, 1)} %)`;
+  const share = percent === null ? '' : ` (${formatPercent(percent)})`;
   return `${formatBitRate(bytesPerSecond)}${share}`;
 }

@@ -89,6 +89,6 @@ function adviceForFlapper(mostMs: number | null): string {
   if (mostMs === null) return '';
   const minutes = Math.floor(mostMs / 60_000) + 1;
   return mostMs < SUGGESTED_DELAY_MS_MAX
-    ? `“for: ${minutes}m” would suppress 90% of its alerts`
+    ? `“for: ${minutes}m” would suppress 90 % of its alerts`
     : `its alerts last up to ${formatDuration(mostMs)}: fix the root cause`;
 }

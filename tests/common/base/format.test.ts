@@ -61,23 +61,23 @@ test('a rate has a per-second suffix', () => {
 });
 
 test.each([
-  [0, '0%'],
-  [0.04, '0%'],
-  [0.4, '0.4%'],
-  [9.94, '9.9%'],
-  [9.96, '10%'],
-  [42.4, '42%'],
-  [99.4, '99.4%'],
-  [99.96, '99.9%'],
-  [100, '100%'],
+  [0, '0 %'],
+  [0.04, '0 %'],
+  [0.4, '0.4 %'],
+  [9.94, '9.9 %'],
+  [9.96, '10 %'],
+  [42.4, '42.4 %'],
+  [99.4, '99.4 %'],
+  [99.96, '99.9 %'],
+  [100, '100 %'],
 ])('%d percent are %s', (percent, text) => {
   expect(formatPercent(percent)).toBe(text);
 });
 
-test('only a full value is formatted as 100%', () => {
+test('only a full value is formatted as 100 %', () => {
   fc.assert(
     fc.property(fc.double({ min: 0, max: 99.999, noNaN: true }), (percent) => {
-      expect(formatPercent(percent)).not.toBe('100%');
+      expect(formatPercent(percent)).not.toBe('100 %');
     }),
   );
 });

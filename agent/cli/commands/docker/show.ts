@@ -1,3 +1,4 @@
+import { formatPercent } from '@/common/base/format';
 import { defineCommand } from '../../define-command';
 import { byteText } from '../../format/byte-text';
 import { jsonOption } from '../../json-option';
@@ -26,7 +27,7 @@ export default defineCommand({
       ],
       rows: status.containers.map(({ name, id, state, health, image, stats }) => [
         ...[name, id, state, health],
-        stats.cpu_percent === undefined ? '' : `${stats.cpu_percent.toFixed(1)} %`,
+        stats.cpu_percent === undefined ? '' : formatPercent(stats.cpu_percent),
         stats.memory_bytes === undefined ? '' : byteText(stats.memory_bytes),
         image,
       ]),

@@ -3,7 +3,7 @@ import { ExactTime } from '@/app/_components/ui/exact-time';
 import { StatusIcon, type StatusKind } from '@/app/_components/ui/status';
 import type { PastCompliance, PastFleet, PastNode } from '@/common/admin/history-view';
 import { PROBLEM_STATES } from '@/common/base/check-counts';
-import { formatCount } from '@/common/base/format';
+import { formatCount, formatValue } from '@/common/base/format';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { EventIcon } from '../event-icon';
@@ -70,7 +70,7 @@ function Numbers({
     ['Live nodes', `${formatCount(live)} / ${formatCount(nodes.length)}`, undefined],
     ['Critical checks', formatCount(sum('critical')), sum('critical') > 0 ? 'critical' : undefined],
     ['Warnings', formatCount(sum('warning')), sum('warning') > 0 ? 'warning' : undefined],
-    ['Compliant rules', percent === null ? '—' : `${percent} %`, undefined],
+    ['Compliant rules', formatValue(percent, 'percent'), undefined],
   ];
   return (
     <dl className="grid grid-cols-2 gap-px overflow-hidden rounded-lg border border-line bg-line lg:grid-cols-4">

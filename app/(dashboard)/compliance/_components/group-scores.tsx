@@ -8,6 +8,7 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
+import { formatValue } from '@/common/base/format';
 import {
   type ComplianceGrouping,
   type ComplianceGroupRow,
@@ -72,7 +73,7 @@ function Row({ by, row: { key, counts, days } }: RowProps) {
         )}
       </RowTh>
       <Td numeric label="Score">
-        {percent === null ? '—' : `${percent} %`}
+        {formatValue(percent, 'percent')}
       </Td>
       <Td className="w-48">
         <ScoreLine days={days} label={`Score of ${key}`} />

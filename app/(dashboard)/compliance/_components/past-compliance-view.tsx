@@ -1,7 +1,7 @@
 import { Card } from '@/app/_components/ui/card';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
 import type { PastCompliance } from '@/common/admin/history-view';
-import { formatCount } from '@/common/base/format';
+import { formatCount, formatValue } from '@/common/base/format';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
 import { HistoryFrame } from '../../_components/history/history-frame';
 import { RuleTable } from './rule-table';
@@ -20,7 +20,7 @@ export function ComplianceHistoryView({ past }: { readonly past: PastCompliance 
       isKnown={rows.length > 0}
     >
       <Card title="Score" note="share of results that pass, excluding waivers">
-        <p className="text-title font-medium">{percent === null ? '—' : `${percent} %`}</p>
+        <p className="text-title font-medium">{formatValue(percent, 'percent')}</p>
         <p className="mb-3 text-small text-ink-3">
           {formatCount(score.kept)} of {formatCount(score.counted)} on all nodes
         </p>

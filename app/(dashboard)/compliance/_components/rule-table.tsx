@@ -2,7 +2,7 @@ import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import { formatCount } from '@/common/base/format';
+import { formatCount, formatValue } from '@/common/base/format';
 import {
   type RuleRow,
   type RulesHead,
@@ -56,7 +56,7 @@ function Row({ row, head }: { readonly row: RuleRow; readonly head: RulesHead | 
         <RuleNumbers counts={counts} />
       </Td>
       <Td numeric label="Compliant" className="whitespace-nowrap">
-        {percent === null ? '—' : `${percent} %`}
+        {formatValue(percent, 'percent')}
         <span className="block text-small text-ink-3">
           {formatCount(score.kept)} of {formatCount(score.counted)}
         </span>

@@ -1,6 +1,6 @@
 import { Card } from '@/app/_components/ui/card';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
-import { formatCount } from '@/common/base/format';
+import { formatCount, formatValue } from '@/common/base/format';
 import {
   type DayScore,
   type RuleCounts,
@@ -23,7 +23,7 @@ export function ScoreCard({ counts, days }: ScoreCardProps) {
     <Card title="Score" note="share of results that pass, excluding waivers">
       <div className="grid items-center gap-x-8 gap-y-4 sm:grid-cols-[auto_1fr]">
         <div>
-          <p className="text-title font-medium">{percent === null ? '—' : `${percent} %`}</p>
+          <p className="text-title font-medium">{formatValue(percent, 'percent')}</p>
           <p className="text-small text-ink-3">
             {formatCount(score.kept)} of {formatCount(score.counted)} on all nodes
           </p>

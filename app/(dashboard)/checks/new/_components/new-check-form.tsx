@@ -158,7 +158,7 @@ export function NewCheckForm({ metrics, fromChart, labels, nodeId }: NewCheckFor
           {selection.name === CPU_IDLE && (
             <CheckField
               label="Total CPU usage"
-              hint="Compares 100% minus the idle time."
+              hint="Compares 100 % minus the idle time."
               checked={wantsUsage}
               onChange={setWantsUsage}
             />

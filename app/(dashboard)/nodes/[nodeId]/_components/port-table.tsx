@@ -13,7 +13,7 @@ import { RowTh, Table, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import { formatNumber, NOT_KNOWN } from '@/common/base/format';
+import { formatNumber, formatPercent, NOT_KNOWN } from '@/common/base/format';
 import type { DeviceDetail, PortView } from '@/common/monitoring/devices/device';
 import {
   formatBitRate,
@@ -176,7 +176,7 @@ function PortRow({ nodeId, port, isOld }: PortProps & { readonly isOld: boolean 
       {cell(port.outBytes, formatBitRate)}
       {cell(portUsage(port), (percent) => (
         <span className="inline-flex items-center gap-2">
-          {formatNumber(percent, 1)} %
+          {formatPercent(percent)}
           <span className="w-14">
             <Meter percent={percent} />
           </span>

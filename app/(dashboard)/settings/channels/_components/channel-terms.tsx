@@ -33,7 +33,7 @@ export function ChannelTerms({ fields, hourlyError, onChange }: ChannelTermsProp
           autoComplete="off"
           value={fields.hourlyMax}
           error={hourlyError}
-          hint="From 80% of the limit, notifications are combined into digests. A new problem waits 5 minutes at most."
+          hint="From 80 % of the limit, notifications are combined into digests. A new problem waits 5 minutes at most."
           onChange={({ target }) => onChange({ hourlyMax: target.value })}
         />
       </div>
