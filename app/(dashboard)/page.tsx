@@ -6,6 +6,8 @@ import { serverNowMs } from '../_lib/server-now';
 import { CHECKLIST_COOKIE } from './_components/checklist-cookie';
 import { HistoryOverview } from './_components/history/history-overview';
 import { OverviewLive } from './_components/overview-live';
+import { OVERVIEW_TOPICS } from './_components/overview-topics';
+import { channelProgress } from './_components/setup-steps';
 
 const EVENTS_SHOWN = 20;
 
@@ -23,7 +25,7 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
   }
   const [overview, events, compliance, channels] = await Promise.all([
     api.nodes.overview(),
-    api.timeline.list({ limit: EVENTS_SHOWN }),
+    api.timeline.list({ limit: EVENTS_SHOWN, topics: OVERVIEW_TOPICS }),
 
     api.compliance.overview(),
     api.channels.list(),
@@ -34,7 +36,7 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
       firstEvents={events}
       firstCompliance={compliance}
       progress={{
-        hasChannel: channels.length > 0,
+        channel: channelProgress(channels),
 
         isDismissed: (await cookies()).has(CHECKLIST_COOKIE),
       }}

@@ -9,6 +9,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { EventIcon } from './event-icon';
+import { OVERVIEW_TOPICS } from './overview-topics';
 
 const SHOWN_MAX = 20;
 
@@ -23,7 +24,7 @@ export function LatestEvents({ first }: { first: readonly TimelineEntry[] }) {
   );
   useSubscription(
     trpc.timeline.watch.subscriptionOptions(
-      { lastEventId },
+      { lastEventId, topics: OVERVIEW_TOPICS },
       { onData: (event) => receive(event.data) },
     ),
   );

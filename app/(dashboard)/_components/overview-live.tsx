@@ -110,7 +110,7 @@ export function OverviewLive({
           <div className="grid grid-cols-1 items-start gap-4 md:gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
             <div className="contents min-w-0 flex-col gap-5 *:first:-order-2 xl:col-start-2 xl:flex">
               <NeedsAttention {...fleet} />
-              {mayAdd && <SetupChecklist nodes={nodes.length + leftOut} {...progress} />}
+              {mayAdd && <SetupChecklist nodes={nodes} {...progress} />}
               <TopFixes compliance={compliance} />
             </div>
             <div className="contents min-w-0 flex-col gap-5 *:first:-order-1 xl:col-start-1 xl:row-start-1 xl:flex">

@@ -8,49 +8,29 @@ import { IconButton } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { sumOfCounts } from '@/common/base/check-counts';
-import { formatPlural } from '@/common/base/format';
+import type { NodeRow } from '@/common/fleet/node';
 import { CHECKLIST_COOKIE } from './checklist-cookie';
+import { type ChannelProgress, setupSteps } from './setup-steps';
 
 export interface SetUpProgress {
-  readonly hasChannel: boolean;
-
+  readonly channel: ChannelProgress;
   readonly isDismissed: boolean;
 }
 
 /** The first-run checklist, until it is complete or dismissed. */
 export function SetupChecklist({
   nodes,
-  hasChannel,
+  channel,
   isDismissed,
-}: SetUpProgress & { nodes: number }) {
-  const hasMonitor = sumOfCounts(useSummary().monitors) > 0;
+}: SetUpProgress & { nodes: readonly NodeRow[] }) {
+  const monitors = sumOfCounts(useSummary().monitors);
   const [dismissed, setDismissed] = useState(isDismissed);
   function dismiss(): void {
     // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API needs HTTPS
     document.cookie = `${CHECKLIST_COOKIE}=1; path=/; max-age=31536000; samesite=lax`;
     setDismissed(true);
   }
-  const steps = [
-    {
-      isDone: nodes > 0,
-      href: '/?add=true',
-      label: nodes > 0 ? 'Connect more nodes' : 'Connect a node',
-      text:
-        nodes > 0 ? `${formatPlural(nodes, 'node')} connected.` : 'One command installs the agent.',
-    },
-    {
-      isDone: hasChannel,
-      href: '/settings/channels',
-      label: 'Set up a notification channel',
-      text: 'Get alerts by email, chat or webhook.',
-    },
-    {
-      isDone: hasMonitor,
-      href: '/monitors?add=http',
-      label: 'Create a monitor',
-      text: 'Watch a website, port or cron job.',
-    },
-  ];
+  const steps = setupSteps({ channel, monitors, nodes });
   const done = steps.filter(({ isDone }) => isDone).length;
   if (dismissed || done === steps.length) return null;
   return (

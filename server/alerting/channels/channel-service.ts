@@ -8,7 +8,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
-import type { Transactional } from '@/server/db/database';
+import type { Sql, Transactional } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
@@ -17,7 +17,9 @@ import type { HeartbeatSender } from '../heartbeat';
 import { listRoutes, lockRoutes, type StoredRoute } from '../route-store';
 import {
   findChannel,
+  forgetDelivery,
   listChannels,
+  recordDelivery,
   removeChannel,
   type StoredChannel,
   saveChannel,
@@ -31,6 +33,7 @@ import {
   dropQueued,
   retryQueuedNow,
 } from './delivery-store';
+import { PassedTests } from './passed-tests';
 import { dropThreads } from './thread-store';
 import { countWithheld } from './withheld-queries';
 
@@ -51,6 +54,7 @@ const CHANNELS_MAX = 200;
 /** Manages notification channels. Secrets are write-only. */
 export function createChannelService(deps: ChannelServiceDeps) {
   const { database, seal } = deps;
+  const passed = new PassedTests();
   return {
     /** URLs and arguments can be credentials, so only users who may edit them see them. */
     async list(by: Actor): Promise<readonly ChannelRow[]> {
@@ -77,12 +81,12 @@ export function createChannelService(deps: ChannelServiceDeps) {
 
     heartbeat: () => deps.heartbeat.show(),
 
-    ...channelChanges(deps),
-    ...channelTests(deps),
+    ...channelChanges(deps, passed),
+    ...channelTests(deps, passed),
   };
 }
 
-function channelChanges(deps: ChannelServiceDeps) {
+function channelChanges(deps: ChannelServiceDeps, passed: PassedTests) {
   const { database, audit, bus, clock, seal, heartbeat } = deps;
   const changed = (id: string) => bus.publish({ kind: 'alerts', what: 'settings', id });
 
@@ -102,7 +106,7 @@ function channelChanges(deps: ChannelServiceDeps) {
         const former = before && tryDecryptChannel(seal, before);
         const isElsewhere =
           former === undefined || describeChannel(former) !== describeChannel(settings);
-        if (isElsewhere) await dropThreads(sql, id);
+        if (isElsewhere) await changeDestination(sql, id, passed.find(settings));
         await retryQueuedNow(sql, id, nowMs);
         await audit.record(sql, {
           by,
@@ -155,6 +159,17 @@ function channelChanges(deps: ChannelServiceDeps) {
       });
     },
   };
+}
+
+/** @param testedMs when the new destination received a test, if it did */
+async function changeDestination(
+  sql: Sql,
+  id: string,
+  testedMs: number | undefined,
+): Promise<void> {
+  await dropThreads(sql, id);
+  if (testedMs === undefined) await forgetDelivery(sql, id);
+  else await recordDelivery(sql, id, testedMs);
 }
 
 function channelRow(seal: SecretCipher, channel: StoredChannel) {

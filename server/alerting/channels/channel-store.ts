@@ -71,6 +71,11 @@ export async function recordDelivery(sql: Sql, id: string, nowMs: number): Promi
   );
 }
 
+/** A delivery to a former destination says nothing about the new one. */
+export async function forgetDelivery(sql: Sql, id: string): Promise<void> {
+  await sql.query('UPDATE "AlertChannel" SET "deliveredAt" = NULL WHERE id = $1', [id]);
+}
+
 /** Records a failure, preserving the time at which failures began. */
 export async function recordDeliveryFailure(
   sql: Sql,

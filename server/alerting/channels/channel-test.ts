@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { AlertMessage, MessageSource } from '@/common/alerting/alert-message';
 import type { ChannelPreview, ChannelTest, ChannelTrial } from '@/common/alerting/channel';
 import { withoutSecrets } from '@/common/alerting/channels/channel-settings';
@@ -16,8 +17,9 @@ import { readAlertSettings } from '../alert-settings-store';
 import { findHistoricalIncident } from '../incidents/historical-incident-queries';
 import { withRelated } from '../incidents/related-changes';
 import { recordDelivery } from './channel-store';
-import { editedChannel } from './channel-values';
+import { editedChannel, tryDecryptChannel } from './channel-values';
 import { retryQueuedNow } from './delivery-store';
+import type { PassedTests } from './passed-tests';
 import { asTest, testMessage } from './test-message';
 
 export interface ChannelTestDeps {
@@ -32,7 +34,7 @@ export interface ChannelTestDeps {
 }
 
 /** Tests for unsaved channels. */
-export function channelTests(deps: ChannelTestDeps) {
+export function channelTests(deps: ChannelTestDeps, passed: PassedTests) {
   const { database, audit, bus, clock, seal, courier } = deps;
   return {
     /**
@@ -48,7 +50,9 @@ export function channelTests(deps: ChannelTestDeps) {
       const startMs = clock.nowMs();
       const outcome = await courier({ id: edit.id ?? 'new', settings }, message);
       const isDelivered = outcome.is === 'delivered';
-      if (isDelivered && before !== undefined && before.trouble !== null) {
+      if (isDelivered) passed.add(settings, clock.wallMs());
+      const isAsSaved = before && isDeepStrictEqual(tryDecryptChannel(seal, before), settings);
+      if (isDelivered && before !== undefined && (isAsSaved || before.trouble !== null)) {
         await recordDelivery(database, before.id, clock.wallMs());
         await retryQueuedNow(database, before.id, clock.wallMs());
         bus.publish({ kind: 'alerts', what: 'settings', id: before.id });

@@ -1,9 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
-import { StatusIcon } from '@/app/_components/ui/status';
+import { CodeLine } from '@/app/_components/ui/code-line';
 import { useTRPC } from '@/app/_lib/trpc';
-
-const COMMAND = 'opsbro start --host 0.0.0.0';
 
 /** Warns that other hosts cannot reach this server, so the install command would fail. */
 export function LoopbackNotice() {
@@ -12,14 +10,19 @@ export function LoopbackNotice() {
   // Behind a proxy, a server bound to loopback may still be reachable under another name.
   if (data?.tls.mode !== 'off' || !isLoopback(location.hostname)) return null;
   return (
-    <p className="flex items-start gap-2 rounded-md bg-warning-tint px-3 py-2 text-warning">
-      <StatusIcon kind="warning" className="mt-0.5" />
-      <span>
-        This server listens on localhost, so the command works only on the server host. To add other
-        hosts, start it with <code className="font-mono">{COMMAND}</code> and open this page using
-        the server’s host name or IP address.
-      </span>
-    </p>
+    <div className="flex flex-col gap-2 rounded-md bg-warning-tint px-3 py-2">
+      <p>
+        <strong className="font-medium">Other hosts cannot reach this server yet.</strong> It
+        listens only on localhost. Restart it with this option, then open the address that it
+        prints:
+      </p>
+      <CodeLine wrapped text="--host 0.0.0.0" copyLabel="Copy option" />
+      <p className="text-small">
+        For example, <code className="font-mono">npm start -- --host 0.0.0.0</code>. For a service,
+        set <code className="font-mono">OPSBRO_HOST=0.0.0.0</code>. Your data stays, and TLS is
+        enabled automatically.
+      </p>
+    </div>
   );
 }
 
