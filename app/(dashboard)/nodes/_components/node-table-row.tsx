@@ -29,7 +29,7 @@ function GroupBadges({ groups }: { groups: readonly string[] }) {
           type="button"
           title={`Only nodes in ${group}`}
           onClick={() => void setGroup(group)}
-          className="rounded-sm transition-colors hover:brightness-95"
+          className="flex min-w-8 rounded-sm transition-colors hover:brightness-95"
         >
           <Badge>{group}</Badge>
         </button>
@@ -69,10 +69,11 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         status !== 'live' && '*:text-ink-3 [&_.fill-meter]:fill-ink-3',
       )}
     >
-      <RowTh className="sticky left-0 z-[1] max-w-60">
+      <RowTh className="sticky left-0 z-[1] max-w-44">
         <Link
           id={`node-${row.id}`}
           href={`/nodes/${row.id}`}
+          title={row.name}
           prefetch={false}
           className="touch-target block truncate rounded-sm font-medium text-ink hover:underline"
         >
@@ -102,7 +103,8 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         <StatusReason node={row} />
         <MaintenanceMark short maintenance={row.maintenance} />
       </Td>
-      <Td>
+      {/* Takes the width that the other columns leave. */}
+      <Td className="w-full max-w-0 min-w-28">
         <GroupBadges groups={groupsInOrder(row)} />
       </Td>
       <Td>
