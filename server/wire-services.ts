@@ -20,6 +20,7 @@ import { createSummaryService } from './api/summary/summary-service';
 import { AgentEnforcement } from './compliance/agent-enforcement';
 import type { Database } from './db/database';
 import { openDevicesModule } from './devices/devices-module';
+import { withThresholdCleanup } from './devices/threshold-cleanup';
 import { AgentBuildService } from './fleet/builds/agent-build-service';
 import { createExecService } from './fleet/exec/exec-service';
 import { openMembershipModule } from './fleet/membership/membership-module';
@@ -190,7 +191,9 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     enforcement: new AgentEnforcement(shared),
     requests: requestModule.endpoint,
   });
-  const removeNode = enrolment.services.admission.remove;
+  const thresholds = createThresholdService(forms);
+  const { admission } = enrolment.services;
+  const removeNode = withThresholdCleanup({ ...topic('devices'), thresholds }, admission.remove);
   const devices = openDevicesModule({ ...topic('devices'), committer, removeNode });
   const health = openHealthModule({
     ...shared,
@@ -228,7 +231,8 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     devices,
     search: createSearchService(sources),
     summary: createSummaryService({ ...sources, nodes, health }),
-    thresholds: createThresholdService(forms),
+    thresholds,
+    admission: { ...admission, remove: removeNode },
     watches: createWatchService(forms),
     customChecks: createCustomCheckService({ ...forms, previewRules: queryRules.preview }),
     collectors: createCollectorService(shared),

@@ -65,3 +65,10 @@ export function withOverride(
   else document.set(name, document.createNode({ type: 'strings', help: HELP, default: lines }));
   return Object.keys(document.toJS()).length === 0 ? '' : document.toString({ lineWidth: 0 });
 }
+
+/** Removes every override of one node. */
+export function withoutNode(text: string, level: PushedLevel, nodeId: string): string {
+  return overridesIn(text, level)
+    .filter(({ node }) => node === nodeId)
+    .reduce((rest, one) => withOverride(rest, level, { ...one, enabled: null, values: {} }), text);
+}

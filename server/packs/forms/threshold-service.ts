@@ -32,7 +32,13 @@ import {
   ignoresOverride,
   type OutdatedNode,
 } from '../status/unsupported-setting-queries';
-import { overridesIn, valuesIn, withOverride, withThresholds } from './threshold-files';
+import {
+  overridesIn,
+  valuesIn,
+  withOverride,
+  withoutNode,
+  withThresholds,
+} from './threshold-files';
 
 export interface ThresholdServiceDeps {
   readonly database: Database;
@@ -45,6 +51,8 @@ export interface ThresholdService {
   /** Marks the levels that apply to the node and mount. */
   get(check: string, nodeId: string | undefined, mount?: string): Promise<Thresholds>;
   set(edit: ThresholdEdit, by: Actor): Promise<SavedRevision>;
+  /** Removes a node's own thresholds from every scope. */
+  removeNode(node: { readonly id: string; readonly name: string }, by: Actor): Promise<void>;
 }
 
 interface CheckInfo {
@@ -71,6 +79,20 @@ export function createThresholdService(deps: ThresholdServiceDeps): ThresholdSer
   return {
     get: (check, nodeId, mount = '') => readThresholds(deps, check, nodeId, mount),
     set: (edit, by) => setThresholds(deps, edit, by),
+    async removeNode({ id, name }, by) {
+      const zones = await listZones(deps.database);
+      for (const scope of [GLOBAL_SCOPE, ...zones.map((zone) => scopeOfZone(zone.name))]) {
+        const changes = (files: PackTexts) =>
+          [...files]
+            .filter(([path, text]) => path.endsWith('/parameters.yaml') && text.includes(id))
+            .map(([path, text]) => ({
+              path,
+              text: withoutNode(text, levelOfScope(scope), id) || null,
+            }));
+        const reason = `Remove the thresholds of ${name}`;
+        await deps.writeForm({ scope, reason, isForAgents: false, changes }, by);
+      }
+    },
   };
 }
 
