@@ -170,6 +170,8 @@ export interface PatchRun {
 
 export interface PatchRunRow extends PatchRun {
   readonly counts: Readonly<Partial<Record<PatchHostState, number>>>;
+  /** The names of up to three hosts, failed ones first. */
+  readonly hostNames: readonly string[];
   /** The start of a schedule's next window. */
   readonly nextMs: number | null;
   /** It is done or cancelled, and the selected updates are not in effect on all its hosts. */
@@ -248,6 +250,15 @@ export function hostsText({
     Object.values(counts).reduce((sum, count) => sum + count, 0),
     'host',
   );
+}
+
+/** `web-1, web-2, web-3 and 4 more` */
+export function hostNamesText({
+  hostNames,
+  counts,
+}: Pick<PatchRunRow, 'hostNames' | 'counts'>): string {
+  const more = Object.values(counts).reduce((sum, count) => sum + count, 0) - hostNames.length;
+  return hostNames.join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 export function isSchedule({ plan, scheduleId }: PatchRun): boolean {

@@ -99,7 +99,9 @@ export async function findIncompleteScheduledRuns(sql: Sql): Promise<readonly Pa
 async function findCounted(sql: Sql, clause: string, values: readonly SqlValue[]) {
   const { rows } = await sql.query<CountedRun>(
     `SELECT ${RUN}, (SELECT coalesce(jsonb_object_agg(state, count), '{}') FROM (
-       SELECT state, count(*) FROM "PatchHost" WHERE "runId" = id GROUP BY state) counted) AS counts
+       SELECT state, count(*) FROM "PatchHost" WHERE "runId" = id GROUP BY state) counted) AS counts,
+       ARRAY(SELECT status ->> 'name' FROM "PatchHost" host WHERE "runId" = id
+         ORDER BY host.state <> 'failed', position LIMIT 3) AS "hostNames"
      FROM "PatchRun" ${clause}`,
     [...values],
   );

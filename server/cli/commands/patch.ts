@@ -7,6 +7,7 @@ import { isActive, outlookOf } from '@/common/patching/patch-halt';
 import {
   changeText,
   countsText,
+  hostNamesText,
   hostsText,
   type PatchHost,
   type PatchRunRow,
@@ -100,7 +101,7 @@ export const PATCH_COMMANDS: readonly Command[] = [
       if (options.json) return out.json(runs);
       if (runs.length === 0) return out.line('No patch runs.');
       out.table(
-        ['run', 'status', 'updates', 'targets', 'hosts', 'start'],
+        ['run', 'status', 'updates', 'targets', 'hosts', 'start', 'names'],
         runs.map(({ id, plan, counts, nextMs, createdMs, ...status }) => [
           ...[
             String(id),
@@ -110,6 +111,7 @@ export const PATCH_COMMANDS: readonly Command[] = [
             hostsText({ ...status, counts }),
           ],
           new Date(nextMs ?? createdMs).toISOString(),
+          hostNamesText({ ...status, counts }),
         ]),
       );
     },

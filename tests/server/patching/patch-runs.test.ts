@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { titleOf } from '@/common/alerting/engine/title';
 import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import { isActive, outlookOf } from '@/common/patching/patch-halt';
-import { hostsText, pendingNote, pendingText } from '@/common/patching/patch-run';
+import { hostNamesText, hostsText, pendingNote, pendingText } from '@/common/patching/patch-run';
 import { saveSwitch } from '@/server/compliance/switch-store';
 import type { Database } from '@/server/db/database';
 import { findProblems } from '../../support/problems';
@@ -618,6 +618,7 @@ describe('a schedule', () => {
         `Scheduled patch run ${id + 1} is incomplete`,
       );
       expect(hostsText((await runs())[0])).toBe('2 hosts');
+      expect(hostNamesText((await runs())[0])).toMatch(/^[\w-]+, [\w-]+$/);
       const since = () => findProblems(database, 0, '', [alert]);
       await nextWindow();
       expect(await since()).toMatchObject([

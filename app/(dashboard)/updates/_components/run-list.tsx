@@ -10,7 +10,13 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
-import { hostsText, type PatchRunRow, runTitle, updatesText } from '@/common/patching/patch-run';
+import {
+  hostNamesText,
+  hostsText,
+  type PatchRunRow,
+  runTitle,
+  updatesText,
+} from '@/common/patching/patch-run';
 import { RunStatus } from './patch-status';
 
 const SHOWN = 5;
@@ -48,7 +54,10 @@ export function RunList(): ReactElement | null {
               <Td label="Targets" className="font-mono text-small">
                 {run.plan.targets}
               </Td>
-              <Td>{hostsText(run)}</Td>
+              <Td>
+                {hostsText(run)}
+                <span className="block text-small text-ink-3">{hostNamesText(run)}</span>
+              </Td>
               <Td className="text-ink-2">
                 {run.nextMs === null ? (
                   <RelativeTime atMs={run.createdMs} />
