@@ -32,7 +32,7 @@ export function sumOfCounts(
   return states.reduce((sum, state) => sum + counts[state], 0);
 }
 
-/** `19 checks, 3 pending`. Until its first run, a check is pending even if it does not apply. */
+/** `22 checks, 3 of them pending`. Until its first run, a check is pending even if it does not apply. */
 export function checkCountText(total: number, pending: number): string {
   return formatPlural(total, 'check') + (pending > 0 ? `, ${pending} of them pending` : '');
 }

@@ -455,7 +455,7 @@ test('search finds the threshold form, which disables a check for a group', asyn
   await page.keyboard.type('threshold');
   await page.getByRole('option', { name: 'Edit memory thresholds' }).click();
   await dialog().getByLabel('Apply to').selectOption({ label: 'A group' });
-  await dialog().getByLabel('Group', { exact: true }).selectOption('linux');
+  await dialog().getByLabel('Group', { exact: true }).fill('linux');
   await dialog().getByLabel('Check state').selectOption({ label: 'Disabled' });
   await button('Save').click();
   await page

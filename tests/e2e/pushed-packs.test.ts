@@ -283,7 +283,7 @@ test('a multi-line secret is stored with its target, withheld from another, and 
   const fill = (name: string, text: string) => dialog.getByLabel(name, { exact: true }).fill(text);
   await page.getByRole('button', { name: 'Set parameters' }).click();
   await dialog.getByLabel('Apply to').selectOption('A group');
-  await dialog.getByLabel('Group', { exact: true }).selectOption('linux');
+  await dialog.getByLabel('Group', { exact: true }).fill('linux');
   await fill('targets', `${launched.url}/a bearer=\${B}`);
   await fill('secrets', 'A=hunter1\nB=hunter2');
   await click('Continue');

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { animationsFinished, openBrowser, openPage, seriousFaults } from '../support/browser';
 import { ada } from '../support/dashboard';
 import { weighPage } from '../support/page-weight';
-import { faultsInEveryLook, open, phone, revisit } from '../support/visitor';
+import { faultsInEveryLook, open, phone, revisit, wide } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
 let browser: Browser;
@@ -17,6 +17,7 @@ afterAll(() => browser?.close());
 /** By page, the button that opens its dialog. */
 const DIALOGS: Readonly<Record<string, string>> = {
   '/nodes': 'Add a node',
+  '/monitors': 'Add monitor',
   '{node}': 'Edit',
   '/settings/users': 'Invite',
   '/settings/tokens': 'New token',
@@ -38,7 +39,28 @@ const MENUS: Readonly<Record<string, string>> = {
   '/': ada.name,
 };
 
-/** A dialog must fit a phone, close on Escape and return the focus. */
+const SMALL_PHONE = { width: 375, height: 667 };
+
+/** Whether the last button can be clicked without scrolling. */
+function hasButtonInView(dialog: Element): boolean {
+  const button = [...dialog.querySelectorAll('button')].at(-1);
+  button?.closest('.overflow-y-auto')?.scrollTo(0, 0);
+  const { left = 0, bottom = 0 } = button?.getBoundingClientRect() ?? {};
+  return document.elementFromPoint(left + 8, bottom - 4) === button;
+}
+
+async function footerFaults(page: Page): Promise<string[]> {
+  const found: string[] = [];
+  for (const size of [wide, SMALL_PHONE]) {
+    await page.setViewportSize(size);
+    if (!(await page.getByRole('dialog').evaluate(hasButtonInView)))
+      found.push(`hides its main button at ${size.width}x${size.height}`);
+  }
+  await page.setViewportSize(phone);
+  return found;
+}
+
+/** A dialog must fit a phone, show its main button, close on Escape and return the focus. */
 async function dialogFaults(page: Page, name: string): Promise<string[]> {
   const button = page.getByRole('button', { name, exact: true }).first();
   const dialog = page.getByRole('dialog');
@@ -57,6 +79,7 @@ async function dialogFaults(page: Page, name: string): Promise<string[]> {
   const isWithin =
     box.left >= 0 && box.top >= 0 && box.right <= phone.width && box.bottom <= phone.height;
   if (!isWithin || box.sideways > 0) found.push(`does not fit: ${JSON.stringify(box)}`);
+  found.push(...(await footerFaults(page)));
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
   const hasFocus = await button.evaluate((element) => element === document.activeElement);

@@ -19,7 +19,7 @@ test('a flapping check is reported with a suggested pending duration', async () 
   }));
   await rig.database.prisma.checkEvent.createMany({ data: events });
   const { flappers } = await reportNoise(rig.database, 1, rig.clock.wallMs());
-  const advice = '“for: 3m” would suppress 90% of its alerts';
+  const advice = '“for: 3m” would suppress 90 % of its alerts';
   expect(flappers).toMatchObject([{ check: 'http.answers', changes: 12, advice }]);
 });
 
