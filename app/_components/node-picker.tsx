@@ -2,11 +2,11 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useId, useState } from 'react';
 import { Input } from '@/app/_components/ui/input';
-import { NodeStatus } from '@/app/_components/ui/node-status';
 import { SuggestionList } from '@/app/_components/ui/suggestion-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { NodeRow } from '@/common/fleet/node';
 import { REPORT_INTERVAL_MS } from '@/common/fleet/node';
+import { HealthLabel } from './ui/node-health';
 
 interface NodePickerProps {
   readonly node: NodeRow | undefined;
@@ -91,7 +91,7 @@ export function NodePicker(props: NodePickerProps) {
         offers={offers.map((row) => ({
           key: row.id,
           label: row.name,
-          note: <NodeStatus signs={row} />,
+          note: <HealthLabel node={row} />,
         }))}
         chosen={chosen}
         onAccept={(index) => pick(offers[index])}

@@ -13,6 +13,8 @@ export const nodeQuery = z.strictObject({
   state: z.enum(NODE_STATUSES).optional(),
   /** A handling, or a health state without one. */
   health: z.enum(HEALTH_LABELS).optional(),
+  /** Only these nodes. */
+  ids: z.array(machineText(64, 1)).max(200).optional(),
   /** Omit SNMP devices. */
   agentsOnly: z.boolean().optional(),
   sort: z.enum(NODE_SORTS).default('name'),

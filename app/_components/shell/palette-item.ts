@@ -1,6 +1,5 @@
 import type { LucideIcon } from 'lucide-react';
 import type { Findable } from '@/common/base/fuzzy';
-import type { NodeSigns } from '@/common/fleet/node';
 
 /** The order for equally good matches. */
 export const PALETTE_GROUPS = [
@@ -28,8 +27,8 @@ export interface PaletteItem extends Findable {
   readonly icon: LucideIcon;
   /** Secondary text beside the label. */
   readonly note?: string;
-  /** For nodes: rendered as a status. */
-  readonly status?: NodeSigns;
+  /** For nodes: shows its health. */
+  readonly nodeId?: string;
   /** Node count, shown at the end of the row. */
   readonly count?: string;
   readonly run: () => void;

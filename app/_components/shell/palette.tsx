@@ -1,9 +1,11 @@
 'use client';
 import { Search } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useId, useRef, useState } from 'react';
+import { useNodeRows } from '@/app/_lib/use-node-rows';
 import type { Role } from '@/common/admin/user';
+import type { NodeRow } from '@/common/fleet/node';
 import { Dialog } from '../ui/dialog';
-import { NodeStatus } from '../ui/node-status';
+import { HealthLabel } from '../ui/node-health';
 import type { PaletteItem } from './palette-item';
 import { closeShellWindow } from './shell-window';
 import { usePaletteItems } from './use-palette-items';
@@ -15,6 +17,7 @@ export function Palette({ role }: { role: Role }) {
   const [query, setQuery] = useState('');
   const [chosen, setChosen] = useState<string>();
   const items = usePaletteItems(query, role);
+  const nodes = useNodeRows(items.flatMap(({ nodeId }) => nodeId ?? []));
   // The first item stays selected until an arrow key is pressed, even as results change.
   const current = items.find(({ key }) => key === chosen) ?? items[0];
   const optionId = (item: PaletteItem) => `${id}-${items.indexOf(item)}`;
@@ -71,6 +74,7 @@ export function Palette({ role }: { role: Role }) {
                   key={item.key}
                   id={optionId(item)}
                   item={item}
+                  node={nodes.get(item.nodeId ?? '')}
                   selected={item === current}
                   onPoint={() => setChosen(item.key)}
                   onRun={() => run(item)}
@@ -106,14 +110,15 @@ function neighbour(
 interface PaletteOptionProps {
   readonly id: string;
   readonly item: PaletteItem;
+  readonly node: NodeRow | undefined;
   readonly selected: boolean;
   readonly onPoint: () => void;
   readonly onRun: () => void;
 }
 
 /** A clickable result. Keyboard focus stays in the input. */
-function PaletteOption({ id, item, selected, onPoint, onRun }: PaletteOptionProps) {
-  const { icon: Icon, label, note, status, count } = item;
+function PaletteOption({ id, item, node, selected, onPoint, onRun }: PaletteOptionProps) {
+  const { icon: Icon, label, note, count } = item;
   return (
     <button
       type="button"
@@ -131,9 +136,9 @@ function PaletteOption({ id, item, selected, onPoint, onRun }: PaletteOptionProp
       {count !== undefined && (
         <span className="ml-auto text-small whitespace-nowrap text-ink-3">{count}</span>
       )}
-      {status !== undefined && (
+      {node !== undefined && (
         <span className="ml-auto text-small">
-          <NodeStatus signs={status} />
+          <HealthLabel node={node} />
         </span>
       )}
     </button>

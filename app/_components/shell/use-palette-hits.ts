@@ -112,7 +112,7 @@ function itemOf(hit: SearchHit, go: (href: string) => void): PaletteItem {
     icon,
     label: hit.label,
     note: hit.note,
-    ...(hit.signs === null ? {} : { status: hit.signs }),
+    ...(hit.kind === 'node' && { nodeId: hit.key }),
     ...(hit.nodeCount === null ? {} : { count: formatPlural(hit.nodeCount, 'node') }),
     run: () => go(href(hit.key)),
   };

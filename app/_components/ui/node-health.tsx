@@ -15,6 +15,11 @@ export function useHealth(node: Parameters<typeof currentHealth>[0]): Health {
   return healthOfRank(useNow((nowMs) => healthRank(currentHealth(node, nowMs))));
 }
 
+/** A node's health without a link, for use inside an option. */
+export function HealthLabel({ node }: { node: NodeRow }): ReactNode {
+  return <Status {...lookOf(useHealth(node))} />;
+}
+
 interface NodeHealthProps {
   readonly node: NodeRow;
   /** Adds the connection status, unless it says the same. */

@@ -21,15 +21,16 @@ export interface FoundNodes {
  */
 export async function searchNodes(
   sql: Sql,
-  { query, group, state, health, agentsOnly, sort, descending, page, pageSize }: NodeQuery,
+  { query, group, state, health, ids, agentsOnly, sort, descending, page, pageSize }: NodeQuery,
   moment: HealthMoment,
 ): Promise<FoundNodes> {
   const wanted: SqlValue[] = [query, state ?? null, new Date(moment.nowMs - STALE_AFTER_MS)];
   const inGroups = group === undefined ? 'TRUE' : groupSetSql(readGroupSet(group), wanted);
+  const isListed = ids === undefined ? 'TRUE' : `id = ANY($${wanted.push(ids)}::text[])`;
   const usesHealth = sort === 'health' || health !== undefined;
   const nodes = usesHealth ? await rankedNodesSql(sql, wanted, moment) : '"Node"';
   const ranks = HEALTH_ORDER.flatMap((one, rank) => (labelOf(one) === health ? rank : []));
-  const matches = `${MATCHES} AND ${inGroups} AND ${agentsOnly ? HAS_AGENT : 'TRUE'}
+  const matches = `${MATCHES} AND ${inGroups} AND ${isListed} AND ${agentsOnly ? HAS_AGENT : 'TRUE'}
     AND ${health === undefined ? 'TRUE' : `health IN (${ranks.join()})`}`;
   const counted = await sql.query<{ total: number }>(
     `SELECT count(*)::int4 AS total FROM ${nodes} WHERE ${matches}`,

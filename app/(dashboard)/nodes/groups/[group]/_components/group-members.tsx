@@ -6,9 +6,10 @@ import { DetectorDiagnosis } from '@/app/_components/explain/agent-explanation';
 import { ExplainedRow } from '@/app/_components/explain/explained-row';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
-import { NodeStatus } from '@/app/_components/ui/node-status';
+import { NodeHealth } from '@/app/_components/ui/node-health';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { useNodeRows } from '@/app/_lib/use-node-rows';
 import type { GroupMember, GroupReason } from '@/common/monitoring/group-view';
 import { SOURCE_LABELS } from '../../_components/source-text';
 
@@ -22,6 +23,7 @@ const COLUMNS = 4;
 /** A group's nodes and membership sources. Rule explanations are fetched from the node. */
 export function GroupMembers({ members, group }: GroupMembersProps) {
   const [open, setOpen] = useState<string>();
+  const nodes = useNodeRows(members.map(({ nodeId }) => nodeId));
   if (members.length === 0) {
     return (
       <Card flush title="Members">
@@ -35,9 +37,10 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
   return (
     <Card flush title="Members">
       <Table caption="Members" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-        <TableHead columns={['Node', 'Connection', 'Source']} action="Explain" />
+        <TableHead columns={['Node', 'Health', 'Source']} action="Explain" />
         <tbody>
           {members.map((member) => {
+            const node = nodes.get(member.nodeId);
             const detector = member.reasons.find((reason) => reason.detector !== '')?.detector;
             const isOpen = open === member.nodeId && detector !== undefined;
             return (
@@ -65,8 +68,8 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
                     {member.name}
                   </Link>
                 </RowTh>
-                <Td label="Connection" className="align-top">
-                  <NodeStatus signs={member} />
+                <Td label="Health" className="align-top">
+                  {node && <NodeHealth node={node} />}
                 </Td>
                 <Td label="Source" className="align-top">
                   <Reasons reasons={member.reasons} />

@@ -4,10 +4,12 @@ import { useState } from 'react';
 import { RoleDiagnosis } from '@/app/_components/explain/agent-explanation';
 import { ExplainedRow } from '@/app/_components/explain/explained-row';
 import { Card } from '@/app/_components/ui/card';
-import { NodeStatus } from '@/app/_components/ui/node-status';
+import { NodeHealth } from '@/app/_components/ui/node-health';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
+import { useNodeRows } from '@/app/_lib/use-node-rows';
+import type { NodeRow } from '@/common/fleet/node';
 import { nodeStatus } from '@/common/fleet/node';
 import type { RoleMember } from '@/common/monitoring/role-view';
 import { RoleStatus } from '../../_components/role-status';
@@ -23,16 +25,21 @@ const COLUMNS = 6;
 /** The role's health on each node, failing first. */
 export function RoleMembers({ role, members }: RoleMembersProps) {
   const [open, setOpen] = useState<string>();
+  const nodes = useNodeRows(members.map(({ nodeId }) => nodeId));
   return (
     <Card flush title="Nodes">
       <Table caption="Nodes with this role" className="cards-on-phones">
-        <TableHead columns={['Node', 'Health', 'Reason', 'Since', 'Status']} action="Explain" />
+        <TableHead
+          columns={['Node', 'Role health', 'Reason', 'Since', 'Node health']}
+          action="Explain"
+        />
         <tbody>
           {members.map((member) => (
             <MemberRow
               key={member.nodeId}
               role={role}
               member={member}
+              node={nodes.get(member.nodeId)}
               isOpen={open === member.nodeId}
               onToggle={() => setOpen(open === member.nodeId ? undefined : member.nodeId)}
             />
@@ -46,11 +53,13 @@ export function RoleMembers({ role, members }: RoleMembersProps) {
 interface MemberRowProps {
   readonly role: string;
   readonly member: RoleMember;
+  /** Undefined while loading. */
+  readonly node: NodeRow | undefined;
   readonly isOpen: boolean;
   readonly onToggle: () => void;
 }
 
-function MemberRow({ role, member, isOpen, onToggle }: MemberRowProps) {
+function MemberRow({ role, member, node, isOpen, onToggle }: MemberRowProps) {
   const isOld = useNow((nowMs) => nodeStatus(member, nowMs) !== 'live');
   return (
     <ExplainedRow
@@ -68,7 +77,7 @@ function MemberRow({ role, member, isOpen, onToggle }: MemberRowProps) {
           {member.name}
         </Link>
       </RowTh>
-      <Td label="Health" className="align-top">
+      <Td label="Role health" className="align-top">
         <RoleStatus health={member.health} isOld={isOld} />
       </Td>
       <Td label="Reason" className="align-top text-ink-2 [overflow-wrap:anywhere]">
@@ -77,8 +86,8 @@ function MemberRow({ role, member, isOpen, onToggle }: MemberRowProps) {
       <Td label="Since" className="align-top whitespace-nowrap text-ink-2">
         <RelativeTime atMs={member.sinceMs} />
       </Td>
-      <Td label="Status" className="align-top">
-        <NodeStatus signs={member} />
+      <Td label="Node health" className="align-top">
+        {node && <NodeHealth node={node} />}
       </Td>
     </ExplainedRow>
   );
