@@ -106,7 +106,8 @@ function channelChanges(deps: ChannelServiceDeps, passed: PassedTests) {
         const former = before && tryDecryptChannel(seal, before);
         const isElsewhere =
           former === undefined || describeChannel(former) !== describeChannel(settings);
-        if (isElsewhere) await changeDestination(sql, id, passed.find(settings));
+        if (isElsewhere) await forgetDestination(sql, id);
+        await creditTest(sql, id, passed.find(settings));
         await retryQueuedNow(sql, id, nowMs);
         await audit.record(sql, {
           by,
@@ -161,15 +162,17 @@ function channelChanges(deps: ChannelServiceDeps, passed: PassedTests) {
   };
 }
 
-/** @param testedMs when the new destination received a test, if it did */
-async function changeDestination(
-  sql: Sql,
-  id: string,
-  testedMs: number | undefined,
-): Promise<void> {
+async function forgetDestination(sql: Sql, id: string): Promise<void> {
   await dropThreads(sql, id);
-  if (testedMs === undefined) await forgetDelivery(sql, id);
-  else await recordDelivery(sql, id, testedMs);
+  await forgetDelivery(sql, id);
+}
+
+/** A test of the saved settings counts as the first delivery. It does not end a later failure. */
+async function creditTest(sql: Sql, id: string, testedMs: number | undefined): Promise<void> {
+  if (testedMs === undefined) return;
+  const channel = await findChannel(sql, id);
+  if (channel?.deliveredMs === null && channel.trouble === null)
+    await recordDelivery(sql, id, testedMs);
 }
 
 function channelRow(seal: SecretCipher, channel: StoredChannel) {
