@@ -160,7 +160,7 @@ test('a node is listed in each of its groups, with ungrouped nodes last', () => 
 });
 
 test('unknown node values are not shown as zero', () => {
-  expect(vitalsText(node('a'))).toBe('CPU 12 %, memory 45 %, disk —');
+  expect(vitalsText(node('a'))).toBe('CPU 12.4 %, memory 45 %, disk —');
 });
 
 test('clock skew over 30 s needs attention while the node reports', () => {

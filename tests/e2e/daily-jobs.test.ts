@@ -55,7 +55,7 @@ const go = (path: string) => navigate(page, `${launched.url}${path}`);
 
 test('a URL is tested, monitored and published, and its outage reaches the overview', async () => {
   await openAt('/');
-  await page.getByText('1 of 3 done').waitFor();
+  await page.getByText('0 of 3 done').waitFor();
   await open(link('Add monitor'), dialog());
   await open(button('Test now'), dialog().getByText('Expected a URL'));
   await dialog().getByLabel('URL').fill(`http://127.0.0.1:${port}/health`);
@@ -84,7 +84,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await link(/^Monitors/).click();
   await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
   await link('Overview').click();
-  await page.getByText('2 of 3 done').waitFor();
+  await page.getByText('1 of 3 done').waitFor();
   await openPalette(page);
   await page.keyboard.type('shop');
   await page.getByRole('group', { name: 'Monitors' }).getByRole('option').click();
@@ -141,7 +141,7 @@ test('an incident is posted and resolved on the status page, and reaches the fee
 test('the availability report has the outage, and can be downloaded and printed', async () => {
   await openAt('/monitors');
   await open(link('Availability'), page.getByText('Incomplete report. The month is not over.'));
-  await page.getByRole('row', { name: /^Shop \d\d?(\.\d+)? %/ }).waitFor();
+  await page.getByRole('row', { name: /^Shop since .* UTC \d\d?(\.\d+)? %/ }).waitFor();
   const [download] = await Promise.all([
     page.waitForEvent('download'),
     button('Download CSV').click(),

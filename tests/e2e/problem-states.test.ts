@@ -258,6 +258,10 @@ async function expectLists(
   const alike = NODES.filter((name) => wordOf(name) === wordOf('db')).length;
   await page.getByRole('button', { name: `${wordOf('db')} ${alike}` }).waitFor();
   await reads(page.getByRole('row').last(), /Revoked/);
+  const clippedPx = await page
+    .getByRole('table')
+    .evaluate((table) => table.scrollWidth - (table.parentElement?.clientWidth ?? 0));
+  expect(clippedPx).toBeLessThanOrEqual(0);
   expect(await page.getByRole('table').innerText()).not.toMatch(/\d OK/);
 
   await open('/nodes/topology?view=table');

@@ -97,6 +97,24 @@ async function menuFaults(page: Page, name: string): Promise<string[]> {
   return isWithin ? [] : [`menu ${name}: does not fit: ${JSON.stringify(box)}`];
 }
 
+test('a form is not submitted while its group expression is invalid', async () => {
+  const { page } = await revisit({ browser, launched, session }, '/alerts/silences');
+  const dialog = page.getByRole('dialog');
+  await open(page.getByRole('button', { name: 'New silence' }).first(), dialog);
+  const field = dialog.getByRole('combobox', { name: 'In groups' });
+  await field.fill('web &');
+  const isRefused = await field.evaluate((input: HTMLInputElement) => {
+    let hasReachedPage = false;
+    document.addEventListener('submit', () => {
+      hasReachedPage = true;
+    });
+    input.form?.dispatchEvent(new SubmitEvent('submit', { bubbles: true, cancelable: true }));
+    return !hasReachedPage;
+  });
+  expect(isRefused).toBe(true);
+  await field.and(page.locator('[aria-invalid=true]')).waitFor();
+});
+
 describe('every page', () => {
   /** Node pages use the host that runs the test. */
   const paths = [

@@ -128,7 +128,15 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
           stderr: expect.stringContaining('Invalid setting'),
         });
         expect((await set('storage_warning=80')).stdout).toMatch(/^Node nas +80\b/m);
-        await rig.api.devices.remove({ nodeId });
+        const deployed = async () => JSON.stringify(await rig.api.packs.files({ scope }));
+        await rig.api.packs.setThresholds({
+          check,
+          scope: { group: 'snmp' },
+          values: { storage_warning: 70 },
+        });
+        expect(await deployed()).toContain(nodeId);
+        await rig.api.nodes.remove({ nodeId });
+        expect(await deployed()).not.toContain(nodeId);
       },
     },
     'api packs.push': {
