@@ -20,6 +20,7 @@ interface ChartLegendProps {
  * never taller than its plot.
  */
 export function ChartLegend({ title, rows, unit, cursor, onlyKey, onOnly }: ChartLegendProps) {
+  if (rows.length === 0) return null;
   return (
     <div className="relative max-h-39 overflow-y-auto print:max-h-none">
       <table className="w-full text-small">

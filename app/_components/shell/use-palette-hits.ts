@@ -113,7 +113,10 @@ function itemOf(hit: SearchHit, go: (href: string) => void): PaletteItem {
     label: hit.label,
     note: hit.note,
     ...(hit.kind === 'node' && { nodeId: hit.key }),
-    ...(hit.nodeCount === null ? {} : { count: formatPlural(hit.nodeCount, 'node') }),
+    // Every node has every built-in pack, used or not.
+    ...(hit.nodeCount === null || hit.kind === 'pack'
+      ? {}
+      : { count: formatPlural(hit.nodeCount, 'node') }),
     run: () => go(href(hit.key)),
   };
 }

@@ -37,7 +37,9 @@ export function DialogForm({
         <div className="w-full not-has-[p]:contents">
           <FormError>{saving.error?.message}</FormError>
         </div>
-        {note !== undefined && <span className="mr-auto text-small text-ink-3">{note}</span>}
+        {note !== undefined && (
+          <span className="min-w-24 flex-1 text-small text-ink-3">{note}</span>
+        )}
         <Button variant="quiet" onClick={onCancel}>
           Cancel
         </Button>

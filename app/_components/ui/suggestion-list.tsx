@@ -36,7 +36,7 @@ export function SuggestionList({ id, label, offers, chosen, onAccept }: Suggesti
       id={id}
       role="listbox"
       aria-label={label}
-      className="absolute top-full left-0 z-30 mt-1 max-h-80 w-full min-w-56 overflow-y-auto rounded-lg bg-raised p-1 shadow-raised"
+      className="absolute top-full left-0 z-30 mt-1 max-h-80 w-full min-w-56 overflow-y-auto rounded-lg border border-line-strong bg-raised p-1 shadow-raised"
     >
       {offers.map(({ key, label: name, note, description }, index) => (
         <button

@@ -48,7 +48,13 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
             ))}
           </span>
         }
-        actions={mayEdit && <Actions monitor={monitor} />}
+        actions={
+          mayEdit && (
+            <div className="contents max-sm:[&>button]:px-2 max-sm:[&>button>svg]:hidden">
+              <Actions monitor={monitor} />
+            </div>
+          )
+        }
       />
       {error !== null && (
         <ErrorCard title="Failed to refresh the monitor">

@@ -59,7 +59,7 @@ export function StatusCard({ monitor }: { monitor: MonitorDetail }): ReactElemen
         <ProbeBar monitor={monitor} className="h-8" />
         {oldest !== undefined && (
           <p className="self-end text-small text-ink-3">
-            {formatPlural(monitor.recentProbes.length, 'result')} since{' '}
+            {formatPlural(monitor.recentProbes.length, 'result')}, the oldest{' '}
             <RelativeTime atMs={oldest.atMs} />
           </p>
         )}

@@ -29,7 +29,7 @@ function GroupBadges({ groups }: { groups: readonly string[] }) {
           type="button"
           title={`Only nodes in ${group}`}
           onClick={() => void setGroup(group)}
-          className="flex min-w-8 rounded-sm transition-colors hover:brightness-95"
+          className="flex min-w-0 rounded-sm transition-colors hover:brightness-95"
         >
           <Badge>{group}</Badge>
         </button>
@@ -69,7 +69,7 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         status !== 'live' && '*:text-ink-3 [&_.fill-meter]:fill-ink-3',
       )}
     >
-      <RowTh className="sticky left-0 z-[1] max-w-44">
+      <RowTh className="sticky left-0 z-[1] max-w-44 min-[105rem]:max-w-60">
         <Link
           id={`node-${row.id}`}
           href={`/nodes/${row.id}`}
@@ -104,7 +104,7 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         <MaintenanceMark short maintenance={row.maintenance} />
       </Td>
       {/* Takes the width that the other columns leave. */}
-      <Td className="w-full max-w-0 min-w-28">
+      <Td className="w-full max-w-0 min-w-20">
         <GroupBadges groups={groupsInOrder(row)} />
       </Td>
       <Td>

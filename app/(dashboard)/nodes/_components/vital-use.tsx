@@ -51,11 +51,14 @@ interface UseProps {
 /** Usage bar, percentage and, if the table has room, amount. Unknown values show a dash and an empty bar. */
 function Use({ nodeId, vital, percent, absolute, title }: UseProps) {
   return (
-    <div className="min-w-16" title={[absolute, title].filter(Boolean).join(', ') || undefined}>
+    <div
+      className="relative min-w-14"
+      title={[absolute, title].filter(Boolean).join(', ') || undefined}
+    >
       <div className="flex items-baseline gap-1.5 leading-4 whitespace-nowrap">
         {percent === null ? NOT_KNOWN : formatPercent(percent)}
         {percent !== null && (
-          <span className="text-small text-ink-3 max-[105rem]:hidden">{absolute}</span>
+          <span className="text-small text-ink-3 max-[105rem]:sr-only">{absolute}</span>
         )}
       </div>
       <VitalMeter nodeId={nodeId} vital={vital} percent={percent} className="mt-0.5 h-1" />
