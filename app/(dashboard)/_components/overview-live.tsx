@@ -111,7 +111,7 @@ export function OverviewLive({
             </div>
             <div className="contents min-w-0 flex-col gap-5 max-xl:*:first:-order-1 xl:flex">
               <NeedsAttention {...fleet} />
-              {mayAdd && <SetupChecklist nodes={nodes.length + leftOut} {...progress} />}
+              {mayAdd && <SetupChecklist nodes={nodes} {...progress} />}
             </div>
             <div className="contents min-w-0 flex-col gap-5 xl:flex">
               {nodes.length === 0 ? <WaitingForAgent /> : <Fleet nodes={nodes} leftOut={leftOut} />}

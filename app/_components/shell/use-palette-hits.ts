@@ -112,8 +112,11 @@ function itemOf(hit: SearchHit, go: (href: string) => void): PaletteItem {
     icon,
     label: hit.label,
     note: hit.note,
-    ...(hit.signs === null ? {} : { status: hit.signs }),
-    ...(hit.nodeCount === null ? {} : { count: formatPlural(hit.nodeCount, 'node') }),
+    ...(hit.kind === 'node' && { nodeId: hit.key }),
+    // Every node has every built-in pack, used or not.
+    ...(hit.nodeCount === null || hit.kind === 'pack'
+      ? {}
+      : { count: formatPlural(hit.nodeCount, 'node') }),
     run: () => go(href(hit.key)),
   };
 }
