@@ -18,6 +18,11 @@ const config: NextConfig = {
   images: { unoptimized: true },
   // Browsers request this path while a navigation replaces the icon link.
   rewrites: async () => [{ source: '/favicon.ico', destination: '/favicon.svg' }],
+  // Former addresses. The query is passed on, and browsers keep the fragment.
+  redirects: async () => [
+    { source: '/settings/channels', destination: '/alerts/channels', permanent: true },
+    { source: '/settings/routing', destination: '/alerts/routing', permanent: true },
+  ],
   // Through the package's index, every icon would be compiled three times to use a hundred.
   modularizeImports: { 'lucide-react': { transform: 'lucide-react/icons/{{kebabCase member}}' } },
   experimental: {

@@ -31,7 +31,7 @@ const EXTERNAL_SOURCES = {
   channel: {
     prefix: 'channels.',
     label: (name) => `channel ${name}`,
-    page: () => '/settings/channels',
+    page: () => '/alerts/channels',
   },
   backup: {
     prefix: 'server.backup',

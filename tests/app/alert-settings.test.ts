@@ -4,9 +4,9 @@ import {
   channelFieldsOf,
   channelOf,
   readLine,
-} from '@/app/(dashboard)/settings/channels/_components/channel-form';
-import { movedTo, stepText } from '@/app/(dashboard)/settings/routing/_components/prepare-routes';
-import { routeFieldsOf, routeOf } from '@/app/(dashboard)/settings/routing/_components/route-form';
+} from '@/app/(dashboard)/alerts/channels/_components/channel-form';
+import { movedTo, stepText } from '@/app/(dashboard)/alerts/routing/_components/prepare-routes';
+import { routeFieldsOf, routeOf } from '@/app/(dashboard)/alerts/routing/_components/route-form';
 import type { ChannelRow } from '@/common/alerting/channel';
 import type { RouteRow } from '@/common/alerting/route-view';
 import { parseDuration } from '@/common/base/duration';

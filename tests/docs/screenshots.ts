@@ -64,7 +64,7 @@ await capture('check', '/checks/linux.memory');
 await capture('monitors', '/monitors');
 await capture('compliance', '/compliance');
 await capture('topology', '/nodes/topology');
-await capture('channel', '/settings/channels', async () => {
+await capture('channel', '/alerts/channels', async () => {
   await page
     .getByRole('button', { name: /(new|add).* channel/i })
     .first()

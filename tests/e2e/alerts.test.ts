@@ -1,4 +1,4 @@
-// Covers: app/(dashboard)/alerts, app/(dashboard)/settings/channels, server/alerting/incidents
+// Covers: app/(dashboard)/alerts, app/(dashboard)/alerts/channels, server/alerting/incidents
 // Covers: server/alerting/silences
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -75,7 +75,7 @@ async function expectEveryLook(page: Page): Promise<void> {
 }
 
 test('a channel is tested against a real receiver before saving, and missing fields are reported', async () => {
-  const { page, faults } = await open('/settings/channels');
+  const { page, faults } = await open('/alerts/channels');
   const dialog = await openWindow(page, page.getByRole('button', { name: 'New channel' }));
   await dialog.getByLabel('Type').selectOption('webhook');
   await dialog.getByRole('button', { name: 'Save' }).click();
@@ -104,7 +104,7 @@ test('a channel is tested against a real receiver before saving, and missing fie
 });
 
 test('a route previews its matching alerts and recipients', async () => {
-  const { page, faults } = await open('/settings/routing');
+  const { page, faults } = await open('/alerts/routing');
   const dialog = await openWindow(page, page.getByRole('button', { name: 'New route' }));
   await dialog.getByLabel('Name').fill('Backups');
   await dialog.getByLabel('Checks').fill('own.*');
@@ -215,8 +215,8 @@ test('each alert page can be copied as an API call', async () => {
     '/alerts/silences': 'silences.list',
     '/alerts/history': 'alerts.history',
     '/alerts/noise': 'alerts.noise',
-    '/settings/channels': 'channels.list',
-    '/settings/routing': 'routes.list',
+    '/alerts/channels': 'channels.list',
+    '/alerts/routing': 'routes.list',
   };
   for (const [path, call] of Object.entries(asked)) {
     await navigate(page, `${launched.url}${path}`);

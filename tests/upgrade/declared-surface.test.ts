@@ -35,6 +35,7 @@ import { readCliEnvironment } from '@/server/cli/env';
 import { runServerProgram } from '@/server/cli/program';
 import { serverConfig } from '@/server/env';
 import { configSchema } from '@/server/provisioning/config-schema';
+import nextConfig from '../../next.config';
 import { schemaPaths, zodPaths } from './support/field-paths';
 import { CURRENT } from './support/paths';
 import type { Untyped } from './support/processes';
@@ -96,13 +97,15 @@ test('client exports and the pack API', () => {
   ]);
 });
 
-test('dashboard pages', () => {
+test('dashboard pages', async () => {
   const pages = readdirSync(join(CURRENT, 'app'), { recursive: true, encoding: 'utf8' })
     .map((file) => file.split(/[/\\]/))
     .filter((parts) => /^(page|route)\.tsx?$/.test(parts.at(-1) ?? ''))
     .map((parts) => parts.slice(0, -1).filter((part) => !part.startsWith('(')))
     .map((parts) => `/${parts.join('/').replace(/\[\w+\]/g, '*')}`);
-  expectNothingRemoved('pages', pages);
+  const redirects = (await nextConfig.redirects?.()) ?? [];
+  const moved = redirects.filter(({ destination }) => pages.includes(destination));
+  expectNothingRemoved('pages', [...pages, ...moved.map(({ source }) => source)]);
 });
 
 test('authentication routes', () => {

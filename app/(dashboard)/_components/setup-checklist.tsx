@@ -40,7 +40,7 @@ export function SetupChecklist({
     },
     {
       isDone: hasChannel,
-      href: '/settings/channels',
+      href: '/alerts/channels',
       label: 'Set up a notification channel',
       text: 'Get alerts by email, chat or webhook.',
     },

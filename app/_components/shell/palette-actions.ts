@@ -48,7 +48,7 @@ export function paletteActions(role: Role, go: (href: string) => void): readonly
     icon: BellRing,
     label: 'Send a test alert',
     keywords: 'channel notification try mail slack',
-    run: () => go('/settings/channels'),
+    run: () => go('/alerts/channels'),
   };
   return [
     ...(role === 'admin' ? [add] : []),

@@ -2,8 +2,10 @@ import {
   Activity,
   Bell,
   BellOff,
+  BellRing,
   Boxes,
   CalendarCheck,
+  CalendarClock,
   ChartLine,
   CircleCheck,
   ClipboardCheck,
@@ -123,7 +125,7 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
         label: 'Packs',
         icon: Package,
         key: 'p',
-        keywords: 'parameters collectors',
+        keywords: 'parameters collectors secrets passwords',
       },
       { href: '/settings', label: 'Settings', icon: Settings, key: 's' },
     ],
@@ -194,6 +196,30 @@ export const PLACES: readonly Section[] = [
     icon: SquareFunction,
     key: 'f',
     keywords: 'evaluator language reference documentation',
+  },
+];
+
+/** Pages with a palette entry, but no shortcut. */
+export const OTHER_PLACES: readonly Omit<Section, 'key'>[] = [
+  {
+    href: '/alerts/routing',
+    label: 'Routing: who is on call',
+    icon: CalendarClock,
+    keywords:
+      'alerts notifications notified escalation recipients routes rota rotation on-call oncall schedule week override swap',
+  },
+  {
+    href: '/alerts/channels',
+    label: 'Channels',
+    icon: BellRing,
+    keywords:
+      'notifications mail slack teams discord webhook pagerduty test alert delivery secrets watchdog',
+  },
+  {
+    href: '/alerts/noise',
+    label: 'Noise report',
+    icon: History,
+    keywords: 'alerts noisy flapping',
   },
 ];
 

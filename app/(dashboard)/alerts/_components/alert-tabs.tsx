@@ -2,12 +2,13 @@ import { PageTabs } from '@/app/_components/ui/page-tabs';
 
 const TABS = [
   { href: '/alerts', label: 'Open' },
-  { href: '/alerts/silences', label: 'Silences and maintenance' },
+  { href: '/alerts/silences', label: 'Silences' },
   { href: '/alerts/history', label: 'History' },
-  { href: '/alerts/noise', label: 'Noise' },
+  { href: '/alerts/routing', label: 'Routing' },
+  { href: '/alerts/channels', label: 'Channels' },
 ];
 
-/** Tabs for open alerts, silences, history and noise. */
-export function AlertTabs() {
-  return <PageTabs label="Alerts" tabs={TABS} />;
+/** @param openHref the active tab of a page that has none of its own */
+export function AlertTabs(props: { readonly openHref?: string }) {
+  return <PageTabs label="Alerts" tabs={TABS} {...props} />;
 }

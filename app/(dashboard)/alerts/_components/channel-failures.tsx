@@ -37,7 +37,7 @@ function ChannelFailure({ channel }: { readonly channel: ChannelRow }) {
       <StatusIcon kind="critical" className="mt-0.5" />
       <span className="min-w-0 [overflow-wrap:anywhere]">
         <Link
-          href="/settings/channels"
+          href="/alerts/channels"
           prefetch={false}
           className="touch-target rounded-sm font-medium text-critical hover:underline"
         >

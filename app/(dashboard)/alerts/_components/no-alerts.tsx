@@ -27,7 +27,7 @@ export function NoAlerts() {
       icon={CircleCheck}
       title={age === '' ? 'No open alerts' : `No alerts for ${age}`}
       action={
-        <ButtonLink href="/settings/channels" prefetch={false} icon={BellRing}>
+        <ButtonLink href="/alerts/channels" prefetch={false} icon={BellRing}>
           {hasChannel ? 'Send a test alert' : 'Set up a channel'}
         </ButtonLink>
       }

@@ -32,18 +32,6 @@ const SETTINGS_PAGES: readonly SettingsPage[] = [
     keywords: 'join add node approve quarantine keys certificate tls',
   },
   {
-    href: '/settings/channels',
-    label: 'Channels',
-    roles: EVERYBODY,
-    keywords: 'notifications mail slack teams discord webhook pagerduty test alert delivery',
-  },
-  {
-    href: '/settings/routing',
-    label: 'Routing',
-    roles: EVERYBODY,
-    keywords: 'alerts notifications escalation recipients routes',
-  },
-  {
     href: '/settings/zones',
     label: 'Zones',
     roles: ['operator', 'admin'],

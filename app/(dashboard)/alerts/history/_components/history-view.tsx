@@ -1,7 +1,7 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Download, History } from 'lucide-react';
-import { Button } from '@/app/_components/ui/button';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
@@ -52,13 +52,18 @@ export function HistoryView({ first, firstParams }: HistoryViewProps) {
         title="Alerts"
         note={noteOf(page)}
         actions={
-          <Button
-            icon={Download}
-            disabled={page === undefined || page.rows.length === 0}
-            onClick={() => saveFile('alerts.csv', historyAsCsv(page?.rows ?? []), 'text/csv')}
-          >
-            CSV
-          </Button>
+          <>
+            <ButtonLink href="/alerts/noise" prefetch={false}>
+              Noise report
+            </ButtonLink>
+            <Button
+              icon={Download}
+              disabled={page === undefined || page.rows.length === 0}
+              onClick={() => saveFile('alerts.csv', historyAsCsv(page?.rows ?? []), 'text/csv')}
+            >
+              CSV
+            </Button>
+          </>
         }
       />
       <AlertTabs />

@@ -41,10 +41,11 @@ export function NoiseView({ first, firstDays }: NoiseViewProps) {
   return (
     <>
       <PageHeader
-        title="Alerts"
+        title="Noise report"
+        trail={[{ href: '/alerts/history', label: 'Alert history' }]}
         note={`${formatPlural(report.incidents, 'alert')}, ${formatPlural(report.messages, 'message')}`}
       />
-      <AlertTabs />
+      <AlertTabs openHref="/alerts/history" />
       <div>
         <Segmented
           label="Period"

@@ -13,7 +13,7 @@ import type {
 } from '@/common/alerting/channel';
 import type { IncidentRow } from '@/common/alerting/incident';
 import { formatMs } from '@/common/base/format';
-import { PastAlertField } from '../../../alerts/_components/past-alert-field';
+import { PastAlertField } from '../../_components/past-alert-field';
 
 interface TestChannelProps {
   /** Undefined while the form is invalid. */

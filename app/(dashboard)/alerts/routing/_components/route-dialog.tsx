@@ -11,8 +11,8 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import type { ChannelRow } from '@/common/alerting/channel';
 import type { RouteRow } from '@/common/alerting/route-view';
-import { MatcherFields } from '../../../alerts/_components/matcher-fields';
-import { SeverityPicker } from '../../../alerts/_components/severity-picker';
+import { MatcherFields } from '../../_components/matcher-fields';
+import { SeverityPicker } from '../../_components/severity-picker';
 import { matchingText } from './prepare-routes';
 import {
   type RouteErrors,

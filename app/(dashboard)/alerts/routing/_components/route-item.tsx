@@ -7,7 +7,7 @@ import type { ChannelRow } from '@/common/alerting/channel';
 import { hoursText } from '@/common/alerting/route-hours';
 import type { RouteRow } from '@/common/alerting/route-view';
 import { timeZoneWarnings } from '@/common/base/time-zone';
-import { matcherText } from '../../../alerts/_components/matcher-text';
+import { matcherText } from '../../_components/matcher-text';
 import { matchingText, stepText } from './prepare-routes';
 
 interface RouteItemProps {

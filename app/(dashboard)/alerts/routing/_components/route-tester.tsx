@@ -8,7 +8,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { IncidentRow } from '@/common/alerting/incident';
 import type { RouteAnswer, RouteEdit } from '@/common/alerting/route-view';
-import { PastAlertField } from '../../../alerts/_components/past-alert-field';
+import { PastAlertField } from '../../_components/past-alert-field';
 import { routeMatchText, whenText } from './prepare-routes';
 
 interface RouteTesterProps {

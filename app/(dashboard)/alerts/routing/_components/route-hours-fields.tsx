@@ -4,7 +4,7 @@ import { ChipSet } from '@/app/_components/ui/chip-set';
 import { TextField } from '@/app/_components/ui/text-field';
 import { WEEKDAYS } from '@/common/alerting/engine/recurrence';
 import { type RouteHours, WEEKDAY_NAMES } from '@/common/alerting/route-hours';
-import { TimeZoneField } from '../../../alerts/_components/time-zone-field';
+import { TimeZoneField } from '../../_components/time-zone-field';
 
 interface RouteHoursFieldsProps {
   /** Null if the route is always active. */

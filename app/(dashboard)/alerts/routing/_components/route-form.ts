@@ -4,13 +4,8 @@ import type { RouteHours } from '@/common/alerting/route-hours';
 import { type RouteEdit, type RouteRow, routeEdit } from '@/common/alerting/route-view';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 import { timeZoneProblem } from '@/common/base/time-zone';
-import { durationText } from '../../../alerts/_components/duration-text';
-import {
-  ITEMS_EXPECTED,
-  itemsOf,
-  namesOf,
-  ROLES_EXPECTED,
-} from '../../../alerts/_components/matcher-text';
+import { durationText } from '../../_components/duration-text';
+import { ITEMS_EXPECTED, itemsOf, namesOf, ROLES_EXPECTED } from '../../_components/matcher-text';
 
 /** Form values as typed. */
 export interface RouteFields {

@@ -47,7 +47,7 @@ export function ChannelTable({ channels, mayChange, onAction }: ChannelTableProp
               {channel.routes.length === 0 && !channel.isDefault ? (
                 <>
                   none: add a{' '}
-                  <Link href="/settings/routing" className="text-accent hover:underline">
+                  <Link href="/alerts/routing" className="text-accent hover:underline">
                     route
                   </Link>{' '}
                   to receive alerts

@@ -58,7 +58,6 @@ export function ChannelList({ first, mayChange }: ChannelListProps) {
       <Card
         flush
         title="Channels"
-        note="destinations for alert notifications"
         actions={
           mayChange && (
             <Button variant="primary" onClick={() => setIsAdding(true)}>
