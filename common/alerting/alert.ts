@@ -42,6 +42,8 @@ export interface Condition extends AlertSubject {
   readonly text: string;
   /** The source's headline for the problem, without the node. It remains after a recovery. */
   readonly title?: string;
+  /** What a check measures, such as `CPU usage`. */
+  readonly summary?: string;
   readonly isFlapping: boolean;
   /** Unknown without ever having had a measured result: a set-up task rather than a failure. */
   readonly neverWorked?: boolean;

@@ -12,6 +12,7 @@ interface StoredState
   > {
   readonly nodeId: string;
   readonly check: string;
+  readonly summary: string | null;
 }
 
 /** Older agents do not report whether a check has ever worked, so its history decides. */
@@ -42,7 +43,10 @@ export async function findCheckConditions(
 ): Promise<readonly Condition[]> {
   const { rows } = await sql.query<StoredState>(
     `SELECT "nodeId", "check", state, since, output, "isFlapping", items,
-       ${NEVER_WORKED} AS "neverWorked"
+       ${NEVER_WORKED} AS "neverWorked",
+       (SELECT left(json->>'summary', 120) FROM "NodeDocument" doc
+         WHERE doc."nodeId" = "NodeCheck"."nodeId" AND doc.kind = 'check'
+           AND doc.key = "NodeCheck"."check") AS summary
      FROM "NodeCheck"
      WHERE "nodeId" = ANY($1::text[]) AND applies AND (rank <= ${LAST_PROBLEM} OR "isFlapping"
        OR state <> 'pending' AND ("nodeId", "check") IN (SELECT * FROM unnest($2::text[], $3::text[])))`,
@@ -62,7 +66,7 @@ export async function findCheckConditions(
   return withOpenChecks(conditions, before);
 }
 
-function checkConditions({ check, ...row }: StoredState, node: WatchedNode): Condition[] {
+function checkConditions({ check, summary, ...row }: StoredState, node: WatchedNode): Condition[] {
   const state = checkState(row.state) ?? 'unknown';
   const status = { ...row, state, sinceMs: row.since.getTime(), items: row.items ?? [] };
   return checkSubjects(status).map((subject) => ({
@@ -70,6 +74,8 @@ function checkConditions({ check, ...row }: StoredState, node: WatchedNode): Con
     kind: 'check',
     ...placeOf(node),
     check,
+    // The summary of an imported check defaults to its name.
+    ...(summary && !check.endsWith(`.${summary}`) && { summary }),
     ...subject,
   }));
 }

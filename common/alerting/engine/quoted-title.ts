@@ -13,7 +13,7 @@ const LEADS: Readonly<Partial<Record<Tense, string>>> = { still: 'Still open', o
 export function headlineOf({ condition, severity, isFlapping }: Named, tense: Tense): string {
   if (isFlapping || (sourceOf(condition) === 'monitor' && tense !== 'now')) return '';
   if (tense === 'gone') return '';
-  if (tense === 'was') return firstLine(condition.title);
+  if (tense === 'was') return outputOf({ text: condition.title ?? '', severity });
   if (tense === 'over') return severity === 'unknown' ? '' : recoveryOf(condition);
   return condition.severity === severity ? problemOf(condition) : '';
 }
@@ -28,7 +28,7 @@ function recoveryOf(condition: Condition): string {
   return condition.kind === 'check' ? outputOf(condition) : firstSentence(condition.text);
 }
 
-function outputOf({ text, severity }: Condition): string {
+function outputOf({ text, severity }: Pick<Condition, 'text' | 'severity'>): string {
   const line = firstLine(text);
   return line.toLowerCase() === severity ? '' : line;
 }

@@ -41,7 +41,7 @@ export class SubjectRegistry {
     const before = subject.condition;
     if (condition.severity !== 'ok' && startsAnew(subject, isChild, nowMs))
       return this.#add(condition, nowMs);
-    subject.condition = steadied(withPlacement(condition, before), before);
+    subject.condition = steadied(withLastProblem(withPlacement(condition, before), before), before);
     const { severity } = subject.condition;
     if (isSameState(subject.condition, before)) {
       subject.incident?.rename(subject.condition, before);
@@ -155,6 +155,14 @@ function withPlacement(condition: Condition, { isUnreachable }: Condition): Cond
   if (condition.isUnreachable === isUnreachable) return condition;
   const { isUnreachable: _, ...own } = condition;
   return isUnreachable ? { ...own, isUnreachable } : own;
+}
+
+/** A check's last failing output remains as its title, by which the history lists it. */
+function withLastProblem(condition: Condition, before: Condition): Condition {
+  if (condition.kind !== 'check') return condition;
+  const hasFailed = isWorse(before.severity, 'unknown') && !before.isFlapping;
+  const title = hasFailed && !isWorse(condition.severity, 'unknown') ? before.text : before.title;
+  return title === undefined ? condition : { ...condition, title };
 }
 
 /** A flapping subject keeps its worst severity, so that transitions cause no notifications. */

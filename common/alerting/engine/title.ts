@@ -1,3 +1,4 @@
+import { isBuiltInCheck } from '@/common/monitoring/built-in-checks';
 import { type Condition, SEVERITIES, type Severity, subjectName } from '../alert';
 import { sourceOf, traitsOf } from '../problem-sources';
 import { headlineOf, quoted } from './quoted-title';
@@ -88,7 +89,7 @@ const ARE: Readonly<Record<Tense, string>> = {
 };
 
 /**
- * A one-line title, such as `db-1: /data is 100 % full` or `linux.cpu is critical on 5 nodes`.
+ * A one-line title, such as `db-1: /data is 100 % full` or `CPU usage: critical on 5 nodes`.
  * @param all at least one, with a common cause
  * @param relays of their zone, if its other nodes are reachable only through them
  */
@@ -107,6 +108,8 @@ export function titleOf(
   const plain = outputTitle(subjects, tense);
   if (plain !== undefined) return plain;
   const names = [...new Set(subjects.map(checkOf))].sort();
+  if (names.length === 1 && first.summary && first.item === undefined)
+    return summaryTitle(first, subjects, tense);
   if (names.length > CHECKS_MAX) return checksTitle(subjects, tense, names.length);
   return listed(
     names.map((name) => {
@@ -152,6 +155,22 @@ function checkTitle(what: string, subjects: readonly Named[], tense: Tense): str
   if (head?.state === 'warning' && rest.length === 0)
     return `${what} ${TO_HAVE[tense]} a warning${head.place}`;
   return `${what} ${listed([`${verbOf(head?.state ?? '', tense)}${head?.place ?? ''}`, ...rest])}`;
+}
+
+const LEAD: Readonly<Partial<Record<Tense, string>>> = { still: 'still ', was: 'was ' };
+
+/** A summary may be plural or a whole phrase, so it takes no verb. */
+function summaryTitle(
+  { summary, check }: Condition,
+  subjects: readonly Named[],
+  tense: Tense,
+): string {
+  const states = groupsOf(subjects, tense).map((group) => {
+    const isFlapping = group[0]?.isFlapping && tense !== 'over' && tense !== 'gone';
+    return `${isFlapping ? 'flapping' : stateOf(group, tense)}${placeOf(group)}`;
+  });
+  const id = isBuiltInCheck(check ?? '') ? '' : ` (${check})`;
+  return `${summary}: ${LEAD[tense] ?? ''}${listed(states)}${id}`;
 }
 
 /** `7 checks are critical or warning on web-1` */

@@ -11,13 +11,14 @@ export interface TextTemplates {
 const SUBJECT = `
 {%- if kind == 'escalation' %}Unacknowledged: {% endif %}
 {{- incidents[0].title | default('no problems') }}
-{%- set others = incidents | len - 1 + left_out %}
-{%- if others > 0 and incidents[1] and incidents[1].severity == 'ok' %}; {{ others }} other alert{{ 's' if others > 1 }} resolved
-{%- elif others == 1 %}; 1 more alert{% elif others > 1 %}; {{ others }} more alerts{% endif %}
+{%- set more = others.firing + left_out %}
+{%- if more %}; {{ more }} more alert{{ 's' if more > 1 }}{% endif %}
+{%- if others.resolved %}; {{ others.resolved }} other alert{{ 's' if others.resolved > 1 }} resolved{% endif %}
+{%- if others.closed %}; {{ others.closed }} other alert{{ 's' if others.closed > 1 }} closed{% endif %}
 `;
 
 const CHANGE = `{% if change.name %}{{ change.name }}: {% endif %}
-{%- if change.from != change.to %}{{ change.from }} → {% endif %}{{ change.to }} since {{ change.since | clock }}
+{{- change.transition }} since {{ change.since | clock }}
 {%- if change.flapping %}, flapping{% endif %}`;
 
 const SHORT = `
@@ -52,7 +53,7 @@ const LONG = `
 
 {% endif %}
 {% for incident in incidents %}
-{{ incident.title | capitalize_first | link(incident.url) | bold }}{% if kind != 'test' %} #{{ incident.id }}{% endif %}
+{{ incident.heading | link(incident.url) | bold }}{% if kind != 'test' %} #{{ incident.id }}{% endif %}
 
 {% for change in incident.changes %}
 • ${CHANGE}

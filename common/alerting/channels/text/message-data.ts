@@ -25,16 +25,37 @@ export function messageData(message: AlertMessage): ReadonlyMap<string, Value> {
     source: { name: cleanText(source.name), url: source.url },
     incidents: message.incidents.map(incidentData),
     left_out: message.leftOut,
+    others: othersData(message),
     fleet: { nodes: fleet.nodes, nodes_down: fleet.nodesDown },
     notes: message.notes.map(cleanText),
   };
   return new Map(Object.entries(data).map(([name, value]) => [name, fromJson(value)]));
 }
 
+/** Counts the incidents after the first, which gives the subject. */
+function othersData({ incidents }: AlertMessage): Json {
+  const others = incidents.slice(1);
+  const resolved = others.filter(({ severity }) => severity === 'ok').length;
+  const closed = others.filter((one) => one.severity !== 'ok' && one.closedMs !== null).length;
+  return { firing: others.length - resolved - closed, resolved, closed };
+}
+
+/** The words with which the engine begins a title. Any other title begins with a name. */
+const OWN_WORDS =
+  /^(?:a test|all relays in|the (?:OpsBro|server|metrics|pack)|patch (?:run|schedule)|channel|no problems)\b/;
+
+function headingOf({ title, changes }: MessageIncident): string {
+  const isName = changes.some(({ monitor, nodeName }) =>
+    [monitor?.title, nodeName].some((name) => name && title.startsWith(name)),
+  );
+  return !isName && OWN_WORDS.test(title) ? title.charAt(0).toUpperCase() + title.slice(1) : title;
+}
+
 function incidentData(incident: MessageIncident): Json {
   return {
     id: incident.id,
     title: cleanText(incident.title),
+    heading: cleanText(headingOf(incident)),
     severity: incident.severity,
     opened: seconds(incident.openedMs),
     closed: incident.closedMs === null ? null : seconds(incident.closedMs),
@@ -72,6 +93,9 @@ function changeData(change: MessageChange): Json {
           change.item,
         ]
       : [monitor.title, monitor.target && `(${monitor.target})`];
+  const [from, to] = [words(change.from), change.isGone ? 'closed' : words(change.to)];
+  // A monitor's first problem may also be its first result.
+  const isPlain = from === to || (monitor !== undefined && change.from === 'ok');
   return {
     kind: change.kind,
     node: cleanText(change.nodeName),
@@ -80,8 +104,9 @@ function changeData(change: MessageChange): Json {
     check: change.check,
     item: change.item === undefined ? null : cleanText(change.item),
     name: cleanText(names.filter(Boolean).join(' ')),
-    from: words(change.from),
-    to: change.isGone ? 'closed' : words(change.to),
+    from,
+    to,
+    transition: isPlain ? to : `${from} → ${to}`,
     since: seconds(change.sinceMs),
     text: cleanText(change.text).trim(),
     flapping: change.isFlapping,
