@@ -4,9 +4,11 @@ import { type ChannelTerms, channelTermsInput } from '@/common/alerting/alert-ro
 import { alertingId } from '@/common/alerting/channel';
 import { type ChannelSettings, parseChannelUrl } from '@/common/alerting/channels/channel-settings';
 import { shiftOf } from '@/common/alerting/engine/route-calendar';
+import { OVERRIDES_MAX, type Rota, readPeriod, rota, typedStart } from '@/common/alerting/rota';
 import { routeHours } from '@/common/alerting/route-hours';
 import { DAY_MS, HOUR_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
+import { requireTimeZone } from '@/common/base/time-zone';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { duration, setting } from './setting-schemas';
 
@@ -74,6 +76,29 @@ function issueOf({ issues: [issue] }: z.ZodError): string {
 
 const channelNames = z.array(alertingId).min(1).max(20);
 
+const ownRota = z
+  .strictObject({
+    start: typedStart,
+    timeZone: rota.shape.timeZone,
+    overrides: z
+      .array(z.strictObject({ from: z.string(), until: z.string(), channel: alertingId }))
+      .max(OVERRIDES_MAX)
+      .default([]),
+  })
+  .transform(({ start, timeZone, overrides }, context): Rota => {
+    try {
+      requireTimeZone(timeZone);
+      const read = overrides.map((one) => ({
+        ...readPeriod(one, timeZone),
+        channelId: one.channel,
+      }));
+      return { start, timeZone, overrides: read };
+    } catch (error) {
+      context.addIssue({ code: 'custom', message: messageOf(error) });
+      return z.NEVER;
+    }
+  });
+
 const ownRoute = z.strictObject({
   group: z.string().default(''),
   roles: alertMatcher.shape.roles,
@@ -82,9 +107,17 @@ const ownRoute = z.strictObject({
   severities: alertMatcher.shape.severities,
   hours: routeHours.nullable().default(null),
   to: channelNames,
+  /** Notifies one channel of `to` at a time. */
+  rota: ownRota.optional(),
   /** Escalation steps while the incident is unacknowledged. */
   steps: z
-    .array(z.strictObject({ after: duration({ minMs: 60_000, maxMs: DAY_MS }), to: channelNames }))
+    .array(
+      z.strictObject({
+        after: duration({ minMs: 60_000, maxMs: DAY_MS }),
+        to: channelNames,
+        rota: ownRota.optional(),
+      }),
+    )
     .max(7)
     .default([]),
   /** The reminder interval while unacknowledged; 0s for never. */
@@ -141,12 +174,17 @@ export const alertSettings = z
     routes: routes
       .optional()
       .describe(
-        'Fallback routes with schedules and escalation (steps: [{after: 15m, to: [boss]}]). The first match wins. Default: all channels.',
+        'Fallback routes with schedules, rotas and escalation (steps: [{after: 15m, to: [boss]}]). The first match wins. Default: all channels.',
       ),
     programs: programs.optional().describe('Programs that channels may run. Default: none.'),
   })
   .superRefine(({ channels = {}, routes = [] }, context) => {
-    const named = routes.flatMap(({ to, steps }) => [to, ...steps.map((step) => step.to)]).flat();
+    const named = routes
+      .flatMap((route) => [route, ...route.steps])
+      .flatMap((step) => [
+        ...step.to,
+        ...(step.rota?.overrides.map(({ channelId }) => channelId) ?? []),
+      ]);
     const unknown = named.find((name) => !Object.hasOwn(channels, name));
     if (unknown === undefined) return;
     const known = Object.keys(channels).join(', ') || 'none';

@@ -2,10 +2,26 @@ import { z } from 'zod';
 import { chunked } from '@/common/base/chunked';
 import { DAY_MS, SECOND_MS } from '@/common/base/duration';
 import { alertMatcher } from './alert-matcher';
+import { rota } from './rota';
 import { routeHours } from './route-hours';
 
-const STEP_CHANNELS_MAX = 20;
+export const STEP_CHANNELS_MAX = 20;
 export const DEFAULT_GROUP_WAIT_MS = 10 * SECOND_MS;
+
+export const routeStep = z.strictObject({
+  afterMs: z.number().int().min(0).max(DAY_MS),
+  channelIds: z.array(z.string().min(1).max(64)).min(1).max(STEP_CHANNELS_MAX),
+  /** Without it, all the channels are notified. */
+  rota: rota.exactOptional(),
+});
+
+export type RouteStep = z.infer<typeof routeStep>;
+
+/** Every channel that a step may notify after a time. */
+export function channelsOf({ channelIds, rota: own }: RouteStep, afterMs = 0): readonly string[] {
+  const overrides = own?.overrides.filter(({ untilMs }) => untilMs > afterMs) ?? [];
+  return [...channelIds, ...overrides.map(({ channelId }) => channelId)];
+}
 
 /** Routes alerts to channels. The first match wins unless it sets `goesOn`. */
 export const alertRoute = z.strictObject({
@@ -16,14 +32,7 @@ export const alertRoute = z.strictObject({
   /** Continue matching later routes. Requests may also call it `continue`. */
   goesOn: z.boolean().default(false),
   /** Escalation steps while unacknowledged. The first is notified immediately. */
-  steps: z
-    .array(
-      z.strictObject({
-        afterMs: z.number().int().min(0).max(DAY_MS),
-        channelIds: z.array(z.string().min(1).max(64)).min(1).max(STEP_CHANNELS_MAX),
-      }),
-    )
-    .max(8),
+  steps: z.array(routeStep).max(8),
   /** Group wait: alerts in this period share a notification. Also `groupWaitMs` in requests. */
   gatherMs: z.number().int().min(0).max(DAY_MS).default(DEFAULT_GROUP_WAIT_MS),
   /** Minimum time between updates of an open incident. New failures wait at most 30 seconds. */

@@ -19,6 +19,7 @@ export const CAPABILITIES = {
   'log-globs': 'log alerts with a wildcard or allow_truncation',
   'node-parameters': 'stored secrets, and parameters for groups and nodes',
   'fix-rule': 'fixing a single rule',
+  rotas: 'rotas in fallback alerting',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;

@@ -1,12 +1,41 @@
 import { z } from 'zod';
 import { alertMatcher } from '@/common/alerting/alert-matcher';
 import { alertingId } from '@/common/alerting/channel';
-import { adminProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+import { overrideEdit, weekRequest } from '@/common/alerting/route-view';
+import {
+  adminProcedure,
+  operatorProcedure,
+  router,
+  viewerProcedure,
+} from '@/server/platform/trpc/init';
 import { routeInput, routePreviewInput } from './input-aliases';
 
 export const routeRouter = router({
   /** Routes in evaluation order. */
   list: viewerProcedure.query(({ ctx }) => ctx.services.routes.list()),
+
+  /** Show for each route whether it is active or shadowed, and who is on call. */
+  status: viewerProcedure.query(({ ctx }) => ctx.services.routes.status()),
+
+  /** Show who would be notified of an alert on each of seven days. */
+  week: viewerProcedure
+    .input(weekRequest)
+    .query(({ ctx, input }) => ctx.services.routes.week(input)),
+
+  /** Show the warnings and matching problems of a route, without saving it. */
+  check: viewerProcedure
+    .input(routeInput)
+    .query(({ ctx, input }) => ctx.services.routes.check(input)),
+
+  /** Put another channel on call for a period. */
+  addOverride: operatorProcedure
+    .input(overrideEdit)
+    .mutation(({ ctx, input }) => ctx.services.routes.addOverride(input, ctx.actor)),
+
+  /** Remove an override from a rota. */
+  removeOverride: operatorProcedure
+    .input(overrideEdit)
+    .mutation(({ ctx, input }) => ctx.services.routes.removeOverride(input, ctx.actor)),
 
   /** Create or update a route. */
   save: adminProcedure

@@ -26,6 +26,20 @@ export async function readAlertSettings(
     await findSilences(sql, nowMs),
     await readFleet(sql),
   ];
+  return {
+    ...routeSettings(routes, all),
+    pausedChannelIds: all.flatMap(({ id, isOn }) => (isOn ? [] : [id])),
+    silences,
+    source,
+    fleet,
+  };
+}
+
+/** What the router needs. */
+export function routeSettings(
+  routes: readonly StoredRoute[],
+  all: readonly StoredChannel[],
+): Pick<AlertSettings, 'routes' | 'channels'> {
   const channels = all.filter(({ isOn }) => isOn);
   return {
     routes: [
@@ -38,10 +52,6 @@ export async function readAlertSettings(
     channels: Object.fromEntries(
       channels.map(({ id, kind, terms }) => [id, deliveryTerms(kind, terms)]),
     ),
-    pausedChannelIds: all.flatMap(({ id, isOn }) => (isOn ? [] : [id])),
-    silences,
-    source,
-    fleet,
   };
 }
 

@@ -31,6 +31,10 @@ export async function findNodes(sql: Sql, nodeIds: readonly string[]) {
   return readNodes(sql, 'node.id = ANY($1::text[])', [nodeIds]);
 }
 
+export async function findActiveNodes(sql: Sql) {
+  return readNodes(sql, "node.admission = 'active'", []);
+}
+
 /** Matches node names or hostnames. `names` must be in lower case. */
 export async function findNodesNamed(sql: Sql, names: readonly string[]) {
   const isNamed = '(lower(node.name) = ANY($1::text[]) OR lower(node.hostname) = ANY($1::text[]))';

@@ -2,8 +2,9 @@
 
 import { z } from 'zod';
 import { alertMatcher } from '@/common/alerting/alert-matcher';
-import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
+import { alertRoute, channelTerms, routeStep } from '@/common/alerting/alert-route';
 import { channelEdit } from '@/common/alerting/channel';
+import { OVERRIDES_MAX, rota, typedStart } from '@/common/alerting/rota';
 import { routeHours } from '@/common/alerting/route-hours';
 import { silenceEdit } from '@/common/alerting/silence';
 import {
@@ -98,7 +99,18 @@ const channel = mapping({
     .optional(),
 });
 
-const step = alertRoute.shape.steps.element.shape;
+const step = mapping({
+  after: duration(routeStep.shape.afterMs).default(0),
+  channels: list(routeStep.shape.channelIds),
+  rota: mapping({
+    start: typedStart,
+    timezone: rota.shape.timeZone,
+    overrides: z
+      .array(mapping({ from: z.string(), until: z.string(), channel: z.string() }))
+      .max(OVERRIDES_MAX, `expected at most ${OVERRIDES_MAX} overrides`)
+      .optional(),
+  }).optional(),
+});
 
 const route = mapping({
   name: alertRoute.shape.name,
@@ -109,9 +121,7 @@ const route = mapping({
     until: routeHours.shape.until,
     timezone: routeHours.shape.timeZone,
   }).optional(),
-  steps: z
-    .array(mapping({ after: duration(step.afterMs).default(0), channels: list(step.channelIds) }))
-    .max(8),
+  steps: z.array(step).max(8),
   continue: flag.optional(),
   group_wait: duration(alertRoute.shape.gatherMs.unwrap()).optional(),
   group_interval: duration(alertRoute.shape.intervalMs.unwrap()).optional(),
@@ -167,4 +177,5 @@ export type Config = z.output<typeof configSchema>;
 export type MatchEntry = z.output<typeof match>;
 export type ChannelEntry = z.output<typeof channel>;
 export type RouteEntry = z.output<typeof route>;
+export type StepEntry = z.output<typeof step>;
 export type SilenceEntry = z.output<typeof silence>;

@@ -45,7 +45,7 @@ export function createProvisioningService(deps: ChannelServiceDeps): Provisionin
         const fleet = new FleetNames(sql);
         const text = configText({
           channels: await exportChannels(sql, seal),
-          routes: await exportRoutes(sql, fleet),
+          routes: await exportRoutes(sql, fleet, clock.wallMs()),
           silences: await exportSilences(sql, fleet, clock.wallMs()),
           status_page: exportStatusPage(await readStatusPage(sql)),
         });
@@ -85,5 +85,7 @@ async function applySections(context: ApplyContext): Promise<void> {
   await pruneChannels(context);
   await applySilences(context);
   await applyStatusPage(context);
-  context.changes.warnings.push(...(await routingWarnings(context.database)));
+  context.changes.warnings.push(
+    ...(await routingWarnings(context.database, context.clock.wallMs())),
+  );
 }

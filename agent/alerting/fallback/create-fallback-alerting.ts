@@ -84,9 +84,13 @@ export function standalonePlan(
   { sourceName, roles }: Pick<AlertPlan, 'sourceName' | 'roles'>,
 ): AlertPlan {
   const all = Object.entries(channels);
-  const chosen = routes.map(({ to, steps, hours, repeat, ...matcher }) => {
-    const later = steps.map((step) => ({ afterMs: step.after, channelIds: step.to }));
-    return { matcher, hours, repeatMs: repeat, steps: [{ afterMs: 0, channelIds: to }, ...later] };
+  const chosen = routes.map(({ to, rota, steps: later, hours, repeat, ...matcher }) => {
+    const steps = [{ after: 0, to, rota }, ...later].map((step) => ({
+      afterMs: step.after,
+      channelIds: step.to,
+      ...(step.rota && { rota: step.rota }),
+    }));
+    return { matcher, hours, repeatMs: repeat, steps };
   });
   return {
     sourceName,

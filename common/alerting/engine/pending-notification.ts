@@ -136,7 +136,7 @@ class Drafts {
       const terms = this.#court.routing.termsOf(ledger.channelId);
       if (from === undefined || terms === undefined || !needsNotification(subject, from, hold))
         continue;
-      // Outside its hours, a channel receives only recoveries.
+      // Outside its hours or its turn, a channel receives only recoveries.
       const { routing } = this.#court;
       const isWrong = condition.severity !== 'ok';
       if (isWrong && routing.isOff(ledger.channelId, condition, from.severity)) continue;
@@ -167,12 +167,15 @@ class Drafts {
     }
   }
 
-  /** Reminds about an acknowledged problem. */
+  /** Reminds about an acknowledged problem. If nobody on call knows it, reminds those who were. */
   remember({ condition }: Subject): void {
-    for (const { channelId, route } of this.#court.routing.recipientsOf(
-      condition,
-      condition.severity,
-    )) {
+    const { routing } = this.#court;
+    const current = routing.recipientsOf(condition, condition.severity);
+    const isKnown = current.some(({ channelId }) =>
+      this.#incident.ledgers.get(channelId)?.openOf(condition.key),
+    );
+    const former = isKnown ? [] : routing.rotaChannelsOf(condition);
+    for (const { channelId, route } of [...current, ...former]) {
       if (route.repeatMs === 0 || traitsOf(sourceOf(condition)).hasNoReminders) continue;
       const draft = this.#draftOf(channelId);
       draft.repeatMs = Math.min(draft.repeatMs, Math.max(route.repeatMs, ACKNOWLEDGED_REPEAT_MS));

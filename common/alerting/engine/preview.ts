@@ -54,7 +54,9 @@ export function audienceOf(
     .map(({ channelId, afterMs, route }) => ({ channelId, afterMs, route: route.name }))
     .sort((one, other) => one.afterMs - other.afterMs);
   const notifiedIds = channels.map(({ channelId }) => channelId);
-  const wantedIds = [...matched].flatMap(({ steps }) => steps.flatMap((step) => step.channelIds));
+  const wantedIds = [...matched].flatMap((route) =>
+    routing.stepsOf(route).flatMap((step) => step.channelIds),
+  );
   return {
     routes: evaluatedRoutes(conditions, settings.routes, matched),
     channels: channels.filter(({ channelId }, at) => notifiedIds.indexOf(channelId) === at),

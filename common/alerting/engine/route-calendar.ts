@@ -37,6 +37,19 @@ export function shiftOf(hours: RouteHours, nowMs: number): RouteShift {
     : { isAsked: false, sinceMs, untilMs: startMs };
 }
 
+/** The active hours within a period, in order. */
+export function activeSpans(hours: RouteHours, period: SilenceSpan): readonly SilenceSpan[] {
+  const spans: SilenceSpan[] = [];
+  for (let day = Math.floor(period.startMs / DAY_MS) - 2; day <= period.endMs / DAY_MS + 1; day++) {
+    const span = spanOf(hours, day);
+    if (span === undefined) continue;
+    const startMs = Math.max(span.startMs, period.startMs);
+    const endMs = Math.min(span.endMs, period.endMs);
+    if (startMs < endMs) spans.push({ startMs, endMs });
+  }
+  return spans;
+}
+
 /** @returns undefined if no hours start that day, or a daylight saving change skips them all */
 function spanOf(
   { weekdays, from, until, timeZone }: RouteHours,

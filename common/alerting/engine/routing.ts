@@ -1,8 +1,10 @@
+import { isKnownTimeZone } from '@/common/base/time-zone';
 import { type Condition, isWorse, type Severity } from '../alert';
-import type { AlertRoute } from '../alert-route';
+import { type AlertRoute, channelsOf, type RouteStep } from '../alert-route';
 import type { AlertSettings, DeliveryTerms } from './alert-settings';
 import { hasLostResults } from './lost-results';
 import { compileMatcher, type Matches } from './matcher';
+import { type Duty, onCallAt } from './rota-calendar';
 import { type RouteShift, shiftOf } from './route-calendar';
 
 /** A channel to notify, with its delay and intervals. */
@@ -14,36 +16,50 @@ export interface Recipient {
   readonly sinceMs: number;
   /** The channel accepts this unknown result only once it has lasted. */
   readonly isForLostResults: boolean;
+  /** Null unless a rota selects the channel. */
+  readonly duty: Duty | null;
+}
+
+/** A step with the channels that it notifies now. */
+export interface CurrentStep {
+  readonly afterMs: number;
+  /** For a rota, the channel on call; empty if none is available. */
+  readonly channelIds: readonly string[];
+  readonly duty: Duty | null;
+  /** The unavailable channel that a rota has scheduled. */
+  readonly scheduledId?: string | undefined;
+  readonly untilMs: number;
 }
 
 interface Watched {
   readonly route: AlertRoute;
   readonly matches: Matches;
   shift: RouteShift;
+  steps: readonly CurrentStep[];
 }
 
 /** A matching route and when it took effect. */
 type MatchedRoute = Pick<Recipient, 'route' | 'sinceMs'>;
 
-/** Resolves recipients. Routes with active hours are skipped until the time is set. */
+/** Resolves recipients. Until the time is set, active hours never apply and rotas are ignored. */
 export class Routing {
   readonly #routes: readonly Watched[];
   readonly #channels: AlertSettings['channels'];
   /** Alerts that match the same routes share a recipient list. */
   readonly #seats = new Map<string, readonly Recipient[]>();
   #lookedMs = Number.POSITIVE_INFINITY;
-  /** When any route's hours next begin or end. */
+  /** When any route's hours next begin or end, or a rota changes. */
   nextMs = Number.POSITIVE_INFINITY;
 
   constructor({ routes, channels }: Pick<AlertSettings, 'routes' | 'channels'>) {
     this.#routes = routes.map((route) => {
       const shift = { ...ALWAYS, isAsked: route.hours === null };
-      return { route, matches: matcherOf(route), shift };
+      return { route, matches: matcherOf(route), shift, steps: route.steps.map(fixedStep) };
     });
     this.#channels = channels;
   }
 
-  /** Updates the active routes. */
+  /** Updates the active routes, and who is on call. */
   refresh(nowMs: number): void {
     if (nowMs >= this.#lookedMs && nowMs < this.nextMs) return;
     this.#lookedMs = nowMs;
@@ -51,8 +67,44 @@ export class Routing {
     this.#seats.clear();
     for (const watched of this.#routes) {
       watched.shift = routeShift(watched.route, nowMs);
-      this.nextMs = Math.min(this.nextMs, watched.shift.untilMs);
+      watched.steps = watched.route.steps.map((step) => this.#currentStep(step, nowMs));
+      const ends = [watched.shift, ...watched.steps].map(({ untilMs }) => untilMs);
+      this.nextMs = Math.min(this.nextMs, ...ends);
     }
+  }
+
+  /** Fails open: a rota with an unknown time zone notifies all its channels. */
+  #currentStep(step: RouteStep, nowMs: number): CurrentStep {
+    const { afterMs, channelIds, rota } = step;
+    if (rota === undefined || !isKnownTimeZone(rota.timeZone)) return fixedStep(step);
+    const isAvailable = (id: string): boolean => this.termsOf(id) !== undefined;
+    const { channelId, duty, untilMs } = onCallAt(channelIds, rota, nowMs, isAvailable);
+    const scheduledId = duty === 'cover' ? onCallAt(channelIds, rota, nowMs).channelId : undefined;
+    return {
+      afterMs,
+      channelIds: channelId === undefined ? [] : [channelId],
+      duty,
+      scheduledId,
+      untilMs,
+    };
+  }
+
+  stepsOf(route: AlertRoute): readonly CurrentStep[] {
+    return this.#routes[this.#placeOf(route)]?.steps ?? [];
+  }
+
+  /** Whether a route is within its active hours. */
+  isActive(route: AlertRoute): boolean {
+    return this.#routes[this.#placeOf(route)]?.shift.isAsked ?? false;
+  }
+
+  /** The channels of the matching routes' rotas, whether on call or not. */
+  rotaChannelsOf(condition: Condition): readonly Pick<Recipient, 'channelId' | 'route'>[] {
+    return this.routesOf(condition, condition.severity).flatMap((route) =>
+      route.steps
+        .flatMap((step) => (step.rota === undefined ? [] : channelsOf(step)))
+        .map((channelId) => ({ channelId, route })),
+    );
   }
 
   /** A channel's delivery rules; undefined for an unknown channel. */
@@ -73,8 +125,8 @@ export class Routing {
   }
 
   /**
-   * Whether the channel's only route for this alert is inactive now, or is shadowed by another
-   * timed route.
+   * Whether the channel's only route for this alert is inactive now, is shadowed by another
+   * timed route, or has another channel on call.
    */
   isOff(channelId: string, condition: Condition, notified: Severity | 'ok'): boolean {
     let isMatched = false;
@@ -82,7 +134,9 @@ export class Routing {
       if (!matches(condition, notified)) return false;
       const isPassedOver = isMatched || !shift.isAsked;
       isMatched ||= route.hours !== null && shift.isAsked && !route.goesOn;
-      return isPassedOver && route.steps.some(({ channelIds }) => channelIds.includes(channelId));
+      return route.steps.some(
+        (step) => (isPassedOver || step.rota !== undefined) && channelsOf(step).includes(channelId),
+      );
     };
     if (!this.#routes.some(isLeading)) return false;
     return [notified, condition.severity].every(
@@ -129,8 +183,8 @@ export class Routing {
   ): readonly Recipient[] {
     const seats = routes
       .flatMap(({ route, sinceMs }) =>
-        route.steps.flatMap(({ afterMs, channelIds }) =>
-          channelIds.map((channelId) => ({ channelId, afterMs, route, sinceMs })),
+        this.stepsOf(route).flatMap(({ afterMs, channelIds, duty }) =>
+          channelIds.map((channelId) => ({ channelId, afterMs, route, sinceMs, duty })),
         ),
       )
       .filter(({ channelId }) => this.#takes(channelId, isLost ? 'warning' : severity))
@@ -150,6 +204,10 @@ export class Routing {
 /** When an escalation is due. A route that becomes active later does not fire all steps at once. */
 export function dueMsOf({ sinceMs, afterMs }: Recipient, waitingMs: number): number {
   return Math.max(waitingMs, sinceMs) + afterMs;
+}
+
+function fixedStep({ afterMs, channelIds }: RouteStep): CurrentStep {
+  return { afterMs, channelIds, duty: null, untilMs: Number.POSITIVE_INFINITY };
 }
 
 /** Fails open: an invalid group expression matches everything. */

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mayActAs } from '@/common/admin/user';
 import type { MessageSource } from '@/common/alerting/alert-message';
+import { channelsOf } from '@/common/alerting/alert-route';
 import type { ChannelEdit, ChannelRow } from '@/common/alerting/channel';
 import { CHANNEL_KIND_NAMES } from '@/common/alerting/channels/channel-kind';
 import { describeChannel, withoutSecrets } from '@/common/alerting/channels/channel-settings';
@@ -68,7 +69,7 @@ export function createChannelService(deps: ChannelServiceDeps) {
         waiting: waiting.get(channel.id) ?? 0,
         waitingAlerts: waitingAlerts.get(channel.id) ?? 0,
         withheld: withheld.get(channel.id) ?? null,
-        routes: routesTo(routes, channel.id),
+        routes: routesTo(routes, channel.id, deps.clock.wallMs()),
         isDefault: routes.length === 0,
       }));
     },
@@ -123,7 +124,7 @@ function channelChanges(deps: ChannelServiceDeps) {
         await lockRoutes(sql);
         const channel = await findChannel(sql, id);
         if (channel === undefined) throw missingChannel(id);
-        const [route] = routesTo(await listRoutes(sql), id);
+        const [route] = routesTo(await listRoutes(sql), id, clock.wallMs());
         if (route !== undefined) {
           throw new AppError(
             'CONFLICT',
@@ -174,9 +175,13 @@ function shown(seal: SecretCipher, channel: StoredChannel) {
   return { name, terms, isOn, kind, values, secrets };
 }
 
-function routesTo(routes: readonly StoredRoute[], channelId: string): readonly string[] {
+function routesTo(
+  routes: readonly StoredRoute[],
+  channelId: string,
+  nowMs: number,
+): readonly string[] {
   return routes
-    .filter(({ route }) => route.steps.some(({ channelIds }) => channelIds.includes(channelId)))
+    .filter(({ route }) => route.steps.some((step) => channelsOf(step, nowMs).includes(channelId)))
     .map(({ route }) => route.name);
 }
 

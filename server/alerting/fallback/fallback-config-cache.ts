@@ -22,7 +22,8 @@ import { markUndelivered } from '../incidents/notification-queries';
 import { listRoutes } from '../route-store';
 import { findSilences } from '../silences/silence-store';
 import { bytesOf, notificationStateOf } from './notification-state';
-import { findAnnouncer, findNotifiers, findOlderAgents } from './notifier-store';
+import { findAgentsWithout, findAnnouncer, findNotifiers } from './notifier-store';
+import { withResolvedRotas } from './resolved-rotas';
 
 export interface FallbackConfigCacheDeps {
   readonly database: Database;
@@ -50,7 +51,11 @@ interface Edition {
   readonly notifiers: ReadonlyMap<string, string>;
   /** Notifiers that do not know items, and would report their alerts as recovered. */
   readonly olderIds: ReadonlySet<string>;
+  /** Notifiers that do not know rotas. */
+  readonly rotalessIds: ReadonlySet<string>;
   readonly plan: Plan;
+  /** The plan's routes for them. */
+  readonly resolvedRoutes: Plan['routes'];
   readonly saved: SavedAlerts;
   /** Filled on demand, apart for older agents. The key `undefined` is for nodes that do not notify. */
   readonly byZone: Map<string | undefined, SerialisedConfig>;
@@ -93,10 +98,11 @@ export class FallbackConfigCache {
     return (nodeId) => {
       const zone = edition.notifiers.get(nodeId);
       const hasItems = !edition.olderIds.has(nodeId);
-      const key = zone && `${zone} ${hasItems}`;
+      const hasRotas = !edition.rotalessIds.has(nodeId);
+      const key = zone && `${zone} ${hasItems} ${hasRotas}`;
       const known = edition.byZone.get(key);
       if (known !== undefined) return known;
-      const config = configIn(edition, zone, hasItems);
+      const config = configIn(edition, zone, { hasItems, hasRotas });
       const written = { config, text: JSON.stringify(config) };
       edition.byZone.set(key, written);
       return written;
@@ -117,7 +123,16 @@ export class FallbackConfigCache {
     const notifiers = await findNotifiers(database);
     return {
       notifiers,
-      olderIds: await findOlderAgents(database, [...notifiers.keys()]),
+      olderIds: await findAgentsWithout(database, [...notifiers.keys()], 'check-items'),
+      rotalessIds: await findAgentsWithout(database, [...notifiers.keys()], 'rotas'),
+      resolvedRoutes: fitting(
+        withResolvedRotas(
+          routes,
+          channels.map(({ id }) => id),
+          clock.wallMs(),
+        ),
+        'routes',
+      ),
       plan: {
         announcerId: await findAnnouncer(database, [...notifiers.keys()], hostname()),
         sourceName,
@@ -149,13 +164,14 @@ export class FallbackConfigCache {
 }
 
 function configIn(
-  { plan, saved }: Edition,
+  { plan, resolvedRoutes, saved }: Edition,
   zone: string | undefined,
-  hasItems: boolean,
+  { hasItems, hasRotas }: { readonly hasItems: boolean; readonly hasRotas: boolean },
 ): FallbackConfig {
   if (zone !== undefined) {
     return {
       ...plan,
+      routes: hasRotas ? plan.routes : resolvedRoutes,
       told: notificationStateOf(
         saved,
         (one) => one.zone === zone && (hasItems || one.item === undefined),

@@ -15,6 +15,8 @@ const BATCH_DELAY_MS = 2_000;
  */
 const BYTES_PER_MS = 2_000;
 const PAUSE_MS_MAX = 300_000;
+/** For agents that do not know rotas, the configuration also changes with time. */
+const REFRESH_MS = 3_600_000;
 
 interface Follower {
   readonly nodeId: string;
@@ -51,6 +53,7 @@ export class FallbackConfigFeed {
     if (this.#followers.size === 0) {
       this.#listening = new AbortController();
       void this.#listen(this.#listening.signal);
+      void this.#refresh(this.#listening.signal);
     }
     this.#followers.add(follower);
     return {
@@ -69,6 +72,13 @@ export class FallbackConfigFeed {
       const changedMs = clock.nowMs();
       do await this.#pause(BATCH_DELAY_MS, signal);
       while (!signal.aborted && !(await this.#renew(changedMs)));
+    }
+  }
+
+  async #refresh(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.#pause(REFRESH_MS, signal);
+      if (!signal.aborted) await this.#renew(this.#deps.clock.nowMs());
     }
   }
 

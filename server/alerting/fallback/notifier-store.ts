@@ -1,4 +1,5 @@
 import { STALE_AFTER_MS } from '@/common/fleet/node';
+import type { Capability } from '@/common/protocol/capabilities';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
@@ -99,13 +100,16 @@ export async function findAnnouncer(
   return rows[0]?.id ?? '';
 }
 
-export async function findOlderAgents(
+/** Those of the nodes whose agent has not announced a capability. */
+export async function findAgentsWithout(
   sql: Sql,
   ids: readonly string[],
+  capability: Capability,
 ): Promise<ReadonlySet<string>> {
   const { rows } = await sql.query<{ id: string }>(
-    `SELECT id FROM "Node" WHERE id = ANY($1::text[]) AND ${IS_OLDER_AGENT}`,
-    [ids],
+    `SELECT id FROM "Node"
+     WHERE id = ANY($1::text[]) AND NOT coalesce(capabilities @> to_jsonb($2::text), false)`,
+    [ids, capability],
   );
   return new Set(rows.map(({ id }) => id));
 }

@@ -82,3 +82,27 @@ routes:
   expect(() => read(text.replace('to: [boss]', 'to: [chief]'))).toThrow('unknown channel chief');
   expect(() => read(text.replace('critical', 'awful'))).toThrow(/boss: severity: /);
 });
+
+test('configured routes can name a rota with overrides', () => {
+  const text = `${CONFIGURATION}  - to: [ops, pager]
+    rota:
+      start: 2027-01-04 9:00
+      timeZone: Europe/Paris
+      overrides: [{ from: 2027-01-06 18:00, until: 2027-01-07 09:00, channel: pager }]
+`;
+  const plan = (yaml: string) =>
+    standalonePlan(resolveAlerts([alertSettings.parse(parse(yaml))]), {
+      sourceName: 'a',
+      roles: [],
+    });
+  const [fromMs, untilMs] = ['2027-01-06T17:00Z', '2027-01-07T08:00Z'].map(Date.parse);
+  expect(plan(text).routes[2]?.steps[0]?.rota).toEqual({
+    start: '2027-01-04 09:00',
+    timeZone: 'Europe/Paris',
+    overrides: [{ fromMs, untilMs, channelId: 'pager' }],
+  });
+  expect(() => plan(text.replace('channel: pager', 'channel: boss'))).toThrow(
+    'unknown channel boss',
+  );
+  expect(() => plan(text.replace('01-07', '01-06'))).toThrow('route 3: rota: An override must end');
+});

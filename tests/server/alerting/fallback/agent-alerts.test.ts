@@ -176,3 +176,25 @@ test('a user who cannot edit a channel sees a redacted destination', async () =>
   expect(await seenBy(admin)).toMatchObject({ target: 'ntfy, ntfy.sh/ops…', values });
   expect(await seenBy(viewer)).toMatchObject({ target: 'ntfy, ntfy.sh/ops…', values: {} });
 });
+
+test('a notifier receives a rota only if its agent knows rotas', async () => {
+  const channelIds = [(await saveChannel('ada')).id, (await saveChannel('bo')).id];
+  const gate = await startAgent('gate-3', true);
+  await using _gate = gate.agent;
+  const start = new Date().toISOString().slice(0, 10).concat(' 00:00');
+  const rota = { start, timeZone: 'UTC', overrides: [] };
+  const route = {
+    name: 'rota',
+    matcher: { group: 'db' },
+    steps: [{ afterMs: 0, channelIds, rota }],
+  };
+  const step = () => gate.book.config?.routes.find(({ name }) => name === 'rota')?.steps[0];
+  const { id } = await server.as(admin).routes.save(route);
+  await gate.agent.until('it has the rota', () => step()?.rota !== undefined);
+  expect(step()).toEqual(route.steps[0]);
+
+  await server.database.query(`UPDATE "Node" SET capabilities = capabilities - 'rotas'`);
+  await server.as(admin).routes.save({ ...route, id });
+  await gate.agent.until('it has plain channels', () => step()?.rota === undefined);
+  expect(step()).toEqual({ afterMs: 0, channelIds: channelIds.slice(0, 1) });
+}, 60_000);
