@@ -265,6 +265,6 @@ describe('silence preview', () => {
   test('uses the time zone of the silence', () => {
     const night = { ...preview, windows: [windowAt(Date.UTC(2026, 11, 24, 1))] };
     expect(windowText(night, 'Europe/Paris')).toBe('Active Thu 24 Dec 02:00–04:00 (Europe/Paris)');
-    expect(windowText(night, 'Europe/Par')).toMatch(/^Active Thu 24 Dec \d\d:00–\d\d:00$/);
+    expect(windowText(night, 'Europe/Par')).toMatch(/^Active Thu 24 Dec \d\d:00–\d\d:00 \(\S+\)$/);
   });
 });

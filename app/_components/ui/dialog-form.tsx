@@ -13,6 +13,8 @@ interface DialogFormProps extends Omit<ComponentProps<'form'>, 'className'> {
   readonly disabled?: boolean;
   /** Shown before the buttons, to explain why they are disabled. */
   readonly note?: ReactNode;
+  /** Further pinned content, such as a test button. A full-width element gets its own row. */
+  readonly footer?: ReactNode;
   readonly onCancel: () => void;
 }
 
@@ -22,6 +24,7 @@ export function DialogForm({
   saving,
   disabled = false,
   note,
+  footer,
   onCancel,
   children,
   ...form
@@ -33,6 +36,7 @@ export function DialogForm({
         <div className="w-full not-has-[p]:contents">
           <FormError>{saving.error?.message}</FormError>
         </div>
+        {footer}
         {note !== undefined && <span className="mr-auto text-small text-ink-3">{note}</span>}
         <Button variant="quiet" onClick={onCancel}>
           Cancel

@@ -82,7 +82,9 @@ test('a silence can start later and recur in a time zone', async () => {
   const times = ['--from', '2031-03-29 22:00', '--repeat', 'weekly', '--time-zone', 'Europe/Paris'];
   const made = await alerts('silence', '--node', 'web-1', '--for', '8h', ...times, 'backups');
   expect(made).toMatchObject({ code: 0, stderr: '' });
-  expect(made.stdout).toContain('for 8 h from 2031-03-29 22:00, repeating weekly');
+  expect(made.stdout).toMatch(
+    /for 8 h from 2031-03-29 22:00:00 (CET|GMT\+1), repeating weekly in Europe\/Paris/,
+  );
   const [silence] = await server.as(admin).silences.list({});
   expect(silence).toMatchObject({
     startsMs: Date.UTC(2031, 2, 29, 21),

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { formatDuration } from '@/common/base/duration';
+import { formatExact } from '@/common/base/format';
 import { localTimeZone } from '@/common/base/time-zone';
 import { openAlertClient, type SilenceRequest } from '../../alert-client';
 import { defineCommand } from '../../define-command';
@@ -79,7 +80,9 @@ export default defineCommand({
       return 0;
     }
     for (const warning of warnings) out.error(`Warning: ${warning}`);
-    const when = [from && ` from ${from}`, repeat && `, repeating ${repeat}`].filter(Boolean);
+    // A typed time may carry its own zone, so the confirmation shows it as it was read.
+    const start = times.startsMs && ` from ${formatExact(times.startsMs, timeZone)}`;
+    const when = [start, repeat && `, repeating ${repeat} in ${timeZone}`].filter(Boolean);
     const span = `for ${formatDuration(durationMs)}${when.join('')}`;
     const counting = unplanned ? '' : ', excluded from availability';
     const end = `Expire it with "opsbro alerts unsilence ${id}".`;

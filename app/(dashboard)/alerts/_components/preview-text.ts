@@ -1,6 +1,6 @@
 import type { SilencePreview } from '@/common/alerting/silence-view';
 import { formatPlural } from '@/common/base/format';
-import { isKnownTimeZone } from '@/common/base/time-zone';
+import { isKnownTimeZone, localTimeZone } from '@/common/base/time-zone';
 import { spanText } from './span-text';
 
 /**
@@ -27,8 +27,8 @@ export function effectText(
 export function windowText({ windows }: SilencePreview, timeZone: string | undefined): string {
   if (windows.length === 0) return 'This silence would never be active.';
   // A partly typed time zone may be invalid.
-  const zone = timeZone !== undefined && isKnownTimeZone(timeZone) ? timeZone : undefined;
+  const zone = timeZone !== undefined && isKnownTimeZone(timeZone) ? timeZone : localTimeZone();
   const spans = windows.map(({ startMs, endMs }) => spanText(startMs, endMs, zone)).join('; ');
   const more = windows.length > 1 ? ' …' : '';
-  return `Active ${spans}${more}${zone === undefined ? '' : ` (${zone})`}`;
+  return `Active ${spans}${more} (${zone})`;
 }

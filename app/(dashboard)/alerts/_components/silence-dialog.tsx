@@ -85,6 +85,7 @@ export function SilenceDialog({
         noValidate
         does={isMaintenance ? 'Schedule' : 'Create silence'}
         saving={create}
+        footer={<SilencePreview edit={previewed} />}
         onCancel={onClose}
       >
         <TextField
@@ -105,7 +106,6 @@ export function SilenceDialog({
           onChange={(checked) => change({ isMaintenance: checked })}
           hint="Planned work does not count as downtime, and the status page announces it."
         />
-        <SilencePreview edit={previewed} />
         {along !== undefined && (
           <>
             <p>Also silenced for the same period: {scopeText(along)}</p>

@@ -1,5 +1,5 @@
 'use client';
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { keepPreviousData, skipToken, useQuery } from '@tanstack/react-query';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { WarningList } from '@/app/_components/ui/warning-list';
 import { shownNowMs } from '@/app/_lib/now';
@@ -11,24 +11,28 @@ import { formatCount } from '@/common/base/format';
 import { effectText, windowText } from './preview-text';
 import { SEVERITY_STATUS } from './severity-status';
 
-const SHOWN_MAX = 6;
+const SHOWN_MAX = 3;
 
-/**
- * Previews a silence's current matches and schedule. `edit` is undefined while the form is invalid.
- */
-export function SilencePreview({ edit }: { readonly edit: SilenceEdit | undefined }) {
-  const trpc = useTRPC();
+interface PreviewProps {
+  /** Undefined while the form is invalid. */
+  readonly edit: SilenceEdit | undefined;
+}
+
+/** What a silence would suppress and when. It is short, for the form's pinned footer. */
+export function SilencePreview({ edit }: PreviewProps) {
   const { data, error } = useQuery(
-    trpc.silences.preview.queryOptions(edit ?? NOTHING, {
-      enabled: edit !== undefined,
+    useTRPC().silences.preview.queryOptions(edit ?? skipToken, {
       placeholderData: keepPreviousData,
       retry: false,
       trpc: { abortOnUnmount: true },
     }),
   );
   return (
-    <section aria-label="Preview" className="rounded-md border border-line bg-canvas p-3">
-      <div role="status" className="flex flex-col gap-2">
+    <section
+      aria-label="Preview"
+      className="w-full rounded-md border border-line bg-canvas px-3 py-2"
+    >
+      <div role="status" className="flex flex-col gap-1">
         {edit === undefined && <p className="text-ink-3">Complete the form to see a preview.</p>}
         {edit !== undefined && error !== null && <p className="text-critical">{error.message}</p>}
         {edit !== undefined && error === null && data === undefined && (
@@ -41,17 +45,6 @@ export function SilencePreview({ edit }: { readonly edit: SilenceEdit | undefine
     </section>
   );
 }
-
-const NOTHING: SilenceEdit = {
-  kind: 'silence',
-  matcher: { group: '', nodeIds: [], roles: [], checks: [], kinds: [], severities: [] },
-  reason: 'preview',
-  ticket: '',
-  startsMs: 0,
-  durationMs: 60_000,
-  recurrence: null,
-  endsWhenWell: false,
-};
 
 interface PreviewedProps {
   readonly preview: Preview;
@@ -71,13 +64,12 @@ function Previewed({ preview, edit: { matcher, recurrence } }: PreviewedProps) {
       <WarningList warnings={preview.warnings} />
       <p>{effectText(preview, shownNowMs())}</p>
       {conditions.length > 0 && (
-        <ul className="flex flex-col gap-1">
+        <ul className="flex flex-col text-small">
           {conditions.slice(0, SHOWN_MAX).map(({ key, severity, check, nodeName, text }) => (
             <li key={key} className="flex min-w-0 items-start gap-2">
               <StatusIcon
                 kind={SEVERITY_STATUS[severity].kind}
                 label={SEVERITY_STATUS[severity].word}
-                className="mt-0.5"
               />
               <span className="min-w-0 truncate">
                 {[check, nodeName].filter(Boolean).join(' on ')}
