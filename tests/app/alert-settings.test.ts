@@ -67,18 +67,18 @@ const route = {
 describe('route form', () => {
   test('round-trips a route, including hidden fields', () => {
     const { matching: _, ...unchanged } = route;
-    expect(routeOf(routeFieldsOf(route), route).edit).toEqual(unchanged);
+    expect(routeOf(routeFieldsOf(route, 0), route).edit).toEqual(unchanged);
   });
 
   test('identifies the step that notifies nobody', () => {
-    const fields = { ...routeFieldsOf(undefined), name: 'all' };
+    const fields = { ...routeFieldsOf(undefined, 0), name: 'all' };
     const { edit, errors } = routeOf(fields, undefined);
     expect(edit).toBeUndefined();
     expect(errors.steps).toEqual({ '0': 'Select at least one channel.' });
   });
 
   test('rejects an invalid duration and treats an empty one as never', () => {
-    const fields = { ...routeFieldsOf(route), gather: 'soon', repeat: '' };
+    const fields = { ...routeFieldsOf(route, 0), gather: 'soon', repeat: '' };
     expect(Object.keys(routeOf(fields, route).errors).sort()).toEqual(['gather', 'steps']);
   });
 });

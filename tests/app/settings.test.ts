@@ -21,17 +21,10 @@ import {
 test('viewers see only relevant settings, and admins see all', () => {
   const labels = (role: 'viewer' | 'operator' | 'admin') =>
     settingsPagesOf(role).map(({ label }) => label);
-  expect(labels('viewer')).toEqual([
-    'Account',
-    'API tokens',
-    'Channels',
-    'Routing',
-    'Server health',
-    'About',
-  ]);
+  expect(labels('viewer')).toEqual(['Account', 'API tokens', 'Server health', 'About']);
   expect(labels('operator')).toContain('Enrolment');
   expect(labels('operator')).not.toContain('Users');
-  expect(labels('admin')).toHaveLength(11);
+  expect(labels('admin')).toHaveLength(9);
 });
 
 test('a change shows the old and new value of each leaf', () => {
@@ -96,7 +89,7 @@ test('the audit CSV keeps its columns with special characters in names', () => {
     },
   ]);
   const [head = '', row = ''] = csv.split('\r\n');
-  expect(head.split(',')).toHaveLength(11);
+  expect(head.split(',')).toHaveLength(9);
   expect(row).toBe(
     `7,1970-01-01T00:00:00.000Z,"'=cmd|"" /c calc""!A1",u1,browser,::1,node.edit,node:a,"a\nb",,"{""groups"":[""x,y""]}"`,
   );

@@ -77,13 +77,13 @@ async function expectEveryLook(page: Page): Promise<void> {
 test('a channel is tested against a real receiver before saving, and missing fields are reported', async () => {
   const { page, faults } = await open('/alerts/channels');
   const dialog = await openWindow(page, page.getByRole('button', { name: 'New channel' }));
-  await dialog.getByLabel('Type').selectOption('webhook');
+  await dialog.getByRole('button', { name: 'Webhook' }).click();
   await dialog.getByRole('button', { name: 'Save' }).click();
   await dialog.getByText('Enter a name').waitFor();
   await dialog.getByText(/expected a URL such as/i).waitFor();
   await dialog.getByLabel('Name').fill('Ops room');
   await dialog.getByLabel('URL', { exact: true }).fill(`http://127.0.0.1:${receiver.port}/alerts`);
-  await dialog.getByRole('button', { name: 'Send a test alert' }).click();
+  await dialog.getByRole('button', { name: 'Send a test' }).click();
   await dialog.getByText(/^Delivered after/).waitFor();
   expect(told()).toEqual([expect.stringMatching(/^alert\.test /)]);
   await dialog.getByRole('button', { name: 'Save' }).click();
@@ -92,6 +92,7 @@ test('a channel is tested against a real receiver before saving, and missing fie
   await dialog.waitFor({ state: 'hidden' });
 
   await openWindow(page, page.getByRole('button', { name: 'New channel' }));
+  await dialog.getByRole('button', { name: /mail/i }).click();
   await dialog.getByLabel('Name').fill('On call');
   await dialog.getByLabel('To', { exact: true }).fill('ops@example.org');
   await dialog.getByLabel('From').fill('opsbro@example.org');
@@ -118,10 +119,11 @@ test('a route previews its matching alerts and recipients', async () => {
   await dialog.getByRole('button', { name: 'Save' }).click();
   const route = page.getByRole('listitem').filter({ hasText: 'Backups' });
   await route.getByText('On call, Ops room immediately').waitFor();
-  await route.getByText('No current problems match').waitFor();
+  await route.getByText('No current problems use this route').waitFor();
 
   await backup.tell('warning', 'the last backup is old');
-  await route.getByText('1 problem currently matches').waitFor();
+  await route.getByText('1 current problem uses this route').waitFor();
+  await openWindow(page, page.getByRole('button', { name: 'Edit Backups' }));
   await page.getByRole('combobox', { name: 'Alert to route' }).click();
   await page.getByRole('option', { name: /the last backup is old/ }).click();
   const byRoute = page.getByText('immediately, via “Backups”');
@@ -130,6 +132,32 @@ test('a route previews its matching alerts and recipients', async () => {
     (channels) => channels === 2,
   );
   await page.getByText('“Backups” matches: applies to own.*').waitFor();
+  expect(faults).toEqual([]);
+});
+
+test('the former address leads to the week, which shows a new rota and its override', async () => {
+  const { page, faults } = await open('/settings/routing?check=shop.cart#main');
+  expect(page.url()).toBe(`${launched.url}/alerts/routing?check=shop.cart#main`);
+  const dialog = await openWindow(page, page.getByRole('button', { name: 'New route' }));
+  await dialog.getByLabel('Name').fill('Shop');
+  await dialog.getByLabel('Checks').fill('own.backup');
+  await dialog.getByText(/“Shop” is unreachable, because “Backups”/).waitFor();
+  await dialog.getByLabel('Checks').fill('shop.*');
+  await dialog.getByText('Weekly rota').click();
+  await dialog.getByRole('button', { name: 'Ops room', exact: true }).click();
+  await dialog.getByRole('button', { name: 'On call', exact: true }).click();
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await page.getByText('Ops room is on call.').waitFor();
+  await dialog.waitFor({ state: 'hidden' });
+
+  await openWindow(page, page.getByRole('button', { name: 'Add override' }));
+  await dialog.getByLabel('Channel on call').selectOption({ label: 'On call' });
+  await dialog.getByRole('button', { name: 'Add override' }).click();
+  const overridden = page.getByRole('list', { name: 'Days' }).getByText('On call (override)');
+  await overridden.first().waitFor();
+  await expectEveryLook(page);
+  await page.getByRole('button', { name: /^Remove override/ }).click();
+  await overridden.first().waitFor({ state: 'detached' });
   expect(faults).toEqual([]);
 });
 

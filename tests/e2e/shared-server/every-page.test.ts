@@ -29,7 +29,7 @@ const DIALOGS: Readonly<Record<string, string>> = {
 };
 
 /** The dialogs with controls of their own, which axe also checks. */
-const AUDITED_DIALOGS = ['Add a node', 'New silence'];
+const AUDITED_DIALOGS = ['Add a node', 'New silence', 'New channel'];
 
 /** By page, the button that opens its menu. */
 const MENUS: Readonly<Record<string, string>> = {

@@ -9,12 +9,16 @@ export const metadata = { title: 'Routing' };
 export default async function RoutingPage() {
   const user = await requireUser('/alerts/routing');
   const api = await serverApi();
-  const [routes, channels] = await Promise.all([api.routes.list(), api.channels.list()]);
+  const [routes, status, channels] = await Promise.all([
+    api.routes.list(),
+    api.routes.status(),
+    api.channels.list(),
+  ]);
   return (
     <>
-      <PageHeader title="Alerts" note="Who is notified, and when" />
+      <PageHeader title="Alerts" note="Routes, on-call rotas and escalation" />
       <AlertTabs />
-      <RouteList first={routes} firstChannels={channels} mayChange={user.role === 'admin'} />
+      <RouteList first={routes} firstChannels={channels} firstStatus={status} role={user.role} />
     </>
   );
 }

@@ -5,17 +5,19 @@ import { CopyAs } from '@/app/_components/copy-as';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { focusError } from '@/app/_lib/focus-error';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import type { ChannelEdit, ChannelPreview, ChannelRow } from '@/common/alerting/channel';
 import { CHANNEL_KINDS } from '@/common/alerting/channels/channel-kinds';
-import { type ChannelFields, channelFieldsOf, channelOf, readLine } from './channel-form';
+import { type ChannelFields, channelFieldsOf, channelOf } from './channel-form';
 import { ChannelTemplates } from './channel-templates';
 import { ChannelTerms } from './channel-terms';
+import { KindChoice } from './kind-choice';
 import { KindFields } from './kind-fields';
-import { TestChannel } from './test-channel';
+import { TestButton, TestOptions, useChannelTest } from './test-channel';
 
 interface ChannelDialogProps {
   /** Omit to create a channel. */
@@ -28,11 +30,34 @@ interface ChannelDialogProps {
 
 const KINDS = Object.values(CHANNEL_KINDS).map(({ name, label }) => ({ value: name, label }));
 
-/** Edits a channel's destination and filters, with a test before saving. */
+/** Asks for a new channel's type, then for its settings. */
 export function ChannelDialog(props: ChannelDialogProps) {
-  const { channel, isFirst = false, onDone, onClose } = props;
+  const { channel, onClose } = props;
+  const [first, setFirst] = useState(() => channel && channelFieldsOf(channel));
+  return (
+    <Dialog
+      title={channel === undefined ? 'New channel' : channel.name}
+      onClose={onClose}
+      className="sm:max-w-2xl"
+    >
+      {first === undefined ? (
+        <KindChoice onChoose={(choice) => setFirst({ ...channelFieldsOf(undefined), ...choice })} />
+      ) : (
+        <ChannelForm {...props} first={first} />
+      )}
+    </Dialog>
+  );
+}
+
+/** Edits a channel's destination and filters, with a test before saving. */
+function ChannelForm(props: ChannelDialogProps & { readonly first: ChannelFields }) {
+  const { channel, first, isFirst = false, onDone, onClose } = props;
   const client = useTRPCClient();
-  const { fields, change, edit, errors, textErrors, showErrors, setUnwritten } = useDraft(channel);
+  const { fields, change, edit, errors, textErrors, showErrors, setUnwritten } = useDraft(
+    first,
+    channel,
+  );
+  const test = useChannelTest({ edit, onTried: showErrors, onProblems: setUnwritten });
   const [receivesAll, setReceivesAll] = useState(isFirst);
   const save = useMutation({
     async mutationFn(wanted: ChannelEdit) {
@@ -50,68 +75,62 @@ export function ChannelDialog(props: ChannelDialogProps) {
   }
 
   return (
-    <Dialog
-      title={channel === undefined ? 'New channel' : channel.name}
-      onClose={onClose}
-      className="sm:max-w-2xl"
+    <DialogForm
+      onSubmit={submit}
+      noValidate
+      autoComplete="off"
+      does="Save"
+      saving={save}
+      footer={<TestButton test={test} />}
+      onCancel={onClose}
     >
-      <DialogForm
-        onSubmit={submit}
-        noValidate
-        autoComplete="off"
-        does="Save"
-        saving={save}
-        onCancel={onClose}
-      >
-        <div className="grid items-start gap-5 sm:grid-cols-2">
-          <TextField
-            label="Name"
-            name="channel-name"
-            autoComplete="off"
-            value={fields.name}
-            error={errors.name}
-            hint="Display name, for example Ops room."
-            onChange={({ target }) => change({ name: target.value })}
-          />
-          <SelectField
-            label="Type"
-            value={fields.kind}
-            options={KINDS}
-            onChange={(kind) => change({ kind })}
-            hint={CHANNEL_KINDS[fields.kind].help}
-          />
-        </div>
-        {channel === undefined && <LineField onRead={change} />}
-        <KindFields fields={fields} channel={channel} errors={errors.values} onChange={change} />
-        <ChannelTemplates fields={fields} errors={textErrors} onChange={change} />
-        <ChannelTerms fields={fields} hourlyError={errors.hourlyMax} onChange={change} />
+      <div className="grid items-start gap-5 sm:grid-cols-2">
+        <TextField
+          label="Name"
+          name="channel-name"
+          autoFocus
+          autoComplete="off"
+          value={fields.name}
+          error={errors.name}
+          hint="Display name, for example Ops room."
+          onChange={({ target }) => change({ name: target.value })}
+        />
+        <SelectField
+          label="Type"
+          value={fields.kind}
+          options={KINDS}
+          onChange={(kind) => change({ kind })}
+          hint={CHANNEL_KINDS[fields.kind].help}
+        />
+      </div>
+      <KindFields fields={fields} channel={channel} errors={errors.values} onChange={change} />
+      <ChannelTemplates fields={fields} errors={textErrors} onChange={change} />
+      <ChannelTerms fields={fields} hourlyError={errors.hourlyMax} onChange={change} />
+      <CheckField
+        label="Enabled"
+        checked={fields.isOn}
+        onChange={(isOn) => change({ isOn })}
+        hint="A disabled channel sends nothing. When re-enabled, it is notified of current problems and of earlier ones that have since resolved."
+      />
+      {isFirst && (
         <CheckField
-          label="Enabled"
-          checked={fields.isOn}
-          onChange={(isOn) => change({ isOn })}
-          hint="A disabled channel sends nothing. When re-enabled, it is notified of current problems and of earlier ones that have since resolved."
+          label="Send all alerts to this channel"
+          checked={receivesAll}
+          onChange={setReceivesAll}
+          hint="Creates the first route, which you can change in Routing. While no route exists, every channel receives all alerts."
         />
-        {isFirst && (
-          <CheckField
-            label="Send all alerts to this channel"
-            checked={receivesAll}
-            onChange={setReceivesAll}
-            hint="Creates the first route, which you can change in Routing. While no route exists, every channel receives all alerts."
-          />
-        )}
-        <TestChannel edit={edit} onTried={showErrors} onProblems={setUnwritten} />
-        <CopyAs
-          path="channels.save"
-          input={edit === undefined ? undefined : withoutSecrets(edit)}
-        />
-      </DialogForm>
-    </Dialog>
+      )}
+      <Disclosure summary="Preview, or test with a past alert">
+        <TestOptions test={test} />
+      </Disclosure>
+      <CopyAs path="channels.save" input={edit === undefined ? undefined : withoutSecrets(edit)} />
+    </DialogForm>
   );
 }
 
 /** Form values, and their errors after the first submission. */
-function useDraft(channel: ChannelRow | undefined) {
-  const [fields, setFields] = useState(() => channelFieldsOf(channel));
+function useDraft(first: ChannelFields, channel: ChannelRow | undefined) {
+  const [fields, setFields] = useState(first);
   const [isTried, setIsTried] = useState(false);
   /** Template rendering errors, cleared on the next edit. */
   const [unwritten, setUnwritten] = useState<ChannelPreview['problems']>({});
@@ -145,32 +164,4 @@ function withoutSecrets(edit: ChannelEdit) {
     return [name, secret.has(name) ? '…' : value] as const;
   });
   return { ...edit, values: Object.fromEntries(values) };
-}
-
-interface LineFieldProps {
-  readonly onRead: (read: Pick<ChannelFields, 'kind' | 'values'>) => void;
-}
-
-/** Fills the form from a shoutrrr, Apprise or webhook URL. */
-function LineField({ onRead }: LineFieldProps) {
-  const [line, setLine] = useState('');
-  const read = line.trim() === '' ? undefined : readLine(line);
-  return (
-    <TextField
-      label="Or paste a URL"
-      name="channel-line"
-      autoComplete="off"
-      spellCheck={false}
-      placeholder="slack://… ntfy://… smtp://… https://hooks.slack.com/…"
-      value={line}
-      error={read !== undefined && 'problem' in read ? read.problem : undefined}
-      hint="A shoutrrr or Apprise URL, or the webhook URL from the service."
-      onChange={({ target }) => {
-        const found = readLine(target.value);
-        // The URL contains secrets, so it is discarded after parsing.
-        setLine('problem' in found ? target.value : '');
-        if (!('problem' in found)) onRead({ kind: found.kind, values: found.values });
-      }}
-    />
-  );
 }

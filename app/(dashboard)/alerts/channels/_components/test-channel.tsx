@@ -3,7 +3,9 @@ import { useMutation } from '@tanstack/react-query';
 import { Eye, Send } from 'lucide-react';
 import { useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
+import { FormError } from '@/app/_components/ui/form-error';
 import { StatusIcon } from '@/app/_components/ui/status';
+import { focusError } from '@/app/_lib/focus-error';
 import { useTRPC } from '@/app/_lib/trpc';
 import type {
   ChannelEdit,
@@ -25,44 +27,82 @@ interface TestChannelProps {
 }
 
 /** Previews or sends a message with the unsaved settings. */
-export function TestChannel({ edit, onTried, onProblems }: TestChannelProps) {
+export function useChannelTest({ edit, onTried, onProblems }: TestChannelProps) {
   const trpc = useTRPC();
   const [alert, setAlert] = useState<IncidentRow>();
   const test = useMutation(trpc.channels.test.mutationOptions());
   const preview = useMutation(
     trpc.channels.preview.mutationOptions({ onSuccess: ({ problems }) => onProblems(problems) }),
   );
-  const error = test.error ?? preview.error;
+  const [sentText, setSentText] = useState('');
 
-  function start(action: { mutate: (wanted: ChannelTest) => void }) {
+  function start(action: { mutate: (wanted: ChannelTest) => void }, form: HTMLFormElement | null) {
     onTried();
-    if (edit === undefined) return;
-    action.mutate({ ...edit, ...(alert === undefined ? {} : { incidentId: alert.id }) });
+    if (edit !== undefined)
+      action.mutate({ ...edit, ...(alert === undefined ? {} : { incidentId: alert.id }) });
+    else if (form !== null) focusError(form);
   }
 
+  const text = JSON.stringify([edit?.kind, edit?.values]);
+  return {
+    alert,
+    setAlert,
+    preview,
+    isSending: test.isPending,
+    /** A result says nothing about settings that have changed since. */
+    result: text === sentText && !test.isPending ? test : undefined,
+    send(form: HTMLFormElement | null) {
+      setSentText(edit === undefined ? '' : text);
+      start(test, form);
+    },
+    render: (form: HTMLFormElement | null) => start(preview, form),
+  };
+}
+
+interface TestProps {
+  readonly test: ReturnType<typeof useChannelTest>;
+}
+
+/** The button and its result, for the form's footer. */
+export function TestButton({ test: { result, isSending, send } }: TestProps) {
   return (
-    <section
-      aria-label="Test channel"
-      className="flex flex-col gap-3 rounded-md border border-line bg-canvas p-3"
-    >
+    <>
+      <div role="status" className="w-full empty:hidden">
+        {result?.error && <p className="text-critical">{result.error.message}</p>}
+        {result?.data && <Trial trial={result.data} />}
+      </div>
+      <Button
+        icon={Send}
+        className="mr-auto"
+        busy={isSending}
+        onClick={({ currentTarget }) => send(currentTarget.form)}
+      >
+        Send a test
+      </Button>
+    </>
+  );
+}
+
+/** Selects the alert to test with, and shows its message. */
+export function TestOptions({ test: { alert, setAlert, preview, render } }: TestProps) {
+  return (
+    <div className="flex flex-col gap-3 pt-3">
       <PastAlertField
         label="Alert to test with"
         none="sample alert"
         value={alert}
         onChange={setAlert}
       />
-      <div className="flex flex-wrap items-center gap-2">
-        <Button icon={Send} busy={test.isPending} onClick={() => start(test)}>
-          Send a test alert
-        </Button>
-        <Button icon={Eye} variant="quiet" busy={preview.isPending} onClick={() => start(preview)}>
+      <div>
+        <Button
+          icon={Eye}
+          busy={preview.isPending}
+          onClick={({ currentTarget }) => render(currentTarget.form)}
+        >
           Preview message
         </Button>
       </div>
-      <div role="status" className="flex flex-col gap-2 empty:hidden">
-        {error !== null && <p className="text-critical">{error.message}</p>}
-        {test.data !== undefined && !test.isPending && <Trial trial={test.data} />}
-      </div>
+      <FormError>{preview.error?.message}</FormError>
       {preview.data !== undefined && (
         <figure className="flex min-w-0 flex-col gap-1">
           {preview.data.subject !== '' && (
@@ -75,7 +115,7 @@ export function TestChannel({ edit, onTried, onProblems }: TestChannelProps) {
           </pre>
         </figure>
       )}
-    </section>
+    </div>
   );
 }
 

@@ -24,8 +24,8 @@ export function RemoveRouteDialog({ route, onDone, onClose }: RemoveRouteDialogP
       onClose={onClose}
     >
       <p>
-        For this route, {matchingText(matching)}. After removal, alerts fall through to later
-        routes. If none matches, no notification is sent.
+        At present, {matchingText(matching)}. After removal, alerts fall through to later routes. If
+        none matches, no notification is sent.
       </p>
     </RemoveDialog>
   );

@@ -1,16 +1,17 @@
 'use client';
-import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query';
+import { keepPreviousData, skipToken, useMutation, useQuery } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { focusError } from '@/app/_lib/focus-error';
+import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import type { ChannelRow } from '@/common/alerting/channel';
-import type { RouteRow } from '@/common/alerting/route-view';
+import type { RouteEdit, RouteRow } from '@/common/alerting/route-view';
 import { MatcherFields } from '../../_components/matcher-fields';
 import { SeverityPicker } from '../../_components/severity-picker';
 import { matchingText } from './prepare-routes';
@@ -37,7 +38,7 @@ interface RouteDialogProps {
 /** Edits a route's matchers, channels and escalation. */
 export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogProps) {
   const trpc = useTRPC();
-  const [fields, setFields] = useState(() => routeFieldsOf(route));
+  const [fields, setFields] = useState(() => routeFieldsOf(route, shownNowMs()));
   const [isTried, setIsTried] = useState(false);
   const save = useMutation(trpc.routes.save.mutationOptions({ onSuccess: onDone }));
   const { edit, errors } = routeOf(fields, route);
@@ -57,7 +58,14 @@ export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogPro
       onClose={onClose}
       className="sm:max-w-2xl"
     >
-      <DialogForm onSubmit={submit} noValidate does="Save" saving={save} onCancel={onClose}>
+      <DialogForm
+        onSubmit={submit}
+        noValidate
+        does="Save"
+        saving={save}
+        onCancel={onClose}
+        footer={<RouteEffect route={unfinished(fields, route)} />}
+      >
         <TextField
           label="Name"
           name="route-name"
@@ -67,7 +75,6 @@ export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogPro
           onChange={({ target }) => change({ name: target.value })}
         />
         <RouteAbout fields={fields} errors={shown} onChange={change} />
-        <MatchingNow matcher={unfinished({ ...fields, steps: [] }, route)?.matcher} />
         <RouteSteps
           steps={fields.steps}
           channels={channels}
@@ -90,32 +97,23 @@ export function RouteDialog({ route, channels, onDone, onClose }: RouteDialogPro
   );
 }
 
-/** A live count of matching problems. */
-function MatchingNow({ matcher }: { readonly matcher: AlertMatcher | undefined }) {
-  const trpc = useTRPC();
-  // Routes and silences share matchers, so reuse the silence preview.
+/** What saving would do: the problems that reach the route, and any warnings. */
+function RouteEffect({ route }: { readonly route: RouteEdit | undefined }) {
   const { data } = useQuery(
-    trpc.silences.preview.queryOptions(
-      {
-        matcher: matcher ?? {
-          group: '',
-          nodeIds: [],
-          roles: [],
-          checks: [],
-          kinds: [],
-          severities: [],
-        },
-        reason: 'preview',
-        startsMs: 0,
-        durationMs: 60_000,
-      },
-      { enabled: matcher !== undefined, placeholderData: keepPreviousData, retry: false },
-    ),
+    useTRPC().routes.check.queryOptions(route ?? skipToken, {
+      placeholderData: keepPreviousData,
+      retry: false,
+      trpc: { abortOnUnmount: true },
+    }),
   );
+  const shown = route && data;
   return (
-    <p role="status" className="-mt-2 text-small text-ink-3 first-letter:uppercase empty:hidden">
-      {matcher !== undefined && data !== undefined && `${matchingText(data.conditionsTotal)}.`}
-    </p>
+    <div role="status" className="flex w-full flex-col gap-1 text-small text-ink-3 empty:hidden">
+      <WarningList warnings={shown?.warnings ?? []} />
+      {shown?.warnings.length === 0 && (
+        <p className="first-letter:uppercase">{matchingText(shown.matching, shown.isActive)}</p>
+      )}
+    </div>
   );
 }
 

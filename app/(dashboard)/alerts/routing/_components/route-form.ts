@@ -6,6 +6,7 @@ import { DURATION_FORM, parseDuration } from '@/common/base/duration';
 import { timeZoneProblem } from '@/common/base/time-zone';
 import { durationText } from '../../_components/duration-text';
 import { ITEMS_EXPECTED, itemsOf, namesOf, ROLES_EXPECTED } from '../../_components/matcher-text';
+import { type RotaFields, rotaFieldsOf, rotaStepOf } from './rota-form';
 
 /** Form values as typed. */
 export interface RouteFields {
@@ -34,6 +35,7 @@ export interface StepFields {
   /** `15m` */
   readonly after: string;
   readonly channelIds: readonly string[];
+  readonly rota?: RotaFields | undefined;
 }
 
 export interface RouteErrors {
@@ -49,7 +51,7 @@ export interface RouteErrors {
   readonly steps: Readonly<Record<string, string>>;
 }
 
-export function routeFieldsOf(route: RouteRow | undefined): RouteFields {
+export function routeFieldsOf(route: RouteRow | undefined, nowMs: number): RouteFields {
   const steps = route?.steps ?? [{ afterMs: 0, channelIds: [] }];
   return {
     name: route?.name ?? '',
@@ -60,9 +62,11 @@ export function routeFieldsOf(route: RouteRow | undefined): RouteFields {
     severities: route?.matcher.severities ?? [],
     hours: route?.hours ?? null,
     goesOn: route?.goesOn ?? false,
-    steps: steps.map(({ afterMs, channelIds }, index) => {
-      return { key: String(index), after: durationText(afterMs), channelIds };
-    }),
+    steps: steps.map((step, index) => ({
+      key: String(index),
+      after: durationText(step.afterMs),
+      ...rotaFieldsOf(step, nowMs),
+    })),
     gather: durationText(route?.gatherMs ?? DEFAULT_GROUP_WAIT_MS),
     interval: durationText(route?.intervalMs ?? 300_000),
     repeat: durationText(route?.repeatMs ?? 14_400_000),
@@ -77,6 +81,8 @@ export function routeOf(
   fields: RouteFields,
   route: RouteRow | undefined,
 ): { readonly edit: RouteEdit | undefined; readonly errors: RouteErrors } {
+  // The server keeps a stored rota unless the request removes it.
+  const noRota = route?.steps.some(({ rota }) => rota !== undefined) && { rota: null };
   const read = routeEdit.safeParse({
     ...(route === undefined ? {} : { id: route.id }),
     name: fields.name,
@@ -92,9 +98,12 @@ export function routeOf(
     },
     hours: fields.hours,
     goesOn: fields.goesOn,
-    steps: fields.steps.map(({ after, channelIds }) => {
-      return { afterMs: msOf(after), channelIds: [...channelIds] };
-    }),
+    steps: fields.steps.map(({ after, channelIds, rota }) => ({
+      afterMs: msOf(after),
+      ...(rota === undefined
+        ? { channelIds: [...channelIds], ...noRota }
+        : rotaStepOf(channelIds, rota)),
+    })),
     gatherMs: msOf(fields.gather),
     intervalMs: msOf(fields.interval),
     repeatMs: msOf(fields.repeat),
@@ -144,6 +153,8 @@ export function unfinished(
 function stepErrors(steps: readonly StepFields[], has: (path: string) => boolean) {
   const entries = steps.map(({ key }, index) => {
     if (has(`steps.${index}.channelIds`)) return [key, 'Select at least one channel.'] as const;
+    if (has(`steps.${index}.rota`))
+      return [key, 'Enter a handover time and a time zone such as Europe/Paris or UTC.'] as const;
     return [key, has(`steps.${index}.afterMs`) ? `Enter ${DURATION_FORM}.` : ''] as const;
   });
   return Object.fromEntries(entries.filter(([, words]) => words !== ''));

@@ -5,26 +5,33 @@ import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { ChannelRow } from '@/common/alerting/channel';
 import { hoursText } from '@/common/alerting/route-hours';
-import type { RouteRow } from '@/common/alerting/route-view';
+import type { OverrideEdit, RouteRow, RouteStatus } from '@/common/alerting/route-view';
 import { timeZoneWarnings } from '@/common/base/time-zone';
 import { matcherText } from '../../_components/matcher-text';
-import { matchingText, stepText } from './prepare-routes';
+import { matchingText } from './prepare-routes';
+import { StepSummary } from './step-summary';
 
 interface RouteItemProps {
   readonly route: RouteRow;
+  readonly status: RouteStatus | undefined;
   readonly channels: readonly ChannelRow[];
+  readonly timeZone: string;
   /** 0-based. */
   readonly index: number;
   readonly count: number;
   /** Set if the user may edit. */
   readonly onAction: ((action: 'edit' | 'remove') => void) | undefined;
   readonly onMove: (to: number) => void;
+  /** Set if the user may remove overrides. */
+  readonly onRemoveOverride: ((override: OverrideEdit) => void) | undefined;
 }
 
 /** A route's matchers, channels and position. */
-export function RouteItem({ route, channels, index, count, onAction, onMove }: RouteItemProps) {
-  const { name, matcher, hours, goesOn, matching } = route;
-  const steps = stepText(route, channels);
+export function RouteItem(props: RouteItemProps) {
+  const { route, status, channels, timeZone, index, count, onAction, onMove, onRemoveOverride } =
+    props;
+  const { id, name, matcher, hours, goesOn, matching } = route;
+  const steps = route.steps.map((step, place) => ({ step, place }));
   const unmatched = useQuery(useTRPC().routes.unmatched.queryOptions({ matcher }));
   const words = matcherText(matcher);
   return (
@@ -41,16 +48,25 @@ export function RouteItem({ route, channels, index, count, onAction, onMove }: R
         {hours !== null && <p className="text-ink-2">{hoursText(hours)}</p>}
         <WarningList warnings={timeZoneWarnings(hours?.timeZone)} />
         <p className="text-small text-ink-3 first-letter:uppercase">
-          {matchingText(matching)}
+          {matchingText(matching, status?.isActive)}
           {goesOn && '; continues to later routes'}
         </p>
+        <WarningList warnings={status?.shadowed ? [status.shadowed] : []} />
       </div>
       <ol className="min-w-0 flex-1 basis-64 max-sm:pl-8">
         {steps.length === 0 && <li className="text-ink-2">no notifications</li>}
-        {steps.map(({ when, channels: stepChannels }) => (
-          <li key={when} className="[overflow-wrap:anywhere]">
-            {stepChannels} <span className="text-small text-ink-3">{when}</span>
-          </li>
+        {steps.map(({ step, place }) => (
+          <StepSummary
+            key={place}
+            step={step}
+            onCallId={status?.onCall[place]}
+            channels={channels}
+            timeZone={timeZone}
+            onRemove={
+              onRemoveOverride &&
+              ((override) => onRemoveOverride({ ...override, routeId: id, step: place }))
+            }
+          />
         ))}
       </ol>
       {onAction !== undefined && (

@@ -1,5 +1,5 @@
 'use client';
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Split } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { useState } from 'react';
@@ -10,69 +10,111 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
+import type { Role } from '@/common/admin/user';
 import type { ChannelRow } from '@/common/alerting/channel';
-import type { RouteRow } from '@/common/alerting/route-view';
-import { movedTo } from './prepare-routes';
+import type { RouteRow, RouteStatus } from '@/common/alerting/route-view';
+import { movedTo, rotasOf } from './prepare-routes';
 import { RemoveRouteDialog } from './remove-route-dialog';
 import { RouteItem } from './route-item';
-import { RouteTester } from './route-tester';
+import { useWeek } from './use-week';
+import { WeekCard } from './week-card';
 
 const RouteDialog = dynamic(() => import('./route-dialog').then((module) => module.RouteDialog), {
   ssr: false,
 });
 
+const OverrideDialog = dynamic(
+  () => import('./override-dialog').then((module) => module.OverrideDialog),
+  { ssr: false },
+);
+
+/** Active hours and handovers pass without an event. */
+const REFRESH_MS = 60_000;
+
+type OpenDialog =
+  | { readonly action: 'add' | 'override' }
+  | { readonly action: 'edit' | 'remove'; readonly of: RouteRow };
+
 interface RouteListProps {
   readonly first: readonly RouteRow[];
   readonly firstChannels: readonly ChannelRow[];
-  readonly mayChange: boolean;
+  readonly firstStatus: readonly RouteStatus[];
+  readonly role: Role;
 }
 
-/** Notification routes in evaluation order. */
-export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
+/** Who is notified this week, and the routes in evaluation order. */
+export function RouteList({ first, firstStatus, firstChannels, role }: RouteListProps) {
   const trpc = useTRPC();
-  const routes = useQuery(trpc.routes.list.queryOptions(undefined, { initialData: [...first] }));
+  const queries = useQueryClient();
+  const routes = useQuery(
+    trpc.routes.list.queryOptions(undefined, {
+      initialData: [...first],
+      refetchInterval: REFRESH_MS,
+    }),
+  );
+  const status = useQuery(
+    trpc.routes.status.queryOptions(undefined, {
+      initialData: [...firstStatus],
+      refetchInterval: REFRESH_MS,
+    }),
+  );
   const channels = useQuery(
     trpc.channels.list.queryOptions(undefined, { initialData: [...firstChannels] }),
   );
-  const refresh = () => void Promise.all([routes.refetch(), channels.refetch()]);
+  const refresh = () => {
+    for (const query of [routes, status, channels]) void query.refetch();
+    void queries.invalidateQueries(trpc.routes.week.pathFilter());
+  };
   useAlertUpdates(refresh);
   useCopyCall({ title: 'Routes', path: 'routes.list', type: 'query' });
+  const week = useWeek();
+  const timeZone = week.timeZone ?? 'UTC';
   const order = useMutation(trpc.routes.order.mutationOptions({ onSettled: refresh }));
-  const [isAdding, setIsAdding] = useState(false);
-  const [open, setOpen] = useState<{ of: RouteRow; action: 'edit' | 'remove' }>();
-  const close = () => {
-    setIsAdding(false);
-    setOpen(undefined);
-  };
+  const removeOverride = useMutation(
+    trpc.routes.removeOverride.mutationOptions({ onSettled: refresh }),
+  );
+  const [open, setOpen] = useState<OpenDialog>();
   const dialog = {
     channels: channels.data,
-    onClose: close,
+    onClose: () => setOpen(undefined),
     onDone() {
-      close();
+      setOpen(undefined);
       refresh();
     },
   };
   const ids = routes.data.map(({ id }) => id);
+  const [rota, ...otherRotas] = rotasOf(routes.data);
+  const [mayChange, mayOverride] = [role === 'admin', role !== 'viewer'];
   return (
     <>
+      <WeekCard
+        week={week}
+        routes={routes.data}
+        actions={
+          mayOverride &&
+          rota !== undefined && (
+            <Button onClick={() => setOpen({ action: 'override' })}>Add override</Button>
+          )
+        }
+      />
       <Card
         flush
-        title="Routing"
-        note="evaluated in order; the first match wins"
+        title="Routes"
+        note="the first match wins"
         actions={
           mayChange && (
-            <Button variant="primary" onClick={() => setIsAdding(true)}>
+            <Button variant="primary" onClick={() => setOpen({ action: 'add' })}>
               New route
             </Button>
           )
         }
       >
-        <FormError>{order.error?.message}</FormError>
+        <FormError>{(order.error ?? removeOverride.error)?.message}</FormError>
         {routes.data.length === 0 ? (
           <EmptyState icon={Split} title="No routes: every channel receives all alerts">
-            Routes send matching alerts to channels and escalate unacknowledged alerts. Once a route
-            exists, an alert that matches none notifies nobody, so start with one that matches all
-            alerts.
+            Routes send matching alerts to channels or a weekly on-call rota, and escalate
+            unacknowledged alerts. Once a route exists, an alert that matches none notifies nobody,
+            so start with one that matches all alerts.
           </EmptyState>
         ) : (
           <ol>
@@ -80,6 +122,9 @@ export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
               <RouteItem
                 key={route.id}
                 route={route}
+                status={status.data.find(({ id }) => id === route.id)}
+                timeZone={timeZone}
+                onRemoveOverride={mayOverride ? removeOverride.mutate : undefined}
                 channels={channels.data}
                 index={index}
                 count={routes.data.length}
@@ -90,10 +135,10 @@ export function RouteList({ first, firstChannels, mayChange }: RouteListProps) {
           </ol>
         )}
       </Card>
-      <Card title="Test routing">
-        <RouteTester />
-      </Card>
-      {isAdding && <RouteDialog {...dialog} />}
+      {open?.action === 'override' && rota !== undefined && (
+        <OverrideDialog rotas={[rota, ...otherRotas]} timeZone={timeZone} {...dialog} />
+      )}
+      {open?.action === 'add' && <RouteDialog {...dialog} />}
       {open?.action === 'edit' && <RouteDialog route={open.of} {...dialog} />}
       {open?.action === 'remove' && <RemoveRouteDialog route={open.of} {...dialog} />}
     </>

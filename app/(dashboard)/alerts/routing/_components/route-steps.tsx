@@ -1,8 +1,13 @@
 import { Plus, X } from 'lucide-react';
+import { useState } from 'react';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { Chip } from '@/app/_components/ui/chip';
+import { Segmented } from '@/app/_components/ui/segmented';
 import { TextField } from '@/app/_components/ui/text-field';
+import { shownNowMs } from '@/app/_lib/now';
 import type { ChannelRow } from '@/common/alerting/channel';
+import { localTimeZone } from '@/common/base/time-zone';
+import { RotaEditor } from './rota-editor';
 import type { StepFields } from './route-form';
 
 interface RouteStepsProps {
@@ -13,6 +18,10 @@ interface RouteStepsProps {
 }
 
 const STEPS_MAX = 8;
+const MODES = [
+  { value: 'all', label: 'All at once' },
+  { value: 'rota', label: 'Weekly rota' },
+] as const;
 
 /** Notification and escalation steps. */
 export function RouteSteps({ steps, channels, errors, onChange }: RouteStepsProps) {
@@ -61,7 +70,14 @@ interface StepProps {
 }
 
 function Step({ step, index, channels, error, onChange, onRemove }: StepProps) {
-  const { after, channelIds } = step;
+  const { after, channelIds, rota } = step;
+  /** Restored when the user switches back, so that a misclick does not lose its overrides. */
+  const [lastRota, setLastRota] = useState(rota);
+  function setMode(mode: 'all' | 'rota'): void {
+    const fresh = { weekday: 0, time: '09:00', timeZone: localTimeZone(), nowMs: shownNowMs() };
+    setLastRota(rota ?? lastRota);
+    onChange({ ...step, rota: mode === 'all' ? undefined : (lastRota ?? fresh) });
+  }
   return (
     <div className="flex items-start gap-3 rounded-md border border-line p-3">
       <div className="grid min-w-0 flex-1 items-start gap-3 sm:grid-cols-[9rem_minmax(0,1fr)]">
@@ -97,6 +113,19 @@ function Step({ step, index, channels, error, onChange, onRemove }: StepProps) {
             </p>
           )}
         </fieldset>
+        <div className="flex min-w-0 flex-col gap-3 sm:col-span-2">
+          <div>
+            <Segmented
+              label="Channels to notify"
+              options={MODES}
+              value={rota === undefined ? 'all' : 'rota'}
+              onChange={setMode}
+            />
+          </div>
+          {rota !== undefined && (
+            <RotaEditor step={step} rota={rota} channels={channels} onChange={onChange} />
+          )}
+        </div>
       </div>
       <IconButton label="Remove step" icon={X} onClick={onRemove} />
     </div>

@@ -12,8 +12,8 @@ import { PastAlertField } from '../../_components/past-alert-field';
 import { routeMatchText, whenText } from './prepare-routes';
 
 interface RouteTesterProps {
-  /** An unsaved route. Default: test the saved routes. */
-  readonly route?: RouteEdit | undefined;
+  /** The unsaved route. While it is invalid, the saved routes are tested. */
+  readonly route: RouteEdit | undefined;
 }
 
 /** Shows which channels a past alert would notify, and why. */
