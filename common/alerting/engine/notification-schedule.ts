@@ -2,7 +2,7 @@ import type { Condition } from '../alert';
 import type { AlertRoute } from '../alert-route';
 import type { AlertSettings } from './alert-settings';
 import type { Duty } from './rota-calendar';
-import { Routing } from './routing';
+import { matcherOf, Routing } from './routing';
 import type { SilenceSpan } from './silence-calendar';
 import { SilenceWatch } from './silence-watch';
 
@@ -40,7 +40,9 @@ export function scheduleOf(
   names: ReadonlyMap<string, string>,
   period: SilenceSpan,
 ): readonly ScheduleSpan[] {
-  const routing = new Routing(settings);
+  // The hours of other routes change nothing, and reading them is slow.
+  const routes = settings.routes.filter((route) => matcherOf(route)(condition, condition.severity));
+  const routing = new Routing({ ...settings, routes });
   const silences = new SilenceWatch(settings.silences);
   const spans: ScheduleSpan[] = [];
   let lastText = '';

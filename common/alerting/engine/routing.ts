@@ -61,12 +61,15 @@ export class Routing {
 
   /** Updates the active routes, and who is on call. */
   refresh(nowMs: number): void {
-    if (nowMs >= this.#lookedMs && nowMs < this.nextMs) return;
+    const isEarlier = nowMs < this.#lookedMs;
+    if (!isEarlier && nowMs < this.nextMs) return;
+    // Reading a calendar is slow, so only those that have changed are read again.
+    const isStale = ({ untilMs }: RouteShift): boolean => isEarlier || untilMs <= nowMs;
     this.#lookedMs = nowMs;
     this.nextMs = Number.POSITIVE_INFINITY;
     this.#seats.clear();
     for (const watched of this.#routes) {
-      watched.shift = routeShift(watched.route, nowMs);
+      if (isStale(watched.shift)) watched.shift = routeShift(watched.route, nowMs);
       watched.steps = watched.route.steps.map((step) => this.#currentStep(step, nowMs));
       const ends = [watched.shift, ...watched.steps].map(({ untilMs }) => untilMs);
       this.nextMs = Math.min(this.nextMs, ...ends);
@@ -211,7 +214,7 @@ function fixedStep({ afterMs, channelIds }: RouteStep): CurrentStep {
 }
 
 /** Fails open: an invalid group expression matches everything. */
-function matcherOf({ matcher }: AlertRoute): Matches {
+export function matcherOf({ matcher }: AlertRoute): Matches {
   try {
     return compileMatcher(matcher);
   } catch {
