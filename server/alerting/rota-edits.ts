@@ -58,7 +58,7 @@ export function rotaWarnings(
     );
     const [nowId = '', wasId = ''] = [now?.channelIds[0], was?.channelIds[0]];
     if (nowId === wasId) return [];
-    return `In the route “${after.name}”, the current week passes from “${nameOf(wasId)}” to “${nameOf(nowId)}”. To prevent that, list “${nameOf(wasId)}” first, with the start ${was?.start}.`;
+    return `In the route “${after.name}”, the current week passes from “${nameOf(wasId)}” to “${nameOf(nowId)}”. To prevent that, list “${nameOf(wasId)}” first (in a file or request, with the start ${was?.start}).`;
   });
   const upcoming = (route: AlertRoute | undefined) =>
     rotasOf(route).flatMap(

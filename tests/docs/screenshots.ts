@@ -72,3 +72,20 @@ await capture('channel', '/alerts/channels', async () => {
   await page.getByLabel('Or paste a URL').fill('ntfy://ntfy.example.org/ops');
   await page.getByLabel('Name', { exact: true }).fill('ops');
 });
+
+// Last, so that these channels appear in no other picture.
+const pager = (name: string) =>
+  `  - { name: ${name}, type: webhook, settings: { address: "${url}/healthz" } }`;
+const text = `channels:
+${['Pager A', 'Pager B', 'Ops chat'].map(pager).join('\n')}
+routes:
+  - name: Office hours
+    hours: { weekdays: [MO, TU, WE, TH, FR], from: "08:00", until: "18:00", timezone: UTC }
+    steps: [{ channels: Ops chat }]
+  - name: On call
+    steps:
+      - { channels: [Pager A, Pager B], rota: { start: 2027-01-04 08:00, timezone: UTC } }
+      - { after: 15m, channels: Ops chat }
+`;
+await mutate('provisioning.applyFiles', { files: [{ path: 'alerting.yaml', text }] });
+await capture('routing', '/alerts/routing');

@@ -1,4 +1,5 @@
 import type { ComponentProps, ReactNode } from 'react';
+import { cx } from '@/app/_lib/cx';
 import { Button } from './button';
 import { FormError } from './form-error';
 
@@ -30,7 +31,10 @@ export function DialogForm({
   ...form
 }: DialogFormProps) {
   return (
-    <form {...form} className="flex flex-col gap-5 p-4">
+    <form
+      {...form}
+      className={cx('flex flex-col gap-5 p-4', footer !== undefined && '**:scroll-mb-40')}
+    >
       {children}
       <div className="sticky bottom-0 -m-4 flex flex-wrap items-center justify-end gap-2 bg-raised p-4">
         <div className="w-full not-has-[p]:contents">

@@ -1,6 +1,7 @@
 import type { Condition } from '../alert';
 import type { AlertRoute } from '../alert-route';
 import type { AlertSettings } from './alert-settings';
+import { LOST_RESULTS_MS } from './lost-results';
 import type { Duty } from './rota-calendar';
 import { matcherOf, Routing } from './routing';
 import type { SilenceSpan } from './silence-calendar';
@@ -21,7 +22,7 @@ export interface ScheduleSpan extends SilenceSpan {
 export interface ScheduledChannel {
   readonly id: string;
   readonly name: string;
-  /** The escalation delay. */
+  /** The escalation delay, or how long results must be lost. */
   readonly afterMs: number;
   /** Null unless a rota selects the channel. */
   readonly duty: Duty | null;
@@ -71,18 +72,28 @@ function outcomeOf(
   const routes = routing.routesOf(condition, condition.severity);
   const recipients = routing
     .recipientsOf(condition, condition.severity)
-    .map(({ channelId: id, afterMs, duty }) => ({ id, name: names.get(id) ?? id, afterMs, duty }));
+    .map(({ channelId: id, afterMs, duty, isForLostResults }) => ({
+      id,
+      name: names.get(id) ?? id,
+      afterMs: Math.max(afterMs, isForLostResults ? LOST_RESULTS_MS : 0),
+      duty,
+    }))
+    .sort((one, other) => one.afterMs - other.afterMs);
   const refusalOf = (id: string): string[] => {
     if (recipients.some((one) => one.id === id)) return [];
     const [name, terms] = [names.get(id), routing.termsOf(id)];
     if (name === undefined) return ['A channel no longer exists'];
     return [terms ? `${name} has the minimum severity ${terms.severity}` : `${name} is disabled`];
   };
+  const hasChannel = [...names.keys()].some((id) => routing.termsOf(id) !== undefined);
   const notes = routes.flatMap((route) => notesOf(route, routing, refusalOf));
   return {
     routes: [...new Set(routes.map(({ name }) => name))],
     recipients,
-    notes: routes.length === 0 ? ['No route matches'] : [...new Set(notes)],
+    notes:
+      routes.length === 0
+        ? [hasChannel ? 'No route matches' : 'No channel is enabled']
+        : [...new Set(notes)],
     isSilenced: false,
   };
 }

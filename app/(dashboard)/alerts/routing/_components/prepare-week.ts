@@ -20,15 +20,16 @@ export function isGap({ recipients, isSilenced }: ScheduleSpan): boolean {
   return recipients.length === 0 && !isSilenced;
 }
 
-export function gapWarnings({ days }: RouteWeek, severity: string): string[] {
+export function gapWarnings({ days, timeZone }: RouteWeek, severity: string): string[] {
   const gaps = days.flatMap(({ spans }) => spans.filter(isGap));
   const minutes = Math.ceil(gaps.reduce((sum, gap) => sum + gap.endMs - gap.startMs, 0) / 60_000);
   if (minutes === 0) return [];
   const isAlways = days.every(({ spans }) => spans.every(isGap));
   const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
   const length = [hours > 0 && `${hours} h`, rest > 0 && `${rest} min`].filter(Boolean).join(' ');
-  const when = isAlways ? 'at any time' : `for ${length}`;
-  return [`Nobody is notified of ${severity} alerts ${when} in these seven days.`];
+  const first = momentText(gaps[0]?.startMs ?? 0, timeZone);
+  const when = isAlways ? 'in these seven days' : `for ${length} in total, first on ${first}`;
+  return [`Nobody is notified of ${severity} alerts ${when}.`];
 }
 
 /** `Mon 4 Jan` */

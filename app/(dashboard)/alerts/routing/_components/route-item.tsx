@@ -42,7 +42,7 @@ export function RouteItem(props: RouteItemProps) {
       <div className="min-w-0 flex-1 basis-64">
         <p className="font-medium [overflow-wrap:anywhere]">{name}</p>
         {words !== name.toLowerCase() && (
-          <p className="text-ink-2 [overflow-wrap:anywhere] first-letter:uppercase">{words}</p>
+          <p className="text-ink-2 [overflow-wrap:anywhere]">{words}</p>
         )}
         <WarningList warnings={unmatched.data ?? []} />
         {hours !== null && <p className="text-ink-2">{hoursText(hours)}</p>}

@@ -59,14 +59,14 @@ export function WeekCard({ week, routes, actions }: WeekCardProps) {
   return (
     <Card title="Who is notified" actions={actions}>
       <div className="flex flex-col gap-3">
-        <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
+        <div className="flex flex-wrap items-center gap-2 sm:gap-x-4">
           <Segmented
             label="Severity"
             options={SEVERITIES}
             value={severity}
             onChange={(wanted) => change({ severity: wanted })}
           />
-          <div className="flex items-center gap-1 sm:ml-auto">
+          <div className="ml-auto flex items-center gap-1">
             <IconButton
               label="Previous week"
               icon={ChevronLeft}
@@ -75,6 +75,7 @@ export function WeekCard({ week, routes, actions }: WeekCardProps) {
             <Button
               variant="quiet"
               disabled={params.week === 0}
+              className="max-sm:disabled:hidden"
               onClick={() => change({ week: 0 })}
             >
               Today
