@@ -1,4 +1,5 @@
 import type { ComponentProps, ReactNode } from 'react';
+import { cx } from '@/app/_lib/cx';
 import { Button } from './button';
 import { DialogFooter } from './dialog';
 import { FormError } from './form-error';
@@ -16,6 +17,8 @@ interface DialogFormProps extends Omit<ComponentProps<'form'>, 'className'> {
   readonly isDangerous?: boolean;
   /** Shown before the buttons, to explain why they are disabled. */
   readonly note?: ReactNode;
+  /** Further pinned content, such as a test button. A full-width element gets its own row. */
+  readonly footer?: ReactNode;
   readonly onCancel: () => void;
 }
 
@@ -26,14 +29,19 @@ export function DialogForm({
   disabled = false,
   isDangerous = false,
   note,
+  footer,
   onCancel,
   children,
   ...form
 }: DialogFormProps) {
   return (
-    <form {...form} className="flex flex-col gap-5 p-4">
+    <form
+      {...form}
+      className={cx('flex flex-col gap-5 p-4', footer !== undefined && '**:scroll-mb-40')}
+    >
       {children}
       <DialogFooter>
+        {footer}
         <div className="w-full not-has-[p]:contents">
           <FormError>{saving.error?.message}</FormError>
         </div>

@@ -23,14 +23,14 @@ const DIALOGS: Readonly<Record<string, string>> = {
   '/settings/tokens': 'New token',
   '/settings/enrolment': 'New key',
   '/alerts/silences': 'New silence',
-  '/settings/channels': 'New channel',
-  '/settings/routing': 'New route',
+  '/alerts/channels': 'New channel',
+  '/alerts/routing': 'New route',
   '/settings/zones': 'New zone',
   '/settings/account': 'Turn on',
 };
 
 /** The dialogs with controls of their own, which axe also checks. */
-const AUDITED_DIALOGS = ['Add a node', 'New silence'];
+const AUDITED_DIALOGS = ['Add a node', 'New silence', 'New channel'];
 
 /** By page, the button that opens its menu. */
 const MENUS: Readonly<Record<string, string>> = {
@@ -165,8 +165,8 @@ describe('every page', () => {
     '/settings/account',
     '/settings/tokens',
     '/settings/enrolment',
-    '/settings/channels',
-    '/settings/routing',
+    '/alerts/channels',
+    '/alerts/routing',
     '/settings/zones',
     '/settings/users',
     '/settings/audit',
