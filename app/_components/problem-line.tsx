@@ -5,8 +5,14 @@ import type { AlertOfProblem } from '@/common/fleet/node';
 import { RelativeTime } from './ui/relative-time';
 import { StatusIcon, type StatusKind, textClass } from './ui/status';
 
+export interface ProblemLook {
+  readonly kind: StatusKind;
+  readonly word: string;
+  readonly isMuted: boolean;
+}
+
 interface ProblemLineProps {
-  readonly look: { readonly kind: StatusKind; readonly word: string; readonly isMuted: boolean };
+  readonly look: ProblemLook;
   readonly title: string;
   readonly href: string;
   /** Where it is, or how to fix it. */

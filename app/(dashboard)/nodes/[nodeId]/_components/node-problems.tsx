@@ -2,7 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { type ReactElement, useState } from 'react';
-import { ProblemLine } from '@/app/_components/problem-line';
+import { ProblemLine, type ProblemLook } from '@/app/_components/problem-line';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { StatusIcon } from '@/app/_components/ui/status';
@@ -89,7 +89,7 @@ export function NodeProblems({ firstNode, first }: NodeProblemsProps): ReactElem
   );
 }
 
-function lookOfRow(row: NodeProblemRow): ReturnType<typeof lookOf> {
+function lookOfRow(row: NodeProblemRow): ProblemLook {
   if (!row.isOutdated) return lookOf(row);
   return {
     kind: 'stale',
