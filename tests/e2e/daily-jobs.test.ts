@@ -152,7 +152,7 @@ test('the availability report has the outage, and can be downloaded and printed'
   await page.getByLabel('Time zone').selectOption('Europe/Paris');
   await page.getByText(', Europe/Paris').waitFor();
   await page.getByLabel('Month').selectOption({ index: 2 });
-  await page.getByRole('row', { name: /^Shop No data/ }).waitFor();
+  await page.getByText('Nothing to report').waitFor();
   await page.emulateMedia({ media: 'print' });
   expect(await page.getByLabel('Month').isVisible()).toBe(false);
   expect(await page.getByText('How availability is calculated').isVisible()).toBe(true);
