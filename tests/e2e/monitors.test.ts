@@ -198,7 +198,7 @@ test('failing monitors are counted as down', async () => {
 
 test.each(MONITORS)('a $type monitor notifies with its cause', async ({ title, target, cause }) => {
   const { text, changes } = await notification(`${title} is down: ${cause}`);
-  expect(text).toContain(`${title} (${target}): up → down`);
+  expect(text).toContain(`${title} (${target}): down since`);
   expect(changes[0].url).toBe(`${launched.url}/monitors/${title.toLowerCase()}`);
 });
 

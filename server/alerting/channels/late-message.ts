@@ -89,7 +89,9 @@ export function withResolutions(
   const incidents = message.incidents.map((incident): MessageIncident => {
     const end = ended.get(incident.id);
     if (end === undefined) return incident;
-    const { title, closedMs, isGone } = end;
+    const { closedMs, isGone } = end;
+    // The title may quote the failing output.
+    const title = `${isGone ? 'Closed' : 'Resolved'}: ${end.title}`;
     const severity = isGone ? 'unknown' : 'ok';
     const changes = incident.changes.map((change): MessageChange => {
       return { ...change, from: worstOf(change), to: severity, ...(isGone && { isGone }) };

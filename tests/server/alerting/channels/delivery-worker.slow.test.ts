@@ -143,7 +143,7 @@ test('a channel without resolved notifications gets a delayed alert as already r
   await rig.pass(HOUR);
   rig.receiver.status = 200;
   await rig.pass(16 * MINUTE);
-  expect(rig.receiver.titles).toEqual(['recovery: linux.disks was critical on db-1']);
+  expect(rig.receiver.titles).toEqual(['recovery: Resolved: linux.disks was critical on db-1']);
 });
 
 test('a delivery is abandoned a week after resolution and remains visible', async () => {
