@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startReceiver } from '../common/node/delivery/receiver';
-import { navigate, openBrowser } from './support/browser';
+import { load, navigate, openBrowser } from './support/browser';
 import { ada } from './support/dashboard';
 import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
@@ -136,7 +136,8 @@ test('a route previews its matching alerts and recipients', async () => {
 });
 
 test('the former address leads to the week, which shows a new rota and its override', async () => {
-  const { page, faults } = await open('/settings/routing?check=shop.cart#main');
+  const { page, faults } = await open('/alerts');
+  await load(page, `${launched.url}/settings/routing?check=shop.cart#main`);
   expect(page.url()).toBe(`${launched.url}/alerts/routing?check=shop.cart#main`);
   const dialog = await openWindow(page, page.getByRole('button', { name: 'New route' }));
   await dialog.getByLabel('Name').fill('Shop');
