@@ -83,6 +83,8 @@ export interface IncidentDetail extends IncidentRow {
   readonly deliveries: readonly DeliveryRow[];
   /** When the current problems began. Later than `openedMs` if the incident was reopened. */
   readonly startMs: number;
+  /** For a monitor: the node that has the host name or address of its target. */
+  readonly targetNode?: { readonly id: string; readonly name: string };
   /** Related changes within 30 minutes of `startMs`, oldest first. */
   readonly related: readonly RelatedChange[];
 }

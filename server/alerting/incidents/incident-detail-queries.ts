@@ -20,6 +20,7 @@ import { utcText } from '@/server/platform/utc-text';
 import { deliveriesOfIncident } from '../channels/delivery-store';
 import { INCIDENT_COLUMNS, incidentRows, type StoredRow } from './incident-row';
 import { changesAround } from './related-changes';
+import { findTargetNode } from './target-node-queries';
 import { type FindUndelivered, findUndelivered } from './undelivered-queries';
 
 const MEMBERS_MAX = 500;
@@ -44,9 +45,20 @@ export async function findIncident(
     deliveriesOfIncident(database, id),
   ]);
   const startMs = events.findLast(({ kind }) => kind === 'opened')?.atMs ?? row.openedMs;
-  const related = await changesAround({ database, entries }, members, startMs);
+  const targetNode = await findTargetNode(database, members[0]?.monitor?.target);
+  const subjects = [...members, { nodeId: targetNode?.id ?? null, check: null }];
+  const related = await changesAround({ database, entries }, subjects, startMs);
   const shared = row.check === null ? sharedText(rows[0]?.cause ?? '') : [];
-  return { ...row, shared, members, events, deliveries, startMs, related };
+  return {
+    ...row,
+    shared,
+    members,
+    events,
+    deliveries,
+    startMs,
+    related,
+    ...(targetNode && { targetNode }),
+  };
 }
 
 interface StoredMember {

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { DAY_MS } from '@/common/base/duration';
 import { requestAck } from '@/server/alerting/incidents/ack-store';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
+import { findTargetNode } from '@/server/alerting/incidents/target-node-queries';
 import { problemsOfNode } from '@/server/api/summary/node-problems';
 import { createNodeService } from '@/server/fleet/nodes/node-service';
 import { createNodeStore } from '@/server/fleet/nodes/node-store';
@@ -204,4 +205,21 @@ describe('an alert', () => {
     expect(events.map(({ text }) => text).join()).not.toContain('not notified');
     expect(rig.receiver.messages.at(-1).incidents[0].related).toEqual(['db-1 was edited (ada)']);
   });
+});
+
+test.each([
+  ['https://DB-1:8443/health', 'db-1'],
+  ['10.0.0.2:5432', 'db-2'],
+  ['[fd00::2]:22', 'db-2'],
+  ['db-1.example.org', undefined],
+  ['172.17.0.1', undefined],
+  ['every 1h', undefined],
+])('the target %s of a monitor is the node %s', async (target, id) => {
+  const { node } = rig.database.prisma;
+  await node.update({ where: { id: 'db-1' }, data: { addresses: ['172.17.0.1'] } });
+  await node.update({
+    where: { id: 'db-2' },
+    data: { addresses: ['10.0.0.2', 'fd00::2', '172.17.0.1'] },
+  });
+  expect((await findTargetNode(rig.database, target))?.id).toBe(id);
 });

@@ -146,7 +146,7 @@ interface HostLineProps extends Pick<LikelyCauseProps, 'node'> {
 
 function HostLine({ atMs, startMs, changes, node }: HostLineProps): ReactElement {
   const id = node?.id ?? '';
-  const times = { leftAt: String(startMs - 30 * 60_000), rightAt: String(atMs) };
+  const times = { leftAt: String(atMs - 1), rightAt: String(atMs + RECORDING_DELAY_MS) };
   const more = changes.length - CHANGES_SHOWN;
   return (
     // A change is recorded with a delay, so one that was seen after the start may precede it.
