@@ -8,7 +8,8 @@ import { must } from './run';
 /**
  * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo,
  * `stock` has wget instead of curl, like a standard Debian installation, and `services` is a web
- * and database server. `balancer` has HAProxy, and `rules` the programs of every rule type.
+ * and database server. `docker` adds Docker and Compose to `services`. `balancer` has HAProxy, and
+ * `rules` the programs of every rule type.
  */
 export type RootKind =
   | 'systemd'
@@ -18,6 +19,7 @@ export type RootKind =
   | 'postgres'
   | 'stock'
   | 'services'
+  | 'docker'
   | 'balancer'
   | 'rules';
 
@@ -31,6 +33,7 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
     ...['dbus', 'cron', 'logrotate', 'nginx', 'redis-server', 'openssh-server'],
     ...['iputils-ping', 'nftables', 'monitoring-plugins-basic'],
   ],
+  docker: ['docker.io', 'busybox-static'],
   balancer: ['dbus', 'haproxy'],
   rules: ['nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
@@ -45,6 +48,7 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   ssh: 'systemd',
   postgres: 'systemd',
   services: 'postgres',
+  docker: 'services',
   balancer: 'systemd',
   rules: 'ssh',
   stock: 'systemd',

@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { debianRoot, type RootKind } from './debian-root';
+import { prepareDockerHost } from './docker-host';
 import { hostCgroup } from './host-cgroup';
 import type { Network } from './network';
 import { must, type Ran, run } from './run';
@@ -68,8 +69,10 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
   writeFileSync(join(root, 'etc/hostname'), `${name}\n`);
   writeFileSync(join(root, 'etc/machine-id'), `${machineId()}\n`);
   if (hasNode) copyFileSync(process.execPath, join(root, 'usr/local/bin/node'));
-  if (kind === 'services') poseAsVirtualMachine(root);
-  const cgroup = hostCgroup(basename(directory));
+  const hasDocker = kind === 'docker';
+  const hasServices = hasDocker || kind === 'services';
+  if (hasServices) poseAsVirtualMachine(root);
+  const cgroup = hostCgroup(basename(directory), { hasControllers: hasDocker });
   const flags = [
     ...[
       `--directory=${root}`,
@@ -77,7 +80,8 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
       `--network-namespace-path=/run/netns/${namespace}`,
     ],
     // For nftables. Other init systems would use it to take the interface down at a reboot.
-    ...(kind === 'services' ? ['--capability=CAP_NET_ADMIN'] : []),
+    ...(hasServices ? ['--capability=CAP_NET_ADMIN'] : []),
+    ...(hasDocker ? prepareDockerHost(root, directory) : []),
     ...devices.map((device) => `--bind=${device}`),
   ];
   let container = boot(cgroup.enter, flags);
@@ -185,6 +189,7 @@ const UP: Record<RootKind, string> = {
   stock: SYSTEMD_UP,
   postgres: SYSTEMD_UP,
   services: SYSTEMD_UP,
+  docker: SYSTEMD_UP,
   balancer: SYSTEMD_UP,
   rules: SYSTEMD_UP,
   ssh: 'systemctl is-active ssh',
