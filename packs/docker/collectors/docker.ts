@@ -85,7 +85,7 @@ export default defineCollector({
     const path = 'path' in api.address ? api.address.path : undefined;
     // The podman-docker package links docker.sock to podman.sock.
     const isAsleep = path !== undefined && (host.readLink(path) ?? path).endsWith('docker.sock');
-    if (isAsleep && processesOf(host, ['dockerd']).length === 0) {
+    if (isAsleep && !isMounted(host, path) && processesOf(host, ['dockerd']).length === 0) {
       // systemd may hold the socket, in which case a request would start the engine.
       const isMissed = watch.isExpected(context, api.address);
       if (!isMissed) return notEligible('Docker not found: dockerd is neither running nor enabled');
@@ -99,6 +99,12 @@ export default defineCollector({
     });
   },
 });
+
+/** A container cannot see the process behind a socket that is mounted into it. */
+function isMounted(host: CollectContext['host'], socket: string): boolean {
+  const isContainer = ['/.dockerenv', '/run/.containerenv'].some((path) => host.exists(path));
+  return isContainer && !host.exists('/run/systemd/system') && host.exists(socket);
+}
 
 const AT_ONCE = 6;
 const DETAILS_LIMIT_MS = 10_000;

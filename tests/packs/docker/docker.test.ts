@@ -166,6 +166,12 @@ describe('docker', () => {
     expect(sleeping.asked).toEqual([]);
   });
 
+  test('a socket that is mounted into a container is queried', async () => {
+    await using _recorded = await engine((path) => RECORD[path]);
+    const host = hostWith({ '/.dockerenv': '', [socket]: '' });
+    expect(await dataOf(host)).toMatchObject({ available: 1 });
+  });
+
   test('a configured address replaces the socket', async () => {
     const server = createServer((request, response) => {
       response.end(JSON.stringify(RECORD[request.url?.replace('/engine', '') ?? '']));
