@@ -1,4 +1,4 @@
-import { type Dirent, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { type Dirent, existsSync, readdirSync, statSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { isSea } from 'node:sea';
 import { pathToFileURL } from 'node:url';
@@ -144,7 +144,7 @@ interface Listing {
   readonly problems: string[];
 }
 
-/** Follows symbolic links. @param ancestors real paths of the enclosing folders */
+/** Follows symbolic links. @param ancestors device and inode numbers of the enclosing folders */
 function listFiles(
   path: string,
   ancestors: readonly string[],
@@ -152,8 +152,9 @@ function listFiles(
   prefix = '',
 ): void {
   const { names, problems } = listing;
-  const real = realpathSync.native(path);
-  if (ancestors.includes(real) || ancestors.length > DEPTH_MAX) {
+  const { dev, ino } = statSync(path, { bigint: true });
+  const id = `${dev}:${ino}`;
+  if (ancestors.includes(id) || ancestors.length > DEPTH_MAX) {
     problems.push(`${prefix} is not loaded: link loop or more than ${DEPTH_MAX} folder levels`);
     return;
   }
@@ -170,7 +171,7 @@ function listFiles(
     if (entry.isFile()) names.push(prefix + name);
     else if (!existsSync(child)) problems.push(`${prefix}${name} is a broken link or inaccessible`);
     else if (!statSync(child).isDirectory()) names.push(prefix + name);
-    else listFiles(child, [...ancestors, real], listing, `${prefix}${name}/`);
+    else listFiles(child, [...ancestors, id], listing, `${prefix}${name}/`);
   }
 }
 
