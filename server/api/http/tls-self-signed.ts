@@ -1,5 +1,5 @@
 import { createPrivateKey, generateKeyPairSync, randomBytes, webcrypto } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +15,7 @@ const RENEW_MS = 60 * DAY_MS;
 /** Allows for clients with a slow clock. */
 const BACKDATED_MS = DAY_MS;
 const NAMES_MAX = 64;
+const CONTAINER_MARKERS = ['/.dockerenv', '/run/.containerenv'];
 
 /**
  * The default self-signed certificate, `keys/tls.crt`. It is regenerated if it is missing, is not
@@ -35,7 +36,12 @@ export async function openSelfSignedCertificate(
   });
   const lasts =
     known !== undefined && known.notBeforeMs <= nowMs && known.notAfterMs > nowMs + RENEW_MS;
-  if (lasts && wanted.every((name) => known.names.includes(name))) return known;
+  // A recreated container has new addresses, which its clients do not use.
+  const required =
+    names.length > 0 && CONTAINER_MARKERS.some(existsSync)
+      ? wanted.filter((name) => names.includes(name))
+      : wanted;
+  if (lasts && required.every((name) => known.names.includes(name))) return known;
   const cert = await makeCertificate(key, wanted, nowMs);
   writeFileAtomic(files.certFile, cert);
   return checkCertificate({ mode: 'own', key, cert, ...files });
