@@ -25,9 +25,10 @@ run(async () => {
   const options = launchOptions(process.argv.slice(2));
   if (options.help)
     return void process.stdout.write(
-      USAGE.replace('npm start', 'npm run dev').replace(/ {2}--demo.*\n/, ''),
+      USAGE.replace('npm start', 'npm run dev').replace(/ {2}--(?:demo|agent).*\n/g, ''),
     );
   if (options.demo > 0) throw new ScriptError('--demo requires "npm start".');
+  if (options.agent !== 'on') throw new ScriptError('--agent requires "npm start".');
   stopOnSignal(async () => {
     stopping.abort();
     await agent?.stop();

@@ -16,6 +16,7 @@ Run the server, the dashboard and a local agent.
   --host <addr>   Address to listen on             OPSBRO_HOST   127.0.0.1
   --data <dir>    Data directory                   OPSBRO_DATA   ${isCheckout ? './var' : DEFAULT_DATA}
   --name <name>   Node name of this machine        OPSBRO_NAME   the hostname
+  --agent <mode>  Local agent: on, off, existing   OPSBRO_AGENT  on
   --demo <n>      Add 2 to 100 demo agents with simulated incidents
   --open          Open the dashboard in a browser  OPSBRO_OPEN=1
   --help          Show this help
@@ -27,6 +28,7 @@ Run the server, the dashboard and a local agent.
  * @property {string} host
  * @property {string} data absolute
  * @property {string} name empty for the host name
+ * @property {string} agent `on`, `off`, or `existing` for only an agent that has run before
  * @property {number} demo agents of the demonstration; 0 for none
  * @property {boolean} open
  * @property {boolean} help
@@ -58,6 +60,7 @@ export function launchOptions(words) {
   }
   return {
     port,
+    agent: agentMode(flags.agent),
     demo: Number(demo),
     host: option(flags.host, env.OPSBRO_HOST, '127.0.0.1'),
     data: resolve(option(flags.data, env.OPSBRO_DATA, DEFAULT_DATA)),
@@ -65,6 +68,16 @@ export function launchOptions(words) {
     open: flags.open === true || env.OPSBRO_OPEN === '1',
     help: flags.help === true,
   };
+}
+
+/** @param {string | undefined} flag */
+function agentMode(flag) {
+  const mode = flag ?? (process.env.OPSBRO_AGENT || 'on');
+  if (['on', 'off', 'existing'].includes(mode)) return mode;
+  const name = flag === undefined ? 'OPSBRO_AGENT' : '--agent';
+  throw new ScriptError(
+    `${name}: expected on, off or existing, found ${JSON.stringify(mode)}.\n\n${USAGE}`,
+  );
 }
 
 /** @param {readonly string[]} words */
@@ -77,6 +90,7 @@ function parse(words) {
         host: { type: 'string' },
         data: { type: 'string' },
         name: { type: 'string' },
+        agent: { type: 'string' },
         demo: { type: 'string' },
         open: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },

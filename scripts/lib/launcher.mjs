@@ -1,6 +1,6 @@
 // Uses only Node built-ins, because it runs before any package is installed.
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { agentPublicKey, keepAgent, stopProcess } from './agent-process.mjs';
@@ -46,8 +46,12 @@ async function start(args) {
     show(address);
     return address;
   });
-  const publicKey = agentPublicKey(agentDirectory);
-  publicKey.catch(() => {});
+  const hasAgent =
+    options.agent === 'existing'
+      ? existsSync(join(agentDirectory, 'identity'))
+      : options.agent === 'on';
+  const publicKey = hasAgent ? agentPublicKey(agentDirectory) : undefined;
+  publicKey?.catch(() => {});
   const { setUpLink, agentUrl, serverKey, ownCertificate } = await stage(
     'database',
     async (show) => {
@@ -58,6 +62,7 @@ async function start(args) {
     },
   );
   await stage('agent', async (show) => {
+    if (publicKey === undefined) return show('not started with the server');
     await server.enrol(await publicKey, hostname());
     agent = keepAgent({
       directory: agentDirectory,

@@ -18,3 +18,11 @@ test('--demo accepts 2 to 100 agents and is off by default', () => {
     expect(() => launchOptions([`--demo=${wrong}`])).toThrow('from 2 to 100');
   }
 });
+
+test('--agent overrides OPSBRO_AGENT, and both reject an unknown mode', () => {
+  vi.stubEnv('OPSBRO_AGENT', '');
+  expect(launchOptions([]).agent).toBe('on');
+  vi.stubEnv('OPSBRO_AGENT', 'false');
+  expect(() => launchOptions([])).toThrow('OPSBRO_AGENT: expected on, off or existing');
+  expect(launchOptions(['--agent', 'off']).agent).toBe('off');
+});
