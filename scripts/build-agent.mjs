@@ -99,7 +99,8 @@ async function finish() {
     }
   }
   await cp(join(root, 'agent', 'v8-flags.json'), join(fresh, 'v8-flags.json'));
-  await chmod(join(fresh, 'opsbro.mjs'), 0o755);
+  await cp(join(root, 'agent', 'cli', 'service', 'container.sh'), join(fresh, 'container.sh'));
+  for (const name of ['opsbro.mjs', 'container.sh']) await chmod(join(fresh, name), 0o755);
   await packAgent(fresh, version, runtimes);
   await cp(join(root, 'agent', 'cli', 'service', 'install.sh'), join(fresh, 'install.sh'));
   await rm(target, { recursive: true, force: true });

@@ -24,6 +24,7 @@ export function agentInfo(deps: AgentDeps, { groups, ...facts }: AgentFacts): Ag
     hostname: host.hostname,
     groups: groups.all(),
     pid: process.pid,
+    ...(host.isContainerAgent && { isContainerAgent: true }),
     dataDirectory: config.dataDirectory,
     uplink: uplink.status(),
     store: store?.status() ?? null,
@@ -43,6 +44,8 @@ export interface AgentInfo {
   readonly name: string;
   readonly groups: readonly string[];
   readonly pid: number;
+  /** Present if the agent monitors this host from a container. */
+  readonly isContainerAgent?: boolean;
   readonly startedMs: number;
   readonly dataDirectory: string;
   readonly uplink: UplinkStatus;

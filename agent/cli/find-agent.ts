@@ -4,6 +4,7 @@ import { isNotRunning } from '@/agent/api/local/call-agent';
 import { createLocalClient, type LocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
 import { SYSTEM_DATA_DIRECTORY } from '@/agent/config/load-config';
+import { isContainerAgent } from '@/agent/platform/container';
 import type { Environment } from '@/agent/platform/env';
 import { AppError } from '@/common/base/errors';
 import { isSourceCheckout } from '@/common/node/install-layout.mjs';
@@ -56,6 +57,7 @@ function elsewhere(search: AgentSearch): string {
  * server.
  */
 export function startCommand(search: AgentSearch): string {
+  if (isContainerAgent) return 'docker compose up --detach';
   const [first = ''] = candidates(search);
   const isNamed = namedDirectory(search) !== undefined;
   if (!isNamed && isSourceCheckout(search.currentDirectory)) return 'npm start';

@@ -1,4 +1,5 @@
 import { ConfigError, EXIT_CONFIG } from '@/agent/config/config-error';
+import { isContainerAgent } from '@/agent/platform/container';
 import { readEnvironment } from '@/agent/platform/env';
 import { SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -127,6 +128,10 @@ async function runCommand(
   if (typeof parsed === 'string') {
     around.out.line(parsed.trimEnd());
     return 0;
+  }
+  if (isContainerAgent) {
+    const refusal = (await import('./container-refusal')).containerRefusal(command.path, parsed);
+    if (refusal !== undefined) throw new AppError('FORBIDDEN', refusal);
   }
   const { data } = parsed.options;
   if (isWindows && ['agent start', 'agent join'].includes(command.path)) {

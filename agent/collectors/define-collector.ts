@@ -113,6 +113,14 @@ export function notEligible(reason: string): NotEligible {
   return { kind: 'not-eligible', reason };
 }
 
+/** The outcome of a collector that needs one of the host's devices; see `Host.isContainerAgent`. */
+export function noDevicesInContainer(): MissingConfiguration {
+  return missingConfiguration(
+    'unavailable: the agent runs in a container, without access to devices',
+    'Install the agent on the host instead, or disable this collector.',
+  );
+}
+
 export function missingConfiguration(reason: string, fix: string): MissingConfiguration {
   return { kind: 'missing-configuration', reason, fix };
 }

@@ -15,6 +15,8 @@ export interface Host {
   readonly user: { readonly name: string; readonly uid: number; readonly gid: number };
   /** Whether its owner allows updates. Only the running agent sets it. */
   readonly allowsUpdates?: boolean;
+  /** Whether the agent monitors this host from a container, which cannot open its devices. */
+  readonly isContainerAgent?: boolean;
 
   /** Monotonic milliseconds, for rates. */
   nowMs(): number;

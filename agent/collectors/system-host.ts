@@ -12,9 +12,10 @@ import {
   readSync,
   statSync,
 } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, statfs } from 'node:fs/promises';
 import os from 'node:os';
 import { findAgentService } from '@/agent/platform/agent-service';
+import { isContainerAgent } from '@/agent/platform/container';
 import { runSandboxed, sandboxHint } from '@/agent/platform/plugin-sandbox';
 import { runPrivileged } from '@/agent/platform/privileged-program';
 import type { Clock } from '@/common/base/clock';
@@ -37,7 +38,10 @@ export function createSystemHost(clock: Clock, privileged: readonly string[] = [
 
 function nativeHost(clock: Clock, privileged: readonly string[]): Host {
   const read = createTextReader();
-  const spaces = createSpaceReader(clock);
+  // A mount that did not propagate to the container would yield the figures of its parent.
+  const spaces = createSpaceReader(clock, (path) =>
+    statfs(isContainerAgent ? `/proc/1/root${path}` : path),
+  );
   const { platform } = process;
   return {
     platform,
@@ -47,6 +51,7 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
     release: os.release(),
     arch: os.machine(),
     user: currentUser(),
+    ...(isContainerAgent && { isContainerAgent }),
     ...(platform === 'linux' ? {} : { portable: createPortableMachine() }),
 
     nowMs: () => clock.nowMs(),
@@ -83,9 +88,9 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
 /** The search path for programs named without a directory. */
 const SEARCH_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** The sandbox has extra mounts and read-only flags, so the host's table is that of process 1. */
+/** Sandboxes and containers have extra mounts and read-only flags, so the host's table is that of process 1. */
 function hostPath(path: string): string {
-  if (findAgentService() !== 'confined') return path;
+  if (!isContainerAgent && findAgentService() !== 'confined') return path;
   return path.replace(/^\/proc\/(?:self\/)?(?=mount(?:s|info)$)/, '/proc/1/');
 }
 

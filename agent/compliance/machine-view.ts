@@ -3,6 +3,7 @@ import {
   createPackagesReader,
   type InstalledPackages,
 } from '@/agent/monitoring/expression/installed-packages';
+import { isContainerAgent, unavailableInContainer } from '@/agent/platform/container';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
@@ -58,6 +59,7 @@ export function createMachineView({
       return manager?.facts(name, { files, ask });
     },
     async firewallChain(words) {
+      if (isContainerAgent) throw new AppError('INVALID', unavailableInContainer('nftables'));
       const end = await runPrivileged(['nft', '--handle', 'list', 'chain', ...words], ASK_MS);
       return chainText(end, words.join(' '));
     },

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { isContainerAgent } from '@/agent/platform/container';
 import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
 
 export interface PauseSwitchDeps {
@@ -24,6 +25,7 @@ export class PauseSwitch {
   /** Why changes are paused; `undefined` if they are allowed. */
   reason(): string | undefined {
     const { path, forcePath, fleet } = this.#deps;
+    if (isContainerAgent) return 'remediation is unavailable because the agent runs in a container';
     if (existsSync(forcePath)) return `changes are disabled while ${forcePath} exists`;
     if (!existsSync(path)) return this.#exemption.getStore()?.isOpen ? undefined : fleet();
     try {

@@ -1,5 +1,6 @@
 import { allowsUpgrades } from '@/agent/config/allows-upgrades';
 import type { AgentConfig } from '@/agent/config/config';
+import { isContainerAgent, unavailableInContainer } from '@/agent/platform/container';
 import { messageOf } from '@/common/base/errors';
 import type { PatchStatus } from '@/common/fleet/patch';
 import { findUpdateManager } from './update-managers';
@@ -9,6 +10,10 @@ export function hostRefusals(
   config: AgentConfig,
   exists?: (path: string) => boolean,
 ): PatchStatus['refusals'] {
+  if (isContainerAgent) {
+    const patching = unavailableInContainer('Patching');
+    return { install: patching, reboot: patching, upgrade: unavailableInContainer('Self-upgrade') };
+  }
   const allow = (what: string, permission: string) =>
     `This host does not allow ${what}. Run "opsbro agent allow ${permission}" on it.`;
   const { allow: actions } = config.updates;

@@ -16,6 +16,11 @@ export function readEnvironment(): Environment {
   return { opsbro, noColor: (process.env.NO_COLOR ?? '') !== '' || process.env.TERM === 'dumb' };
 }
 
+/** Hides `OPSBRO_JOIN` from expressions and child processes. */
+export function forgetJoinString(): void {
+  Reflect.deleteProperty(process.env, 'OPSBRO_JOIN');
+}
+
 /** The current environment. */
 export function environmentVariables(): Readonly<Record<string, string | undefined>> {
   return process.env;

@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { findAgentService } from './agent-service';
+import { INSTALL_ON_HOST, isContainerAgent } from './container';
 import { type PluginCall, type PluginExit, runPlugin } from './plugin-process';
 import { runPrivileged } from './privileged-program';
 import { shellQuote } from './shell-quote';
@@ -28,7 +29,10 @@ export function sandboxHint(
   exit: PluginExit,
 ): string {
   if (isExempt(call) || (exit.is === 'ended' && exit.code === 0)) return '';
-  if (!isSandboxDenial(exit.is === 'failed' ? exit.reason : exit.stdout + exit.stderr)) return '';
+  const output = exit.is === 'failed' ? exit.reason : exit.stdout + exit.stderr;
+  if (isContainerAgent && DENIAL.test(output))
+    return `\nThe agent's container has no devices and cannot write to the host. ${INSTALL_ON_HOST}`;
+  if (!isSandboxDenial(output)) return '';
   return `\nIf the agent's sandbox is the cause, run "opsbro agent allow --plugin ${shellQuote(call.words[0] ?? '')}" on the host.`;
 }
 

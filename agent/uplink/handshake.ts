@@ -1,7 +1,9 @@
+import { isContainerAgent } from '@/agent/platform/container';
 import type { Clock } from '@/common/base/clock';
 import { COMMIT } from '@/common/base/commit';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import { IN_CONTAINER } from '@/common/fleet/container-agent';
 import { CAPABILITIES, CAPABILITIES_PROTOCOL } from '@/common/protocol/capabilities';
 import {
   agentKeyTranscript,
@@ -73,7 +75,7 @@ export async function performHandshake(
     ...(through === '' || protocol < THROUGH_SINCE ? {} : { through }),
     ...(protocol >= CAPABILITIES_PROTOCOL && {
       commit: COMMIT,
-      capabilities: Object.keys(CAPABILITIES),
+      capabilities: [...Object.keys(CAPABILITIES), ...(isContainerAgent ? [IN_CONTAINER] : [])],
     }),
     publicKey: identity.publicKey,
     ticket,

@@ -1,4 +1,5 @@
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { IN_CONTAINER } from '@/common/fleet/container-agent';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import type { Capability } from '@/common/protocol/capabilities';
@@ -25,7 +26,8 @@ export interface ProbingOrder {
 
 /**
  * The nodes that a monitor names, or a stable choice of live nodes from its group. A name without
- * a node is returned as it is, so that its request fails visibly.
+ * a node is returned as it is, so that its request fails visibly. Agents in containers come last:
+ * unlike an agent in the server's container, they cannot resolve the names of Compose services.
  */
 export async function findProbingNodes(
   sql: Sql,
@@ -57,7 +59,7 @@ export async function findProbingNodes(
   const { rows } = await sql.query<ProbingNode>(
     `SELECT id, name, capabilities FROM "Node" WHERE ${isLiveSql({ staleBefore: '$1' })} AND ${HAS_AGENT} AND ${inGroup}
      ORDER BY (capabilities ? $5) IS FALSE, id = ANY($2::text[]),
-       id <> ALL($3::text[]), md5(id) LIMIT $4`,
+       id <> ALL($3::text[]), (capabilities ? '${IN_CONTAINER}') IS TRUE, md5(id) LIMIT $4`,
     values,
   );
   return rows;

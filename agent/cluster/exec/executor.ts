@@ -1,6 +1,7 @@
 import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentConfig } from '@/agent/config/config';
+import { isContainerAgent, unavailableInContainer } from '@/agent/platform/container';
 import { AppError, messageOf } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
 import type { Log } from '@/common/base/log';
@@ -171,6 +172,8 @@ export class Executor {
 
   #refusalOf(task: ExecTask): string | undefined {
     const { exec, logs } = this.#deps.config;
+    if (task.kind === 'command' && isContainerAgent)
+      return unavailableInContainer('Remote execution');
     if (task.kind === 'command' && !isCommandAllowed(task.words, exec.allow)) {
       return `The command is not in this node's exec.allow. Add it on the host with "opsbro agent allow".`;
     }

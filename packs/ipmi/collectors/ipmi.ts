@@ -1,4 +1,8 @@
-import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import {
+  defineCollector,
+  noDevicesInContainer,
+  notEligible,
+} from '@/agent/collectors/define-collector';
 import { type Finding, problemsFirst } from '@/agent/collectors/findings';
 import { programOutput } from '@/agent/collectors/service/program-output';
 import { each, fact, gauge } from '@/agent/collectors/shape';
@@ -24,6 +28,7 @@ export default defineCollector({
     if (!host.exists('/dev/ipmi0')) return notEligible('/dev/ipmi0 not found');
     if (!host.exists('/usr/bin/ipmitool') && !host.exists('/usr/sbin/ipmitool'))
       return notEligible('ipmitool is not installed');
+    if (host.isContainerAgent) return noDevicesInContainer();
     const ipmitool = (...words: string[]) =>
       programOutput(host, ['ipmitool', 'sdr', ...words], {
         timeoutMs: 55_000,

@@ -81,9 +81,9 @@ function outdatedLists(
   return { uncertainty: `${task}; ${setupAdvice(host, command)}`, needs_setup: true };
 }
 
-function setupAdvice({ allowsUpdates }: Host, command: string): string {
+function setupAdvice({ allowsUpdates, isContainerAgent }: Host, command: string): string {
   const run = `run "${command}"`;
-  if (command !== REFRESH_COMMAND) return `${run} daily`;
+  if (command !== REFRESH_COMMAND || isContainerAgent) return `${run} daily`;
   // The agent refreshes the lists daily on a host that allows updates.
   return allowsUpdates ? run : `${run} daily, or "opsbro agent allow updates"`;
 }

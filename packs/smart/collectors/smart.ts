@@ -1,4 +1,8 @@
-import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import {
+  defineCollector,
+  noDevicesInContainer,
+  notEligible,
+} from '@/agent/collectors/define-collector';
 import { type Finding, findingOf } from '@/agent/collectors/findings';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import type { Disk } from '../parse-smartctl';
@@ -34,6 +38,7 @@ export default defineCollector({
   },
   async collect({ host, parameters, signal }) {
     if (!host.exists('/usr/sbin/smartctl')) return notEligible('smartctl is not installed');
+    if (host.isContainerAgent) return noDevicesInContainer();
     const { readDisks } = await import('../read-disks');
     const { disks, errors } = await readDisks(host, parameters.texts('disks_ignored'), signal);
     const unreadable = [...errors.values()].sort();

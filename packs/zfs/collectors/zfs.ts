@@ -1,4 +1,8 @@
-import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import {
+  defineCollector,
+  noDevicesInContainer,
+  notEligible,
+} from '@/agent/collectors/define-collector';
 import { type Finding, findingOf, problemsFirst } from '@/agent/collectors/findings';
 import { programOutput } from '@/agent/collectors/service/program-output';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
@@ -23,6 +27,7 @@ export default defineCollector({
     // Running zpool would load the module.
     if (!host.exists('/sys/module/zfs')) return notEligible('the zfs kernel module is not loaded');
     if (!host.exists('/sbin/zpool')) return notEligible('/sbin/zpool not found');
+    if (host.isContainerAgent) return noDevicesInContainer();
     const zpool = (...words: string[]) =>
       programOutput(host, ['zpool', ...words], { timeoutMs: 20_000, signal, isPrivileged: true });
     const pools = parsePools(await zpool('list', '-H', '-o', 'name,capacity'));

@@ -56,6 +56,15 @@ test('a monitor keeps its probing node when nodes that cannot probe join', async
   expect(asked).toEqual(['web-1', 'web-1']);
 });
 
+test('an agent in a container does not take over a monitor after a restart of the server', async () => {
+  await addLiveNodes(OLD_AGENTS);
+  await database.query(`UPDATE "Node" SET capabilities = $1 WHERE id <> 'web-1'`, [
+    JSON.stringify(['monitors', 'in-container']),
+  ]);
+  await prober.run(monitor);
+  expect(asked).toEqual(['web-1']);
+});
+
 test('the only node that can probe is searched for once', async () => {
   await addLiveNodes(OLD_AGENTS);
   for (const _ of OLD_AGENTS) await prober.run(monitor);

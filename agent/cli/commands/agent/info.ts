@@ -4,6 +4,7 @@ import type { AgentInfo } from '@/agent/api/agent-info';
 import type { ClusterStatus } from '@/agent/cluster/cluster-api';
 import { formatVersion } from '@/common/base/commit';
 import { formatAgo, formatDuration } from '@/common/base/duration';
+import { CONTAINER_LIMITS } from '@/common/fleet/container-agent';
 import { formatLogLine } from '@/common/node/log-line';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
@@ -59,6 +60,7 @@ function printInfo(info: AgentInfo, { cluster, handlers }: Parts, out: Output): 
     ],
     ['cost', `${byteText(info.rssBytes)} of memory, ${cpuPercent.toFixed(2)} % CPU`],
     ['data', info.dataDirectory],
+    ...(info.isContainerAgent ? [['container', CONTAINER_LIMITS] as const] : []),
     ['server', serverText(info, out, nowMs)],
     ['outbox', outboxText(info, nowMs)],
     ['store', storeText(info, out)],

@@ -1,7 +1,13 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
+import { containerConfig } from '@/agent/config/container-config';
 import { effectiveSettings } from '@/agent/config/effective-settings';
 import { configFilePath, configLayers, loadConfig } from '@/agent/config/load-config';
+import { isContainerAgent } from '@/agent/platform/container';
+import { type Environment, forgetJoinString } from '@/agent/platform/env';
+import { version } from '@/agent/platform/version';
 import { systemMachine } from '@/common/node/machine';
+import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
 import { requireServiceData } from '../../service/data-mount';
 
@@ -52,20 +58,24 @@ export default defineCommand({
     const autoDetect = options.autoDetect ? 'true' : undefined;
     const flags = { ...options, autoDetect };
     const inputs = { environment, flags, currentDirectory, packsDirectory };
-    const config = loadConfig(inputs);
+    const loaded = loadConfig(inputs);
+    const { config, warnings } = isContainerAgent
+      ? containerConfig(loaded)
+      : { config: loaded, warnings: [] };
     requireServiceData(systemMachine(), config.dataDirectory);
     if (options.daemon) {
       const { startDaemon } = await import('../../start-daemon');
       out.line(`The agent is running with pid ${await startDaemon(config.dataDirectory)}.`);
       return 0;
     }
+    warnings.push(...(await joinFromEnvironment(environment, config.dataDirectory)));
     const { runAgent } = await import('@/agent/run-agent');
     await runAgent(
       config,
       {
         settings: effectiveSettings(inputs),
         configPath: configFilePath(inputs),
-        warnings: configLayers(inputs).warnings,
+        warnings: [...configLayers(inputs).warnings, ...warnings],
       },
       {
         write: (line) => out.write(line),
@@ -76,3 +86,22 @@ export default defineCommand({
     return 0;
   },
 });
+
+/** @returns warnings */
+async function joinFromEnvironment(
+  { opsbro }: Environment,
+  dataDirectory: string,
+): Promise<string[]> {
+  const { JOIN: text, JOIN_FILE: file } = opsbro;
+  if (text === undefined && file === undefined) return [];
+  forgetJoinString();
+  const { joinAtStart } = await import('@/agent/uplink/enrol/join-at-start');
+  return joinAtStart({
+    text,
+    file,
+    dataDirectory,
+    agentVersion: version,
+    clock: systemClock,
+    beforeRetry: (_error, delayMs) => sleep(delayMs),
+  });
+}

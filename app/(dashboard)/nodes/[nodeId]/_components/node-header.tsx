@@ -15,9 +15,11 @@ import { useHotkey } from '@/app/_lib/hotkeys';
 import { useNow } from '@/app/_lib/now';
 import { HOUR_MS } from '@/common/base/duration';
 import { formatElapsed, formatExact } from '@/common/base/format';
+import { IN_CONTAINER } from '@/common/fleet/container-agent';
 import { type NodeDetail, nodeState, nodeStatus, STALE_AFTER_MS } from '@/common/fleet/node';
 import { STATUS_PROBLEMS } from '@/common/monitoring/attention';
 import { AdmissionBanner } from './admission-banner';
+import { ContainerNotice } from './container-notice';
 import { GroupLinks } from './group-links';
 import { NodeFacts } from './node-facts';
 import { NodeMenu } from './node-menu';
@@ -98,6 +100,7 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
       {node.admission === 'active' && <OfflineBanner node={node} />}
       <div className={detailsClass}>
         <NodeFacts node={node} />
+        {node.capabilities?.includes(IN_CONTAINER) && <ContainerNotice />}
       </div>
       {editing && <EditDialog node={node} onClose={() => setEditing(false)} />}
     </div>
