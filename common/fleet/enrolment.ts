@@ -72,6 +72,8 @@ export interface IssuedEnrolmentToken {
   readonly tokenId: string;
   readonly joinString: string;
   readonly oneLiner: string;
+  /** A Compose file that runs the agent in a container. */
+  readonly composeFile: string;
   readonly expiresMs: number;
 }
 

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
+import { CURRENT_ARCHIVE_PATH } from '@/common/protocol/compose-file';
 import { type Handler, pathOf } from '../http/http-server';
 import { sendText } from '../http/responses';
 import type { AgentFiles, Download } from './agent-files';
@@ -18,8 +19,8 @@ export interface InstallHandlerDeps {
 const YEAR_S = 31_536_000;
 
 /**
- * Serves `/install.sh`, `/agent/manifest.json` and the files it lists. They contain no secrets and
- * are intentionally public.
+ * Serves `/install.sh`, `/agent/manifest.json`, the files it lists and the current archive. They
+ * contain no secrets and are intentionally public.
  */
 export function createInstallHandler({ files, endpoint }: InstallHandlerDeps): Handler {
   return async (request, response) => {
@@ -45,6 +46,9 @@ async function answer(
   if (path === '/agent/manifest.json') {
     return sendBuilt(answering, 'application/json', manifestText);
   }
+  if (path === CURRENT_ARCHIVE_PATH) {
+    return sendFile(answering, files.pathOf(manifest.archive), manifest.archive, 'no-cache');
+  }
   const name = path.slice('/agent/'.length);
   const download = [manifest.archive, ...manifest.executables].find((one) => one.name === name);
   if (download !== undefined) return sendFile(answering, files.pathOf(download), download);
@@ -69,10 +73,15 @@ function sendBuilt({ request, response }: Answering, type: string, text: string)
   response.end(request.method === 'HEAD' ? undefined : text);
 }
 
-/** The name contains a checksum prefix, so the file can be cached indefinitely. */
-async function sendFile(answering: Answering, path: string, download: Download): Promise<void> {
+/** @param caching by default indefinite, because the name contains a checksum prefix */
+async function sendFile(
+  answering: Answering,
+  path: string,
+  download: Download,
+  caching = `public, max-age=${YEAR_S}, immutable`,
+): Promise<void> {
   const { request, response } = answering;
-  response.setHeader('cache-control', `public, max-age=${YEAR_S}, immutable`);
+  response.setHeader('cache-control', caching);
   if (isKnown(request, response, `"${download.sha256}"`)) return;
   response.writeHead(200, {
     'content-type': 'application/gzip',

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { formatDuration } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
 import { ENROLMENT_MS_MIN } from '@/common/fleet/enrolment';
 import { HOST_PERMISSION_NAMES } from '@/common/fleet/host-permissions';
 import type { ValuesOf } from '@/common/node/cli/command';
@@ -26,6 +27,7 @@ const CREATE_OPTIONS = {
   addressRange: text('range', 'Allowed source addresses, such as 10.0.0.0/8.').optional(),
   needsApproval: flag('Require admin approval for each host.'),
   installCommand: flag('Print the command that installs and enrols the agent.'),
+  compose: flag('Print a Compose file that runs the agent in a container.'),
   allow: z
     .array(z.enum(HOST_PERMISSION_NAMES))
     .meta({
@@ -82,6 +84,12 @@ export const ENROLMENT_COMMANDS = [
 ];
 
 async function create(tools: CliTools, options: CreateOptions): Promise<void> {
+  if (options.compose && (options.installCommand || options.allow)) {
+    throw new AppError(
+      'INVALID',
+      '--compose cannot be combined with --install-command or --allow. To allow logs, run "opsbro agent allow logs" in the container.',
+    );
+  }
   const issued = await tools.client(options).api.enrolment.create.mutate({
     note: options.note,
     expiresInMs: options.expires,
@@ -93,6 +101,8 @@ async function create(tools: CliTools, options: CreateOptions): Promise<void> {
     ...(options.allow && { allow: options.allow }),
   });
   if (options.json) tools.out.json(issued);
+  else if (options.compose)
+    for (const line of issued.composeFile.trimEnd().split('\n')) tools.out.line(line);
   else
     tools.out.line(options.installCommand || options.allow ? issued.oneLiner : issued.joinString);
 }

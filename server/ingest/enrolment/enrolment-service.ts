@@ -10,6 +10,7 @@ import type {
   TlsView,
 } from '@/common/fleet/enrolment';
 import { signerOfSeed } from '@/common/node/ed25519';
+import { composeFile } from '@/common/protocol/compose-file';
 import { installCommand } from '@/common/protocol/install-command';
 import { formatJoinString } from '@/common/protocol/join-string';
 import type { ServerIdentity } from '@/server/access/identity/server-identity';
@@ -163,6 +164,7 @@ function issued(
     tokenId,
     joinString,
     oneLiner: installCommand({ origin: place, spkiPin: pin, joinString, allow: token.allow }),
+    composeFile: composeFile({ origin: place, spkiPin: pin, joinString }),
     expiresMs: token.expiresAt.getTime(),
   };
 }

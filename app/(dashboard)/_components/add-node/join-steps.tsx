@@ -6,6 +6,7 @@ import { Disclosure } from '@/app/_components/ui/disclosure';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { useNow } from '@/app/_lib/now';
 import { formatExact, formatSeconds } from '@/common/base/format';
+import { CONTAINER_LIMITS } from '@/common/fleet/container-agent';
 import type { IssuedEnrolmentToken } from '@/common/fleet/enrolment';
 import type { HostPermission } from '@/common/fleet/host-permissions';
 import { AwaitedNodes } from './awaited-nodes';
@@ -56,6 +57,23 @@ export function JoinSteps({ token, allow, usesMax, onClose }: JoinStepsProps) {
           <p className="mb-3 pl-6 text-ink-2">
             To uninstall, run <code className="font-mono">sudo opsbro agent uninstall</code>.
           </p>
+        </Disclosure>
+        <Disclosure summary="Docker Compose">
+          <p className="mt-1 mb-2 text-ink-2">
+            On a Linux host, save this as <code className="font-mono">compose.yaml</code> in a new
+            directory and run <code className="font-mono">docker compose up --detach</code>. The
+            container monitors its host, with access equivalent to root. {CONTAINER_LIMITS}
+          </p>
+          <div className="mb-3">
+            <CodeLine wrapped text={token.composeFile} copyLabel="Copy Compose file" />
+          </div>
+          {allow.includes('logs') && (
+            <p className="mb-3 text-ink-2">
+              To allow logs, also run{' '}
+              <code className="font-mono">docker compose exec agent opsbro agent allow logs</code>{' '}
+              and restart the container.
+            </p>
+          )}
         </Disclosure>
         <Disclosure summary="Windows">
           <p className="mt-1 mb-2 text-ink-2">
