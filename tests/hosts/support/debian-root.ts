@@ -96,11 +96,7 @@ export async function extendRoot(
   packages: readonly string[],
   base?: RootKind,
 ): Promise<void> {
-  await patiently('cp', [
-    '-a',
-    await (base ? debianRoot(base) : cachedRoot('minimal', bootstrap)),
-    draft,
-  ]);
+  await patiently('cp', ['-a', await (base ? debianRoot(base) : bootstrappedRoot()), draft]);
   await patiently('chroot', [
     ...[
       draft,
@@ -114,6 +110,11 @@ export async function extendRoot(
     ...['--no-install-recommends', '--option=Dpkg::Options::=--force-unsafe-io', ...packages],
   ]);
   await must('chroot', draft, 'apt-get', 'clean');
+}
+
+/** The root without an init system. */
+export function bootstrappedRoot(): Promise<string> {
+  return cachedRoot('minimal', bootstrap);
 }
 
 function bootstrap(draft: string): Promise<unknown> {
