@@ -1,5 +1,6 @@
-// npm run build:release -- [--node PATH]... [--windows-node PATH/node.exe] [--out DIR]
-// Builds the tarball, the agent archives, the .deb, the .rpm and the MSI, and writes SHA256SUMS.
+// npm run build:release -- [--node PATH]... [--windows-node PATH/node.exe] [--image ARCH]... [--out DIR]
+// Builds the tarball, the agent archives, the .deb, the .rpm, the MSI and the container images,
+// and writes SHA256SUMS.
 import { createHash } from 'node:crypto';
 import {
   copyFileSync,
@@ -15,12 +16,13 @@ import { parseArgs } from 'node:util';
 import { command } from './lib/command.mjs';
 import { checkNode, root, setUp } from './lib/set-up.mjs';
 import { run, ScriptError, stage } from './lib/stages.mjs';
+import { IMAGE_PLATFORMS, saveImage } from './package/image-archive.mjs';
 
 const DEFAULT_OUT = join(root, 'dist/release');
 
 run(async () => {
   checkNode();
-  const { nodes, windowsNode, out } = readOptions();
+  const { nodes, windowsNode, images, out } = readOptions();
   if (out === DEFAULT_OUT) rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
   if (readdirSync(out).length > 0)
@@ -46,6 +48,10 @@ run(async () => {
   const { archive, executables } = JSON.parse(readFileSync(join(agent, 'manifest.json'), 'utf8'));
   for (const { name } of [archive, ...executables])
     copyFileSync(join(agent, name), join(out, name));
+  for (const name of ['Dockerfile', 'compose.yaml'])
+    copyFileSync(join(root, name), join(out, name));
+  for (const architecture of images)
+    await stage(`${architecture} image`, () => saveImage(out, architecture));
   const sums = readdirSync(out)
     .sort()
     .map(
@@ -64,20 +70,24 @@ function readOptions() {
     const {
       node: nodes = [],
       'windows-node': windowsNode,
+      image: images = [],
       out = DEFAULT_OUT,
     } = parseArgs({
       options: {
         node: { type: 'string', multiple: true },
         'windows-node': { type: 'string' },
+        image: { type: 'string', multiple: true },
         out: { type: 'string' },
       },
     }).values;
     const missing = nodes.concat(windowsNode ?? []).find((path) => !existsSync(path));
     if (missing !== undefined) throw new Error(`${missing} does not exist.`);
-    return { nodes, windowsNode, out: resolve(out) };
+    const unknown = images.find((name) => !Object.hasOwn(IMAGE_PLATFORMS, name));
+    if (unknown !== undefined) throw new Error(`--image: expected x64 or arm64, found ${unknown}.`);
+    return { nodes, windowsNode, images, out: resolve(out) };
   } catch (error) {
     throw new ScriptError(
-      `${/** @type {Error} */ (error).message}\nUsage: npm run build:release -- [--node PATH]... [--windows-node PATH] [--out DIR]`,
+      `${/** @type {Error} */ (error).message}\nUsage: npm run build:release -- [--node PATH]... [--windows-node PATH] [--image ARCH]... [--out DIR]`,
     );
   }
 }

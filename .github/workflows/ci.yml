@@ -47,7 +47,7 @@ jobs:
     if: github.ref_type == 'tag'
     needs: check
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     permissions:
       contents: write
     steps:
@@ -62,7 +62,7 @@ jobs:
       - name: Install the packaging tools
         run: |
           sudo apt-get update
-          sudo apt-get install -y rpm wixl gcc-mingw-w64-x86-64-win32
+          sudo apt-get install -y rpm wixl gcc-mingw-w64-x86-64-win32 qemu-user-static
       - name: Download Node.js for arm64 and Windows
         working-directory: ${{ runner.temp }}
         run: |
@@ -76,7 +76,14 @@ jobs:
       - name: Build the release files
         run: |
           prefix="$RUNNER_TEMP/node-$(node --version)"
-          npm run build:release -- --node "$prefix-linux-arm64/bin/node" --windows-node "$prefix-win-x64/node.exe"
+          npm run build:release -- --node "$prefix-linux-arm64/bin/node" --windows-node "$prefix-win-x64/node.exe" \
+            --image arm64 --image x64
+      - name: Start the x64 image with its Compose file
+        working-directory: dist/release
+        run: |
+          docker compose up --detach --no-build
+          timeout 180 sh -c 'until docker compose exec -T agent opsbro agent info | grep connected; do sleep 5; done'
+          docker compose down --volumes
       - name: Create a draft release
         env:
           GH_TOKEN: ${{ github.token }}
