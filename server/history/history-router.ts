@@ -26,7 +26,7 @@ export const historyRouter = router({
     .input(z.strictObject({ fromMs: moment, toMs: moment.optional() }))
     .query(({ ctx, input }) => ctx.services.past.changes(input.fromMs, input.toMs)),
 
-  /** List a node's changed packages, files, parameters and kernel in the 30 minutes before a time. */
+  /** List a node's changed packages, files, local parameters and kernel in the 30 minutes before a time. */
   changesBefore: viewerProcedure
     .input(nodeMoment.required())
     .query(({ ctx, input }) => ctx.services.past.changesBefore(input.nodeId, input.atMs)),

@@ -38,13 +38,15 @@ interface Period {
   readonly toMs: number;
   /** The state at `toMs`, if it may not have been recorded yet. */
   readonly present?: HostParts | undefined;
+  /** Omits deployed parameters, whose revision says who changed what. */
+  readonly isLocalOnly?: boolean;
 }
 
 /** A node's changes in a period, oldest first within each part. */
 export async function changesOfHost(
   sql: Sql,
   nodeId: string,
-  { fromMs, toMs, present }: Period,
+  { fromMs, toMs, present, isLocalOnly = false }: Period,
 ): Promise<HostChange[]> {
   const versionsOf = async (part: HostPart): Promise<Version[]> => {
     const stored = await findVersions(sql, { nodeId, part, fromMs, toMs });
@@ -62,7 +64,13 @@ export async function changesOfHost(
     upgradesMs.some((upgradeMs) => Math.abs(atMs - upgradeMs) <= RECORDING_DELAY_MS);
   const changes: HostChange[][] = [];
   for (const part of HOST_PARTS) {
-    const steps = stepsOf(await versionsOf(part), (entries) => comparable(part, entries));
+    const versions = await versionsOf(part);
+    const steps = stepsOf(versions, (entries) => comparable(part, entries)).filter(
+      ({ key }) =>
+        part !== 'parameters' ||
+        !isLocalOnly ||
+        versions.some(({ entries }) => entries.get(key)?.includes(' (local')),
+    );
     changes.push(steps.map((step) => ({ part, ...step })).filter((one) => !isUpgrade(one)));
   }
   return changes.flat();
@@ -90,7 +98,12 @@ export async function changesBefore(
 ): Promise<HostChanges> {
   const toMs = Math.min(nowMs, startMs + RECORDING_DELAY_MS);
   const present = toMs === nowMs ? (await presentHosts(sql, [nodeId])).get(nodeId) : undefined;
-  const all = await changesOfHost(sql, nodeId, { fromMs: startMs - BEFORE_MS, toMs, present });
+  const all = await changesOfHost(sql, nodeId, {
+    fromMs: startMs - BEFORE_MS,
+    toMs,
+    present,
+    isLocalOnly: true,
+  });
   const net = new Map<string, HostChange>();
   for (const change of all) {
     const id = `${change.part} ${change.key}`;

@@ -11,7 +11,13 @@ import {
   reasonsOf,
 } from '@/app/(dashboard)/alerts/[id]/_components/prepare-incident';
 
-const event = (kind: string, atMs: number, more = {}) => ({ id: `${atMs}`, kind, atMs, ...more });
+const event = (kind: string, atMs: number, more = {}) => ({
+  id: `${atMs}`,
+  kind,
+  atMs,
+  text: '',
+  ...more,
+});
 const change = (part: string, atMs: number) => ({ part, key: 'k', from: 'a', to: 'b', atMs });
 
 test('the likely cause is the latest change before the start, never a restart or a response', () => {
@@ -21,12 +27,30 @@ test('the likely cause is the latest change before the start, never a restart or
     event('configuration-pushed', 110),
   ];
   const changes = [change('packages', 50), change('files', 50), change('parameters', 20)];
-  const { likely, others } = causesOf(events, changes, 100);
+  const { likely, others } = causesOf(events, changes, { check: 'linux.cpu', startMs: 100 });
   expect(likely).toMatchObject([
     { is: 'host', changes: { length: 2 } },
     { is: 'event', atMs: 10 },
   ]);
   expect(others.map(({ atMs }) => atMs)).toEqual([110, 90]);
+});
+
+test.each([
+  ['linux.memory', undefined, 'linux.memory_warning'],
+  ['linux.disks', '/data', 'Edit linux.disks'],
+  ['nginx.answers', undefined, '/etc/nginx/nginx.conf'],
+  ['linux.failed-units', 'nginx.service', '/etc/nginx/nginx.conf'],
+  ['linux.load', undefined, 'at'],
+  ['monitors.disk', undefined, 'at'],
+])('a change that names %s %s precedes newer ones', (check, item, first) => {
+  const events = [event('configuration-pushed', 10, { text: 'Edit linux.disks' })];
+  const changes = [
+    { ...change('parameters', 20), key: 'linux.memory_warning' },
+    { ...change('files', 30), key: '/etc/nginx/nginx.conf' },
+    { ...change('packages', 40), key: 'at' },
+  ];
+  const [cause] = causesOf(events, changes, { check, item, startMs: 100 }).likely;
+  expect(cause.event?.text ?? cause.changes[0].key).toBe(first);
 });
 
 test('hashes are not shown', () => {

@@ -240,6 +240,15 @@ describe('the changes before a problem', () => {
     expect(await changed(startMs)).toEqual([['ufw', null, '1']]);
   });
 
+  test('include a local parameter, but not a deployed one', async () => {
+    await parameter('web-1', '70', 'global');
+    await record();
+    expect(await changed(rig.clock.wallMs())).toEqual([]);
+    await record(HOUR_MS);
+    await parameter('web-1', '5', 'local');
+    expect(await changed(rig.clock.wallMs())).toEqual([['linux.disk_warning', '70', '5']]);
+  });
+
   test('omit the first report of a node, and the files that an agent upgrade adds', async () => {
     await addHosts(['web-4'], ['web']);
     await edit('web-1', { agentVersion: '0.4.0' });

@@ -81,7 +81,7 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps):
           )}
         </div>
         <div className="flex min-w-0 flex-1 flex-col gap-5">
-          <LikelyCause incident={incident} node={incident.targetNode ?? node} />
+          <LikelyCause incident={incident} member={subject} node={incident.targetNode ?? node} />
           {node && subject && subject.severity !== 'ok' && (
             <PeerDifferences node={node} check={subject.check} />
           )}

@@ -9,11 +9,18 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { shownNowMs } from '@/app/_lib/now';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { IncidentDetail, RelatedChange } from '@/common/alerting/incident';
+import type { IncidentDetail, IncidentMember, RelatedChange } from '@/common/alerting/incident';
 import { formatCount, formatExact, formatPlural } from '@/common/base/format';
 import { type HostChange, RECORDING_DELAY_MS } from '@/common/fleet/host-difference';
 import { EventIcon } from '../../../_components/event-icon';
-import { type Cause, causesOf, changeText, distanceText, subjectText } from './prepare-cause';
+import {
+  type Cause,
+  causesOf,
+  changeText,
+  distanceText,
+  startOf,
+  subjectText,
+} from './prepare-cause';
 
 const RevisionDiff = dynamic(() => import('./revision-diff').then((one) => one.RevisionDiff), {
   ssr: false,
@@ -24,16 +31,15 @@ const CAUSES_SHOWN = 3;
 const CHANGES_SHOWN = 6;
 
 interface LikelyCauseProps {
-  readonly incident: Pick<IncidentDetail, 'related' | 'startMs'>;
+  readonly incident: Pick<IncidentDetail, 'related' | 'startMs' | 'subjects'>;
+  readonly member: IncidentMember | undefined;
   /** The node whose own changes are listed. */
   readonly node: { readonly id: string; readonly name: string } | undefined;
 }
 
-/** What changed in the 30 minutes before an alert, newest first, with its diff. */
-export function LikelyCause({
-  incident: { related, startMs },
-  node,
-}: LikelyCauseProps): ReactElement {
+/** What changed in the 30 minutes before an alert, most likely first, with its diff. */
+export function LikelyCause({ incident, member, node }: LikelyCauseProps): ReactElement {
+  const startMs = startOf(incident, member);
   const paused = usePausedAtMs() !== null;
   const { data, error, isLoading } = useQuery(
     useTRPC().history.changesBefore.queryOptions(
@@ -44,7 +50,11 @@ export function LikelyCause({
       },
     ),
   );
-  const { likely, others } = causesOf(related, data?.changes ?? [], startMs);
+  const { likely, others } = causesOf(incident.related, data?.changes ?? [], {
+    check: null,
+    ...member,
+    startMs,
+  });
   const line = (cause: Cause, isFirst: boolean): ReactElement =>
     cause.is === 'event' ? (
       <EventLine key={cause.event.id} event={cause.event} startMs={startMs} showsDiff={isFirst} />

@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import type { IncidentDetail } from '@/common/alerting/incident';
 import { NotificationStatus } from '../../_components/notification-status';
-import { reasonsOf } from './prepare-incident';
+import { reasonsOf, routingPath } from './prepare-incident';
 
 /** Who was notified and who acknowledged the alert, or why nobody was. */
 export function NotificationSummary({ incident }: { incident: IncidentDetail }): ReactElement {
@@ -38,7 +38,7 @@ export function NotificationSummary({ incident }: { incident: IncidentDetail }):
         )}
       </div>
       <Link
-        href="/alerts/routing"
+        href={routingPath(incident)}
         prefetch={false}
         className="touch-target text-accent hover:underline max-sm:ml-6.5"
       >

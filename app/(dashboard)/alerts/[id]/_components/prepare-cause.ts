@@ -1,5 +1,6 @@
-import type { RelatedChange } from '@/common/alerting/incident';
+import type { IncidentDetail, IncidentMember, RelatedChange } from '@/common/alerting/incident';
 import { formatAge } from '@/common/base/format';
+import { grouped } from '@/common/base/grouped';
 import type { HostChange, HostPart } from '@/common/fleet/host-difference';
 
 /** A deployment or other event, or the changes of one part that were recorded together. */
@@ -10,25 +11,61 @@ export type Cause =
 /** These accompany a reboot or an outage, but change nothing. */
 const SYMPTOMS: readonly string[] = ['agent-started', 'agent-stopped', 'member-died'];
 
-/** Splits what happened into changes before the start, newest first, and everything else. */
+/** Packs whose name says nothing about what a check measures. */
+const GENERAL_PACKS: readonly string[] = ['linux', 'windows', 'system', 'monitors', 'custom'];
+
+/** The words by which a change concerns a problem: `nginx`, `disk`. */
+function termsOf({ check, item }: Pick<IncidentMember, 'check' | 'item'>): string[] {
+  const words = `${check ?? ''} ${item ?? ''}`.toLowerCase().split(/[^a-z0-9]+/);
+  return words
+    .filter((word) => word.length > 2 && word !== 'service' && !GENERAL_PACKS.includes(word))
+    .map((word) => word.replace(/s$/, ''));
+}
+
+/** A problem that joined an alert later has its own cause. */
+export function startOf(
+  { startMs, subjects }: Pick<IncidentDetail, 'startMs' | 'subjects'>,
+  member: Pick<IncidentMember, 'severity' | 'sinceMs'> | undefined,
+): number {
+  const hasJoined = subjects > 1 && member !== undefined && member.severity !== 'ok';
+  return hasJoined ? Math.max(startMs, member.sinceMs) : startMs;
+}
+
+/**
+ * Splits what happened into the changes before the start and everything else. Changes that name the
+ * problem's service or resource come first, and otherwise the newest.
+ */
 export function causesOf(
   events: readonly RelatedChange[],
   changes: readonly HostChange[],
-  startMs: number,
+  problem: Pick<IncidentMember, 'check' | 'item'> & { readonly startMs: number },
 ): { readonly likely: readonly Cause[]; readonly others: readonly RelatedChange[] } {
-  const before = events.filter(({ kind, atMs }) => atMs <= startMs && !SYMPTOMS.includes(kind));
-  // A deployment's own diff shows its parameters.
-  const isDeployed = before.some(({ revision }) => revision !== undefined);
-  const own = changes.filter(({ part }) => part !== 'parameters' || !isDeployed);
-  const times = [...new Set(own.map(({ atMs }) => atMs))];
+  const terms = termsOf(problem);
+  const names = (text: string): boolean => terms.some((term) => text.toLowerCase().includes(term));
+  const before = events.filter(
+    ({ kind, atMs }) => atMs <= problem.startMs && !SYMPTOMS.includes(kind),
+  );
+  // A parameter only affects its own pack.
+  const own = changes
+    .filter(
+      ({ part, key }) =>
+        part !== 'parameters' || key.split('.')[0] === problem.check?.split('.')[0],
+    )
+    .sort((one, other) => Number(names(other.key)) - Number(names(one.key)));
   const likely: Cause[] = [
     ...before.map((event): Cause => ({ is: 'event', atMs: event.atMs, event })),
-    ...times.map(
-      (atMs): Cause => ({ is: 'host', atMs, changes: own.filter((one) => one.atMs === atMs) }),
+    ...[...grouped(own, ({ atMs }) => atMs)].map(
+      ([atMs, some]): Cause => ({ is: 'host', atMs, changes: some }),
     ),
   ];
+  // A monitor's creation names it too, but is older than what broke its target.
+  const isNamed = (cause: Cause): number =>
+    Number(
+      !problem.check?.startsWith('monitors.') &&
+        names(cause.is === 'event' ? cause.event.text : (cause.changes[0]?.key ?? '')),
+    );
   return {
-    likely: likely.sort((one, other) => other.atMs - one.atMs),
+    likely: likely.sort((one, other) => isNamed(other) - isNamed(one) || other.atMs - one.atMs),
     others: events.filter((event) => !before.includes(event)).toReversed(),
   };
 }

@@ -66,6 +66,20 @@ export function reasonsOf(incident: IncidentDetail): readonly string[] {
   return [...new Set(reasons)].slice(0, REASONS_MAX);
 }
 
+/** The week view for an alert like this one. */
+export function routingPath({ worst, members: [first] }: IncidentDetail): string {
+  const query = new URLSearchParams({ severity: worst });
+  const { nodeId: node, check, item, kind } = first ?? {};
+  for (const [name, value] of Object.entries({
+    node,
+    check,
+    item,
+    down: kind === 'node' && 'true',
+  }))
+    if (value) query.set(name, value);
+  return `/alerts/routing?${query}`;
+}
+
 export type TimelineLine =
   | { readonly is: 'event'; readonly atMs: number; readonly event: IncidentEvent }
   | { readonly is: 'delivery'; readonly atMs: number; readonly delivery: DeliveryRow };
