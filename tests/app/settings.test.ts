@@ -89,7 +89,7 @@ test('the audit CSV keeps its columns with special characters in names', () => {
     },
   ]);
   const [head = '', row = ''] = csv.split('\r\n');
-  expect(head.split(',')).toHaveLength(9);
+  expect(head.split(',')).toHaveLength(11);
   expect(row).toBe(
     `7,1970-01-01T00:00:00.000Z,"'=cmd|"" /c calc""!A1",u1,browser,::1,node.edit,node:a,"a\nb",,"{""groups"":[""x,y""]}"`,
   );

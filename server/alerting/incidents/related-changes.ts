@@ -73,7 +73,7 @@ async function withRevision(sql: Sql, entry: TimelineEntry): Promise<RelatedChan
 }
 
 /** A reopened incident has a new cause, which precedes the problems that are firing now. */
-export function startOf(
+function startOf(
   openedMs: number,
   conditions: readonly Pick<Condition, 'severity' | 'sinceMs'>[],
 ): number {
