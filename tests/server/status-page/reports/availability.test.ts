@@ -91,14 +91,12 @@ test('a new monitor has neither earlier maintenance nor earlier gaps, on any pag
   await seed('shop', { '2026-04-09T12:00Z': 'ok' });
   const past = { reason: 'move', startsMs: Date.parse('2026-04-02'), duration: '2h' };
   const recurrence = { rule: 'FREQ=WEEKLY', timeZone: 'UTC' };
-  await server
-    .as(admin)
-    .silences.create({
-      ...past,
-      recurrence,
-      kind: 'maintenance',
-      matcher: { checks: ['monitors.shop'] },
-    });
+  await server.as(admin).silences.create({
+    ...past,
+    recurrence,
+    kind: 'maintenance',
+    matcher: { checks: ['monitors.shop'] },
+  });
   const spent = { upMs: DAY_MS, maintenanceMs: 0, unknownMs: 0 };
   expect(await report({ month: 'current' })).toMatchObject({
     warnings: ['The month is not over.'],
