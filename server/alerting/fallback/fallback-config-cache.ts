@@ -22,7 +22,7 @@ import { markUndelivered } from '../incidents/notification-queries';
 import { listRoutes } from '../route-store';
 import { findSilences } from '../silences/silence-store';
 import { bytesOf, notificationStateOf } from './notification-state';
-import { findAgentsWithout, findAnnouncer, findNotifiers } from './notifier-store';
+import { findAgentsWithout, findAnnouncer, findNotifiers, findStandalone } from './notifier-store';
 import { withResolvedRotas } from './resolved-rotas';
 
 export interface FallbackConfigCacheDeps {
@@ -53,6 +53,10 @@ interface Edition {
   readonly olderIds: ReadonlySet<string>;
   /** Notifiers that do not know rotas. */
   readonly rotalessIds: ReadonlySet<string>;
+  /** Each receives only its own alerts, or all of them would send the same pending message. */
+  readonly standaloneIds: ReadonlySet<string>;
+  /** The nodes that have alerts in `saved`. */
+  readonly alertedIds: ReadonlySet<string | null>;
   readonly plan: Plan;
   /** The plan's routes for them. */
   readonly resolvedRoutes: Plan['routes'];
@@ -99,10 +103,11 @@ export class FallbackConfigCache {
       const zone = edition.notifiers.get(nodeId);
       const hasItems = !edition.olderIds.has(nodeId);
       const hasRotas = !edition.rotalessIds.has(nodeId);
-      const key = zone && `${zone} ${hasItems} ${hasRotas}`;
+      const ownerId = ownerIdOf(edition, nodeId);
+      const key = zone && `${zone} ${hasItems} ${hasRotas} ${ownerId}`;
       const known = edition.byZone.get(key);
       if (known !== undefined) return known;
-      const config = configIn(edition, zone, { hasItems, hasRotas });
+      const config = configIn(edition, zone, { hasItems, hasRotas, ownerId });
       const written = { config, text: JSON.stringify(config) };
       edition.byZone.set(key, written);
       return written;
@@ -121,8 +126,12 @@ export class FallbackConfigCache {
     const roles = await findFleetRoles(database);
     const fittingRoles = fitting(roles, 'roles');
     const notifiers = await findNotifiers(database);
+    const saved = await markUndelivered(database, await readSavedAlerts(database));
+    const subjects = saved.incidents.flatMap((incident) => incident.subjects);
     return {
       notifiers,
+      standaloneIds: await findStandalone(database),
+      alertedIds: new Set(subjects.map(({ condition }) => condition.nodeId)),
       olderIds: await findAgentsWithout(database, [...notifiers.keys()], 'check-items'),
       rotalessIds: await findAgentsWithout(database, [...notifiers.keys()], 'rotas'),
       resolvedRoutes: fitting(
@@ -142,7 +151,7 @@ export class FallbackConfigCache {
         // A role with missing nodes would inhibit too many alerts.
         roles: fittingRoles.length === roles.length ? fittingRoles : [],
       },
-      saved: await markUndelivered(database, await readSavedAlerts(database)),
+      saved,
       byZone: new Map(),
       restMs: Math.floor((await database.prisma.node.count()) / 100) * REST_MS_PER_HUNDRED_NODES,
     };
@@ -163,10 +172,23 @@ export class FallbackConfigCache {
   }
 }
 
+/** Undefined for an agent that gossips. Standalone ones without alerts share the empty ID. */
+function ownerIdOf(edition: Edition, nodeId: string): string | undefined {
+  const { standaloneIds, alertedIds, plan } = edition;
+  if (!standaloneIds.has(nodeId)) return undefined;
+  return alertedIds.has(nodeId) || plan.announcerId === nodeId ? nodeId : '';
+}
+
+interface Recipient {
+  readonly hasItems: boolean;
+  readonly hasRotas: boolean;
+  readonly ownerId: string | undefined;
+}
+
 function configIn(
   { plan, resolvedRoutes, saved }: Edition,
   zone: string | undefined,
-  { hasItems, hasRotas }: { readonly hasItems: boolean; readonly hasRotas: boolean },
+  { hasItems, hasRotas, ownerId }: Recipient,
 ): FallbackConfig {
   if (zone !== undefined) {
     return {
@@ -174,7 +196,10 @@ function configIn(
       routes: hasRotas ? plan.routes : resolvedRoutes,
       told: notificationStateOf(
         saved,
-        (one) => one.zone === zone && (hasItems || one.item === undefined),
+        (one) =>
+          one.zone === zone &&
+          (hasItems || one.item === undefined) &&
+          (ownerId === undefined || ownerId === (one.nodeId ?? plan.announcerId)),
         PART_BYTES_MAX.told,
       ),
     };

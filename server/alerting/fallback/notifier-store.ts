@@ -113,3 +113,9 @@ export async function findAgentsWithout(
   );
   return new Set(rows.map(({ id }) => id));
 }
+
+/** The agents that do not gossip, and so notify only of their own problems. */
+export async function findStandalone(sql: Sql): Promise<ReadonlySet<string>> {
+  const { rows } = await sql.query<{ id: string }>('SELECT id FROM "Node" WHERE "isLone"');
+  return new Set(rows.map(({ id }) => id));
+}
