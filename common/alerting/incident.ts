@@ -116,6 +116,8 @@ export interface IncidentMember {
   readonly isUnreachable?: boolean;
   /** No longer monitored: the problem ended without a recovery. */
   readonly isGone?: boolean;
+  /** Its node was removed, and with it the node's history. */
+  readonly isNodeRemoved?: boolean;
   /** Captured by the agent at the latest failure within this incident. */
   readonly evidence?: EvidenceSummary;
   /** Current severity. */

@@ -13,7 +13,7 @@ export function arrange<T extends Grouped>(items: readonly T[], query: string): 
   const words = queryWords(query);
   const groups = PALETTE_GROUPS.map((group) => {
     const members = items.filter((item) => item.group === group);
-    return { members, distance: group === 'Inventory' ? FAR : nearestOf(members, words) };
+    return { members, distance: group === 'Search elsewhere' ? FAR : nearestOf(members, words) };
   });
   // With an empty query all groups tie and keep their order.
   return groups

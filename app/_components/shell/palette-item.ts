@@ -16,7 +16,7 @@ export const PALETTE_GROUPS = [
   'Alerts',
   'Metric rules',
   'Compliance rules',
-  'Inventory',
+  'Search elsewhere',
 ] as const;
 
 export type PaletteGroup = (typeof PALETTE_GROUPS)[number];

@@ -85,7 +85,7 @@ export function Palette({ role }: { role: Role }) {
         })}
       </div>
       <p role="status" className="px-4 pb-4 text-ink-3 empty:hidden">
-        {items.every(({ group }) => group === 'Inventory') && `No name matches “${query}”.`}
+        {items.every(({ group }) => group === 'Search elsewhere') && `No name matches “${query}”.`}
       </p>
     </Dialog>
   );

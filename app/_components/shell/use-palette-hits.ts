@@ -100,7 +100,7 @@ export function usePaletteHits(query: string, go: (href: string) => void): reado
   return [
     ...data.map((hit) => itemOf(hit, go)),
     ...findAll(dashboards, query),
-    ...(isPlaceholderData ? [] : [inventoryItem(query, go)]),
+    ...(isPlaceholderData ? [] : [inventoryItem(query, go), metricsItem(query, go)]),
   ];
 }
 
@@ -126,10 +126,21 @@ function inventoryItem(query: string, go: (href: string) => void): PaletteItem {
   const kind = /^\d+$/.test(query) ? 'ports' : 'packages';
   return {
     key: 'inventory',
-    group: 'Inventory',
+    group: 'Search elsewhere',
     icon: Package,
     label: `Search ${kind} for`,
     note: query,
     run: () => go(`/nodes/inventory?${new URLSearchParams({ kind, q: query })}`),
+  };
+}
+
+function metricsItem(query: string, go: (href: string) => void): PaletteItem {
+  return {
+    key: 'metrics',
+    group: 'Search elsewhere',
+    icon: ChartLine,
+    label: 'Search metrics for',
+    note: query,
+    run: () => go(`/dashboards/explore?${new URLSearchParams({ q: query })}`),
   };
 }

@@ -64,6 +64,7 @@ export async function findIncident(
 interface StoredMember {
   readonly condition: Condition;
   readonly isGone: boolean;
+  readonly isNodeRemoved: boolean;
   readonly hold: Suppression | null;
   /** The node's current output, if it concerns the same problem. */
   readonly output: string | null;
@@ -92,6 +93,8 @@ async function findMembers(
 ): Promise<readonly IncidentMember[]> {
   const { rows } = await database.query<StoredMember>(
     `SELECT member.condition, member."isGone", member.hold,
+       member."nodeId" <> '' AND NOT EXISTS (
+         SELECT FROM "Node" WHERE id = member."nodeId") AS "isNodeRemoved",
        CASE WHEN member.condition->>'item' IS NULL THEN now.output ELSE item->>'output' END AS output,
        (${EVIDENCE}) AS evidence,
        (SELECT jsonb_agg(jsonb_build_object('id', channel.id, 'name', channel.name) ORDER BY channel.name)
@@ -136,6 +139,7 @@ function memberOf(stored: StoredMember, undeliveredOf: FindUndelivered): Inciden
     ...(neverWorked && { neverWorked }),
     ...(isUnreachable && { isUnreachable }),
     ...(isGone && { isGone }),
+    ...(stored.isNodeRemoved && { isNodeRemoved: true }),
     ...(evidence && { evidence }),
     text: output ?? condition.text,
     link: condition.link ?? '',

@@ -37,7 +37,7 @@ export function CheckName({
     );
   }
   if (kind === 'external') return <span className="font-medium">{check}</span>;
-  const node = nodeId === null ? '' : `?node=${nodeId}`;
+  const node = nodeId === null || member.isNodeRemoved ? '' : `?node=${nodeId}`;
   return (
     <Link
       href={`/checks/${encodeURIComponent(check)}${node}`}

@@ -73,7 +73,7 @@ export function LikelyCause({ incident, member, node }: LikelyCauseProps): React
         </p>
       )}
       {likely.length === 0 ? (
-        <p className="px-4 py-3 text-ink-2">{isLoading ? 'Loading…' : 'No change was recorded.'}</p>
+        <p className="px-4 py-3 text-ink-2">{isLoading ? 'Loading…' : nothingText(member)}</p>
       ) : (
         <ol className="py-1.5">
           {likely.slice(0, CAUSES_SHOWN).map((cause, index) => line(cause, index === 0))}
@@ -89,6 +89,12 @@ export function LikelyCause({ incident, member, node }: LikelyCauseProps): React
       )}
     </Card>
   );
+}
+
+function nothingText(member: IncidentMember | undefined): string {
+  return member?.isNodeRemoved
+    ? `${member.nodeName} was removed, and its history with it.`
+    : 'No change was recorded.';
 }
 
 interface LineProps {

@@ -87,7 +87,7 @@ function Subject({ member }: { readonly member: IncidentMember }) {
             {nodeName !== '' && ' on '}
           </>
         )}
-        {nodeId === null ? (
+        {nodeId === null || member.isNodeRemoved ? (
           nodeName
         ) : (
           <Link

@@ -22,7 +22,8 @@ export function explainedMember(
 }
 
 export function isCheck(member: IncidentMember): member is CheckMember {
-  return member.kind === 'check' && member.nodeId !== null && member.check !== null;
+  const { kind, nodeId, check, isNodeRemoved } = member;
+  return kind === 'check' && nodeId !== null && check !== null && !isNodeRemoved;
 }
 
 const REASONS_MAX = 3;
@@ -69,7 +70,8 @@ export function reasonsOf(incident: IncidentDetail): readonly string[] {
 /** The week view for an alert like this one. */
 export function routingPath({ worst, members: [first] }: IncidentDetail): string {
   const query = new URLSearchParams({ severity: worst });
-  const { nodeId: node, check, item, kind } = first ?? {};
+  const { nodeId, check, item, kind, isNodeRemoved } = first ?? {};
+  const node = !isNodeRemoved && nodeId;
   for (const [name, value] of Object.entries({
     node,
     check,

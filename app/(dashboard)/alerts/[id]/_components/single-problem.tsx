@@ -27,7 +27,7 @@ export function SingleProblem({ member, title }: SingleProblemProps): ReactEleme
         <p className="text-ink-2 [&_a]:font-normal [&_a]:text-accent">
           {check !== null && <CheckName member={member} check={check} />}
           {check !== null && nodeName !== '' && ' on '}
-          {nodeId === null ? (
+          {nodeId === null || member.isNodeRemoved ? (
             nodeName
           ) : (
             <Link

@@ -145,7 +145,7 @@ export function unfinished(
   fields: RouteFields,
   route: RouteRow | undefined,
 ): RouteEdit | undefined {
-  const name = fields.name.trim() === '' ? 'this route' : fields.name;
+  const name = fields.name.trim() === '' ? 'New route' : fields.name;
   const steps = fields.steps.filter(({ channelIds }) => channelIds.length > 0);
   return routeOf({ ...fields, name, steps }, route).edit;
 }

@@ -32,6 +32,17 @@ const SEVERITIES = [
 /** The days also change without an event, at midnight. */
 const REFRESH_MS = 60_000;
 
+/** A gap for warnings would be invisible on the tab that the page opens with. */
+function useWarningGaps(input: { readonly timeZone: string }, enabled: boolean): string[] {
+  const { data } = useQuery(
+    useTRPC().routes.week.queryOptions(
+      { ...input, severity: 'warning' },
+      { enabled, refetchInterval: REFRESH_MS, retry: false },
+    ),
+  );
+  return enabled && data ? gapWarnings(data, 'warning') : [];
+}
+
 /** Who is notified of an alert on each of seven days. */
 export function WeekCard({ week, routes, actions }: WeekCardProps) {
   const { params, change, ownZone, timeZone } = week;
@@ -54,6 +65,7 @@ export function WeekCard({ week, routes, actions }: WeekCardProps) {
       retry: false,
     }),
   );
+  const warningGaps = useWarningGaps(input, timeZone !== undefined && severity === 'critical');
   useCopyCall({ title: 'This week', path: 'routes.week', type: 'query', input });
   const shown = error === null ? data : undefined;
   return (
@@ -101,7 +113,9 @@ export function WeekCard({ week, routes, actions }: WeekCardProps) {
         <FormError>{error?.message}</FormError>
         {shown !== undefined && (
           <>
-            <WarningList warnings={[...shown.warnings, ...gapWarnings(shown, severity)]} />
+            <WarningList
+              warnings={[...shown.warnings, ...gapWarnings(shown, severity), ...warningGaps]}
+            />
             <WeekDays week={shown} />
           </>
         )}

@@ -1,6 +1,6 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { parseAsString, useQueryState } from 'nuqs';
 import { findMetrics } from '@/app/_components/find-metrics';
 import { GroupSetField } from '@/app/_components/group-set-field';
 import { NodePicker } from '@/app/_components/node-picker';
@@ -37,7 +37,7 @@ interface CataloguePanelProps {
 /** Node selector and metric catalogue. */
 export function CataloguePanel(props: CataloguePanelProps) {
   const { catalogue, error, group, node, over, onChoice, onAdd, className } = props;
-  const [query, setQuery] = useState('');
+  const [query, setQuery] = useQueryState('q', parseAsString.withDefault(''));
   const found = findMetrics(catalogue?.metrics ?? [], query);
   return (
     <section
@@ -61,7 +61,7 @@ export function CataloguePanel(props: CataloguePanelProps) {
         label="Find a metric"
         placeholder="Find a metric"
         value={query}
-        onChange={setQuery}
+        onChange={(text) => void setQuery(text)}
       />
       <CheckField
         label="Include inactive series"
