@@ -22,7 +22,8 @@ export function explainedMember(
 }
 
 export function isCheck(member: IncidentMember): member is CheckMember {
-  return member.kind === 'check' && member.nodeId !== null && member.check !== null;
+  const { kind, nodeId, check, isNodeRemoved } = member;
+  return kind === 'check' && nodeId !== null && check !== null && !isNodeRemoved;
 }
 
 const REASONS_MAX = 3;
@@ -64,6 +65,21 @@ export function reasonsOf(incident: IncidentDetail): readonly string[] {
     severity === 'ok' || why === '' ? [] : why,
   );
   return [...new Set(reasons)].slice(0, REASONS_MAX);
+}
+
+/** The week view for an alert like this one. */
+export function routingPath({ worst, members: [first] }: IncidentDetail): string {
+  const query = new URLSearchParams({ severity: worst });
+  const { nodeId, check, item, kind, isNodeRemoved } = first ?? {};
+  const node = !isNodeRemoved && nodeId;
+  for (const [name, value] of Object.entries({
+    node,
+    check,
+    item,
+    down: kind === 'node' && 'true',
+  }))
+    if (value) query.set(name, value);
+  return `/alerts/routing?${query}`;
 }
 
 export type TimelineLine =
