@@ -8,6 +8,7 @@ import { hasPrograms, startService } from '../services/support/service-program';
 
 /** Where .ci/run has unpacked Debian's packages, so that no engine is enabled on this machine. */
 const ROOT = process.env.OPSBRO_TEST_DOCKER ?? join(homedir(), '.cache/opsbro-docker');
+const PODMAN = process.env.OPSBRO_TEST_PODMAN ?? join(homedir(), '.cache/opsbro-podman');
 export const COMPOSE =
   process.env.OPSBRO_TEST_COMPOSE ?? join(homedir(), '.cache/opsbro-compose/bin/docker-compose');
 
@@ -17,12 +18,41 @@ cp "$(command -v busybox)" "$image/bin"
 for name in $(busybox --list); do [ "$name" = busybox ] || ln -s busybox "$image/bin/$name"; done
 tar -C "$image" -c . | docker import --change 'ENV PATH=/bin' - busybox:test; rm -r "$image"`;
 
+/** Installs `podman` and `podman-compose` in an engine's mount namespace. No socket is started. */
+export const INSTALL_PODMAN = `mkdir -p /opt/etc/containers /run/podman podman
+cat >/opt/etc/containers/containers.conf <<END
+[containers]
+default_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]
+log_driver = "k8s-file"
+[network]
+network_backend = "cni"
+network_config_dir = "$PWD/podman/networks"
+[engine]
+runtime = "runc"
+cgroup_manager = "cgroupfs"
+events_logger = "file"
+lock_type = "file"
+END
+cat >/opt/etc/containers/storage.conf <<END
+[storage]
+driver = "vfs"
+graphroot = "$PWD/podman/data"
+runroot = "/run/containers/storage"
+END
+echo '{"default":[{"type":"insecureAcceptAnything"}]}' >/opt/etc/containers/policy.json
+mount -t overlay -o 'lowerdir=${PODMAN}/usr:${ROOT}/usr:/usr' overlay /usr
+mount -t overlay -o lowerdir=/opt/etc:/etc overlay /etc
+mount -t tmpfs tmpfs /var/lib
+${IMPORT_BUSYBOX.replace('docker import', 'podman import -q')}`;
+
 /** Debian's engine in its own mount, PID, network, UTS and cgroup namespaces. It pulls nothing. */
 export interface DockerEngine extends AsyncDisposable {
   /** A temporary directory, with the same path inside and outside. */
   readonly directory: string;
   /** The API socket for clients outside. Inside, it is also `/run/docker.sock`. */
   readonly socket: string;
+  /** The file system of the engine's namespaces, as seen from outside. */
+  readonly root: string;
   /**
    * Runs a shell script in the engine's namespaces and directory, where `docker`, `docker compose`
    * and published ports work.
@@ -36,6 +66,10 @@ export interface DockerEngine extends AsyncDisposable {
 
 export function canRunDocker(): boolean {
   return process.getuid?.() === 0 && hasPrograms(join(ROOT, 'usr/sbin/dockerd'), COMPOSE);
+}
+
+export function canRunPodman(): boolean {
+  return canRunDocker() && hasPrograms(join(PODMAN, 'usr/bin/podman'));
 }
 
 /** Process 1 of the namespaces. It outlives dockerd, so that a test can restart the engine. */
@@ -77,6 +111,7 @@ export async function startDockerEngine(): Promise<DockerEngine> {
   return {
     directory,
     socket: join(directory, 'docker.sock'),
+    root: `/proc/${initOf(directory)}/root`,
     async sh(script) {
       const { code, output } = await shell(script);
       if (code !== 0) throw new Error(`Exit code ${code} of ${script}:\n${output}`);
@@ -106,10 +141,14 @@ function daemonSettings(directory: string) {
   };
 }
 
+function initOf(directory: string): string {
+  const pid = readFileSync(join(directory, 'unshare.pid'), 'utf8').trim();
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
+}
+
 /** The client names this engine's socket, so it cannot reach another even before /run is mounted. */
 async function inside(directory: string, script: string): Promise<Ran> {
-  const pid = readFileSync(join(directory, 'unshare.pid'), 'utf8').trim();
-  const init = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
+  const init = initOf(directory);
   const environment = [
     ...[`PATH=${SEARCH_PATH}`, `HOME=${directory}`],
     `DOCKER_HOST=unix://${join(directory, 'docker.sock')}`,
