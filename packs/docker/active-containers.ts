@@ -1,5 +1,5 @@
+import type { HostConfig, ListedContainer } from '@/agent/collectors/containers/engine-api';
 import { containerName, healthOf, type KnownContainer } from './container-metrics';
-import type { HostConfig, ListedContainer } from './engine-api';
 
 /** A container that is running or restarting. */
 export type ActiveContainer = {

@@ -1,6 +1,10 @@
+import type {
+  ContainerStats,
+  HostConfig,
+  ListedContainer,
+} from '@/agent/collectors/containers/engine-api';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
-import type { ContainerStats, HostConfig, ListedContainer } from './engine-api';
 
 const IMAGE_LENGTH_MAX = 100;
 

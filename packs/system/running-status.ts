@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { containerList, EngineApi } from '@/agent/collectors/containers/engine-api';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { ServiceError } from '@/agent/collectors/network/service-error';
@@ -7,7 +8,6 @@ import { programOutput } from '@/agent/collectors/service/program-output';
 import { isRunning, processesOf } from '@/agent/collectors/service/running-programs';
 import { messageOf } from '@/common/base/errors';
 import { containerName } from '../docker/container-metrics';
-import { containerList, EngineApi } from '../docker/engine-api';
 import { perHost } from '../linux/per-host';
 
 export type RunningStatus = {

@@ -1,4 +1,14 @@
 import {
+  containerInspect,
+  containerList,
+  containerStats,
+  EngineAccessError,
+  EngineApi,
+  engineInfo,
+  imageList,
+  type ListedContainer,
+} from '@/agent/collectors/containers/engine-api';
+import {
   type CollectContext,
   defineCollector,
   missingConfiguration,
@@ -21,16 +31,6 @@ import {
   healthOf,
   type KnownContainer,
 } from '../container-metrics';
-import {
-  containerInspect,
-  containerList,
-  containerStats,
-  EngineAccessError,
-  EngineApi,
-  engineInfo,
-  imageList,
-  type ListedContainer,
-} from '../engine-api';
 
 const watch = new ServiceWatch({
   pack: 'docker',

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { fetchText } from '@/agent/collectors/network/fetch-text';
-import type { ServiceAddress } from '@/agent/collectors/network/service-address';
-import { ServiceError } from '@/agent/collectors/network/service-error';
-import { readServiceUrl } from '@/agent/collectors/network/service-url';
+import { fetchText } from '../network/fetch-text';
+import type { ServiceAddress } from '../network/service-address';
+import { ServiceError } from '../network/service-error';
+import { readServiceUrl } from '../network/service-url';
 
 const count = z.number().min(0);
 
