@@ -30,6 +30,12 @@ export interface Host {
    */
   tryUntrustedText?(path: string): string | undefined;
   /**
+   * Holds a Unix socket in a directory that a user controls, so that it cannot be exchanged for
+   * another's. Connect to the returned path. Linux only, and absent on recorded hosts.
+   * @throws {Error} if it is missing, or is not a socket of this user
+   */
+  openSocket?(path: string, uid: number): { readonly path: string; close(): void };
+  /**
    * Streams a file that is too large to hold in memory. Chunks are at most 64 KiB, and each is
    * valid until the next is requested.
    * @throws {HostFileError} during iteration, if `path` is missing or unreadable

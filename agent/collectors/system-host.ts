@@ -60,6 +60,7 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
     },
     tryText: (path) => orElse(undefined, () => read(path)),
     tryUntrustedText: (path) => orElse(undefined, () => readRegular(path, read)),
+    openSocket,
     stream: streamFile,
     list: (path) => orElse([], () => readdirSync(path)),
     readLink: (path) => orElse(undefined, () => readlinkSync(path)),
@@ -134,6 +135,15 @@ function readRegular(path: string, read: (path: string) => string): string | und
   } finally {
     closeSync(file);
   }
+}
+
+function openSocket(path: string, uid: number): { path: string; close(): void } {
+  const file = openSync(path, O_PATH | constants.O_NOFOLLOW);
+  const stats = fstatSync(file);
+  if (stats.isSocket() && stats.uid === uid)
+    return { path: `/proc/self/fd/${file}`, close: () => closeSync(file) };
+  closeSync(file);
+  throw new Error(`it is not a socket of the user with ID ${uid}`);
 }
 
 const SETUID = 0o4000;

@@ -68,16 +68,25 @@ export async function requestDirect(
   options: HttpOptions,
   connection: RequestOptions,
 ): Promise<HttpResponse> {
-  const send = new URL(url).protocol === 'https:' ? (await import('node:https')).request : request;
-  const { method = 'GET', headers = {}, body } = options;
-  const settings = { method, headers, signal: signalOf(options), agent: false, ...connection };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const outgoing = send(url, settings, resolve).on('error', reject);
-    outgoing.on('timeout', () => outgoing.destroy(new Error('no response'))).end(body);
-  });
+  const response = await openDirect(url, options, connection);
   const status = response.statusCode ?? 0;
   const text = await readText(response, options);
   return { status, ok: status >= 200 && status < 300, headers: response.headers, text };
+}
+
+/** Like `requestDirect`, but the caller reads the body, and must bound it. */
+export async function openDirect(
+  url: string | URL,
+  options: HttpOptions,
+  connection: RequestOptions,
+): Promise<IncomingMessage> {
+  const send = new URL(url).protocol === 'https:' ? (await import('node:https')).request : request;
+  const { method = 'GET', headers = {}, body } = options;
+  const settings = { method, headers, signal: signalOf(options), agent: false, ...connection };
+  return new Promise<IncomingMessage>((resolve, reject) => {
+    const outgoing = send(url, settings, resolve).on('error', reject);
+    outgoing.on('timeout', () => outgoing.destroy(new Error('no response'))).end(body);
+  });
 }
 
 function signalOf({ signal, timeoutMs = TIMEOUT_MS }: HttpOptions): AbortSignal {
@@ -85,7 +94,7 @@ function signalOf({ signal, timeoutMs = TIMEOUT_MS }: HttpOptions): AbortSignal 
 }
 
 /** Leaving the loop early closes the stream. */
-async function readText(
+export async function readText(
   body: AsyncIterable<Uint8Array>,
   { bytesMax = BYTES_MAX, truncates = false }: HttpOptions,
 ): Promise<string> {

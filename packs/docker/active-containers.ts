@@ -1,5 +1,10 @@
-import type { HostConfig, ListedContainer } from '@/agent/collectors/containers/engine-api';
-import { containerName, healthOf, type KnownContainer } from './container-metrics';
+import {
+  containerName,
+  type HostConfig,
+  type ListedContainer,
+} from '@/agent/collectors/containers/engine-api';
+import { isShortLived } from './container-labels';
+import { healthOf, type KnownContainer } from './container-metrics';
 
 /** A container that is running or restarting. */
 export type ActiveContainer = {
@@ -11,15 +16,6 @@ export type ActiveContainer = {
   /** Its name without a trailing commit or timestamp, which each deployment changes. */
   readonly family?: string;
 };
-
-/** Their orchestrators replace containers under new names. */
-const MANAGED_LABELS = [
-  'com.docker.swarm.task.id',
-  'io.kubernetes.pod.name',
-  'com.hashicorp.nomad.alloc_id',
-  'com.amazonaws.ecs.task-arn',
-  'com.gitlab.gitlab-runner.managed',
-];
 
 /** Oldest first, so that new containers cannot displace learned ones from a bounded list. */
 export function activeContainers(
@@ -36,16 +32,15 @@ export function activeContainers(
       const family = name.replace(/[-_.][0-9a-f]{7,}$/, '');
       return {
         name,
-        kind: kindOf(each, details.get(each)?.config),
+        kind: kindOf(each, details.get(each)?.inspect?.HostConfig),
         ...(health !== 'none' && { health }),
         ...(family !== name && { family }),
       };
     });
 }
 
-function kindOf({ Labels }: ListedContainer, config: HostConfig): ActiveContainer['kind'] {
-  const isManaged = MANAGED_LABELS.some((label) => Labels?.[label] !== undefined);
-  if (!config || config.AutoRemove || isManaged || Labels?.['com.docker.compose.oneoff'] === 'True')
+function kindOf(listed: ListedContainer, config: HostConfig): ActiveContainer['kind'] {
+  if (!config || config.AutoRemove || isShortLived(containerName(listed), listed.Labels))
     return 'temporary';
   return ['always', 'unless-stopped'].includes(config.RestartPolicy?.Name ?? '')
     ? 'supervised'

@@ -1,10 +1,11 @@
 import type {
+  ContainerInspect,
   ContainerStats,
-  HostConfig,
   ListedContainer,
 } from '@/agent/collectors/containers/engine-api';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { composeOf } from './container-labels';
 
 const IMAGE_LENGTH_MAX = 100;
 
@@ -14,6 +15,10 @@ export const CONTAINER = group({
   image: fact('Container image.'),
   state: fact('Such as running, restarting or exited.'),
   health: fact('Health check status: healthy, unhealthy, starting or none.'),
+  engine: optional(fact('Its engine, such as Docker or Podman of alice.')),
+  project: optional(fact('Compose project.')),
+  service: optional(fact('Compose service.')),
+  problem: optional(fact('Failure and its cause, such as: exited with code 1.')),
   running: gauge('count', 'Set to 1 if the container is running.'),
   restarts: optional(counter('count', 'Restarts triggered by the restart policy.')),
   cpu_percent: optional(gauge('percent', 'CPU usage as a percentage of one core.')),
@@ -31,13 +36,12 @@ export const CONTAINER = group({
 export interface KnownContainer {
   readonly listed: ListedContainer;
   readonly health: string;
-  readonly restarts: number | undefined;
-  readonly config?: HostConfig;
+  readonly inspect: ContainerInspect | undefined;
   readonly stats: ContainerStats | undefined;
 }
 
 export function containerMetrics(
-  { listed, health, restarts, stats }: KnownContainer,
+  { listed, health, inspect, stats }: KnownContainer,
   memoryTotal: number,
   rate: CollectContext['rate'],
 ) {
@@ -47,7 +51,8 @@ export function containerMetrics(
     state: listed.State,
     health,
     running: listed.State === 'running' ? 1 : 0,
-    restarts,
+    restarts: inspect?.RestartCount,
+    ...composeOf(listed.Labels),
     ...(stats === undefined ? {} : usageOf(listed.Id, stats, memoryTotal, rate)),
   };
 }
@@ -96,10 +101,4 @@ function speed(
 export function healthOf({ Status }: Pick<ListedContainer, 'Status'>): string {
   const [, health] = /\((healthy|unhealthy|health: starting)\)/.exec(Status) ?? [];
   return health?.replace('health: ', '') ?? 'none';
-}
-
-/** Returns `web` for `/web`. Names such as `/web/alias` are links from other containers. */
-export function containerName({ Names, Id }: Pick<ListedContainer, 'Names' | 'Id'>): string {
-  const own = Names?.find((name) => /^\/[^/]+$/.test(name));
-  return own?.slice(1) ?? Id.slice(0, 12);
 }

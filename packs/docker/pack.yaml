@@ -1,5 +1,5 @@
 name: docker
 version: 1.0.0
-summary: Docker container status and resource usage.
+summary: Docker and Podman container status and resource usage.
 topics: [monitoring, metrology]
-keywords: [docker, container, podman, image, health]
+keywords: [docker, container, podman, compose, image, health]

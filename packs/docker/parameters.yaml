@@ -5,13 +5,17 @@ socket:
 url:
   type: string
   default: ""
-  help: API URL to use instead of the socket, such as http://127.0.0.1:2375 for a proxy that allows only GET /info and /containers.
+  help: API URL to use instead of the socket, such as http://127.0.0.1:2375 for a proxy that allows only GET /info, /events and /containers.
+find_engines:
+  type: bool
+  default: true
+  help: Also monitor Podman and rootless Docker at their standard sockets in /run/podman and /run/user.
 containers_max:
   type: int
   default: 50
   min: 0
   max: 200
-  help: Maximum number of containers reported individually, running ones first. Each costs two API requests every 30 seconds.
+  help: Maximum number of containers with metrics for each engine, running ones first. Each costs two API requests every 30 seconds.
 memory_warning:
   type: float
   default: 95

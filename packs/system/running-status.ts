@@ -1,5 +1,10 @@
 import { posix } from 'node:path';
-import { containerList, EngineApi } from '@/agent/collectors/containers/engine-api';
+import {
+  containerList,
+  containerName,
+  type ListedContainer,
+} from '@/agent/collectors/containers/engine-api';
+import { locateContainer } from '@/agent/collectors/containers/find-engines';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { ServiceError } from '@/agent/collectors/network/service-error';
@@ -7,7 +12,6 @@ import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { programOutput } from '@/agent/collectors/service/program-output';
 import { isRunning, processesOf } from '@/agent/collectors/service/running-programs';
 import { messageOf } from '@/common/base/errors';
-import { containerName } from '../docker/container-metrics';
 import { perHost } from '../linux/per-host';
 
 export type RunningStatus = {
@@ -104,42 +108,28 @@ function findProcess(host: Host, name: string, matches: (pid: string) => boolean
 }
 
 export async function containerStatuses(
-  context: CollectContext,
+  { host, agent, signal }: CollectContext,
   containers: readonly string[],
 ): Promise<RunningStatus[]> {
-  if (containers.length === 0) return [];
-  const names = containers.map((container) => `container ${container}`);
-  try {
-    const states = await containerStates(context);
-    return names.map((name) =>
-      states.get(name) === 'running'
-        ? up(name)
-        : down(name, `: ${states.get(name) ?? 'not found'}`),
-    );
-  } catch (error) {
-    const isStopped = error instanceof ServiceError && error.kind === 'absent';
-    return names.map((name) =>
-      isStopped ? down(name, ': the engine is not running') : unknown(name, error),
-    );
-  }
-}
-
-async function containerStates({
-  host,
-  agent,
-  signal,
-}: CollectContext): Promise<Map<string, string>> {
-  const docker = agent.parametersOf('docker');
-  if (docker === undefined) throw new Error('the docker pack is not loaded');
-  const [socket, url] = [docker.text('socket'), docker.text('url')];
-  // systemd may hold the socket, in which case a request would start the engine.
-  const needsDaemon = url === '' && (host.readLink(socket) ?? socket).endsWith('docker.sock');
-  if (needsDaemon && processesOf(host, ['dockerd']).length === 0)
-    throw new ServiceError('absent', 'dockerd is not running');
-  const listed = await new EngineApi({ socket, url }).get(
-    '/containers/json?all=1',
-    containerList,
-    timeLimit(signal, TIMEOUT_MS),
+  const lists = new Map<string, Promise<readonly ListedContainer[]>>();
+  const stateOf = async (container: string): Promise<string> => {
+    const { engine, name } = locateContainer(host, agent.parametersOf('docker'), container);
+    const list =
+      lists.get(engine.socket) ??
+      engine.api.get('/containers/json?all=1', containerList, timeLimit(signal, TIMEOUT_MS));
+    lists.set(engine.socket, list);
+    return (await list).find((each) => containerName(each) === name)?.State ?? 'not found';
+  };
+  return Promise.all(
+    containers.map(async (container) => {
+      const name = `container ${container}`;
+      try {
+        const state = await stateOf(container);
+        return state === 'running' ? up(name) : down(name, `: ${state}`);
+      } catch (error) {
+        const isStopped = error instanceof ServiceError && error.kind === 'absent';
+        return isStopped ? down(name, ': the engine is not running') : unknown(name, error);
+      }
+    }),
   );
-  return new Map(listed.map((each) => [`container ${containerName(each)}`, each.State]));
 }

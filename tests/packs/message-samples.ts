@@ -36,7 +36,15 @@ export const SAMPLES = {
   azure: { events: [['Reboot at 14:00 UTC']] },
   'dns.answers': down('example.org', 'no response'),
   'dns.slow': slow('example.org'),
-  docker: { name: ['shop'], running: [4], memory_used_percent: [95] },
+  docker: { name: ['shop'], engine: ['Docker'], running: [4], memory_used_percent: [95] },
+  'docker.containers': { name: ['shop'], text: ['exited with code 1', 'is running'] },
+  'docker.engines': {
+    name: ['Podman'],
+    text: [
+      'Podman is not responding: /run/podman/podman.sock timed out',
+      'Podman is up, version 4.3.1',
+    ],
+  },
   haproxy: {
     connections_used_percent: [97, 12],
     name: ['web/h2'],

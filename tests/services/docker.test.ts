@@ -1,53 +1,250 @@
-// Covers: packs/docker
-import { setTimeout as delay } from 'node:timers/promises';
-import { describe, expect, test } from 'vitest';
-import { canRunDocker, IMPORT_BUSYBOX, startDockerEngine } from '../support/docker-engine';
-import { packOnMachine } from './support/pack-on-machine';
+// Covers: packs/docker, agent/collectors/containers
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import {
+  canRunDocker,
+  type DockerEngine,
+  IMPORT_BUSYBOX,
+  START_DOCKER,
+  STOP_DOCKER,
+  startDockerEngine,
+} from '../support/docker-engine';
+import { ContainerRig } from './support/container-rig';
+
+const RUN = 'docker run -d --network none --stop-timeout 0 --name';
+const SERVE = 'busybox:test sleep 1000';
+/** Exits with the code that is written to /tmp/exit. */
+const MORTAL = `busybox:test sh -c 'mkfifo /tmp/exit; read code </tmp/exit; rm /tmp/exit; exit $code'`;
+const exit = (name: string, code: number) =>
+  `docker exec ${name} sh -c 'echo ${code} >/tmp/exit' || :; docker wait ${name}`;
+const until = (name: string, format: string, value: string) =>
+  `until [ "$(docker inspect -f '${format}' ${name})" = '${value}' ]; do sleep 0.2; done`;
+const exhausted = (name: string, restarts: number) =>
+  until(name, '{{.State.Status}} {{.RestartCount}}', `exited ${restarts}`);
+const MINUTE_MS = 60_000;
 
 describe.runIf(canRunDocker())('docker', () => {
-  test('reported containers match the engine from start to exit', async () => {
-    await using engine = await startDockerEngine();
-    await engine.sh(`${IMPORT_BUSYBOX}
-      run='docker run -d --network none --name'
-      health='--health-interval 1s --health-retries 1 --health-cmd'
-      $run web --memory 64m $health true busybox:test sleep 1000
-      $run sick $health false busybox:test sleep 1000
-      $run busy busybox:test sh -c 'while :; do :; done'
-      $run looping --restart always busybox:test false`);
-    using pack = await packOnMachine('docker', { socket: engine.socket });
-    const facts = async () => {
-      await pack.run();
-      return pack.facts;
-    };
-    // Between two exits a looping container is running, and only a second look counts a restart.
-    await expect.poll(facts).toMatchObject({ unhealthy: ['sick'], restarting: ['looping'] });
-    expect(await pack.verdicts.check('containers')).toMatch(
-      /^critical: container sick is unhealthy;/,
-    );
-    expect(pack.value('states.running')).toBeGreaterThanOrEqual(3);
-    expect(pack.value('images')).toBe(1);
-    expect(pack.value('containers.web.memory_used_percent')).toBeGreaterThan(0);
-    expect(pack.value('containers.looping.restarts')).toBeGreaterThan(0);
-    const busyPercent = async () => {
-      await pack.run();
-      return pack.value('containers.busy.cpu_percent');
-    };
-    await delay(1_000);
-    await expect.poll(busyPercent, { interval: 1_000 }).toBeGreaterThan(10);
-    expect(pack.value('containers.web.cpu_percent')).toBeLessThan(50);
-    expect(await pack.verdicts.groups()).toEqual(['docker']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^ok: the Docker engine is up/);
+  let engine: DockerEngine;
 
-    await engine.sh('docker rm -f sick looping');
-    await pack.run();
-    await pack.run();
-    expect(await pack.verdicts.check('containers')).toMatch(/^ok/);
+  beforeAll(async () => {
+    engine = await startDockerEngine();
+    await engine.sh(IMPORT_BUSYBOX);
+  });
+  afterAll(() => engine[Symbol.asyncDispose]());
+  beforeEach(async () => {
+    await engine.sh('docker ps -aq | xargs -r docker rm -f');
+  });
 
-    await engine.sh('docker rm -f web busy');
-    await engine.kill();
-    await pack.run();
-    expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: the Docker engine is not responding/,
+  /** Writes the project `shop`. */
+  function compose(services: Record<string, object>): string {
+    const base = { image: 'busybox:test', network_mode: 'none', stop_grace_period: '0s' };
+    const all = Object.entries(services).map(([name, own]) => [
+      name,
+      { ...base, command: 'sleep 1000', ...own },
+    ]);
+    const file = JSON.stringify({ name: 'shop', services: Object.fromEntries(all) });
+    return `cat >compose.yaml <<'END'\n${file}\nEND`;
+  }
+
+  async function started(script = ':', parameters = {}): Promise<ContainerRig> {
+    const rig = new ContainerRig(engine, parameters);
+    await rig.run();
+    await engine.sh(script);
+    await rig.run();
+    return rig;
+  }
+
+  test('reports containers, their projects and usage as the engine does', async () => {
+    const rig = await started(`${compose({ web: { mem_limit: '64m' } })}
+      docker compose up -d; ${RUN} idle ${SERVE}`);
+    await rig.run();
+    expect(rig.data).toMatchObject({
+      ...{ available: 1, engine: 'Docker', images: 1, states: { running: 2 } },
+      version: await engine.sh(`docker version -f '{{.Server.Version}}'`),
+      containers: {
+        'shop-web-1': { project: 'shop', service: 'web', restarts: 0, cpu_percent: 0 },
+        idle: { running: 1, memory_used_percent: undefined },
+      },
+    });
+    const shown = await engine.sh(`docker stats --no-stream --format '{{.MemPerc}}' shop-web-1`);
+    expect(rig.data.containers['shop-web-1'].memory_used_percent).toBeCloseTo(
+      Number.parseFloat(shown),
+      0,
     );
+    expect(rig.checks.runner.report('docker.answers').state).toBe('ok');
+  });
+
+  test('a socket is read although its engine process is not visible', async () => {
+    const rig = new ContainerRig(engine);
+    Object.assign(rig.host, { list: () => [] });
+    await rig.run();
+    expect(rig.data).toMatchObject({ available: 1 });
+  });
+
+  test('every kind of failure alerts with its cause, and stays open until it is repaired', async () => {
+    const health = '--health-interval 200ms --health-retries 1 --health-cmd';
+    const rig = await started(`touch mounted
+      ${RUN} young ${MORTAL}; ${RUN} killed --restart always ${SERVE}; ${RUN} paused ${SERVE}
+      ${RUN} retired --expose 80 -p 8080:80 ${MORTAL}
+      ${RUN} unmounted --restart always --mount type=bind,src=$PWD/mounted,dst=/m ${MORTAL}
+      ${RUN} sick ${health} 'printf "no {{db}}\\n\\033[31mretry"; false' ${SERVE}`);
+    await engine.sh(`${exit('young', 3)}; ${exit('retired', 0)}; docker kill killed
+      docker pause paused; rm mounted; docker exec unmounted sh -c 'echo 1 >/tmp/exit' || :
+      ${RUN} exhausted --restart on-failure:2 busybox:test false
+      ${RUN} misspelt --restart unless-stopped busybox:test /nope || :
+      docker create --name unstarted --restart always ${SERVE}
+      ${exhausted('exhausted', 2)}; ${until('unmounted', '{{.State.Status}}', 'exited')}`);
+    await rig.run(3);
+    rig.aheadMs = 11 * MINUTE_MS;
+    await rig.run(3);
+    const problems = {
+      young: 'critical: container young exited with code 3',
+      retired: 'critical: container retired exited with code 0',
+      killed: 'critical: container killed exited with code 137 (SIGKILL)',
+      exhausted: 'critical: container exhausted exited with code 1 and has used up its 2 restarts',
+      misspelt: expect.stringMatching(/^critical: container misspelt failed to start: .*nope/),
+      unmounted: expect.stringMatching(/^critical: container unmounted failed to start: .*mounted/),
+      sick: 'critical: container sick is unhealthy: no {{db}} retry',
+      paused: 'warning: container paused has been paused for over 10 minutes',
+      unstarted: 'warning: container unstarted was created over 10 minutes ago, but never started',
+    };
+    expect(rig.problems()).toEqual(problems);
+    rig.restart();
+    expect(await rig.run(3)).toEqual([]);
+    expect(rig.problems()).toEqual(problems);
+
+    await engine.sh('docker start young; docker unpause paused; docker rm exhausted');
+    expect(await rig.run(2)).toEqual([
+      'containers ok: container paused is running',
+      'containers ok: container young is running',
+      'containers pending: no longer checked: exhausted is no longer present',
+    ]);
+    rig.checks.runner.forget('killed');
+    await rig.run(6);
+    expect(Object.keys(rig.problems()).sort().join(' ')).toBe(
+      'misspelt retired sick unmounted unstarted',
+    );
+  });
+
+  test('a restart loop becomes critical when the restarts are used up, but not when it is removed', async () => {
+    const rig = await started(`${RUN} removed --restart always busybox:test false
+      ${RUN} limited --restart on-failure:2 ${MORTAL}`);
+    for (const count of [1, 2])
+      await engine.sh(`docker exec limited sh -c 'echo 1 >/tmp/exit' || :
+        ${until('limited', '{{.State.Status}} {{.RestartCount}}', `running ${count}`)}`);
+    await rig.run(3);
+    expect(rig.problems()).toEqual({
+      limited: 'warning: container limited is in a restart loop; it last exited with code 1',
+      removed: 'warning: container removed is in a restart loop; it last exited with code 1',
+    });
+    await engine.sh(`${exit('limited', 7)}; docker rm -f removed`);
+    expect(await rig.run(5)).toEqual([
+      'containers critical: container limited exited with code 7 and has used up its 2 restarts',
+      'containers pending: no longer checked: removed is no longer present',
+    ]);
+    expect(Object.keys(rig.problems())).toEqual(['limited']);
+  });
+
+  test('routine work changes no state', async () => {
+    const slow = { test: 'test -e /tmp/ready', interval: '200ms', start_period: '10m' };
+    const project = (version: number) =>
+      compose({
+        init: { command: 'true' },
+        web: {
+          restart: 'always',
+          environment: { version },
+          depends_on: { init: { condition: 'service_completed_successfully' } },
+        },
+        // It has no restart policy, and reports SIGTERM as an error.
+        worker: {
+          command: `sh -c 'trap "exit 2" TERM; sleep 1000 & wait'`,
+          stop_grace_period: '9s',
+        },
+        slow: { healthcheck: slow, environment: { version } },
+      });
+    const rig = await started(`${project(1)}\ndocker compose up -d --scale web=2`);
+    for (const work of [
+      `${project(2)}\ndocker compose up -d --scale web=2`,
+      'docker compose up -d --force-recreate --scale web=1',
+      'docker compose run --rm --no-deps web false || :; docker compose restart worker',
+      'docker compose pause web; docker compose stop worker',
+      'docker compose unpause web; docker compose down',
+      `${RUN} job --rm busybox:test sh -c 'sleep 1; exit 1'; docker wait job || :
+      docker run --network none busybox:test false || :; docker create ${SERVE}
+      ${RUN} task --label com.docker.swarm.task.id=x busybox:test false
+      ${RUN} done busybox:test true; ${RUN} gone ${SERVE}; docker rm -f gone`,
+      // An updater such as Watchtower signals and removes, without a stop.
+      `${RUN} updated busybox:test sh -c 'trap "exit 2" TERM; touch /tmp/up; sleep 1000 & wait'
+      until docker exec updated test -e /tmp/up; do sleep 0.1; done
+      docker kill -s TERM updated; docker wait updated; docker rm updated; ${RUN} updated ${SERVE}`,
+    ]) {
+      await engine.sh(work);
+      expect(await rig.run(4), work).toEqual([]);
+    }
+    rig.aheadMs = 120 * MINUTE_MS;
+    expect(await rig.run(4)).toEqual([]);
+  });
+
+  test('a container is not unhealthy because it was paused', async () => {
+    const rig = await started(`${RUN} db --health-cmd true --health-interval 2s ${SERVE}
+      ${until('db', '{{.State.Health.Status}}', 'healthy')}; docker pause db`);
+    await engine.sh('docker unpause db');
+    await rig.run();
+    expect(rig.data.monitored).not.toContainEqual(expect.objectContaining({ state: 'critical' }));
+  });
+
+  test('a crash is reported although its container is gone at the next run', async () => {
+    const fails = { command: `sh -c 'exit 4'` };
+    const rig = await started(`${compose({ web: {}, api: {} })}\ndocker compose up -d`);
+    await engine.sh(`${compose({ web: fails, api: fails })}
+      docker compose up -d; docker wait shop-web-1 shop-api-1
+      ${compose({ web: {} })}
+      docker compose up -d --remove-orphans
+      ${RUN} plain busybox:test sh -c 'sleep 1; exit 5'; docker wait plain; docker rm plain`);
+    expect(await rig.run(3)).toEqual([
+      'containers critical: container plain exited with code 5 and was removed',
+      'containers critical: container shop-api-1 exited with code 4 and was removed',
+      'containers warning: container shop-web-1 exited with code 4 and was replaced',
+    ]);
+    rig.aheadMs = MINUTE_MS;
+    rig.restart();
+    expect(await rig.run(5)).toEqual(['containers ok: container shop-web-1 is running']);
+    await engine.sh(`${RUN} plain ${SERVE}`);
+    expect(await rig.run(2)).toEqual(['containers ok: container plain is running']);
+    expect(Object.keys(rig.problems())).toEqual(['shop-api-1']);
+  });
+
+  test('stops and crashes are distinguished while the agent is stopped, and beyond containers_max', async () => {
+    const rig = await started(`${RUN} crashed ${MORTAL}; ${RUN} stopped ${SERVE}`, {
+      containers_max: 0,
+    });
+    rig.restart();
+    await engine.sh(`${exit('crashed', 1)}; docker stop stopped`);
+    expect(await rig.run(4)).toEqual(['containers critical: container crashed exited with code 1']);
+  });
+
+  test('at installation, only recent failures alert', async () => {
+    await engine.sh(`${RUN} failed --restart on-failure:1 busybox:test false
+      ${RUN} stopped ${SERVE}; docker stop stopped; ${exhausted('failed', 1)}`);
+    const [now, later] = [new ContainerRig(engine), new ContainerRig(engine)];
+    later.aheadMs = 120 * MINUTE_MS;
+    await now.run(4);
+    expect(Object.keys(now.problems())).toEqual(['failed']);
+    expect(await later.run(4)).toEqual([]);
+  });
+
+  test('an engine restart ends no problem, and reports the containers that did not return', async () => {
+    const rig = await started(`${RUN} manual ${SERVE}; ${RUN} always --restart always ${SERVE}
+      ${RUN} stopped ${SERVE}; docker stop stopped; ${RUN} failed busybox:test false; docker wait failed`);
+    expect(await rig.run(3)).toEqual(['containers critical: container failed exited with code 1']);
+    await engine.sh(STOP_DOCKER);
+    const whileDown = await rig.run(4);
+    const { state, output } = rig.checks.runner.report('docker.answers');
+    await engine.sh(START_DOCKER);
+    expect(whileDown).toEqual([]);
+    expect(`${state}: ${output}`).toMatch(/^critical: the Docker engine is not responding/);
+    expect(await rig.run(4)).toEqual([
+      'containers critical: container manual exited with code 137 (SIGKILL) and did not start again',
+    ]);
+    expect(Object.keys(rig.problems()).sort()).toEqual(['failed', 'manual']);
   });
 });

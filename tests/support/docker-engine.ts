@@ -18,6 +18,19 @@ cp "$(command -v busybox)" "$image/bin"
 for name in $(busybox --list); do [ "$name" = busybox ] || ln -s busybox "$image/bin/$name"; done
 tar -C "$image" -c . | docker import --change 'ENV PATH=/bin' - busybox:test; rm -r "$image"`;
 
+export const STOP_DOCKER = `pid=$(cat /run/docker.pid); kill "$pid"
+while [ -e "/proc/$pid" ]; do sleep 0.1; done`;
+
+export const START_DOCKER = `setsid dockerd --config-file daemon.json >>dockerd.log 2>&1 </dev/null &
+until docker version >/dev/null 2>&1; do sleep 0.2; done`;
+
+/** A script that serves Podman's API on a socket. */
+export function servePodman(socket: string): string {
+  return `mkdir -p "$(dirname ${socket})"
+setsid podman system service -t 0 unix://${socket} >>podman.log 2>&1 </dev/null &
+echo $! >podman.pid; until [ -S ${socket} ]; do sleep 0.1; done`;
+}
+
 /** Installs `podman` and `podman-compose` in an engine's mount namespace. No socket is started. */
 export const INSTALL_PODMAN = `mkdir -p /opt/etc/containers /run/podman podman
 cat >/opt/etc/containers/containers.conf <<END

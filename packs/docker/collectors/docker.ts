@@ -1,36 +1,30 @@
+import { EngineAccessError } from '@/agent/collectors/containers/engine-api';
 import {
-  containerInspect,
-  containerList,
-  containerStats,
-  EngineAccessError,
-  EngineApi,
-  engineInfo,
-  imageList,
-  type ListedContainer,
-} from '@/agent/collectors/containers/engine-api';
+  type Engine,
+  findEngines,
+  isAsleep,
+  socketFix,
+} from '@/agent/collectors/containers/find-engines';
 import {
   type CollectContext,
   defineCollector,
+  type MissingConfiguration,
   missingConfiguration,
+  type NotEligible,
   notEligible,
+  type Outcome,
 } from '@/agent/collectors/define-collector';
-import { withinBytes } from '@/agent/collectors/findings';
-import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
-import { ServiceError } from '@/agent/collectors/network/service-error';
-import { timeLimit } from '@/agent/collectors/network/time-limit';
-import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
-import { processesOf } from '@/agent/collectors/service/running-programs';
+import { LIMITED, queryService, type Unavailable } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
-import { type ActiveContainer, activeContainers } from '../active-containers';
-import {
-  CONTAINER,
-  containerMetrics,
-  containerName,
-  healthOf,
-  type KnownContainer,
-} from '../container-metrics';
+import type { ActiveContainer } from '../active-containers';
+import { CONTAINER } from '../container-metrics';
+import type { MonitoredContainer } from '../container-tracker';
+import { containerData, type ReadEngine } from '../engine-data';
+import { EngineRegistry } from '../engine-registry';
+import { type EngineStatus, readOtherEngine } from '../other-engines';
+import type { Image } from '../read-engine';
 
 const watch = new ServiceWatch({
   pack: 'docker',
@@ -39,12 +33,14 @@ const watch = new ServiceWatch({
   services: ['docker'],
 });
 
-/** Source: the Engine API, GET `/info` and paths under `/containers`. */
+const ENGINES_MAX = 64;
+
+/** Source: the Engine API, GET `/info`, `/events`, `/images/json` and paths under `/containers`. */
 export default defineCollector({
   name: 'docker',
-  summary: 'Docker container states, health, restarts and resource usage.',
+  summary: 'Docker and Podman container states, health, restarts and resource usage.',
   intervalMs: 30_000,
-  timeoutMs: 15_000,
+  timeoutMs: 20_000,
   shape: {
     available: gauge(
       'count',
@@ -52,12 +48,16 @@ export default defineCollector({
     ),
     problem: optional(fact('Reason the service is unavailable.')),
     limited: LIMITED,
+    engine: optional(
+      fact('The configured engine: Docker, Podman, or none if there are only others.'),
+    ),
+    engines: optional(
+      fact<EngineStatus[]>('Podman and rootless engines that were found: name, state, text.'),
+    ),
     version: optional(fact('Server version.')),
     images: optional(gauge('count', 'Images on this host.')),
     image_list: optional(
-      fact<{ id: string; tags: string[]; size_bytes: number }[]>(
-        'The newest 200 images, if the API allows GET /images/json.',
-      ),
+      fact<Image[]>('The newest 200 images, if the API allows GET /images/json.'),
     ),
     states: optional(
       group({
@@ -70,6 +70,9 @@ export default defineCollector({
       }),
     ),
     containers: optional(each('container', CONTAINER)),
+    monitored: optional(
+      fact<MonitoredContainer[]>('Containers that run or have failed: name, state, text.'),
+    ),
     active: optional(
       fact<ActiveContainer[]>('Running and restarting containers: name, kind, health, family.'),
     ),
@@ -80,146 +83,118 @@ export default defineCollector({
     left_out: optional(fact<string[]>('Items not reported individually because of limits.')),
   },
   async collect(context) {
-    const { host, parameters } = context;
-    const api = new EngineApi({ socket: parameters.text('socket'), url: parameters.text('url') });
-    const path = 'path' in api.address ? api.address.path : undefined;
-    // The podman-docker package links docker.sock to podman.sock.
-    const isAsleep = path !== undefined && (host.readLink(path) ?? path).endsWith('docker.sock');
-    if (isAsleep && processesOf(host, ['dockerd']).length === 0) {
-      // systemd may hold the socket, in which case a request would start the engine.
-      const isMissed = watch.isExpected(context, api.address);
-      if (!isMissed) return notEligible('Docker not found: dockerd is neither running nor enabled');
-    }
-    return queryService(context, {
-      watch,
-      isConfigured: path === undefined,
-      address: api.address,
-      permissionFix: `Add the agent user to the docker group (usermod -aG docker ${host.user.name}), or use a read-only proxy. ${setParameterFix('docker', 'url', 'http://…')}`,
-      ask: (signal) => queryEngine(api, context, signal),
-    });
+    const [main, ...found] = findEngines(context.host, context.parameters);
+    const registry = await context.keep('engines', async () => new EngineRegistry(context));
+    const [outcome, others] = await Promise.all([
+      readMainEngine(context, registry, main),
+      Promise.all(
+        found.slice(0, ENGINES_MAX).map((engine) => readOtherEngine(context, registry, engine)),
+      ),
+    ]);
+    const own = outcome.kind === 'data' && 'listed' in outcome.data ? outcome.data : undefined;
+    const readings = withoutDuplicates([own, ...others.map(({ reading }) => reading)]);
+    const unread = registry.finish(
+      context,
+      readings.map(({ engine }) => engine),
+    );
+    const engines = others.flatMap(({ status }) => status ?? []);
+    const isExpecting = registry.expectsOthers(main);
+    const hasOthers = engines.length > 0 || isExpecting;
+    const [first] = readings;
+    const status = statusOf(outcome, hasOthers ? engines : undefined, first !== undefined);
+    const absence = first || isExpecting ? undefined : withoutEngine(outcome, found, engines);
+    if (absence !== undefined) return absence;
+    const data = first && { version: first.version, ...containerData(readings, unread, context) };
+    const excess = found.length - ENGINES_MAX;
+    if (excess > 0) data?.left_out.push(`engines: ${excess} of them`);
+    return { kind: 'data', data: { ...status, ...data } };
   },
 });
 
-const AT_ONCE = 6;
-const DETAILS_LIMIT_MS = 10_000;
-const NAMES_MAX = 250;
-const IMAGES_MAX = 200;
+type MainOutcome = Outcome<ReadEngine | (Unavailable & { readonly engine: string })>;
 
-async function queryEngine(api: EngineApi, context: CollectContext, signal: AbortSignal) {
-  try {
-    await api.negotiate(signal);
-    const info = await api.get('/info', engineInfo, signal);
-    const listed = await api.get('/containers/json?all=1', containerList, signal);
-    const chosen = runningFirst(listed).slice(0, context.parameters.whole('containers_max'));
-    const limit = timeLimit(context.signal, DETAILS_LIMIT_MS);
-    const known = await mapConcurrently(AT_ONCE, chosen, (each) =>
-      queryContainer(api, each, limit),
-    );
-    const health = new Map(known.map((each) => [each.listed, each.health]));
-    const isLong = chosen.length < listed.length;
-    return {
-      kind: 'data' as const,
-      data: {
-        available: 1,
-        version: info.ServerVersion,
-        images: info.Images,
-        image_list: await queryImages(api, limit),
-        states: statesOf(listed),
-        active: withinBytes(activeContainers(listed, known)),
-        unhealthy: namesOf(
-          listed.filter((each) => (health.get(each) ?? healthOf(each)) === 'unhealthy'),
-        ),
-        left_out: isLong ? [`containers: ${listed.length - chosen.length} of them`] : [],
-        ...detailsOf(known, info.MemTotal, context),
-      },
-    };
-  } catch (error) {
-    if (!(error instanceof EngineAccessError)) throw error;
-    return missingConfiguration(error.message, 'Allow GET /info and /containers in the proxy.');
+async function readMainEngine(
+  context: CollectContext,
+  registry: EngineRegistry,
+  engine: Engine,
+): Promise<MainOutcome> {
+  const { address } = engine.api;
+  const name = engine.socket.includes('podman') ? 'Podman' : 'Docker';
+  if (isAsleep(context.host, engine)) {
+    return watch.isExpected(context, address)
+      ? { kind: 'data', data: { available: 0, problem: 'dockerd is not running', engine: name } }
+      : notEligible('Docker not found: dockerd is neither running nor enabled');
   }
+  const outcome = await queryService<ReadEngine>(context, {
+    watch,
+    isConfigured: !('path' in address),
+    address,
+    permissionFix: `Add the agent user to the docker group (usermod -aG docker ${context.host.user.name}), or use a read-only proxy. ${setParameterFix('docker', 'url', 'http://…')}`,
+    async ask(signal) {
+      try {
+        return {
+          kind: 'data',
+          data: { ...(await registry.read(context, engine, signal)), engine },
+        };
+      } catch (error) {
+        if (!(error instanceof EngineAccessError)) throw error;
+        return missingConfiguration(
+          error.message,
+          'Allow GET /info and /containers in the proxy, and /events to distinguish stops from crashes.',
+        );
+      }
+    },
+  });
+  if (outcome.kind !== 'data') return outcome;
+  const { data } = outcome;
+  return { kind: 'data', data: 'listed' in data ? data : { ...data, engine: name } };
 }
 
-/** A proxy may block this request; the other values are still valid. */
-async function queryImages(api: EngineApi, signal: AbortSignal) {
-  try {
-    const images = await api.get('/images/json', imageList, signal);
-    return images.slice(0, IMAGES_MAX).map(({ Id, RepoTags, Size }) => ({
-      id: Id.replace('sha256:', '').slice(0, 12),
-      tags: RepoTags ?? [],
-      size_bytes: Size,
-    }));
-  } catch (error) {
-    if (error instanceof ServiceError || error instanceof EngineAccessError) return undefined;
-    throw error;
+interface Status {
+  readonly available: number;
+  readonly engine: string;
+  readonly problem?: string;
+  readonly engines: EngineStatus[] | undefined;
+}
+
+function statusOf(main: MainOutcome, others: EngineStatus[] | undefined, isAnyUp: boolean): Status {
+  if (main.kind === 'data') {
+    const own = 'listed' in main.data ? { available: 1, engine: main.data.kind } : main.data;
+    return { ...own, engines: others };
   }
-}
-
-/** A container that times out is omitted without marking the engine as failed. */
-async function queryContainer(
-  api: EngineApi,
-  listed: ListedContainer,
-  signal: AbortSignal,
-): Promise<KnownContainer> {
-  const place = `/containers/${listed.Id}`;
-  const orNothing = (error: unknown) => {
-    if (error instanceof ServiceError) return undefined;
-    throw error;
-  };
-  const inspect = await api.get(`${place}/json`, containerInspect, signal).catch(orNothing);
-  const stats =
-    listed.State === 'running'
-      ? await api
-          .get(`${place}/stats?stream=false&one-shot=true`, containerStats, signal)
-          .catch(orNothing)
-      : undefined;
-  // Podman reports health only here. A stopped container keeps its last result, which is stale.
-  const state = listed.State === 'running' ? inspect?.State : undefined;
-  const health = (state?.Health ?? state?.Healthcheck)?.Status || healthOf(listed);
-  return { listed, health, restarts: inspect?.RestartCount, config: inspect?.HostConfig, stats };
-}
-
-function detailsOf(
-  known: readonly KnownContainer[],
-  memoryTotal: number,
-  { rate, parameters }: CollectContext,
-) {
-  const full = parameters.number('memory_warning');
-  const containers = known.map(
-    (each) => [containerName(each.listed), containerMetrics(each, memoryTotal, rate)] as const,
-  );
-  const restarting = known.filter(
-    ({ listed, restarts }) =>
-      listed.State === 'restarting' ||
-      (restarts !== undefined && (rate(`restarts ${listed.Id}`, restarts) ?? 0) > 0),
-  );
+  const engines = [...(others ?? [])];
+  if (main.kind === 'missing-configuration') {
+    const text = `Docker cannot be read: ${main.reason}. ${main.fix}`;
+    engines.push({ name: 'Docker', state: 'unknown', text, is_expected: false });
+  }
+  if (isAnyUp) return { available: 1, engine: 'none', engines };
   return {
-    containers: Object.fromEntries(containers),
-    restarting: namesOf(restarting.map(({ listed }) => listed)),
-    restarted: namesOf(
-      known
-        .filter(({ listed, restarts = 0 }) => restarts > 0 && /^Up .*second/.test(listed.Status))
-        .map(({ listed }) => listed),
-    ),
-    nearly_full: containers
-      .filter(([, { memory_used_percent }]) => (memory_used_percent ?? 0) >= full)
-      .map(([name]) => name)
-      .slice(0, NAMES_MAX),
+    available: 0,
+    engine: 'none',
+    engines,
+    problem: engines[0]?.text ?? 'no engine is running',
   };
 }
 
-function statesOf(listed: readonly ListedContainer[]) {
-  const states = { running: 0, paused: 0, restarting: 0, created: 0, exited: 0, dead: 0 };
-  for (const { State } of listed) {
-    if (Object.hasOwn(states, State)) states[State as keyof typeof states] += 1;
-  }
-  return states;
+/** The outcome if no engine responded, unless that is a result for the checks. */
+function withoutEngine(
+  main: MainOutcome,
+  found: readonly Engine[],
+  engines: readonly EngineStatus[],
+): NotEligible | MissingConfiguration | undefined {
+  if (main.kind !== 'not-eligible') return main.kind === 'data' ? undefined : main;
+  const unset = found.find(({ lacksSocket }) => lacksSocket);
+  if (unset === undefined) return engines.length === 0 ? main : undefined;
+  return missingConfiguration(
+    `${unset.title} runs containers, but has no API socket`,
+    socketFix(unset),
+  );
 }
 
-function runningFirst(listed: readonly ListedContainer[]): ListedContainer[] {
-  const rank = ({ State }: ListedContainer) => (State === 'running' ? 0 : 1);
-  return listed.toSorted((a, b) => rank(a) - rank(b));
-}
-
-function namesOf(listed: readonly ListedContainer[]): string[] {
-  return listed.map(containerName).toSorted().slice(0, NAMES_MAX);
+/** One engine can be mounted at several paths. */
+function withoutDuplicates(readings: readonly (ReadEngine | undefined)[]): ReadEngine[] {
+  const [main, ...others] = readings;
+  const ids = new Set(main?.listed.map(({ Id }) => Id));
+  const distinct = others.filter((one) => !one?.listed.some(({ Id }) => ids.has(Id)));
+  return [main, ...distinct].filter((one) => one !== undefined);
 }

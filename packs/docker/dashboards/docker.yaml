@@ -1,4 +1,4 @@
-title: Docker
+title: Containers
 if_group: docker
 panels:
   - title: Containers

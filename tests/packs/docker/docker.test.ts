@@ -1,277 +1,162 @@
-import { once } from 'node:events';
+// Only what a real engine cannot produce here. See tests/services/docker.test.ts for the rest.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { containerName } from '@/agent/collectors/containers/engine-api';
 import { flatten } from '@/agent/collectors/flatten';
+import { logsPath } from '@/app/_lib/logs-path';
+import { containerGroups } from '@/common/monitoring/container-groups';
 import docker from '@/packs/docker/collectors/docker';
-import { containerName, healthOf } from '@/packs/docker/container-metrics';
-import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
-import { packParameters, shippedPack } from '../../support/pack-parameters';
-import { recordedAnswer } from '../../support/recorded-answer';
+import { packParameters } from '../../support/pack-parameters';
 import { collectWith, hostWith } from '../../support/recorded-host';
 import { judgeShipped } from '../shipped-check';
 
-/** Recorded responses of Docker Engine 20.10, by path. */
-const RECORD: Readonly<Record<string, unknown>> = JSON.parse(recordedAnswer('docker-20.10.json'));
+const WEB = { Id: 'a'.repeat(64), Names: ['/web'], Image: 'shop', State: 'running', Status: 'Up' };
+const INFO = { ServerVersion: '28.0.1', Images: 1, MemTotal: 8e9 };
 
-const folder = mkdtempSync(join(tmpdir(), 'opsbro-docker-'));
-const socket = join(folder, 'docker.sock');
-const parameters = packParameters('docker', { socket });
-const RUNNING = { '/proc/7/comm': 'dockerd\n', [socket]: '' };
-
-afterAll(() => rmSync(folder, { recursive: true }));
-
-/** A mock engine on a real socket; undefined responses are 404. */
-async function engine(answer: (path: string) => unknown, status = 200) {
-  const asked: string[] = [];
+/** Serves JSON by the end of the path, or a status code. Other paths are 404. */
+async function engine(responses: Record<string, unknown>, address?: number) {
+  const folder = mkdtempSync(join(tmpdir(), 'opsbro-docker-'));
+  const socket = join(folder, 'docker.sock');
+  const all = { '/info': INFO, '/containers/json': [WEB], ...responses };
   const server = createServer((request, response) => {
-    asked.push(`${request.method} ${request.url}`);
-    response.setHeader('api-version', '1.41');
-    const found = answer(request.url?.replace('/v1.41', '') ?? '');
-    response.statusCode = found === undefined ? 404 : status;
-    response.end(JSON.stringify(found ?? { message: 'no such thing' }));
+    const [path] = String(request.url).split('?');
+    const given = Object.entries(all).find(([end]) => path.endsWith(end))?.[1] ?? 404;
+    const found = typeof given === 'function' ? given() : given;
+    response.statusCode = typeof found === 'number' ? found : 200;
+    response.end(JSON.stringify(found));
   });
-  server.listen(socket);
-  await once(server, 'listening');
-  return {
-    asked,
-    async [Symbol.asyncDispose]() {
-      server.close();
-      server.closeAllConnections();
-      await once(server, 'close');
-    },
+  await new Promise((resolve) =>
+    server.listen(address === undefined ? socket : { port: address, host: '127.0.0.1' }, resolve),
+  );
+  onTestFinished(() => {
+    server.close().closeAllConnections();
+    rmSync(folder, { recursive: true });
+  });
+  const url = address === undefined ? '' : `http://127.0.0.1:${server.address().port}/engine/`;
+  return async (runs = 1) => {
+    const host = hostWith({ [socket]: '' });
+    const hosts = Array.from({ length: runs }, (_, at) => host.later(at * 30_000));
+    const outcome = await collectWith(packParameters('docker', { socket, url }), docker, ...hosts);
+    if (outcome.kind !== 'data') return outcome;
+    flatten('docker', docker.shape, outcome.data);
+    return outcome.data;
   };
 }
 
-async function dataOf(...hosts: Parameters<typeof collectWith>[2][]) {
-  const outcome = await collectWith(parameters, docker, ...hosts);
-  if (outcome.kind !== 'data') throw new Error(outcome.reason);
-  flatten('docker', docker.shape, outcome.data);
-  return outcome.data;
-}
-
 describe('docker', () => {
-  test('reports the containers of a real engine', async () => {
-    await using recorded = await engine((path) => RECORD[path]);
-    const first = hostWith(RUNNING);
-    expect(await dataOf(first, first.later(30_000))).toMatchObject({
-      ...{ available: 1, version: '20.10.24+dfsg1', images: 1 },
-      states: { running: 2, restarting: 1, exited: 1, paused: 0 },
-      ...{ unhealthy: ['sick'], restarting: ['looping'], nearly_full: [], left_out: [] },
-      containers: {
-        web: {
-          health: 'healthy',
-          restarts: 0,
-          cpu_percent: 0,
-          memory_used_percent: expect.any(Number),
-        },
-        sick: { health: 'unhealthy', memory_used_percent: undefined },
-        looping: { state: 'restarting', restarts: 8, running: 0 },
-        done: { state: 'exited', health: 'none' },
-      },
-    });
-    expect(recorded.asked.every((line) => line.startsWith('GET '))).toBe(true);
-  });
-
-  test('reads Podman health from the inspect response, using versioned paths', async () => {
-    const inspect = { RestartCount: 0, State: { Health: { Status: 'unhealthy' } } };
-    await using podman = await engine((path) => (path.endsWith('/json') ? inspect : RECORD[path]));
-    const host = hostWith(
-      { '/run/podman/podman.sock': '' },
-      { links: { [socket]: '/run/podman/podman.sock' } },
-    );
-    expect(await dataOf(host)).toMatchObject({ unhealthy: ['sick', 'web'] });
-    expect(podman.asked.filter((line) => !line.includes('/v1.41/'))).toEqual(['GET /_ping']);
-  });
-
-  test('reports CPU usage relative to one CPU, and network rates', async () => {
-    const stats = (seconds: number) => ({
-      cpu_stats: { cpu_usage: { total_usage: seconds * 1e9 } },
-      memory_stats: { usage: 900, limit: 1_000, stats: { inactive_file: 100 } },
-      networks: {
-        eth0: { rx_bytes: seconds * 50, tx_bytes: 0 },
-        eth1: { rx_bytes: 0, tx_bytes: 0 },
-      },
-    });
-    let seconds = 100;
-    await using _ = await engine((path) => {
-      if (!path.includes('/stats')) return RECORD[path];
+  test('reads the usage of cgroup v2, with CPU relative to one core', async () => {
+    let seconds = 0;
+    const stats = () => {
       seconds += 15;
-      return stats(seconds);
+      return {
+        cpu_stats: { cpu_usage: { total_usage: seconds * 1e9 } },
+        memory_stats: { usage: 1_060, limit: 1_000, stats: { inactive_file: 100 } },
+        networks: { eth0: { rx_bytes: seconds * 50, tx_bytes: 0 } },
+      };
+    };
+    const data = await (await engine({ '/stats': stats }))(2);
+    expect(data.nearly_full).toEqual(['web']);
+    expect(data.containers.web).toMatchObject({
+      ...{ cpu_percent: 50, memory_bytes: 960, memory_used_percent: 96 },
+      received_bytes_per_second: 25,
     });
-    const only = packParameters('docker', { socket, containers_max: 1, memory_warning: 80 });
-    const first = hostWith(RUNNING);
-    const outcome = await collectWith(only, docker, first, first.later(30_000));
-    expect(outcome).toMatchObject({
-      data: {
-        containers: {
-          sick: {
-            cpu_percent: 50,
-            memory_bytes: 800,
-            memory_used_percent: 80,
-            received_bytes_per_second: 25,
-          },
-        },
-        ...{ nearly_full: ['sick'], left_out: ['containers: 3 of them'] },
-      },
+    expect(await judgeShipped('docker.memory', { data: { docker: data } })).toMatchObject({
+      state: 'warning',
+      output: expect.stringContaining('web uses 96 % of its memory limit'),
     });
   });
 
-  test('a container restarted since the last run is restarting', async () => {
-    let restarts = 3;
-    await using _ = await engine((path) => {
-      if (!/^\/containers\/735.*\/json/.test(path)) return RECORD[path];
-      restarts += 1;
-      return { RestartCount: restarts };
-    });
-    const first = hostWith(RUNNING);
-    expect(await dataOf(first, first.later(30_000))).toMatchObject({
-      restarting: ['looping', 'web'],
+  test.each([
+    ['dead', 'Dead', {}, 'is dead'],
+    ['exited', 'Exited (9) 1 second ago', 500, 'exited with code 9'],
+    [
+      'exited',
+      'Exited (137)',
+      { ExitCode: 137, OOMKilled: true },
+      'was OOM-killed (exit code 137)',
+    ],
+    ['running', 'Up', { Healthcheck: { Status: 'unhealthy' } }, 'is unhealthy'],
+    [
+      ...['running', 'Up'],
+      { Health: { Status: 'unhealthy', Log: [{ Output: 'x\n'.repeat(9_000) }] } },
+      `is unhealthy: ${'x '.repeat(99)}x…`,
+    ],
+  ])('behind a proxy without events, %s (%s) is critical', async (State, Status, state, text) => {
+    const inspect = typeof state === 'number' ? state : { RestartCount: 0, State: state };
+    const responses = { '/containers/json': [{ ...WEB, State, Status }], '/events': 403 };
+    const collect = await engine({ ...responses, 'a/json': inspect }, 0);
+    expect((await collect()).monitored).toMatchObject([{ name: 'web', state: 'critical', text }]);
+  });
+
+  test('an inspection that fails ends no problem', async () => {
+    const responses = [{ RestartCount: 0, State: { Health: { Status: 'unhealthy' } } }];
+    const collect = await engine({ 'a/json': () => responses.pop() ?? 500 });
+    expect((await collect(2)).monitored).toMatchObject([{ name: 'web', state: 'skipped' }]);
+  });
+
+  test('without events, a restart loop shows in the restart count', async () => {
+    let restarts = 0;
+    const collect = await engine({ 'a/json': () => ({ RestartCount: restarts++ }) });
+    expect(await collect(3)).toMatchObject({
+      restarting: ['web'],
+      monitored: [{ state: 'warning' }],
     });
   });
 
-  test('an engine without per-container details is still available', async () => {
-    await using _ = await engine((path) =>
-      /^\/containers\/\w+\//.test(path) ? undefined : RECORD[path],
-    );
-    expect(await dataOf(hostWith(RUNNING))).toMatchObject({
-      available: 1,
-      containers: { web: { running: 1, restarts: undefined } },
-    });
-  });
-
-  test('another service on the socket is not taken for an engine', async () => {
-    await using _ = await engine(() => 'hello');
-    expect(await dataOf(hostWith(RUNNING))).toEqual({
+  test.each([
+    [{ '/info': 'hello' }, 'the engine returned 200 without data for /info'],
+    [{ '/containers/json': [{ ...WEB, Id: '../x' }] }, 'without data for /containers/json'],
+    [{ '/containers/json': 500 }, 'the engine returned 500 for /containers/json'],
+  ])('the response %j makes the engine unavailable', async (responses, problem) => {
+    expect(await (await engine(responses, 0))()).toMatchObject({
       available: 0,
-      problem: 'the engine returned 200 without data for /info',
+      problem: expect.stringContaining(problem),
     });
   });
 
   test('a restrictive proxy produces advice on what to allow', async () => {
-    await using _ = await engine(() => 'no', 403);
-    expect(await collectWith(parameters, docker, hostWith(RUNNING))).toMatchObject({
+    expect(await (await engine({ '/info': 403 }))()).toMatchObject({
       kind: 'missing-configuration',
       reason: expect.stringContaining('403 for /info'),
       fix: expect.stringContaining('GET /info and /containers'),
     });
   });
 
-  test('the systemd activation socket of a stopped engine is not queried', async () => {
-    await using sleeping = await engine((path) => RECORD[path]);
-    const outcome = await collectWith(parameters, docker, hostWith({ [socket]: '' }));
+  test('a host without an engine is not eligible', async () => {
+    const outcome = await collectWith(packParameters('docker'), docker, hostWith({}));
     expect(outcome).toMatchObject({ kind: 'not-eligible' });
-    expect(sleeping.asked).toEqual([]);
-  });
-
-  test('a configured address replaces the socket', async () => {
-    const server = createServer((request, response) => {
-      response.end(JSON.stringify(RECORD[request.url?.replace('/engine', '') ?? '']));
-    }).listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const address = server.address();
-    const port = typeof address === 'object' ? address?.port : 0;
-    try {
-      const url = `http://127.0.0.1:${port}/engine/`;
-      const outcome = await collectWith(packParameters('docker', { url }), docker, hostWith({}));
-      expect(outcome).toMatchObject({ data: { available: 1, images: 1 } });
-    } finally {
-      server.close();
-      server.closeAllConnections();
-    }
   });
 });
 
-describe('a container', () => {
-  test.each([
-    ['Up 3 hours (unhealthy)', 'unhealthy'],
-    ['Up 3 hours (healthy)', 'healthy'],
-    ['Up 2 seconds (health: starting)', 'starting'],
-    ['Up 3 hours', 'none'],
-    ['Exited (1) 2 days ago', 'none'],
-  ])('listed as %j is %s', (Status, health) => {
-    expect(healthOf({ Status })).toBe(health);
-  });
-
-  test('uses its own name, not a link alias', () => {
-    const Id = '735fe74e706025adf218';
-    expect(containerName({ Id, Names: ['/other/alias', '/web'] })).toBe('web');
-    expect(containerName({ Id, Names: null })).toBe('735fe74e7060');
-  });
+test('a container has its own name, not a link alias or arbitrary text', () => {
+  const Id = '735fe74e706025adf218';
+  expect(containerName({ Id, Names: ['/other/alias', '/web'] })).toBe('web');
+  expect(containerName({ Id, Names: ['/web@root'] })).toBe('735fe74e7060');
+  expect(containerName({ Id, Names: null })).toBe('735fe74e7060');
 });
 
-describe('the checks of docker', () => {
-  const at = (data: object) => ({
-    data: {
-      docker: {
-        ...{ available: 1, states: { running: 4 } },
-        active: [{ name: 'web', kind: 'manual' }],
-        containers: { web: { memory_bytes: 1 } },
-        ...{ restarting: [], restarted: [], ...data },
-      },
-    },
-  });
-
-  test('are OK when all containers are healthy', async () => {
-    for (const id of ['answers', 'containers', 'memory']) {
-      expect(await judgeShipped(`docker.${id}`, at({})), id).toMatchObject({ state: 'ok' });
-    }
-  });
-
-  test.each([
-    [
-      'containers',
-      { active: [{ name: 'sick', health: 'unhealthy' }] },
-      'critical',
-      /^container sick is unhealthy/,
-    ],
-    ['containers', { restarting: ['web'] }, 'warning', /^container web is in a restart loop/],
-    [
-      'memory',
-      { containers: { web: { memory_bytes: 1, memory_used_percent: 96 } } },
-      'warning',
-      /web uses 96 % of its memory limit/,
-    ],
-    ['answers', { available: 0, problem: 'connection refused' }, 'critical', /connection refused$/],
-  ])('%s of %o is %s', async (id, data, state, output) => {
-    expect(await judgeShipped(`docker.${id}`, at(data))).toMatchObject({
-      state,
-      output: expect.stringMatching(output),
-    });
-  });
+test('containers are grouped by project and engine, and sorted by service', () => {
+  const groups = containerGroups([
+    { name: 'lone', engine: 'Docker' },
+    { name: 'a', engine: 'Docker', project: 'shop', service: 'web' },
+    { name: 'b', engine: 'Docker', project: 'shop', service: 'db' },
+    { name: 'a@root', engine: 'Podman', project: 'shop', service: 'web' },
+  ]);
+  expect(groups.map(([title, some]) => `${title}: ${some.map(({ name }) => name)}`)).toEqual([
+    'Project shop (Docker): b,a',
+    'Other containers (Docker): lone',
+    'Project shop (Podman): a@root',
+  ]);
 });
 
-describe('a container that disappears', () => {
-  const always = { RestartPolicy: { Name: 'always' } };
-  const MISSING = ['containers critical: container web is not running'];
-
-  test.each([
-    ['removed', { name: 'web', config: always }, [], MISSING],
-    ['stopped', { name: 'web' }, [{ name: 'web', State: 'exited' }], MISSING],
-    ['paused', { name: 'web' }, [{ name: 'web', State: 'paused' }], MISSING],
-    ['recreated', { name: 'web', config: always }, [{ name: 'web', Id: 'b'.repeat(12) }], []],
-    ['redeployed', { name: 'web-1a2b3c4', config: always }, [{ name: 'web-5d6e7f8' }], []],
-    ['run with --rm', { name: 'web', config: { AutoRemove: true } }, [], []],
-    ['a Swarm task', { name: 'web', Labels: { 'com.docker.swarm.task.id': 'x' } }, [], []],
-    ['a Compose job', { name: 'web', Labels: { 'com.docker.compose.oneoff': 'True' } }, [], []],
-  ])('%s', async (...[, first, later, changes]) => {
-    let containers = [first];
-    const base = { Id: 'a'.repeat(12), Image: 'shop', State: 'running', Status: 'Up 1 hour' };
-    await using _engine = await engine((path) => {
-      if (path.includes('all=1'))
-        return containers.map((one) => ({ ...base, Names: [`/${one.name}`], ...one }));
-      if (/^\/containers\/\w+\/json/.test(path))
-        return { RestartCount: 0, HostConfig: first.config ?? {} };
-      return RECORD[path];
-    });
-    const agent = new RunningChecks(shippedPack('docker'));
-    agent.data = { docker: await dataOf(hostWith(RUNNING)) };
-    await agent.collect(2);
-    agent.restart();
-    containers = later;
-    agent.data = { docker: await dataOf(hostWith(RUNNING)) };
-    expect(await agent.collect(4)).toEqual(changes);
-  });
+test.each([
+  ['docker.containers', 'web@alice', 'container:web@alice'],
+  ['shop.backend', 'container web', 'container:web'],
+  ['docker.containers', 'container web exited with code 1', 'container:web'],
+  ['linux.services', 'cron.service', null],
+])('"View logs" of %s, item %s, opens %s', (check, item, source) => {
+  expect(new URL(logsPath('n', check, item), 'http://a').searchParams.get('source')).toBe(source);
 });

@@ -1,0 +1,208 @@
+import { z } from 'zod';
+import type { HostConfig } from '@/agent/collectors/containers/engine-api';
+import type { ContainerEvent } from './event-feed';
+
+const flag = z.boolean().optional();
+const time = z.number().optional();
+
+const exit = z.object({
+  atMs: z.number(),
+  code: z.number(),
+  ranMs: z.number(),
+  isOom: flag,
+  /** It followed a signal that was sent through the engine. */
+  isSignalled: flag,
+  /** Podman tried to restart it. */
+  isRetried: flag,
+  /** When Podman first cleaned up after it. */
+  cleanupMs: time,
+});
+
+export const containerRecord = z.object({
+  name: z.string(),
+  /** Absent if it was removed before it could be inspected. */
+  config: z
+    .object({ policy: z.string(), retries: z.number(), hasPorts: z.boolean(), isDisposable: flag })
+    .optional(),
+  isDeclared: flag,
+  isShortLived: flag,
+  /** It runs in a terminal, where its user sees it end. */
+  isAttached: flag,
+  /** The state at the last run, and since when it has had it. */
+  state: z.string().optional(),
+  stateMs: time,
+  restarts: z.number().optional(),
+  /** It was seen running, or it replaced a container that was. */
+  hasRun: flag,
+  /** It had failed long before monitoring began. */
+  isOld: flag,
+  isRemoved: flag,
+  /** Since its removal, another container has run under its name. */
+  isSuperseded: flag,
+  /** When an operator stopped it, if it has not started since. */
+  stoppedMs: time,
+  startedMs: time,
+  signalMs: time,
+  isOom: flag,
+  /** The end of its last start, unless that was a requested stop. */
+  exit: exit.optional(),
+  /** The last earlier failures, newest first. */
+  crashes: z.array(exit),
+  /** Consecutive runs with a problem. */
+  problemRuns: z.number(),
+  /** A crash is shown until it has been notified, although the container was removed or started. */
+  isHeld: flag,
+  /** Its last crash needs no further notification. */
+  isSettled: flag,
+});
+
+/** What is known about one container, across runs and restarts of the agent. */
+export type ContainerRecord = z.output<typeof containerRecord>;
+export type Exit = z.output<typeof exit>;
+
+/** Exit codes after SIGINT, SIGKILL and SIGTERM, or after a clean shutdown. */
+export const STOP_CODES: readonly number[] = [0, 130, 137, 143];
+/** SIGHUP, SIGUSR1 and SIGUSR2 request a reload. */
+const RELOAD_SIGNALS = ['1', '10', '12'];
+const SIGNAL_MS = 600_000;
+/** From an exit to the last event of the stop that caused it. */
+const STOP_MS = 10_000;
+const LONG_RUN_MS = 3_600_000;
+const SHORT_RUN_MS = 10_000;
+
+export function newRecord(name: string): ContainerRecord {
+  return { name, crashes: [], problemRuns: 0 };
+}
+
+export function configOf(config: HostConfig): ContainerRecord['config'] {
+  if (!config) return undefined;
+  const { Name = '', MaximumRetryCount = 0 } = config.RestartPolicy ?? {};
+  const isBuildStep = Name === '' && config.LogConfig?.Type === 'none';
+  return {
+    policy: ['always', 'unless-stopped', 'on-failure'].includes(Name) ? Name : '',
+    retries: MaximumRetryCount,
+    hasPorts: Object.keys(config.PortBindings ?? {}).length > 0,
+    isDisposable: config.AutoRemove === true || isBuildStep,
+  };
+}
+
+/** Whether its end concerns nobody, or someone else. */
+export function isTemporary(record: ContainerRecord): boolean {
+  const { config, isDeclared, isShortLived, isAttached, exit } = record;
+  if (isShortLived) return true;
+  if (isDeclared) return false;
+  if (config === undefined) return record.isRemoved === true;
+  const isCommand = isAttached && config.policy === '' && (exit?.ranMs ?? 0) < LONG_RUN_MS;
+  return config.isDisposable === true || isCommand === true;
+}
+
+/** Code 0 is a failure only for a service, as opposed to a job. */
+export function isFailure({ config }: ContainerRecord, { code, ranMs, isOom }: Exit): boolean {
+  if (code !== 0) return true;
+  if (config?.policy === 'on-failure') return false;
+  if (config?.policy) return ranMs < SHORT_RUN_MS;
+  return isOom === true || config?.hasPorts === true || ranMs >= LONG_RUN_MS;
+}
+
+export function wouldRestart({ config, restarts = 0 }: ContainerRecord, code: number): boolean {
+  if (config?.policy !== 'on-failure') return Boolean(config?.policy);
+  return code !== 0 && (config.retries === 0 || restarts < config.retries);
+}
+
+export function applyEvent(
+  record: ContainerRecord,
+  event: ContainerEvent,
+  isPodman: boolean,
+): void {
+  record.config ??= configOf(event.config);
+  record.isDeclared ||= event.isDeclared;
+  record.isShortLived ||= event.isShortLived;
+  HANDLERS.get(event.action)?.(record, event, isPodman);
+}
+
+type Handler = (record: ContainerRecord, event: ContainerEvent, isPodman: boolean) => void;
+
+const HANDLERS = new Map<string, Handler>([
+  ['attach', attached],
+  ['oom', (record) => Object.assign(record, { isOom: true })],
+  ['restart', restarted],
+  ['start', started],
+  ['kill', signalled],
+  ['die', died],
+  ['died', died],
+  ['stop', stopped],
+  ['cleanup', cleanedUp],
+  ['destroy', removed],
+  ['remove', removed],
+]);
+
+export function addCrash(record: ContainerRecord, crash: Exit): void {
+  record.crashes = [crash, ...record.crashes].slice(0, 2);
+}
+
+function started(record: ContainerRecord, { atMs }: ContainerEvent): void {
+  const { exit } = record;
+  if (exit !== undefined && !exit.isSignalled && isFailure(record, exit)) addCrash(record, exit);
+  const cleared = { exit: undefined, signalMs: undefined, stoppedMs: undefined, isOom: false };
+  Object.assign(record, cleared, { startedMs: atMs, isOld: false });
+}
+
+/** A later `docker attach` does not make it a foreground command. */
+function attached(record: ContainerRecord, { atMs }: ContainerEvent): void {
+  record.isAttached ||= atMs - (record.startedMs ?? atMs) < 200;
+}
+
+/** Podman logs this after an exit for its policy, and before the exit for an operator. */
+function restarted(record: ContainerRecord, { atMs }: ContainerEvent, isPodman: boolean): void {
+  if (record.exit !== undefined) record.exit.isRetried = true;
+  else if (isPodman) record.stoppedMs = atMs;
+}
+
+function signalled(record: ContainerRecord, { atMs, signal }: ContainerEvent): void {
+  if (!RELOAD_SIGNALS.includes(signal)) record.signalMs = atMs;
+}
+
+function died(record: ContainerRecord, { atMs, exitCode: code }: ContainerEvent): void {
+  const { startedMs = atMs, signalMs = Number.NEGATIVE_INFINITY } = record;
+  if (record.stoppedMs !== undefined) return;
+  const isSignalled = atMs - signalMs < SIGNAL_MS;
+  // The kernel may have killed only a child, long ago.
+  const isOom = record.isOom === true && code !== 0;
+  record.exit = { atMs, code, ranMs: atMs - startedMs, isOom, isSignalled };
+  if (!isSignalled && isFailure(record, record.exit)) record.isSettled = false;
+}
+
+/** Docker signals before it stops, so an exit without a signal was a crash before this stop. */
+function stopped(record: ContainerRecord, { atMs }: ContainerEvent, isPodman: boolean): void {
+  record.stoppedMs = atMs;
+  const { exit } = record;
+  const isOwn = isPodman && exit !== undefined && !exit.isRetried && atMs - exit.atMs < STOP_MS;
+  if (exit?.isSignalled || isOwn) record.exit = undefined;
+}
+
+/**
+ * Podman 4.3 logs no stop. It shows as a cleanup where the policy calls for a restart, or as a
+ * second cleanup, by the stopping command, right after the exit.
+ */
+function cleanedUp(record: ContainerRecord, event: ContainerEvent): void {
+  const { exit } = record;
+  if (exit === undefined || exit.isRetried) return;
+  const windowMs = STOP_CODES.includes(exit.code) && !exit.isOom ? STOP_MS : 300;
+  const isSecond = event.atMs - (exit.cleanupMs ?? Number.NEGATIVE_INFINITY) < windowMs;
+  exit.cleanupMs ??= event.atMs;
+  // Whether limited restarts were used up is not known at this point.
+  const isDue = !exit.isSignalled && !record.config?.retries && wouldRestart(record, exit.code);
+  if (isSecond || isDue) stopped(record, event, true);
+}
+
+/** `podman rm -f` removes without a cleanup, but so does `--rm` after a crash. */
+function removed(record: ContainerRecord, _event: ContainerEvent, isPodman: boolean): void {
+  const { exit, config } = record;
+  const isForced =
+    isPodman &&
+    exit !== undefined &&
+    exit.cleanupMs === undefined &&
+    (config?.isDisposable === false || STOP_CODES.includes(exit.code));
+  if (exit?.isSignalled || isForced) record.exit = undefined;
+  record.isRemoved = true;
+}

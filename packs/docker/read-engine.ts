@@ -1,0 +1,136 @@
+import {
+  containerInspect,
+  containerList,
+  containerStats,
+  EngineAccessError,
+  type EngineApi,
+  engineInfo,
+  imageList,
+  type ListedContainer,
+} from '@/agent/collectors/containers/engine-api';
+import { type Engine, ownerOf } from '@/agent/collectors/containers/find-engines';
+import type { CollectContext } from '@/agent/collectors/define-collector';
+import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
+import { ServiceError } from '@/agent/collectors/network/service-error';
+import { timeLimit } from '@/agent/collectors/network/time-limit';
+import { healthOf, type KnownContainer } from './container-metrics';
+import { type EngineHistory, type MonitoredContainer, trackContainers } from './container-tracker';
+import type { EventFeed } from './event-feed';
+
+export type Image = { id: string; tags: string[]; size_bytes: number };
+
+/** What one engine reported in one run. */
+export interface EngineReading {
+  readonly kind: 'Docker' | 'Podman';
+  readonly version: string;
+  readonly memoryBytes: number;
+  readonly imageCount: number;
+  readonly images: Image[] | undefined;
+  readonly listed: readonly ListedContainer[];
+  /** The containers within `containers_max`. */
+  readonly known: readonly KnownContainer[];
+  readonly monitored: readonly MonitoredContainer[];
+}
+
+export interface EngineTask {
+  readonly engine: Engine;
+  readonly feed: EventFeed;
+  /** Updated in place. */
+  readonly history: EngineHistory;
+  readonly isFirst: boolean;
+}
+
+const AT_ONCE = 6;
+const DETAILS_LIMIT_MS = 7_000;
+const IMAGES_MAX = 200;
+const TRACKED_MAX = 1_000;
+/** Beyond `containers_max`, the containers that are inspected in one run because they changed. */
+const CHANGED_MAX = 100;
+
+/**
+ * @param signal limits the requests that decide whether the engine responds
+ * @throws {ServiceError | EngineAccessError}
+ */
+export async function readEngine(
+  context: CollectContext,
+  { engine, feed, history, isFirst }: EngineTask,
+  signal: AbortSignal,
+): Promise<EngineReading> {
+  const { api } = engine;
+  await api.negotiate(signal);
+  const isPodman = api.podmanVersion !== undefined;
+  // Podman's /info runs the package manager several times.
+  const isLocalPodman = isPodman && ownerOf(engine.socket) !== undefined;
+  const info = isLocalPodman ? undefined : await api.get('/info', engineInfo, signal);
+  const following = feed.follow(api, history.eventsMs);
+  const listed = await api.get('/containers/json?all=1', containerList, signal);
+  await following;
+  const limit = timeLimit(context.signal, DETAILS_LIMIT_MS);
+  const max = context.parameters.whole('containers_max');
+  const tracked = listed.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, TRACKED_MAX);
+  // Podman does not list health.
+  const changed = tracked
+    .slice(max)
+    .filter((each) => hasChanged(each, history) || (isPodman && each.State === 'running'));
+  const inspected = new Set([...tracked.slice(0, max), ...changed.slice(0, CHANGED_MAX)]);
+  const inspects = await mapConcurrently(AT_ONCE, tracked, async (each) =>
+    inspected.has(each)
+      ? api.get(`/containers/${each.Id}/json`, containerInspect, limit).catch(orNothing)
+      : undefined,
+  );
+  const batch = await feed.take(api, history.eventsMs, context.signal);
+  const containers = tracked.map((each, at) => knownOf(each, inspects[at]));
+  const known = await mapConcurrently(AT_ONCE, containers.slice(0, max), (each) =>
+    withStats(api, each, limit),
+  );
+  const images = await api.get('/images/json', imageList, limit).catch(orNothing);
+  const wallMs = context.host.wallMs();
+  return {
+    kind: isPodman ? 'Podman' : 'Docker',
+    version: info?.ServerVersion ?? api.podmanVersion ?? '',
+    memoryBytes: info?.MemTotal ?? memoryOfHost(context),
+    imageCount: info?.Images ?? images?.length ?? 0,
+    images: images?.slice(0, IMAGES_MAX).map(({ Id, RepoTags, Size }) => ({
+      id: Id.replace('sha256:', '').slice(0, 12),
+      tags: RepoTags ?? [],
+      size_bytes: Size,
+    })),
+    ...{ listed, known },
+    monitored: trackContainers(history, { containers, batch, isFirst, isPodman, wallMs }),
+  };
+}
+
+function rankOf({ State }: ListedContainer): number {
+  return State === 'running' ? 0 : 1;
+}
+
+function hasChanged(listed: ListedContainer, { records }: EngineHistory): boolean {
+  const { state, config, problemRuns = 0, isOld } = records[listed.Id] ?? {};
+  if (state !== listed.State || config === undefined) return true;
+  return (problemRuns > 0 && !isOld) || healthOf(listed) === 'unhealthy';
+}
+
+/** A container that times out, or a request that a proxy blocks, does not fail the engine. */
+function orNothing(error: unknown): undefined {
+  if (error instanceof ServiceError || error instanceof EngineAccessError) return undefined;
+  throw error;
+}
+
+function knownOf(listed: ListedContainer, inspect: KnownContainer['inspect']): KnownContainer {
+  // Podman reports health only here. A stopped container keeps its last result, which is stale.
+  const state = listed.State === 'running' ? inspect?.State : undefined;
+  const health = (state?.Health ?? state?.Healthcheck)?.Status || healthOf(listed);
+  return { listed, health, inspect, stats: undefined };
+}
+
+async function withStats(api: EngineApi, container: KnownContainer, signal: AbortSignal) {
+  const { Id, State } = container.listed;
+  if (State !== 'running') return container;
+  const path = `/containers/${Id}/stats?stream=false&one-shot=true`;
+  return { ...container, stats: await api.get(path, containerStats, signal).catch(orNothing) };
+}
+
+function memoryOfHost({ host }: CollectContext): number {
+  const total = /^MemTotal:\s+(\d+)/.exec(host.tryText('/proc/meminfo') ?? '')?.[1];
+  return Number(total ?? 0) * 1_024;
+}

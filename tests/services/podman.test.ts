@@ -1,0 +1,144 @@
+// Covers: packs/docker, agent/collectors/containers
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { EngineApi } from '@/agent/collectors/containers/engine-api';
+import {
+  canRunPodman,
+  type DockerEngine,
+  IMPORT_BUSYBOX,
+  INSTALL_PODMAN,
+  servePodman,
+  startDockerEngine,
+} from '../support/docker-engine';
+import { ContainerRig } from './support/container-rig';
+
+const RUN = 'podman run -d --network none --stop-timeout 0 --name';
+const SERVE = 'busybox:test sleep 1000';
+const SOCKET = '/run/podman/podman.sock';
+/** The socket of `nobody`. Root serves it, because rootless Podman needs more of the host. */
+const OF_USER = '/run/user/65534/podman/podman.sock';
+/** Podman cleans up shortly after an exit. */
+const exited = (name: string) =>
+  `until [ "$(podman inspect -f '{{.State.Status}}' ${name})" = exited ]; do sleep 0.2; done`;
+
+describe.runIf(canRunPodman())('podman', () => {
+  let engine: DockerEngine;
+
+  beforeAll(async () => {
+    engine = await startDockerEngine();
+    await engine.sh(`${IMPORT_BUSYBOX}\n${INSTALL_PODMAN}\n${RUN} web ${SERVE}`);
+  });
+  afterAll(() => engine[Symbol.asyncDispose]());
+
+  function withoutDocker(): ContainerRig {
+    const rig = new ContainerRig(engine, { socket: '/run/none/docker.sock' });
+    const { exists, tryText } = rig.host;
+    Object.assign(rig.host, {
+      exists: (path) => !path.endsWith('/dockerd') && exists(path),
+      tryText: (path) => tryText(path)?.replace('dockerd', 'other'),
+    });
+    return rig;
+  }
+
+  test('containers without a socket need set-up, also beside Docker', async () => {
+    const [alone, beside] = [withoutDocker(), new ContainerRig(engine)];
+    await alone.run();
+    expect(alone.outcome).toEqual({
+      kind: 'missing-configuration',
+      reason: 'Podman runs containers, but has no API socket',
+      fix: 'Run: systemctl enable --now podman.socket',
+    });
+    await beside.run(3);
+    expect(beside.checks.runner.report('docker.engines').items).toMatchObject([
+      { state: 'unknown', neverWorked: true, output: expect.stringContaining('podman.socket') },
+    ]);
+  });
+
+  test('two engines with the same container name are both monitored, each once', async () => {
+    await engine.sh(`${servePodman(SOCKET)}\ndocker run -d --network none --name web ${SERVE}
+      mkdir -p /run/user/1/podman /run/user/2/podman
+      ln -s /run/docker.sock /run/user/1/podman/podman.sock; ln ${SOCKET} /run/user/2/podman`);
+    const rig = new ContainerRig(engine);
+    await rig.run();
+    await engine.sh('rm -r /run/user');
+    expect(rig.data.containers).toEqual({
+      web: expect.objectContaining({ engine: 'Docker' }),
+      'web@root': expect.objectContaining({ engine: 'Podman', memory_bytes: expect.any(Number) }),
+    });
+    expect(rig.data.engines.map(({ text }) => text)).toEqual([
+      `Podman is up, version ${await engine.sh(`podman version -f '{{.Client.Version}}'`)}`,
+      expect.stringContaining('it is not a socket of the user with ID 2'),
+    ]);
+  });
+
+  test('the link of podman-docker counts once', async () => {
+    const rig = new ContainerRig(engine, { socket: `${engine.root}${SOCKET}` });
+    const { readLink } = rig.host;
+    rig.host.readLink = (path) => (path.startsWith(engine.root) ? SOCKET : readLink(path));
+    await rig.run();
+    expect(Object.keys(rig.data.containers)).toEqual(['web']);
+    expect(rig.data.engines).toBeUndefined();
+    expect(rig.checks.runner.report('docker.answers').output).toMatch(/^the Podman engine is up/);
+  });
+
+  test('failures alert and routine work does not', async () => {
+    const rig = withoutDocker();
+    await rig.run();
+    await engine.sh(`mkdir shop; cd shop; cat >compose.yaml <<'END'
+services: {app: {image: "busybox:test", command: sleep 1000, restart: always}}
+END
+      podman-compose up -d
+      ${RUN} stopped ${SERVE}; ${RUN} forced ${SERVE}; ${RUN} killed ${SERVE}
+      ${RUN} graceful --stop-timeout 9 busybox:test sh -c 'trap "exit 2" TERM; sleep 1000 & wait'
+      ${RUN} sick --health-cmd 'echo no database; false' --health-retries 1 ${SERVE}`);
+    await rig.run();
+    expect(rig.data.containers.shop_app_1).toMatchObject({ project: 'shop', service: 'app' });
+    await engine.sh(`podman stop stopped; podman stop graceful; podman rm -f -t 0 forced
+      podman kill killed; podman healthcheck run sick || :; podman restart -t 0 web
+      (cd shop; podman-compose down -t 0)
+      ${RUN} job --rm busybox:test false; ${RUN} init busybox:test true
+      ${RUN} crashed busybox:test sh -c 'exit 3'
+      ${RUN} exhausted --restart on-failure:1 busybox:test false
+      ${RUN} gone --label com.docker.compose.service=gone busybox:test false
+      ${['killed', 'crashed', 'exhausted', 'gone'].map(exited).join('\n')}; podman rm gone`);
+    expect(await rig.run(4)).toEqual([
+      'containers critical: container crashed exited with code 3',
+      'containers critical: container exhausted exited with code 1 and has used up its 1 restart',
+      'containers critical: container gone exited with code 1 and was removed',
+      'containers critical: container killed exited with code 137 (SIGKILL)',
+      'containers critical: container sick is unhealthy: no database',
+    ]);
+    await engine.sh('podman rm -af -t 0');
+  });
+
+  test('an engine without containers is queried every five minutes, until one starts', async () => {
+    const rig = withoutDocker();
+    using negotiate = vi.spyOn(EngineApi.prototype, 'negotiate');
+    await rig.run(12);
+    expect(negotiate).toHaveBeenCalledTimes(2);
+    await engine.sh(`${RUN} web ${SERVE}`);
+    await rig.run();
+    expect(Object.keys(rig.data.containers)).toEqual(['web']);
+  });
+
+  test.each([
+    ['', []],
+    [
+      '--restart always',
+      ['engines critical: Podman of nobody has stopped, and its containers were expected to run'],
+    ],
+  ])('the end of a session with a container run with %j', async (option, changes) => {
+    const rig = withoutDocker();
+    const { tryText } = rig.host;
+    // Only the user's socket shows this engine.
+    rig.host.tryText = (path) => tryText(path)?.replace('conmon', 'other');
+    await engine.sh(`podman rm -af -t 0; ${RUN} web ${option} ${SERVE}
+      mkdir -p $(dirname ${OF_USER}); mv ${SOCKET} ${OF_USER}; chown nobody ${OF_USER}`);
+    await rig.run(2);
+    const names = Object.keys(rig.data.containers);
+    await engine.sh(`mv ${OF_USER} ${SOCKET}.hidden`);
+    const afterLogout = await rig.run(4);
+    await engine.sh(`mv ${SOCKET}.hidden ${SOCKET}`);
+    expect(names).toEqual(['web@nobody']);
+    expect(afterLogout).toEqual(changes);
+  });
+});
