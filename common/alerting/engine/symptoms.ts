@@ -16,6 +16,7 @@ const UNIT_CHECKS: readonly unknown[] = [
   'linux.enabled-units',
 ];
 const CONTAINERS = 'docker.containers';
+const OOM_KILLS = 'linux.oom-kills';
 const RESOLVER = 'linux.resolver';
 const RESOLVER_UNIT =
   /^(?:systemd-resolved|unbound|dnsmasq|named|bind9|pdns-recursor|kresd|dnscrypt-proxy)[.@]/;
@@ -31,7 +32,7 @@ const WEB_CHECKS: readonly unknown[] = [
 const LEADERS_MAX = 10;
 
 export function mayBeSymptom({ check }: Condition): boolean {
-  const isListed = [UNIT_CHECKS, WEB_CHECKS, [CONTAINERS, RESOLVER]].some((checks) =>
+  const isListed = [UNIT_CHECKS, WEB_CHECKS, [CONTAINERS, OOM_KILLS, RESOLVER]].some((checks) =>
     checks.includes(check),
   );
   return isListed || serviceOfCheck(check ?? '') !== undefined;
@@ -82,6 +83,7 @@ function explains(known: Condition, symptom: Condition): boolean {
   if (known.nodeId !== symptom.nodeId || known.check === symptom.check) return false;
   if (known.severity === 'unknown' || symptom.severity === 'unknown') return false;
   if (symptom.check === CONTAINERS) return known.check === 'docker.answers';
+  if (symptom.check === OOM_KILLS) return isContainerOutOfMemory(known);
   if (explainsThroughRequests(known, symptom)) return true;
   if (symptom.item === undefined || !UNIT_CHECKS.includes(symptom.check)) return false;
   return UNIT_CHECKS.includes(known.check)
@@ -101,6 +103,11 @@ function explainsThroughRequests(known: Condition, symptom: Condition): boolean 
   if (known.check !== 'linux.frozen' || known.severity === 'warning') return false;
   // A status page that is proxied to the backend times out, whereas a stopped server refuses.
   return !isWebServerDown(symptom) || symptom.severity === 'ok' || /timed out/.test(symptom.text);
+}
+
+/** A recovery no longer names the cause. */
+function isContainerOutOfMemory({ check, severity, text }: Condition): boolean {
+  return check === CONTAINERS && (severity === 'ok' || text.includes('OOM-killed'));
 }
 
 function isWebServerDown({ check }: Condition): boolean {

@@ -47,6 +47,11 @@ const FAULTS = [
     down('docker.answers'),
     on('docker.containers', 'critical', 'db'),
   ],
+  [
+    'a container out of memory',
+    { ...on('docker.containers', 'critical', 'db'), text: 'container db was OOM-killed' },
+    on('linux.oom-kills', 'warning'),
+  ],
 ] as const;
 
 test.each(FAULTS)(
