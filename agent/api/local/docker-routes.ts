@@ -6,6 +6,8 @@ import { type Handlers, type Route, routesOf } from './route';
 const facts = z.object({
   problem: z.string().optional(),
   version: z.string().optional(),
+  engine: z.string().default('Docker'),
+  engines: z.array(z.object({ name: z.string(), text: z.string() })).default([]),
   containers: z
     .record(
       z.string(),
@@ -14,6 +16,10 @@ const facts = z.object({
         image: z.string(),
         state: z.string(),
         health: z.string(),
+        engine: z.string().optional(),
+        project: z.string().optional(),
+        service: z.string().optional(),
+        problem: z.string().optional(),
       }),
     )
     .default({}),
@@ -30,6 +36,8 @@ type Container = Facts['containers'][string] & { readonly name: string; readonly
 /** The latest result of the docker collector. */
 export interface DockerStatus {
   readonly version: string;
+  /** One line about each engine. Absent from agents before 0.3.0. */
+  readonly engines?: readonly string[];
   readonly containers: readonly Container[];
   /** Null if the Docker API does not allow listing them. */
   readonly images: Facts['image_list'] | null;
@@ -59,10 +67,15 @@ function readDocker(api: LocalApi): DockerStatus | string {
   if (!api.collectors().some(({ collector }) => collector === 'docker')) {
     return 'the docker pack is not loaded';
   }
-  const { state, reason, data } = api.collector('docker');
+  const { state, reason, fix, data } = api.collector('docker');
+  if (state === 'missing-configuration' && fix) return `${reason}. ${fix.replace(/\.$/, '')}`;
   if (state !== 'ok' || data === null) return reason || `the collector is ${state}`;
-  const { problem, version, containers, image_list, left_out } = facts.parse(data.facts);
+  const { problem, version, engine, engines, containers, image_list, left_out } = facts.parse(
+    data.facts,
+  );
   if (version === undefined) return problem ?? 'the engine did not respond';
+  const main =
+    problem === undefined ? `${engine} ${version}` : `${engine} is not responding: ${problem}`;
   const statsOf = (name: string): Stats =>
     Object.fromEntries(
       data.samples
@@ -71,6 +84,7 @@ function readDocker(api: LocalApi): DockerStatus | string {
     );
   return {
     version,
+    engines: [...(engine === 'none' ? [] : [main]), ...engines.map(({ text }) => text)],
     containers: Object.entries(containers).map(([name, each]) => ({
       name,
       ...each,

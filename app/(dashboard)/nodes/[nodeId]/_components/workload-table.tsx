@@ -41,9 +41,13 @@ export function WorkloadTable({ nodeId, title, metric, workloads }: WorkloadTabl
         <thead>
           <tr>
             <Th>Name</Th>
-            <Th>Status</Th>
-            <Th numeric>CPU</Th>
-            <Th numeric>Memory</Th>
+            <Th className="sm:w-48">Status</Th>
+            <Th numeric className="sm:w-28">
+              CPU
+            </Th>
+            <Th numeric className="sm:w-28">
+              Memory
+            </Th>
           </tr>
         </thead>
         <tbody>
