@@ -301,6 +301,7 @@ export class Agent {
       bus: this.#bus,
       packStore: this.#deps.packStore,
       patch: (task) => this.patching.perform(task),
+      parametersOf: (pack) => this.watches.parametersOf(pack),
       serverKeys: () => readServerFile(config.dataDirectory)?.keys ?? [],
       searchPath: variables.PATH ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
     });

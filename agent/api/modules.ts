@@ -2,6 +2,7 @@ import type { Cluster } from '@/agent/cluster/cluster';
 import { EXEC_DISABLED, EXEC_TOPIC } from '@/agent/cluster/exec/exec-topic';
 import type { KeyValues } from '@/agent/cluster/kv/key-values';
 import type { ZonePeers } from '@/agent/cluster/zone-peers';
+import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import type { AgentConfig } from '@/agent/config/config';
 import type { PackStore } from '@/agent/packs/pack-store';
 import type { AgentEvents } from '@/agent/platform/agent-events';
@@ -30,6 +31,8 @@ export interface ModuleDeps {
   /** Fingerprints of the keys of this node's server. */
   serverKeys(): readonly string[];
   patch?(task: PatchTask): Promise<void>;
+  /** The parameters of a loaded pack. */
+  parametersOf?(pack: string): CollectorParameters | undefined;
 }
 
 interface ModuleDefinition {
@@ -41,9 +44,9 @@ interface ModuleDefinition {
 
 const MODULES = {
   exec: {
-    setting: 'exec.allow, logs.units or logs.files',
+    setting: 'exec.allow, logs.units, logs.files or logs.containers',
     isEnabled: ({ exec, logs, updates, upgrades }) =>
-      [exec.allow, exec.masterKeyFile, logs.units, logs.files, updates.allow, upgrades.keys].some(
+      [exec.allow, exec.masterKeyFile, ...Object.values(logs), updates.allow, upgrades.keys].some(
         ({ length }) => length > 0,
       ),
     start: async (deps) => new (await import('@/agent/cluster/exec/exec-module')).ExecModule(deps),

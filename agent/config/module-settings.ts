@@ -114,6 +114,9 @@ const logs = z.strictObject({
   )
     .default([])
     .describe('Log files that may be read. * is a wildcard in the file name.'),
+  containers: listOf('container names', (item) => /^[\w*][\w@.:*-]*$/.test(item))
+    .default([])
+    .describe('Containers whose logs may be read. * is a wildcard.'),
 });
 
 const plugins = z.strictObject({

@@ -1,6 +1,7 @@
 'use client';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Play } from 'lucide-react';
+import { logsPath } from '@/app/_lib/logs-path';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import type { CheckWhy as Why } from '@/common/monitoring/check-view';
@@ -56,9 +57,7 @@ export function CheckDiagnosis({ nodeId, check, item, mayRun }: CheckWhyProps) {
           <span className="whitespace-pre-line [overflow-wrap:anywhere]">{data.output}</span>
         </p>
         {['warning', 'critical', 'unknown'].includes(data.state) && (
-          <ButtonLink href={`/nodes/${nodeId}/logs?check=${encodeURIComponent(check)}`}>
-            View logs
-          </ButtonLink>
+          <ButtonLink href={logsPath(nodeId, check, item ?? data.output)}>View logs</ButtonLink>
         )}
         {mayRun && service !== undefined && data.state === 'critical' && (
           <ForgetItemButton nodeId={nodeId} item={service} />

@@ -38,7 +38,7 @@ export const commandTask = z.strictObject({
 
 export const logTask = z.strictObject({
   kind: z.literal('log'),
-  /** An absolute file path or a systemd unit. Empty lists the allowed sources, one per line. */
+  /** An absolute file path, a systemd unit or `container:NAME`. Empty lists the allowed sources. */
   source: word,
   lines: z.int().min(1).max(EXEC_LIMITS.logLines),
   /** Case-insensitive text that lines must contain. */

@@ -30,7 +30,7 @@ interface PermissionDefinition {
 export const HOST_PERMISSIONS = {
   logs: {
     label: 'Read logs',
-    hint: 'The journal of every unit, and the system and web server logs in /var/log.',
+    hint: 'The logs of every unit and container, and the system and web server logs in /var/log.',
     file: 'config',
     lists: [
       { key: 'logs.units', option: 'logUnit', help: 'Journal unit to read.', all: ['*'] },
@@ -41,6 +41,12 @@ export const HOST_PERMISSIONS = {
         all: ['*.log', 'syslog', 'messages', 'nginx/*.log', 'apache2/*.log', 'httpd/*_log'].map(
           (name) => `/var/log/${name}`,
         ),
+      },
+      {
+        key: 'logs.containers',
+        option: 'logContainer',
+        help: 'Container whose log to read.',
+        all: ['*'],
       },
     ],
   },

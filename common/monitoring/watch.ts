@@ -5,6 +5,7 @@ import { messageOf } from '@/common/base/errors';
 import { coerceBoolean, coerceNumber } from '@/common/base/typed-values';
 import { compileGroupSet } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { containerOf } from '@/common/fleet/log-source';
 import { deadPattern } from './dead-patterns';
 import { groupSetText } from './group-set-text';
 import { logMatcher } from './log-matcher';
@@ -56,8 +57,9 @@ const logWatch = z
       .max(500)
       .regex(
         /^(?:(?:\/(?!\.\.?\/)[^/*\p{Cc}]+)*\/(?!\.\.?$|.*\*\*)[^/\p{Cc}]+|\w[\w@.:-]*)$/u,
-        'expected a systemd unit or an absolute path, with * only in the file name',
-      ),
+        'expected a systemd unit, container:NAME or an absolute path, with * only in the file name',
+      )
+      .refine((source) => containerOf(source) !== '', 'expected a name after container:'),
     pattern,
     exclude: list(pattern, 20),
     ignore_case: z.preprocess(coerceBoolean, z.boolean()).default(false),
@@ -84,7 +86,10 @@ const runningWatch = z
     processes: names(/^[^/*\p{Cc}]+$/u, 'expected a program name without a directory or wildcard'),
     /** Text within a command line. */
     commands: names(/^\S\P{Cc}*$/u, 'expected part of a command line, such as shop.jar'),
-    containers: names(/^\w[\w.-]*$/, 'expected a container name'),
+    containers: names(
+      /^\w[\w.-]*(?:@[\w.:-]+)?$/,
+      'expected a container name, such as web or web@alice',
+    ),
     /** How long an item may be down, so that a restart does not alert. */
     for: duration(0).default('15s'),
   })

@@ -17,6 +17,7 @@ export const CAPABILITIES = {
   'check-items': 'check items',
   watches: 'log alerts and "must be running" checks',
   'log-globs': 'log alerts with a wildcard or allow_truncation',
+  'container-watches': 'log alerts on containers, and containers of other engines',
   'node-parameters': 'stored secrets, and parameters for groups and nodes',
   'fix-rule': 'fixing a single rule',
   rotas: 'rotas in fallback alerting',

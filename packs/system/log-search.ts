@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { fileCursor, hasFile } from '@/agent/collectors/logs/file-cursor';
+import { containerCursor, followContainer } from '@/agent/collectors/logs/follow-container';
 import { followFile } from '@/agent/collectors/logs/follow-file';
 import { followJournal, journalCursor } from '@/agent/collectors/logs/follow-journal';
+import type { LastOutput } from '@/agent/collectors/logs/last-output';
 import { isGlob } from '@/agent/collectors/logs/log-directory';
 import {
   addLongLine,
@@ -12,6 +14,7 @@ import {
   problemText,
 } from '@/agent/collectors/logs/log-reading';
 import { formatDuration, parseConfiguredDuration } from '@/common/base/duration';
+import { containerOf } from '@/common/fleet/log-source';
 import { deadPattern } from '@/common/monitoring/dead-patterns';
 import type { LogWatch } from '@/common/monitoring/watch';
 import { lineFilter } from './line-filter';
@@ -24,6 +27,7 @@ export const logSearch = z.object({
   readMs: z.number(),
   file: fileCursor.optional(),
   journal: journalCursor.optional(),
+  container: containerCursor.optional(),
   /** Oldest first. */
   matches: z.array(z.object({ atMs: z.number(), count: z.number() })),
   isBehind: z.boolean().optional(),
@@ -47,6 +51,7 @@ interface SearchTask {
   readonly budgetMs: number;
   /** Ends the decompression of rotated files. */
   readonly archiveSignal: AbortSignal;
+  readonly lastOutput: LastOutput;
 }
 
 const BACKLOG_BYTES_MAX = 64 * 2 ** 20;
@@ -118,7 +123,7 @@ export async function searchLog(context: CollectContext, task: SearchTask) {
 
 async function read(
   context: CollectContext,
-  { search, watch, archiveSignal }: SearchTask,
+  { check, search, watch, archiveSignal, lastOutput }: SearchTask,
   sink: { onLine: OnLine; reading: LogReading },
 ): Promise<void> {
   const { host, agent, signal } = context;
@@ -127,7 +132,13 @@ async function read(
   if (!agent.isLogAllowed(source)) throw new Error(forbiddenText(source));
   const { readMs } = search;
   const startMs = host.wallMs();
-  if (isFile) {
+  const container = containerOf(source);
+  if (container !== undefined) {
+    search.container = await followContainer(container, search.container, {
+      ...{ ...sink, host, signal, lastOutput, key: check },
+      parameters: agent.parametersOf('docker'),
+    });
+  } else if (isFile) {
     const allowsTruncation = watch.allow_truncation === true;
     search.file = await followFile(source, search.file, {
       ...sink,
@@ -152,8 +163,10 @@ function placeOf({ source, matches, lastFile }: LogSearch): string {
 }
 
 function forbiddenText(source: string): string {
-  const word = /^[\w@./:*-]+$/.test(source) ? source : 'PATH';
-  const option = `--log-${source.startsWith('/') ? 'file' : 'unit'} ${isGlob(word) ? `'${word}'` : word}`;
+  const container = containerOf(source);
+  const word = container ?? (/^[\w@./:*-]+$/.test(source) ? source : 'PATH');
+  const kind = source.startsWith('/') ? 'file' : 'unit';
+  const option = `--log-${container ? 'container' : kind} ${isGlob(word) ? `'${word}'` : word}`;
   return `Reading ${source} is not allowed. On the host, run: opsbro agent allow logs ${option}`;
 }
 

@@ -145,7 +145,7 @@ test('a failing check links to the logs of its node, which are searched and show
   await button('Read').click();
   await shows('Logs', /Read\s+<b>payment<\/b> timed out/);
   await expectAccessible(page);
-  await page.getByLabel('Unit or file').fill(zone.path('token'));
+  await page.getByLabel('Unit, file or container').fill(zone.path('token'));
   await button('Read').click();
   await shows('Logs', /logs\.files/);
 });

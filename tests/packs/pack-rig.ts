@@ -25,7 +25,7 @@ export class PackRig {
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-rig-'));
   readonly host: Host = { ...createSystemHost(this.clock) };
   readonly watches = new Watches({
-    allowedLogs: { units: ['shop'], files: [`${this.directory}/*.log`] },
+    allowedLogs: { units: ['shop'], files: [`${this.directory}/*.log`], containers: ['shop*'] },
     groups: () => new Set(['web']),
     names: () => ['web-1'],
     serverUrl: () => null,

@@ -21,7 +21,9 @@ export default defineCommand({
   arguments: {
     source: logTask.shape.source
       .default('')
-      .describe('Systemd unit or absolute file path. Default: list the allowed sources.'),
+      .describe(
+        'Systemd unit, absolute file path or container:NAME. Default: list the allowed sources.',
+      ),
   },
   async run({ options: { groups, masterKey, lines, search, json }, arguments: given, agent, out }) {
     const client = await agent();

@@ -92,7 +92,7 @@ export class ExecModule implements AgentModule {
 
   status(): ReturnType<AgentModule['status']> {
     const { exec, logs } = this.#deps.config;
-    const detail = `allowed commands: ${exec.allow.length}, log sources: ${logs.units.length + logs.files.length}`;
+    const detail = `allowed commands: ${exec.allow.length}, log sources: ${Object.values(logs).flat().length}`;
     return { state: 'running', detail, counters: this.#executor.counters };
   }
 

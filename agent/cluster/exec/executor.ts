@@ -17,15 +17,15 @@ import {
   type SignedExecRequest,
 } from '@/common/fleet/exec';
 import { isCommandAllowed } from '@/common/fleet/exec-allowlist';
+import { containerOf } from '@/common/fleet/log-source';
 import type { PatchTask } from '@/common/fleet/patch';
 import { fingerprintOf, isSignedBy } from '@/common/node/ed25519';
 import { CommandRunner } from './command-runner';
 import { ExecJob, type JobOutcome } from './exec-job';
-import { isLogAllowed, readLog } from './read-log';
+import { isLogAllowed, type LogContext, readLog } from './read-log';
 import { ReplayStore } from './replay-store';
-import type { ProcessContext } from './run-process';
 
-export interface ExecutorDeps extends ProcessContext {
+export interface ExecutorDeps extends LogContext {
   readonly log: Log;
   readonly config: Pick<AgentConfig, 'dataDirectory' | 'exec' | 'logs'>;
   readonly nodeId: string;
@@ -175,7 +175,8 @@ export class Executor {
       return `The command is not in this node's exec.allow. Add it on the host with "opsbro agent allow".`;
     }
     if (task.kind === 'log' && !isLogAllowed(task.source, logs)) {
-      return `The source is not in this node's logs.units or logs.files. Add it on the host with "opsbro agent allow".`;
+      const lists = containerOf(task.source) ? 'logs.containers' : 'logs.units or logs.files';
+      return `The source is not in this node's ${lists}. Add it on the host with "opsbro agent allow".`;
     }
     const running = [...this.#jobs.values()].filter(({ isRunning }) => isRunning).length;
     return running < RUNNING_MAX ? undefined : `${RUNNING_MAX} requests are already running.`;

@@ -1,16 +1,23 @@
 import { constants, readdirSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { posix } from 'node:path';
+import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import { encodingOf, LineSplitter } from '@/agent/collectors/logs/line-splitter';
 import type { LogLine } from '@/agent/collectors/logs/log-reading';
 import type { ModuleConfig } from '@/agent/config/module-settings';
 import { EXEC_LIMITS, type LogTask } from '@/common/fleet/exec';
 import { matchesPattern } from '@/common/fleet/exec-allowlist';
+import { containerOf } from '@/common/fleet/log-source';
 import { hasErrno } from '@/common/node/atomic-file';
 import type { ExecJob, JobOutcome } from './exec-job';
 import { type ProcessContext, runProcess } from './run-process';
 
 type AllowedLogs = ModuleConfig['logs'];
+
+export interface LogContext extends ProcessContext {
+  /** The parameters of a loaded pack. */
+  parametersOf?(pack: string): CollectorParameters | undefined;
+}
 
 /** How far back a search reads. */
 const SEARCH_BYTES = 32 * 2 ** 20;
@@ -21,8 +28,14 @@ const UNIT = /^\w[\w@.:-]*$/;
 const JOURNAL_MARKER = /^-- .* --$/;
 const OK: JobOutcome = { state: 'ok', exitCode: 0, reason: '' };
 
-export function isLogAllowed(source: string, { units, files }: AllowedLogs): boolean {
+export function isLogAllowed(
+  source: string,
+  { units, files, containers = [] }: AllowedLogs,
+): boolean {
   if (source === '') return true;
+  const container = containerOf(source);
+  if (container !== undefined)
+    return UNIT.test(container) && containers.some((each) => matchesPattern(container, each));
   if (source.startsWith('/')) return files.some((pattern) => matchesPattern(source, pattern));
   // The listing offers wildcard entries, which journalctl expands itself.
   if (units.includes(source)) return true;
@@ -34,16 +47,21 @@ export function isLogAllowed(source: string, { units, files }: AllowedLogs): boo
 export async function readLog(
   task: LogTask,
   job: ExecJob,
-  context: ProcessContext & { readonly allowed: AllowedLogs },
+  context: LogContext & { readonly allowed: AllowedLogs },
 ): Promise<JobOutcome> {
-  const isJournal = task.source !== '' && !task.source.startsWith('/');
+  const container = containerOf(task.source);
+  const isJournal = task.source !== '' && !task.source.startsWith('/') && container === undefined;
+  const count = task.search === '' ? task.lines : SEARCH_ENTRIES;
   const lines = task.source === '' ? Number.POSITIVE_INFINITY : task.lines;
   const tail = new Tail({ ...task, lines }, isJournal ? JOURNAL_MARKER : undefined);
   let outcome = OK;
-  if (task.source === '') tail.push(listSources(context.allowed).join('\n'));
-  else if (!isJournal) await readFile(task, tail, job);
+  if (task.source === '') tail.push((await listSources(context, job)).join('\n'));
+  else if (container !== undefined) {
+    const { containerLines } = await import('./container-logs');
+    for await (const line of containerLines(container, count, context, job.signal))
+      tail.push(`${line}\n`);
+  } else if (!isJournal) await readFile(task, tail, job);
   else {
-    const count = task.search === '' ? task.lines : SEARCH_ENTRIES;
     // --quiet would also hide that the journal is missing or unreadable.
     const words = ['journalctl', '--no-pager', '--all', '--output=short-iso'];
     const write: ExecJob['write'] = (stream, text) =>
@@ -90,7 +108,15 @@ async function readFile({ source, search }: LogTask, tail: Tail, job: ExecJob): 
   }
 }
 
-function listSources({ units, files }: AllowedLogs): string[] {
+async function listSources(
+  context: LogContext & { readonly allowed: AllowedLogs },
+  { signal }: ExecJob,
+): Promise<string[]> {
+  const { units, files, containers = [] } = context.allowed;
+  const ofContainers =
+    containers.length === 0
+      ? []
+      : await (await import('./container-logs')).containerSources(context, signal);
   const expand = (pattern: string) => {
     const directory = posix.dirname(pattern);
     try {
@@ -100,7 +126,11 @@ function listSources({ units, files }: AllowedLogs): string[] {
       return hasErrno(error, 'ENOENT') ? [] : [pattern];
     }
   };
-  return [...units, ...files.flatMap((file) => (file.includes('*') ? expand(file) : file))];
+  return [
+    ...units,
+    ...files.flatMap((file) => (file.includes('*') ? expand(file) : file)),
+    ...ofContainers.filter((source) => isLogAllowed(source, context.allowed)),
+  ];
 }
 
 /** Keeps the last matching lines of a stream. */

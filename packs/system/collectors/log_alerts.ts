@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { defineOpenCollector, notEligible } from '@/agent/collectors/define-collector';
+import { LastOutput } from '@/agent/collectors/logs/last-output';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { counter, each, fact, gauge, group } from '@/agent/collectors/shape';
 import { watchKey } from '@/common/monitoring/watch-check';
@@ -14,7 +15,7 @@ const ARCHIVES_MS = 15_000;
 /** An alert that stops applying, as while groups are detected after a start, keeps its position. */
 const SUSPENSION_MS = 3_600_000;
 
-/** Sources: the files and journal units of log alerts. The data never contains a log line. */
+/** Sources: the files, journal units and containers of log alerts. The data never contains a log line. */
 export default defineOpenCollector({
   name: 'log_alerts',
   summary: 'Matching lines for each log alert.',
@@ -23,7 +24,7 @@ export default defineOpenCollector({
   shape: each(
     'check',
     group({
-      source: fact('File or journal unit.'),
+      source: fact('File, journal unit or container.'),
       place: fact('For a glob: the end of the output, which names the file of the last match.'),
       pattern: fact('Search pattern.'),
       window: fact('Period in which matches are counted.'),
@@ -50,12 +51,14 @@ export default defineOpenCollector({
       }),
     );
     const archiveSignal = timeLimit(context.signal, ARCHIVES_MS);
+    const lastOutput = await context.keep('containers', async () => new LastOutput());
+    lastOutput.keepOnly(alerts.map(({ check }) => check));
     const data = [];
     const behindCount = Object.values(saved).filter(({ isBehind }) => isBehind).length;
     for (const { check, watch } of alerts) {
       const search = resumeSearch(saved[check], watch, host.wallMs());
       const budgetMs = BUDGET_MS / (search.isBehind ? behindCount : alerts.length);
-      const task = { check, watch, search, budgetMs, archiveSignal };
+      const task = { check, watch, search, budgetMs, archiveSignal, lastOutput };
       data.push([watchKey(check), await searchLog(context, task)] as const);
       next[check] = { ...search, suspendedMs: undefined };
     }
@@ -68,5 +71,5 @@ export default defineOpenCollector({
 });
 
 function hasCursor(search: LogSearch | undefined): boolean {
-  return (search?.file ?? search?.journal) !== undefined;
+  return (search?.file ?? search?.journal ?? search?.container) !== undefined;
 }

@@ -1,5 +1,6 @@
 import { parseYamlValue } from '@/common/base/parse-yaml';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { containerOf } from '@/common/fleet/log-source';
 import {
   type CheckOverride,
   matchingOverrides,
@@ -201,10 +202,14 @@ function watchSettings({ path, text }: { path: string; text: string }): Setting[
   const watch = watchIn(text);
   if (watch === null) return [];
   const isNewer = watch.log?.source.includes('*') || watch.log?.allow_truncation !== undefined;
+  const usesContainers =
+    containerOf(watch.log?.source ?? '') !== undefined ||
+    watch.running?.containers.some((name) => name.includes('@')) === true;
   // Agents of 0.1.0 skip the file. Those of 0.2.0 reject it, whether or not it applies to them.
   const isUnsupportedOn = ({ id, name, memberOf, capabilities }: OutdatedNode): boolean =>
     lacks(capabilities, 'watches')
       ? watchAppliesTo(watch, [id, name], new Set(memberOf))
-      : isNewer && lacks(capabilities, 'log-globs');
+      : (isNewer && lacks(capabilities, 'log-globs')) ||
+        (usesContainers && lacks(capabilities, 'container-watches'));
   return [{ text: path.replace(WATCH_FILE, 'check $1.$2'), isUnsupportedOn }];
 }

@@ -5,6 +5,7 @@ import type { ReactElement } from 'react';
 import { ForgetItemButton } from '@/app/_components/forget-item-button';
 import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
 import { ButtonLink } from '@/app/_components/ui/button';
+import { logsPath } from '@/app/_lib/logs-path';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentMember } from '@/common/alerting/incident';
@@ -59,10 +60,7 @@ function CheckActions({ member }: { readonly member: CheckMember }): ReactElemen
   return (
     <div className="flex flex-wrap gap-2">
       {row.deviceState === undefined && (
-        <ButtonLink
-          href={`/nodes/${nodeId}/logs?check=${encodeURIComponent(check)}`}
-          prefetch={false}
-        >
+        <ButtonLink href={logsPath(nodeId, check, item)} prefetch={false}>
           View logs
         </ButtonLink>
       )}

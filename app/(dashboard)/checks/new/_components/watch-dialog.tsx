@@ -132,7 +132,7 @@ export function WatchDialog({ kind, saved, onSaved, onClose }: WatchDialogProps)
             <TextField
               label="File or systemd unit"
               placeholder="/var/log/shop.log"
-              hint="A file name may contain *. The host must allow reading it: opsbro agent allow logs."
+              hint="A file name may contain *. For a container, enter container:NAME. The host must allow reading it: opsbro agent allow logs."
               {...field('source')}
             />
             <CheckField

@@ -5,6 +5,7 @@ import { type ReactElement, useState } from 'react';
 import { ForgetItemButton } from '@/app/_components/forget-item-button';
 import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
 import { Button, ButtonLink, IconButton } from '@/app/_components/ui/button';
+import { logsPath } from '@/app/_lib/logs-path';
 import { useMayEdit } from '@/app/_lib/role';
 import type { SilenceStart } from '@/app/(dashboard)/alerts/_components/silence-form';
 import { patchPath } from '@/app/(dashboard)/updates/_components/patch-path';
@@ -108,5 +109,5 @@ function stepOf({ node, row }: ProblemActionsProps): { label: string; href: stri
   const label = PATCH_LABELS[check];
   if (label !== undefined && state === 'warning')
     return { label, href: patchPath(node.id, node.name) };
-  return { label: 'View logs', href: `/nodes/${node.id}/logs?check=${encodeURIComponent(check)}` };
+  return { label: 'View logs', href: logsPath(node.id, check, row.item) };
 }

@@ -77,7 +77,7 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
           className="grid items-end gap-3 sm:grid-cols-[1fr_1fr_auto]"
         >
           <TextField
-            label="Unit or file"
+            label="Unit, file or container"
             name="source"
             list={listId}
             defaultValue={source}

@@ -1,0 +1,181 @@
+import { containerInspect, type EngineApi, NotFoundError } from '../containers/engine-api';
+import { locateContainer } from '../containers/find-engines';
+import type { CollectorParameters } from '../define-collector';
+import type { Host } from '../host';
+import { LINE_BYTES_MAX } from './log-reading';
+
+/** The log of one container, whatever its logging driver. */
+export interface ContainerLog {
+  readonly api: EngineApi;
+  readonly id: string;
+  readonly name: string;
+  readonly driver: string;
+  /** Its output is one stream without frames. */
+  readonly isTty: boolean;
+  readonly isRunning: boolean;
+  /** Podman 4 attaches the parts of a line to the wrong lines when it is asked for a tail. */
+  readonly garblesTail: boolean;
+}
+
+/** A line, or a part of a long or unfinished one. */
+export interface LogEntry {
+  /** 0 for standard output, 1 for standard error. */
+  readonly stream: 0 | 1;
+  /** RFC 3339. Podman omits fractions of a second. */
+  readonly stamp: string;
+  readonly bytes: Buffer;
+}
+
+export interface EngineAccess {
+  readonly host: Host;
+  /** Those of the docker pack. */
+  readonly parameters: CollectorParameters | undefined;
+  readonly signal: AbortSignal;
+}
+
+const STAMP = /^(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)) /;
+const HEADER_BYTES = 8;
+/** The frame type with which Docker reports a failure in the middle of a log. */
+const SYSTEM_ERROR = 3;
+const DOCKER_PART_BYTES = 16_384;
+const LINE_FEED = 10;
+
+/**
+ * @param container such as `web` or `web@alice`
+ * @param id of an earlier container in the same engine, to find that instead
+ * @returns `undefined` if it does not exist
+ */
+export async function findContainerLog(
+  container: string,
+  { host, parameters, signal }: EngineAccess,
+  id?: string,
+): Promise<ContainerLog | undefined> {
+  const { engine, name } = locateContainer(host, parameters, container);
+  const { api } = engine;
+  await api.negotiate(signal);
+  const found = await api
+    .get(`/containers/${encodeURIComponent(id ?? name)}/json`, containerInspect, signal)
+    .catch((error) => {
+      if (!(error instanceof NotFoundError)) throw error;
+    });
+  // The engine also accepts the beginning of an ID, which would bypass the allowlist.
+  if (found?.Id === undefined || (id === undefined && found.Name?.replace(/^\//, '') !== name))
+    return undefined;
+  return {
+    ...{ api, id: found.Id, name: container },
+    driver: found.HostConfig?.LogConfig?.Type ?? '',
+    isTty: found.Config?.Tty === true,
+    isRunning: found.State?.Running === true,
+    garblesTail: Number.parseInt(api.podmanVersion ?? '', 10) < 5,
+  };
+}
+
+/** The query for at least the last `count` lines. */
+export async function tailQuery(
+  log: ContainerLog,
+  count: number,
+  signal: AbortSignal,
+): Promise<string> {
+  const query = `tail=${count}`;
+  if (!log.garblesTail) return query;
+  for await (const { stamp } of logEntries(log, query, signal)) return sinceQuery(stamp);
+  return sinceQuery(undefined);
+}
+
+/** The query for all entries from this time on. Streams are logged slightly out of order. */
+export function sinceQuery(stamp: string | undefined): string {
+  const seconds = Math.floor(Date.parse(stamp ?? '') / 1_000) - 5;
+  return seconds > 0 ? `since=${seconds}` : 'tail=all';
+}
+
+/**
+ * @param query such as `tail=100`
+ * @throws {Error} if the log cannot be read
+ */
+export async function* logEntries(
+  log: ContainerLog,
+  query: string,
+  signal: AbortSignal,
+): AsyncGenerator<LogEntry> {
+  const path = `/containers/${log.id}/logs?stdout=1&stderr=1&timestamps=1&${query}`;
+  try {
+    const body = await log.api.open(path, signal);
+    if (log.isTty) yield* ttyEntries(body, log.isRunning);
+    else yield* framedEntries(body, log.api.podmanVersion === undefined);
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message.replace(log.id, log.name) : cause;
+    const fix = /support|not logging|cannot read/.test(String(reason))
+      ? ` Change its logging driver from ${log.driver} to json-file, local or journald.`
+      : '';
+    throw new Error(`Cannot read the log of container ${log.name}: ${reason}.${fix}`, { cause });
+  }
+}
+
+async function* framedEntries(
+  body: AsyncIterable<Buffer>,
+  isDocker: boolean,
+): AsyncGenerator<LogEntry> {
+  let rest: Buffer = Buffer.alloc(0);
+  for await (const chunk of body) {
+    rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
+    for (let end = frameEnd(rest); end <= rest.length; end = frameEnd(rest)) {
+      const entry = entryOf(rest[0] === 2 ? 1 : 0, rest.subarray(HEADER_BYTES, end));
+      yield isDocker ? terminated(entry) : entry;
+      rest = rest.subarray(end);
+    }
+  }
+  if (rest.length > 0) throw new Error('the response was cut off');
+}
+
+/** Docker's `local` driver omits the line break after the last part of a long line. */
+function terminated(entry: LogEntry): LogEntry {
+  const { bytes } = entry;
+  if (bytes.at(-1) === LINE_FEED || bytes.length >= DOCKER_PART_BYTES) return entry;
+  return { ...entry, bytes: Buffer.concat([bytes, Buffer.of(LINE_FEED)]) };
+}
+
+function frameEnd(bytes: Buffer): number {
+  if (bytes.length < HEADER_BYTES) return Number.POSITIVE_INFINITY;
+  const [type = 0] = bytes;
+  const size = bytes.readUInt32BE(4);
+  // Its message may quote the log.
+  if (type === SYSTEM_ERROR)
+    throw new Error('the engine found it damaged. See its own logs command');
+  if (type > SYSTEM_ERROR || size > 2 * LINE_BYTES_MAX) throw new Error('the response is invalid');
+  return HEADER_BYTES + size;
+}
+
+async function* ttyEntries(
+  body: AsyncIterable<Buffer>,
+  isRunning: boolean,
+): AsyncGenerator<LogEntry> {
+  let rest: Buffer = Buffer.alloc(0);
+  for await (const chunk of body) {
+    rest = Buffer.concat([rest, chunk]);
+    for (let end = ttyEnd(rest); end > 0; end = ttyEnd(rest)) {
+      yield ttyEntry(rest.subarray(0, end));
+      rest = rest.subarray(end);
+    }
+  }
+  if (rest.length > 0 && !isRunning) yield ttyEntry(rest);
+}
+
+function ttyEnd(bytes: Buffer): number {
+  const end = bytes.indexOf(LINE_FEED) + 1;
+  return end === 0 && bytes.length > LINE_BYTES_MAX ? LINE_BYTES_MAX : end;
+}
+
+/** The engine repeats the time before each part of a long line. */
+function ttyEntry(line: Buffer): LogEntry {
+  const entry = entryOf(0, line);
+  const repeated = `${entry.stamp} `;
+  if (entry.stamp === '' || entry.bytes.length < 4_096 || !entry.bytes.includes(repeated))
+    return entry;
+  const text = entry.bytes.toString('latin1').replaceAll(repeated, '');
+  return { ...entry, bytes: Buffer.from(text, 'latin1') };
+}
+
+function entryOf(stream: 0 | 1, payload: Buffer): LogEntry {
+  const [prefix = '', stamp = ''] = STAMP.exec(payload.toString('latin1', 0, 40)) ?? [];
+  return { stream, stamp, bytes: payload.subarray(prefix.length) };
+}

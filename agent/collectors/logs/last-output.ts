@@ -1,0 +1,76 @@
+import { type ContainerLog, type LogEntry, logEntries, tailQuery } from './container-log';
+
+interface Follower {
+  readonly id: string;
+  readonly stream: AbortController;
+  readonly entries: LogEntry[];
+  sizeBytes: number;
+  /** It has every entry since the container's first. */
+  isWhole: boolean;
+  hasEnded: boolean;
+  hasFailed: boolean;
+}
+
+const BYTES_MAX = 1_048_576;
+const ENTRY_BYTES = 100;
+const TAIL = 100;
+
+/** Follows containers, because removing one deletes the lines that it wrote since the last run. */
+export class LastOutput {
+  readonly #followers = new Map<string, Follower>();
+
+  /** @param key a log alert */
+  follow(key: string, log: ContainerLog): void {
+    const known = this.#followers.get(key);
+    if (known?.id === log.id && !(known.hasEnded && (log.isRunning || known.hasFailed))) return;
+    known?.stream.abort();
+    const follower: Follower = {
+      ...{ id: log.id, stream: new AbortController(), entries: [], sizeBytes: 0 },
+      ...{ isWhole: true, hasEnded: false, hasFailed: false },
+    };
+    this.#followers.set(key, follower);
+    void read(follower, log);
+  }
+
+  /** @returns `undefined` unless the container was followed to its end */
+  of(key: string, id: string): Pick<Follower, 'entries' | 'isWhole'> | undefined {
+    const follower = this.#followers.get(key);
+    return follower?.id === id && !follower.hasFailed ? follower : undefined;
+  }
+
+  keepOnly(keys: readonly string[]): void {
+    for (const [key, { stream }] of this.#followers) {
+      if (keys.includes(key)) continue;
+      stream.abort();
+      this.#followers.delete(key);
+    }
+  }
+
+  close(): void {
+    this.keepOnly([]);
+  }
+}
+
+async function read(follower: Follower, log: ContainerLog): Promise<void> {
+  const { entries, stream } = follower;
+  // A followed log ends only when the container does, so its last line is complete.
+  const ending = { ...log, isRunning: false };
+  try {
+    const query = await tailQuery(log, TAIL, stream.signal);
+    for await (const entry of logEntries(ending, `follow=1&${query}`, stream.signal)) {
+      // Copied, because a part would keep its whole chunk in memory.
+      entries.push({ ...entry, bytes: Buffer.from(entry.bytes) });
+      follower.sizeBytes += entry.bytes.length + ENTRY_BYTES;
+      if (follower.sizeBytes > BYTES_MAX) dropOlderHalf(follower);
+    }
+  } catch {
+    follower.hasFailed = true;
+  }
+  follower.hasEnded = true;
+}
+
+function dropOlderHalf(follower: Follower): void {
+  for (const { bytes } of follower.entries.splice(0, Math.ceil(follower.entries.length / 2)))
+    follower.sizeBytes -= bytes.length + ENTRY_BYTES;
+  follower.isWhole = false;
+}

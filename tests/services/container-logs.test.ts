@@ -1,0 +1,151 @@
+// Covers: agent/collectors/logs, agent/cluster/exec, packs/system
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { ExecJob } from '@/agent/cluster/exec/exec-job';
+import { isLogAllowed, readLog } from '@/agent/cluster/exec/read-log';
+import { systemClock } from '@/common/node/system-clock';
+import logAlerts from '@/packs/system/collectors/log_alerts';
+import { PackRig } from '../packs/pack-rig';
+import {
+  canRunPodman,
+  type DockerEngine,
+  IMPORT_BUSYBOX,
+  INSTALL_PODMAN,
+  servePodman,
+  startDockerEngine,
+} from '../support/docker-engine';
+import { packParameters } from '../support/pack-parameters';
+
+/** Runs /in/script whenever /in/start is written. */
+const SHELL = `busybox:test sh -c 'while :; do read _ </in/start; . /in/script; echo >/in/done; done'`;
+const LONG_LINE = `head -c 40000 /dev/zero | tr '\\0' x; echo ' ERROR end'; seq -s, 99`;
+
+describe.runIf(canRunPodman())('container logs', () => {
+  let engine: DockerEngine;
+
+  beforeAll(async () => {
+    engine = await startDockerEngine();
+    await engine.sh(`${IMPORT_BUSYBOX}\n${INSTALL_PODMAN}\n${servePodman('$PWD/podman.sock')}
+      mkdir in; mkfifo in/start in/done`);
+  });
+  afterAll(() => engine[Symbol.asyncDispose]());
+
+  const socketOf = (program: string) => `${engine.directory}/${program}.sock`;
+  const remove = (program: string) =>
+    engine.sh(`${program} rm -f ${program === 'podman' ? '-i -t 0' : ''} shop`);
+  const create = (program: string, options = '') =>
+    engine.sh(`${program} run -d --network none --name shop -v $PWD/in:/in ${options} ${SHELL}`);
+  /** Waits until the engine has logged the output. */
+  const write = (program: string, script: string) => {
+    const mark = `written-${++writes}`;
+    return engine.sh(`cat >in/script <<'END'\n${script}\necho ${mark}\nEND
+      echo >in/start; cat in/done
+      until ${program} logs --tail 9 shop 2>&1 | grep -q ${mark}; do sleep 0.1; done`);
+  };
+  let writes = 0;
+
+  async function watching(program: string, options = '') {
+    onTestFinished(async () => void (await remove(program)));
+    await create(program, options);
+    const rig = new PackRig('system', logAlerts);
+    onTestFinished(() => rig.restart());
+    rig.parameters = { 'docker.socket': socketOf(program), 'docker.find_engines': false };
+    rig.watch = { log: { source: 'container:shop', pattern: 'ERROR( end)?$', window: '1h' } };
+    return rig;
+  }
+
+  const countOf = async (rig: PackRig) => {
+    const verdict = await rig.check('watch');
+    return Number(/: (\d+) lines? matched/.exec(verdict)?.[1] ?? Number.NaN) || verdict;
+  };
+  const gapsOf = (rig: PackRig) =>
+    rig.runner.tree('log_alerts').samples.find(({ series }) => series.path.endsWith('.gaps')).value;
+
+  async function shown(program: string, source: string, search = '') {
+    const job = new ExecJob('local');
+    const parameters = packParameters('docker', { socket: socketOf(program), find_engines: false });
+    const allowed = { units: [], files: [], containers: ['shop'] };
+    const context = { clock: systemClock, searchPath: '', allowed, parametersOf: () => parameters };
+    job.finish(await readLog({ kind: 'log', source, lines: 1_000, search }, job, context));
+    return job.status({ stdout: 0, stderr: 0 }).stdout;
+  }
+
+  test.each([
+    ['docker', '--log-driver json-file'],
+    ['docker', '--log-driver local'],
+    ['docker', '--tty'],
+    ['podman', ''],
+    ['podman', '--tty'],
+  ])('%s %s: each new line is counted once', async (program, options) => {
+    const rig = await watching(program, options);
+    await write(program, 'echo old ERROR; echo old ERROR');
+    expect(await countOf(rig)).toMatch(/^ok: container:shop: 0 lines/);
+    await write(program, 'echo old ERROR; echo old ERROR; echo é ERROR >&2');
+    expect(await countOf(rig)).toBe(3);
+    expect(await countOf(rig)).toBe(3);
+    rig.restart();
+    await write(program, `${LONG_LINE}; yes same ERROR | head -200; printf 'in two ERR'; echo OR`);
+    expect(await countOf(rig)).toBe(205);
+
+    const lines = (text: string) =>
+      text
+        .trim()
+        .split(/\r?\n/)
+        .filter((line) => line.length < 99);
+    const withoutTimes = (await shown(program, 'container:shop')).replace(/^\S+ /gm, '');
+    const reference = await engine.sh(`${program} logs shop 2>&1 | cat`);
+    expect(lines(withoutTimes).sort()).toEqual(lines(reference).sort());
+    expect(await shown(program, '')).toBe('container:shop\n');
+
+    await write(program, 'echo last ERROR');
+    await remove(program);
+    await create(program, options);
+    await write(program, 'echo first ERROR');
+    expect(await countOf(rig)).toBe(207);
+    expect(await countOf(rig)).toBe(207);
+    expect(gapsOf(rig)).toBe(0);
+  });
+
+  test('rotation loses no line, or is reported', async () => {
+    const rig = await watching('docker', '--log-opt max-size=10k --log-opt max-file=3');
+    await write('docker', 'echo start');
+    await countOf(rig);
+    await write('docker', 'yes ERROR | head -200');
+    expect([await countOf(rig), gapsOf(rig)]).toEqual([200, 0]);
+    rig.watch = { log: { source: 'container:shop', pattern: 'FATAL' } };
+    await write('docker', 'echo FATAL; seq 1000');
+    expect(await countOf(rig)).toMatch(/^unknown: The log of container shop was rotated/);
+  });
+
+  test('a container that is replaced while the agent is stopped is a gap', async () => {
+    const rig = await watching('docker');
+    await countOf(rig);
+    rig.restart();
+    await remove('docker');
+    await create('docker');
+    expect(await countOf(rig)).toMatch(/^unknown: Container shop was removed before its last/);
+  });
+
+  test.each(['docker', 'podman'])('%s: a log that cannot be read is unknown', async (program) => {
+    const rig = await watching(program, '--log-driver none');
+    expect(await countOf(rig)).toMatch(
+      /^unknown: Cannot read the log of container shop: .*Change its logging driver from none/,
+    );
+    rig.watch = { log: { source: 'container:shop2', pattern: 'a' } };
+    expect(await countOf(rig)).toMatch(/^unknown: Container shop2 does not exist/);
+    rig.watch = { log: { source: 'container:db', pattern: 'a' } };
+    expect(await countOf(rig)).toMatch(/^unknown: .*allow logs --log-container db$/);
+    const id = await engine.sh(`${program} inspect -f '{{.Id}}' shop`);
+    await expect(shown(program, `container:${id.slice(0, 6)}`)).rejects.toThrow('does not exist');
+  });
+});
+
+test('a permission for every unit includes no container', () => {
+  const allowed = { units: ['*'], files: [], containers: ['web*'] };
+  const sources = ['container:db', 'container:web/../db', 'container:', 'container:web@alice'];
+  expect(sources.map((source) => isLogAllowed(source, allowed))).toEqual([
+    false,
+    false,
+    false,
+    true,
+  ]);
+});
