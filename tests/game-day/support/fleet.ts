@@ -126,9 +126,14 @@ export class Fleet {
     if (name === 'h1') await this.#disableSharedChecks();
   }
 
-  /** All hosts share this machine's CPUs and clock. The server knows a check once an agent has reported it. */
+  /** All hosts share this machine's CPUs, clock and kernel. The server knows a check once an agent has reported it. */
   async #disableSharedChecks(): Promise<void> {
-    for (const check of ['linux.cpu', 'linux.load-average', 'linux.clock-sync']) {
+    for (const check of [
+      'linux.cpu',
+      'linux.load-average',
+      'linux.clock-sync',
+      'linux.oom-kills',
+    ]) {
       const edit = { check, scope: {}, enabled: false };
       await vi.waitFor(() => this.call('packs.setThresholds', edit), {
         timeout: 300_000,
