@@ -48,6 +48,8 @@ export const containerRecord = z.object({
   exit: exit.optional(),
   /** The last earlier failures, newest first. */
   crashes: z.array(exit),
+  /** Its last status was OK. */
+  isOk: flag,
   /** Consecutive runs with a problem. */
   problemRuns: z.number(),
   /** A crash is shown until it has been notified, although the container was removed or started. */

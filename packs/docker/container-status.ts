@@ -54,8 +54,7 @@ export function statusOf(
   if (state === 'restarting')
     return loopStatus(record.exit ?? record.crashes[0] ?? exitOf(container));
   if (isTemporary(record)) return undefined;
-  if (state === 'paused')
-    return afterGrace(record, now.wallMs, 'has been paused for over 10 minutes');
+  if (state === 'paused') return whilePaused(record, now.wallMs);
   if (state === 'removing' || state === 'stopping') return SKIPPED;
   return whileDown(record, container, now);
 }
@@ -91,6 +90,12 @@ function loopStatus(last: Exit): ContainerStatus {
 function afterGrace(record: ContainerRecord, wallMs: number, text: string): ContainerStatus {
   const isOver = wallMs - (record.stateMs ?? wallMs) >= GRACE_MS;
   return isOver ? { state: 'warning', text, isDown: true } : SKIPPED;
+}
+
+/** A pause ends no problem. */
+function whilePaused(record: ContainerRecord, wallMs: number): ContainerStatus {
+  const status = afterGrace(record, wallMs, 'has been paused for over 10 minutes');
+  return status === SKIPPED && record.isOk ? { state: 'ok', text: 'is paused' } : status;
 }
 
 function whileDown(

@@ -91,6 +91,7 @@ export function trackContainers(history: EngineHistory, seen: Observation): Moni
     const status = container
       ? assessPresent(record, container, now)
       : assessAbsent(record, running.has(record.name), now);
+    record.isOk = status?.state === 'ok';
     if (container === undefined && status === undefined) delete records[id];
     return status ? { record, status } : [];
   });

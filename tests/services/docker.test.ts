@@ -118,7 +118,7 @@ describe.runIf(canRunDocker())('docker', () => {
       'containers ok: container young is running',
       'containers pending: no longer checked: exhausted is no longer present',
     ]);
-    rig.checks.runner.forget('killed');
+    expect(rig.checks.runner.forget('killed')).toEqual(['docker.containers']);
     await rig.run(6);
     expect(Object.keys(rig.problems()).sort().join(' ')).toBe(
       'misspelt retired sick unmounted unstarted',

@@ -4,7 +4,8 @@ if: "{{collector.docker.available}} == 1 or not is_missing({{collector.docker.mo
 interval: 30s
 for_each: "{{collector.docker.monitored}}"
 skip_if: "{{item.state}} == 'skipped' or ({{item.is_forgettable}} and not {{item.remembered}})"
-critical_if: "{{item.state}} == 'critical'"
+# A condition that reads item.remembered lets an operator forget a failed container.
+critical_if: "{{item.state}} == 'critical' and ({{item.remembered}} or not {{item.is_forgettable}})"
 warning_if: "{{item.state}} == 'warning'"
 ok_output: "container {{item.name}} {{item.text}}"
 warning_output: "container {{item.name}} {{item.text}}"

@@ -13,7 +13,7 @@ import type { DockerEngine } from '../../support/docker-engine';
 import { packParameters, shippedPack } from '../../support/pack-parameters';
 
 /** The files, processes and sockets of an engine's namespaces. */
-export function hostOf({ root }: DockerEngine): Host {
+function hostOf({ root }: DockerEngine): Host {
   const host = createSystemHost(systemClock);
   const at = (path: string) => `${root}${path}`;
   return {
