@@ -39,7 +39,7 @@ test.each(['', '# Settings.\n', '{}\n', '\uFEFF# Settings.\r\n'])(
       exec: { allow: [] },
       plugins: { privileged: [] },
       updates: { allow: [] },
-      logs: { units: [], files: [] },
+      logs: { units: [], files: [], containers: [] },
     });
     expect(readAllowlist(directory)).toEqual(AUDIT_ONLY);
   },

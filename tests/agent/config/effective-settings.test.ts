@@ -78,6 +78,7 @@ test('unset settings show their defaults in configuration syntax', () => {
     'exec.masterKeyFile': [null, 'default', ''],
     'logs.units': [null, 'default', ''],
     'logs.files': [null, 'default', ''],
+    'logs.containers': [null, 'default', ''],
     'dns.enabled': [false, 'default', ''],
     'dns.address': ['127.0.0.1', 'default', ''],
     'dns.port': [6766, 'default', ''],

@@ -58,7 +58,7 @@ describe('where settings come from', () => {
       packSync: { enabled: false, programs: false, shareLocal: false, globalKey: '' },
       raft: { enabled: false },
       exec: { allow: [], masterKeyFile: '' },
-      logs: { units: [], files: [] },
+      logs: { units: [], files: [], containers: [] },
       dns: expect.objectContaining({ enabled: false, address: '127.0.0.1' }),
       websocket: expect.objectContaining({ enabled: false, address: '127.0.0.1', origins: [] }),
       nagios: expect.objectContaining({ enabled: false }),
