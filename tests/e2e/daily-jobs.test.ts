@@ -367,11 +367,11 @@ test('a node shows its processes now and in the past, and explains absent servic
     .waitFor();
 });
 
-test('on a phone, a node opens on its metrics and every section is reachable', async () => {
+test('on a phone, a node opens on its problems and every section is reachable', async () => {
   await openAt(`/nodes/${nodeId}`);
   await page.getByRole('figure').first().waitFor();
   await page.setViewportSize({ width: 375, height: 800 });
-  expect((await page.getByRole('figure').first().boundingBox())?.y).toBeLessThan(500);
+  expect((await page.getByRole('region', { name: 'Problems' }).boundingBox())?.y).toBeLessThan(350);
   await load(page, `${page.url()}/timeline`);
   const tab = page
     .getByRole('navigation', { name: 'Node sections' })

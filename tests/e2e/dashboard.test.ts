@@ -80,9 +80,10 @@ describe('a page', () => {
 describe('displayed data', () => {
   test('matches what the host reports', async () => {
     const { page } = await signedIn(nodePath);
+    await page.getByRole('button', { name: 'Host details' }).click();
     const body = await until(
       () => page.locator('main').innerText(),
-      (text) => text.includes('GiB'),
+      (text) => /Memory\n[\d.]+ GiB/.test(text),
     );
     const kernel = readFileSync('/proc/sys/kernel/osrelease', 'utf8').trim();
     const totalKib = Number(/MemTotal:\s+(\d+)/.exec(readFileSync('/proc/meminfo', 'utf8'))?.[1]);
