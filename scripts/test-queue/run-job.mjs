@@ -53,6 +53,7 @@ export async function runJob(job, directory, signal) {
       GROUPS_TO_ENTER: cgroup?.directories.join(' '),
       OPSBRO_TEST_CGROUP: cgroup?.directory,
       OPSBRO_TEST_RESULTS: results,
+      OPSBRO_TEST_QUEUE: '1',
     },
   });
   closeSync(output);

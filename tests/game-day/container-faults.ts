@@ -10,6 +10,15 @@ const breakWith = (name: string, script: string) =>
   `echo '${script}' >/srv/state/.${name}; mv /srv/state/.${name} /srv/state/${name}`;
 const restart = (name: string) => `rm /srv/state/${name}; docker start ${name}`;
 
+/**
+ * The kernel counts OOM kills for the whole machine, so the agents of concurrent jobs would alert.
+ * In the queue, it only reports the OOM to the engine, and this test sends the signal.
+ */
+const IS_KERNEL_SHARED = process.env.OPSBRO_TEST_QUEUE !== undefined;
+const KILL_AT_OOM = `
+  until docker events --since 1h --until 0s --filter event=oom | grep -q greedy; do sleep 1; done
+  pid=$(docker inspect -f '{{.State.Pid}}' greedy); [ "$pid" = 0 ] || kill -KILL "$pid"`;
+
 const container = (id: string) =>
   ({ id, round: 1, host: 'h2', check: 'docker.containers', item: id }) as const;
 
@@ -30,8 +39,12 @@ export const CONTAINER_FAULTS: readonly Fault[] = [
   },
   {
     ...container('greedy'),
-    prepare: serve('greedy', '--memory 16m --memory-swap 16m'),
-    cause: breakWith('greedy', 'x=x; while :; do x=$x$x; done'),
+    prepare: serve(
+      'greedy',
+      `--memory 16m --memory-swap 16m --oom-kill-disable=${IS_KERNEL_SHARED}`,
+    ),
+    cause:
+      breakWith('greedy', 'x=x; while :; do x=$x$x; done') + (IS_KERNEL_SHARED ? KILL_AT_OOM : ''),
     repair: restart('greedy'),
     text: /container greedy was OOM-killed \(exit code 137\)/,
   },
