@@ -1,4 +1,5 @@
 import { type ContainerInspect, oneLine } from '@/agent/collectors/containers/engine-api';
+import { composeOf, isDeclared } from './container-labels';
 import type { KnownContainer } from './container-metrics';
 import {
   type ContainerRecord,
@@ -22,6 +23,7 @@ export interface Circumstances {
   readonly wallMs: number;
   readonly isPodman: boolean;
   readonly hasEvents: boolean;
+  readonly containers: readonly KnownContainer[];
 }
 
 /** How long a backup may pause a container, or a deployment may wait for its dependencies. */
@@ -109,13 +111,47 @@ function whileDown(
   if (listed.State === 'dead') return down(`is dead${error && `: ${error}`}`);
   if (error !== '' && !/already stopped|state improper/.test(error))
     return down(`failed to start: ${error}`);
-  if (record.stoppedMs !== undefined) return undefined;
+  if (record.stoppedMs !== undefined) return whileStopped(record, container, now);
   if (listed.State === 'created' && record.startedMs === undefined)
     return whileUnstarted(record, now.wallMs);
+  // Docker applies the policy unless an operator stopped the container.
+  if (!record.exit && !now.isPodman && wouldRestart(record, exitOf(container).code))
+    return whileStopped(record, container, now);
   const text = record.exit
     ? observedEnd(record, { ...record.exit, isOom: record.exit.isOom || exitOf(container).isOom })
     : unobservedEnd(record, exitOf(container), now);
   return text === undefined ? undefined : down(text);
+}
+
+/**
+ * A service that was left stopped is as unavailable as one that crashed. Deployment tools such as
+ * Kamal keep the previous version stopped, beside a running one.
+ */
+function whileStopped(
+  record: ContainerRecord,
+  container: KnownContainer,
+  { containers, wallMs }: Circumstances,
+): ContainerStatus | undefined {
+  const isSucceeded = containers.some(
+    (other) => other.listed.State === 'running' && isSameService(other, container),
+  );
+  if (!record.hasRun || isSucceeded) return undefined;
+  const status = afterGrace(record, wallMs, 'was stopped over 10 minutes ago');
+  return status === SKIPPED ? undefined : status;
+}
+
+/** Outside a Compose project, another tag of the same image counts. */
+function isSameService(
+  { listed: one }: KnownContainer,
+  { listed: other }: KnownContainer,
+): boolean {
+  const identityOf = ({ Labels, Image }: typeof one): string => {
+    const { project, service } = composeOf(Labels);
+    return service ? `${project}/${service}` : Image.replace(/:[^/]*$/, '');
+  };
+  return (
+    identityOf(one) === identityOf(other) && (one.Image !== other.Image || isDeclared(one.Labels))
+  );
 }
 
 function whileUnstarted(record: ContainerRecord, wallMs: number): ContainerStatus | undefined {
@@ -138,8 +174,6 @@ function unobservedEnd(
   exit: Exit,
   now: Circumstances,
 ): string | undefined {
-  // Docker applies the policy unless an operator stopped the container.
-  if (!now.isPodman && wouldRestart(record, exit.code)) return undefined;
   const wasSeen = record.hasRun === true;
   if (wasSeen && now.hasEvents && !exit.isOom && STOP_CODES.includes(exit.code))
     return `${exitText(exit)} and did not start again`;

@@ -222,6 +222,22 @@ describe.runIf(canRunDocker())('docker', () => {
     expect(await rig.run(4)).toEqual(['containers critical: container crashed exited with code 1']);
   });
 
+  test('a container that is left stopped warns, unless its successor runs', async () => {
+    const rig = await started(`docker tag busybox:test app:1; docker tag busybox:test app:2
+      ${RUN} plain ${SERVE}; ${RUN} kept --restart unless-stopped ${SERVE}; ${RUN} twin ${SERVE}
+      ${RUN} resumed ${SERVE}; ${RUN} app-1 --restart unless-stopped app:1 sleep 1000`);
+    await engine.sh(`${RUN} app-2 app:2 sleep 1000; docker stop plain kept resumed app-1`);
+    expect(await rig.run(4)).toEqual([]);
+    await engine.sh('docker start resumed');
+    rig.restart();
+    rig.aheadMs = 660_000;
+    expect(await rig.run(4)).toEqual(
+      ['kept', 'plain'].map(
+        (name) => `containers warning: container ${name} was stopped over 10 minutes ago`,
+      ),
+    );
+  });
+
   test('at installation, only recent failures alert', async () => {
     await engine.sh(`${RUN} failed --restart on-failure:1 busybox:test false
       ${RUN} stopped ${SERVE}; docker stop stopped; ${exhausted('failed', 1)}`);
