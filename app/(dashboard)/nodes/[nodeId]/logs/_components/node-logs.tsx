@@ -21,6 +21,13 @@ interface NodeLogsProps {
 /** Each read is audited, so nothing is fetched in the background. */
 const ON_DEMAND = { retry: false, gcTime: 0, refetchOnWindowFocus: false } as const;
 
+/** The agent's refusal says whether it runs in a container. */
+function allowCommand(refusal = ''): string {
+  return refusal.includes('in its container')
+    ? 'docker compose exec agent opsbro agent allow logs && docker compose restart agent'
+    : 'sudo opsbro agent allow logs';
+}
+
 export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProps) {
   const trpc = useTRPC();
   const router = useRouter();
@@ -57,7 +64,7 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
             This node allows no logs. Only its owner can change that, with this command on the host:
           </p>
           <CodeLine
-            text="sudo opsbro agent allow logs"
+            text={allowCommand(listing.error?.message)}
             copyLabel="Copy the command"
             className="w-full"
           />
