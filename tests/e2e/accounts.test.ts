@@ -67,6 +67,8 @@ describe('an invited user', () => {
     await page.getByRole('button', { name: grace.name }).click();
     await page.getByRole('menuitem', { name: 'Sign out' }).click();
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
+    // A poll can fall between the end of the session and the navigation.
+    expect(faults.splice(0).filter((fault) => !fault.includes('status of 401'))).toEqual([]);
     await signIn(page, grace.email, grace.password);
     await page.getByRole('heading', { name: 'Confirm your identity' }).waitFor();
     // Codes are single-use, so use the one after the code that enabled 2FA.

@@ -149,7 +149,7 @@ describe('a cloned host', () => {
     copy.start();
     await page.getByRole('region', { name: 'Quarantined' }).waitFor();
     const { page: list } = await visit({ browser, launched, session }, '/');
-    await list.getByRole('heading', { name: /^Quarantined/ }).waitFor();
+    await list.getByRole('list', { name: 'Problems' }).getByText('is quarantined').waitFor();
     await navigate(list, `${launched.url}/settings/enrolment`);
     const choices = list.getByRole('button', { name: /^Keep as / });
     await until(
