@@ -114,13 +114,20 @@ function whileDown(
   if (record.stoppedMs !== undefined) return whileStopped(record, container, now);
   if (listed.State === 'created' && record.startedMs === undefined)
     return whileUnstarted(record, now.wallMs);
-  // Docker applies the policy unless an operator stopped the container.
-  if (!record.exit && !now.isPodman && wouldRestart(record, exitOf(container).code))
-    return whileStopped(record, container, now);
+  if (isStopWithoutEvent(record, container, now)) return whileStopped(record, container, now);
   const text = record.exit
     ? observedEnd(record, { ...record.exit, isOom: record.exit.isOom || exitOf(container).isOom })
     : unobservedEnd(record, exitOf(container), now);
   return text === undefined ? undefined : down(text);
+}
+
+/** Docker applies the policy unless an operator stopped the container. */
+function isStopWithoutEvent(
+  record: ContainerRecord,
+  container: KnownContainer,
+  { isPodman }: Circumstances,
+): boolean {
+  return !record.exit && !isPodman && wouldRestart(record, exitOf(container).code);
 }
 
 /**
