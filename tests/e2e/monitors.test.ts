@@ -211,11 +211,11 @@ test.each(KINDS)(
     const { url } = await notification(`${title} is down: ${cause}`);
     await navigate(page, url);
     await page.getByRole('heading', { level: 1, name: `${title} is down: ${cause}` }).waitFor();
-    await region('Problems').getByText(target, { exact: true }).waitFor();
+    await page.locator('main').getByText(target, { exact: true }).waitFor();
     await open(opener('Acknowledge'), dialog());
     await dialog().getByRole('button', { name: 'Acknowledge' }).click();
     await button('Unacknowledge').waitFor();
-    await region('Problems').getByRole('link', { name: title }).click();
+    await page.locator('main').getByRole('link', { name: title, exact: true }).click();
     await state('Acknowledged');
     await region('Status').getByText(`is open, acknowledged by ${ada.name}`).waitFor();
     await region('Outages')
