@@ -114,8 +114,18 @@ export async function findAgentsWithout(
   return new Set(rows.map(({ id }) => id));
 }
 
-/** The agents that do not gossip, and so notify only of their own problems. */
+/**
+ * The agents that notify only of their own problems: gossip is off, or, as by default, it listens
+ * on loopback and no other agent shares the host.
+ */
 export async function findStandalone(sql: Sql): Promise<ReadonlySet<string>> {
-  const { rows } = await sql.query<{ id: string }>('SELECT id FROM "Node" WHERE "isLone"');
+  const { rows } = await sql.query<{ id: string }>(
+    `SELECT id FROM (SELECT *, count(*) OVER (PARTITION BY hostname) AS agents FROM "Node"
+       WHERE admission = 'active') "Node"
+     WHERE "isLone" OR agents = 1 AND "gossipAddresses" <> '{}' AND NOT EXISTS (
+       SELECT FROM unnest("gossipAddresses") AS address
+       WHERE NOT starts_with(address, '127.') AND NOT starts_with(address, '[::1]'))
+       AND NOT EXISTS (SELECT FROM "Zone" own WHERE own.name = ${ZONE_OF_NODE} AND own."hasGossip")`,
+  );
   return new Set(rows.map(({ id }) => id));
 }

@@ -4,6 +4,7 @@ import { quietLog } from '../../../support/test-database';
 import { AlertRig } from '../alert-rig';
 
 const NODES = ['h1', 'h2', 'h3'];
+const DEFAULT_MODE = { mayRelay: true, gossipAddresses: ['127.0.0.1:6768'] };
 
 let rig: AlertRig;
 beforeAll(async () => {
@@ -74,10 +75,13 @@ test.each([
   ],
 ])('standalone agents inherit only their own part of %s', async (_, steps, expected) => {
   for (const [state, ...ids] of steps) await become(state, ...ids);
-  expect(await inherited({ isLone: true })).toEqual(expected);
+  expect(await inherited(DEFAULT_MODE)).toEqual(expected);
+  expect(await inherited({ isLone: true, mayRelay: false, gossipAddresses: [] })).toEqual(expected);
 });
 
 test('agents that gossip inherit the alerts of their zone', async () => {
   await become('critical', 'h3');
-  expect(await inherited({ mayRelay: true })).toEqual(['h3', 'h3', 'h3']);
+  const all = ['h3', 'h3', 'h3'];
+  expect(await inherited({ mayRelay: true, gossipAddresses: ['10.0.0.1:6768'] })).toEqual(all);
+  expect(await inherited({ ...DEFAULT_MODE, hostname: 'one host' })).toEqual(all);
 });
