@@ -46,7 +46,7 @@ export function ProblemLine(props: ProblemLineProps): ReactElement {
             </>
           )}
           {detail !== '' && ` · ${detail}`}
-          {alert && <WhoKnows {...alert} />}
+          {alert && <WhoKnows {...alert} isHandled={look.isMuted} />}
         </p>
       </div>
       {children && (
@@ -58,8 +58,14 @@ export function ProblemLine(props: ProblemLineProps): ReactElement {
   );
 }
 
-function WhoKnows({ notified, notice, isUndelivered }: AlertOfProblem): ReactElement {
-  const who = notified.length === 0 ? 'Nobody notified' : `Notified ${notified.join(', ')}`;
+function WhoKnows({
+  notified,
+  notice,
+  isUndelivered,
+  isHandled,
+}: AlertOfProblem & { readonly isHandled: boolean }): ReactElement {
+  const nobody = isHandled ? 'Not notified' : 'Nobody notified';
+  const who = notified.length === 0 ? nobody : `Notified ${notified.join(', ')}`;
   return (
     <>
       {' · '}

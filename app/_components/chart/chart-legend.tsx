@@ -88,6 +88,8 @@ const COLOUR_CLASSES: Readonly<Record<ChartColour, string>> = {
   6: 'stroke-chart-6',
   7: 'stroke-chart-7',
   8: 'stroke-chart-8',
+  warning: 'stroke-warning',
+  critical: 'stroke-critical',
 };
 
 /** Matches the line: its colour, dashes and weight. */

@@ -21,7 +21,10 @@ export function chartPalette(): ChartPalette {
   const colour = (name: string) => style.getPropertyValue(`--${name}`).trim();
   const series = Object.fromEntries(COLOURS.map((at) => [at, colour(`chart-${at}`)]));
   return {
-    series: series as Record<ChartColour, string>,
+    series: { ...series, warning: colour('warning'), critical: colour('critical') } as Record<
+      ChartColour,
+      string
+    >,
     grid: colour('chart-grid'),
     axis: colour('ink-3'),
     cursor: colour('ink-3'),

@@ -1,8 +1,8 @@
 import type { Unit } from '@/common/base/metric';
 import type { Range, RangeSeries, SeriesRow, SeriesSelector } from '@/common/metrics/range';
 
-/** One of eight colours, used consistently across charts. */
-export type ChartColour = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
+/** One of eight colours, used consistently across charts, or that of a threshold. */
+export type ChartColour = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 'warning' | 'critical';
 
 /** One value per bucket; null if there was no sample. */
 export type Values = readonly (number | null)[];

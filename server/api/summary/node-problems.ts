@@ -1,5 +1,6 @@
 import { isProblem } from '@/common/base/check-state';
 import type { Clock } from '@/common/base/clock';
+import { grouped } from '@/common/base/grouped';
 import { byHealth, needsAttention } from '@/common/base/health';
 import { type CollectorView, type NodeRow, nodeStatus } from '@/common/fleet/node';
 import { attentionOfNode } from '@/common/monitoring/attention';
@@ -38,7 +39,7 @@ export async function problemsOfNode(deps: NodeProblemDeps, nodeId: string): Pro
   const checks = await findFailingChecks(database, nodeId);
   const reported = [
     ...checks.flatMap((check) => ofCheck(check, alerted)),
-    ...(await deps.collectors.list(nodeId)).flatMap((collector) => ofCollector(collector, node)),
+    ...distinctFaults(await deps.collectors.list(nodeId)).flatMap((one) => ofCollector(one, node)),
   ];
   const isOffline = nodeStatus(node, nowMs) !== 'live';
   const fresh = rules.filter(({ sinceMs }) => sinceMs !== null);
@@ -101,6 +102,12 @@ function ofCheck(row: CheckRow, alerted: readonly Alerted[]): NodeProblemRow[] {
       ...(problem && { alert: problem.alert }),
     };
   });
+}
+
+/** The collectors of one service fail for the same reason. */
+function distinctFaults(collectors: readonly CollectorView[]): CollectorView[] {
+  const faults = grouped(collectors, ({ pack, state, reason }) => `${pack} ${state} ${reason}`);
+  return [...faults.values()].flatMap(([first]) => first ?? []);
 }
 
 function ofCollector(view: CollectorView, node: NodeRow): NodeProblemRow[] {

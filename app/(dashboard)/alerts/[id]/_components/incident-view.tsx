@@ -18,7 +18,7 @@ import { MemberTable } from './member-table';
 import { NotificationSummary } from './notification-summary';
 import { PeerDifferences } from './peer-differences';
 import { type CheckMember, explainedMember } from './prepare-incident';
-import { SingleProblem } from './single-problem';
+import { CheckActions, SingleProblem } from './single-problem';
 import { ValueChart } from './value-chart';
 
 interface IncidentViewProps {
@@ -63,9 +63,13 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps):
             <MemberTable
               members={members}
               total={subjects}
+              title={incident.title}
               explained={explained?.key}
               onExplain={(key) => void setOf(key)}
             />
+          )}
+          {subjects > 1 && explained && explained.severity !== 'ok' && (
+            <CheckActions member={explained} />
           )}
           {explained !== undefined && (
             <ValueChart key={`chart ${explained.key}`} member={explained} incident={incident} />

@@ -18,13 +18,14 @@ interface MemberTableProps {
   readonly members: readonly IncidentMember[];
   /** Includes members omitted from the list. */
   readonly total: number;
+  readonly title: string;
   /** The member whose explanation is shown. */
   readonly explained: string | undefined;
   readonly onExplain: (key: string) => void;
 }
 
 /** An incident's problems, with their states and notifications. */
-export function MemberTable({ members, total, explained, onExplain }: MemberTableProps) {
+export function MemberTable({ members, total, title, explained, onExplain }: MemberTableProps) {
   return (
     <Card flush title="Problems" note={formatPlural(total, 'problem')}>
       <Table
@@ -46,7 +47,7 @@ export function MemberTable({ members, total, explained, onExplain }: MemberTabl
                 )}
               </Td>
               <RowTh className="align-top">
-                <Subject member={member} />
+                <Subject member={member} title={title} />
               </RowTh>
               <Td label="Since" className="align-top whitespace-nowrap text-ink-2">
                 <RelativeTime atMs={member.sinceMs} />
@@ -75,7 +76,7 @@ export function MemberTable({ members, total, explained, onExplain }: MemberTabl
   );
 }
 
-function Subject({ member }: { readonly member: IncidentMember }) {
+function Subject({ member, title }: { readonly member: IncidentMember; readonly title: string }) {
   const { nodeId, nodeName, check, text, isFlapping, toldTo, why } = member;
   return (
     <>
@@ -102,7 +103,7 @@ function Subject({ member }: { readonly member: IncidentMember }) {
           </Link>
         )}
       </p>
-      <p className="text-ink-2 [overflow-wrap:anywhere]">{text}</p>
+      <p className="text-ink-2 [overflow-wrap:anywhere]">{title.includes(text) ? '' : text}</p>
       <p className="flex flex-wrap gap-x-3 text-small text-ink-3 [overflow-wrap:anywhere]">
         {isFlapping && (
           <span className="inline-flex items-center gap-1">
@@ -111,7 +112,7 @@ function Subject({ member }: { readonly member: IncidentMember }) {
           </span>
         )}
         {toldTo.length > 0 && <span>notified: {toldTo.join(', ')}</span>}
-        {why !== '' && why !== text && <span>{why}</span>}
+        {!['', 'OK', text].includes(why) && <span>{why}</span>}
       </p>
     </>
   );

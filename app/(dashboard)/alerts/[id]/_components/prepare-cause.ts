@@ -45,12 +45,10 @@ export function causesOf(
   const before = events.filter(
     ({ kind, atMs }) => atMs <= problem.startMs && !SYMPTOMS.includes(kind),
   );
+  const [pack = ''] = problem.check?.split('.') ?? [];
   // A parameter only affects its own pack.
   const own = changes
-    .filter(
-      ({ part, key }) =>
-        part !== 'parameters' || key.split('.')[0] === problem.check?.split('.')[0],
-    )
+    .filter(({ part, key }) => part !== 'parameters' || (key.startsWith(`${pack}.`) && names(key)))
     .sort((one, other) => Number(names(other.key)) - Number(names(one.key)));
   const likely: Cause[] = [
     ...before.map((event): Cause => ({ is: 'event', atMs: event.atMs, event })),

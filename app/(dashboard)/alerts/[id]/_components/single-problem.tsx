@@ -47,7 +47,7 @@ export function SingleProblem({ member, title }: SingleProblemProps): ReactEleme
   );
 }
 
-function CheckActions({ member }: { readonly member: CheckMember }): ReactElement | null {
+export function CheckActions({ member }: { readonly member: CheckMember }): ReactElement | null {
   const { nodeId, check, item, severity } = member;
   const mayEdit = useMayEdit();
   const { data } = useQuery(

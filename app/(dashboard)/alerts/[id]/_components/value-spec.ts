@@ -46,7 +46,7 @@ function lineFor(series: RangeSeries, index: number, { of }: ValueLine): ChartSe
 
 function thresholdFor({ name, value }: ValueLine['thresholds'][number], range: Range): ChartSeries {
   const flat = Array.from({ length: range.buckets }, () => value);
-  const colour = name === 'critical' ? 5 : 2;
+  const colour = name === 'critical' ? 'critical' : 'warning';
   return {
     key: name,
     label: `${name} threshold`,
