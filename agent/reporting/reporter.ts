@@ -32,6 +32,7 @@ export class Reporter {
   #cancelAgain: Cancel | undefined;
   readonly #dirty = new Set<DocumentKind>();
   #cancelSoon: Cancel | undefined;
+  #isStopped = false;
 
   constructor(deps: ReporterDeps) {
     this.#deps = deps;
@@ -63,7 +64,8 @@ export class Reporter {
   /** Marks a document kind as changed. A short delay batches related changes. */
   #changed(kind: DocumentKind): void {
     this.#dirty.add(kind);
-    if (this.#cancelSoon !== undefined) return;
+    // A run of the rules can end after the reporter has stopped.
+    if (this.#cancelSoon !== undefined || this.#isStopped) return;
     const { clock } = this.#deps;
     const restMs = this.#reportedMs + APART_MS - clock.nowMs();
     this.#cancelSoon = clock.after(Math.max(SOON_MS, restMs), () => this.#reportDirty());
@@ -76,6 +78,7 @@ export class Reporter {
   }
 
   stop(): void {
+    this.#isStopped = true;
     this.#cancelAgain?.();
     this.#cancelSoon?.();
     this.#checks.stop();
