@@ -5,6 +5,7 @@ import { ServiceError } from '@/agent/collectors/network/service-error';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import type { ReadEngine } from './engine-data';
 import type { EngineRegistry } from './engine-registry';
+import { ENGINE_LIMIT_MS } from './read-engine';
 
 /** An item of the check `docker.engines`. */
 export type EngineStatus = {
@@ -14,8 +15,6 @@ export type EngineStatus = {
   /** It has containers that should keep running. */
   readonly is_expected: boolean;
 };
-
-const LIMIT_MS = 4_000;
 
 /** Reads an engine that was found rather than configured. */
 export async function readOtherEngine(
@@ -33,7 +32,11 @@ export async function readOtherEngine(
       status: statusOf('unknown', `runs containers, but has no API socket. ${socketFix(engine)}`),
     };
   try {
-    const reading = await registry.read(context, engine, timeLimit(context.signal, LIMIT_MS));
+    const reading = await registry.read(
+      context,
+      engine,
+      timeLimit(context.signal, ENGINE_LIMIT_MS),
+    );
     const status = statusOf('up', `is up, version ${reading.version}`);
     return { status, reading: { ...reading, engine } };
   } catch (error) {

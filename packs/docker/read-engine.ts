@@ -40,6 +40,8 @@ export interface EngineTask {
   readonly isFirst: boolean;
 }
 
+/** A deployment on a busy host delays an engine's responses by several seconds. */
+export const ENGINE_LIMIT_MS = 15_000;
 const AT_ONCE = 6;
 const DETAILS_LIMIT_MS = 7_000;
 const IMAGES_MAX = 200;

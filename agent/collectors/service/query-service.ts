@@ -23,6 +23,8 @@ export interface ServiceQuery<Data> {
    * default.
    */
   readonly listenFix?: string;
+  /** How long the service may take to respond. Default: 3 s. */
+  readonly limitMs?: number;
   /**
    * @param signal aborts before the run times out
    * @throws {ServiceError} if the service does not respond
@@ -59,7 +61,7 @@ export async function queryService<Data>(
   const refusal = watch.refusal(context);
   if (refusal !== undefined) return watch.withoutMetrics(context, refusal);
   try {
-    const outcome = await ask(timeLimit(context.signal, LIMIT_MS));
+    const outcome = await ask(timeLimit(context.signal, query.limitMs ?? LIMIT_MS));
     if (outcome.kind === 'data') watch.answered(context);
     if (outcome.kind !== 'missing-configuration' || outcome.facts !== undefined) return outcome;
     watch.refused(context, outcome);

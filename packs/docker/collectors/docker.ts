@@ -25,6 +25,7 @@ import { containerData, type ReadEngine } from '../engine-data';
 import { EngineRegistry } from '../engine-registry';
 import { type EngineStatus, readOtherEngine } from '../other-engines';
 import type { Image } from '../read-engine';
+import { ENGINE_LIMIT_MS } from '../read-engine';
 
 const watch = new ServiceWatch({
   pack: 'docker',
@@ -40,7 +41,7 @@ export default defineCollector({
   name: 'docker',
   summary: 'Docker and Podman container states, health, restarts and resource usage.',
   intervalMs: 30_000,
-  timeoutMs: 20_000,
+  timeoutMs: 28_000,
   shape: {
     available: gauge(
       'count',
@@ -129,6 +130,7 @@ async function readMainEngine(
     watch,
     isConfigured: !('path' in address),
     address,
+    limitMs: ENGINE_LIMIT_MS,
     permissionFix: `Add the agent user to the docker group (usermod -aG docker ${context.host.user.name}), or use a read-only proxy. ${setParameterFix('docker', 'url', 'http://…')}`,
     async ask(signal) {
       try {

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { containerName } from '@/agent/collectors/containers/engine-api';
 import { flatten } from '@/agent/collectors/flatten';
@@ -21,10 +22,10 @@ async function engine(responses: Record<string, unknown>, address?: number) {
   const folder = mkdtempSync(join(tmpdir(), 'opsbro-docker-'));
   const socket = join(folder, 'docker.sock');
   const all = { '/info': INFO, '/containers/json': [WEB], ...responses };
-  const server = createServer((request, response) => {
+  const server = createServer(async (request, response) => {
     const [path] = String(request.url).split('?');
     const given = Object.entries(all).find(([end]) => path.endsWith(end))?.[1] ?? 404;
-    const found = typeof given === 'function' ? given() : given;
+    const found = typeof given === 'function' ? await given() : given;
     response.statusCode = typeof found === 'number' ? found : 200;
     response.end(JSON.stringify(found));
   });
@@ -89,6 +90,11 @@ describe('docker', () => {
     const responses = { '/containers/json': [{ ...WEB, State, Status }], '/events': 403 };
     const collect = await engine({ ...responses, 'a/json': inspect }, 0);
     expect((await collect()).monitored).toMatchObject([{ name: 'web', state: 'critical', text }]);
+  });
+
+  test('an engine that a deployment slows down is still up', async () => {
+    const collect = await engine({ '/info': () => sleep(3_200, INFO) });
+    expect(await collect()).toMatchObject({ available: 1 });
   });
 
   test('an inspection that fails ends no problem', async () => {
