@@ -4,5 +4,5 @@ export const EXEC_TOPIC = 'exec';
 
 /** The response of a node on which the module is not running. */
 export const EXEC_DISABLED: string = isContainerAgent
-  ? `Logs are not enabled on this node. Run "opsbro agent allow logs" in its container and restart it. ${unavailableInContainer('Remote execution')}`
+  ? `${unavailableInContainer('Remote execution')} To read logs, run "opsbro agent allow logs" in its container and restart it.`
   : 'Remote execution and logs are not enabled on this node. Run "opsbro agent allow logs" or "opsbro agent allow commands" on the host.';

@@ -36,7 +36,8 @@ export function RefusalNotice({
           <p className="text-warning">
             {formatPlural(refusing.length, 'node')} will refuse this command:{' '}
             {refusing.map(({ name }) => name).join(', ')}. To allow{' '}
-            {isPlain ? 'it' : 'all commands as root'}, run this on each host:
+            {isPlain ? 'it' : 'all commands as root'}, run this on each host. An agent in a
+            container cannot run commands.
           </p>
           <CodeLine
             wrapped

@@ -147,7 +147,7 @@ describe('status page', () => {
     const { text } = await get('/');
     expect(text).toMatch(/<h1>web<.*<li>shop<.*Server unreachable.*test\.b.*test\.c.*test\.a/s);
     for (const range of ['hour', 'day', 'year']) {
-      const drawn = new RegExp(`Memory, last ${range}.*?class="line-0" d="M\\d.*?<b>37%`, 's');
+      const drawn = new RegExp(`Memory, last ${range}.*?class="line-0" d="M\\d.*?<b>37\\s%`, 's');
       expect((await get(`/?range=${range}`)).text).toMatch(drawn);
     }
   });
