@@ -31,11 +31,12 @@ const WEB_CHECKS: readonly unknown[] = [
 /** A title only counts that many problems of a node. */
 const LEADERS_MAX = 10;
 
-export function mayBeSymptom({ check }: Condition): boolean {
+export function mayBeSymptom(condition: Condition): boolean {
+  const { check } = condition;
   const isListed = [UNIT_CHECKS, WEB_CHECKS, [CONTAINERS, OOM_KILLS, RESOLVER]].some((checks) =>
     checks.includes(check),
   );
-  return isListed || serviceOfCheck(check ?? '') !== undefined;
+  return isListed || lacksEngine(condition) || serviceOfCheck(check ?? '') !== undefined;
 }
 
 /** Whether two problems are probably one stopped or crashed service. */
@@ -81,6 +82,7 @@ function leads(leader: Condition, { condition, severity }: Named): boolean {
 /** One unit or container never explains its whole service, which may have others. */
 function explains(known: Condition, symptom: Condition): boolean {
   if (known.nodeId !== symptom.nodeId || known.check === symptom.check) return false;
+  if (lacksEngine(symptom)) return isEngineDown(known);
   if (known.severity === 'unknown' || symptom.severity === 'unknown') return false;
   if (symptom.check === CONTAINERS) return known.check === 'docker.answers';
   if (symptom.check === OOM_KILLS) return isContainerOutOfMemory(known);
@@ -103,6 +105,15 @@ function explainsThroughRequests(known: Condition, symptom: Condition): boolean 
   if (known.check !== 'linux.frozen' || known.severity === 'warning') return false;
   // A status page that is proxied to the backend times out, whereas a stopped server refuses.
   return !isWebServerDown(symptom) || symptom.severity === 'ok' || /timed out/.test(symptom.text);
+}
+
+function isEngineDown({ check, severity }: Condition): boolean {
+  return check === 'docker.answers' && severity !== 'unknown';
+}
+
+/** A log alert on a container has no result while its engine is down. */
+function lacksEngine({ severity, text }: Condition): boolean {
+  return severity === 'unknown' && /dockerd is not running|\/(?:docker|podman)\.sock\b/.test(text);
 }
 
 /** A recovery no longer names the cause. */

@@ -219,3 +219,16 @@ test.each([
     'problem 2',
   ]);
 });
+
+test.each([
+  ['dockerd is not running', 0],
+  ['cannot connect to /run/docker.sock: socket not found', 0],
+  ['/run/podman/podman.sock timed out', 0],
+  ['no such container: web', 1],
+])('a log alert that says "%s" after its engine failed sends %i more', (text, count) => {
+  const room = new Watchroom(settings());
+  expect(play(room, 26 * SECOND, down('docker.answers'))).toEqual(['problem 1']);
+  const lost = { ...on('custom.errors', 'unknown'), text };
+  const sent = [...play(room, MINUTE, lost), ...play(room, HOUR)];
+  expect(sent).toHaveLength(count);
+});
