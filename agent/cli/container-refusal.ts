@@ -2,7 +2,7 @@ import { INSTALL_ON_HOST, unavailableInContainer } from '@/agent/platform/contai
 import { HOST_PERMISSIONS, UPGRADE_KEYS } from '@/common/fleet/host-permissions';
 
 /** Commands that change the host or the agent's installation. */
-const HOST_COMMAND = /^(?:agent (?:service-\w+|uninstall)|patch (?:refresh|apply|return)|deploy)$/;
+const HOST_COMMAND = /^(?:agent service-\w+|patch (?:refresh|apply|return)|deploy)$/;
 
 interface CommandInput {
   readonly options: Readonly<Record<string, unknown>>;
@@ -12,6 +12,8 @@ interface CommandInput {
 /** Why an agent in a container does not run a command; `undefined` if it does. */
 export function containerRefusal(path: string, input: CommandInput): string | undefined {
   if (HOST_COMMAND.test(path)) return unavailableInContainer(`"opsbro ${path}"`);
+  if (path === 'agent uninstall')
+    return 'An agent in a container cannot uninstall itself. Remove its container and volume, then remove its node in the dashboard.';
   if (path === 'agent upgrade')
     return 'An agent in a container cannot upgrade itself. Run "docker compose run --rm agent download", or replace its opsbro image, then restart it.';
   if (path === 'agent start' && input.options.daemon === true)

@@ -39,7 +39,7 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
       <ZoneKeyNote />
       <p>
         This does not change the host. If the agent is still installed there, run{' '}
-        <code className="font-mono">sudo opsbro agent uninstall</code>.
+        <code className="font-mono">sudo opsbro agent uninstall</code>, or remove its container.
       </p>
     </ConfirmDialog>
   );
