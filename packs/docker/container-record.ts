@@ -16,6 +16,8 @@ const exit = z.object({
   isRetried: flag,
   /** When Podman first cleaned up after it. */
   cleanupMs: time,
+  /** Podman cleaned up again seconds later: after a stop on a busy host, or for a removal. */
+  isCleanedLate: flag,
 });
 
 export const containerRecord = z.object({
@@ -106,6 +108,12 @@ export function isFailure({ config }: ContainerRecord, { code, ranMs, isOom }: E
   return isOom === true || config?.hasPorts === true || ranMs >= LONG_RUN_MS;
 }
 
+/** A failure that no operator caused. */
+export function isCrash(record: ContainerRecord, exit: Exit): boolean {
+  const isStop = exit.isSignalled || (exit.isCleanedLate && !record.isRemoved);
+  return !isStop && isFailure(record, exit);
+}
+
 export function wouldRestart({ config, restarts = 0 }: ContainerRecord, code: number): boolean {
   if (config?.policy !== 'on-failure') return Boolean(config?.policy);
   return code !== 0 && (config.retries === 0 || restarts < config.retries);
@@ -144,7 +152,7 @@ export function addCrash(record: ContainerRecord, crash: Exit): void {
 
 function started(record: ContainerRecord, { atMs }: ContainerEvent): void {
   const { exit } = record;
-  if (exit !== undefined && !exit.isSignalled && isFailure(record, exit)) addCrash(record, exit);
+  if (exit !== undefined && isCrash(record, exit)) addCrash(record, exit);
   const cleared = { exit: undefined, signalMs: undefined, stoppedMs: undefined, isOom: false };
   Object.assign(record, cleared, { startedMs: atMs, isOld: false });
 }
@@ -190,11 +198,15 @@ function cleanedUp(record: ContainerRecord, event: ContainerEvent): void {
   const { exit } = record;
   if (exit === undefined || exit.isRetried) return;
   const windowMs = STOP_CODES.includes(exit.code) && !exit.isOom ? STOP_MS : 300;
-  const isSecond = event.atMs - (exit.cleanupMs ?? Number.NEGATIVE_INFINITY) < windowMs;
+  const gapMs = event.atMs - (exit.cleanupMs ?? Number.NEGATIVE_INFINITY);
   exit.cleanupMs ??= event.atMs;
   // Whether limited restarts were used up is not known at this point.
   const isDue = !exit.isSignalled && !record.config?.retries && wouldRestart(record, exit.code);
-  if (isSecond || isDue) stopped(record, event, true);
+  if (gapMs < windowMs || isDue) stopped(record, event, true);
+  else if (gapMs < STOP_MS && !exit.isOom) {
+    exit.isCleanedLate = true;
+    record.stoppedMs = event.atMs;
+  }
 }
 
 /** `podman rm -f` removes without a cleanup, but so does `--rm` after a crash. */

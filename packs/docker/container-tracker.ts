@@ -11,7 +11,7 @@ import {
   configOf,
   containerRecord,
   type Exit,
-  isFailure,
+  isCrash,
   isTemporary,
   newRecord,
   wouldRestart,
@@ -209,7 +209,7 @@ function unreportedCrash(record: ContainerRecord, sinceMs: number): Exit | undef
   const { exit, crashes, isSettled, isHeld, isOld, problemRuns } = record;
   if (isSettled || isOld || isTemporary(record)) return undefined;
   if (!isHeld && problemRuns >= CONFIRMED_RUNS) return undefined;
-  const crash = exit && !exit.isSignalled && isFailure(record, exit) ? exit : crashes[0];
+  const crash = exit && isCrash(record, exit) ? exit : crashes[0];
   return crash && crash.atMs >= sinceMs ? crash : undefined;
 }
 

@@ -107,10 +107,10 @@ END
       'containers critical: container killed exited with code 137 (SIGKILL)',
       'containers critical: container sick is unhealthy: no database',
     ]);
-    await engine.sh('podman rm -af -t 0');
   });
 
   test('an engine without containers is queried every five minutes, until one starts', async () => {
+    await engine.sh('podman rm -af -t 0');
     const rig = withoutDocker();
     using negotiate = vi.spyOn(EngineApi.prototype, 'negotiate');
     await rig.run(12);

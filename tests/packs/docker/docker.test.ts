@@ -10,6 +10,7 @@ import { flatten } from '@/agent/collectors/flatten';
 import { logsPath } from '@/app/_lib/logs-path';
 import { containerGroups } from '@/common/monitoring/container-groups';
 import docker from '@/packs/docker/collectors/docker';
+import { applyEvent, isCrash, newRecord } from '@/packs/docker/container-record';
 import { packParameters } from '../../support/pack-parameters';
 import { collectWith, hostWith } from '../../support/recorded-host';
 import { judgeShipped } from '../shipped-check';
@@ -165,4 +166,24 @@ test.each([
   ['linux.services', 'cron.service', null],
 ])('"View logs" of %s, item %s, opens %s', (check, item, source) => {
   expect(new URL(logsPath('n', check, item), 'http://a').searchParams.get('source')).toBe(source);
+});
+
+test.each([
+  ['a crash', [], true],
+  ['a stop', [[100, 'cleanup']], false],
+  ['a stop on a busy host', [[2_000, 'cleanup']], false],
+  [
+    'a crash and its removal',
+    [
+      [2_000, 'cleanup'],
+      [2_100, 'remove'],
+    ],
+    true,
+  ],
+  ['a crash and a later stop', [[60_000, 'cleanup']], true],
+])('Podman 4.3: %s is recognised', (_, later, expected) => {
+  const record = newRecord('web');
+  for (const [atMs, action] of [[0, 'died'], [0, 'cleanup'], ...later])
+    applyEvent(record, { atMs, action, exitCode: 2 }, true);
+  expect(record.exit !== undefined && isCrash(record, record.exit)).toBe(expected);
 });
