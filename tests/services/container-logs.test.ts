@@ -47,6 +47,8 @@ describe.runIf(canRunPodman())('container logs', () => {
     onTestFinished(async () => void (await remove(program)));
     await create(program, options);
     const rig = new PackRig('system', logAlerts);
+    // The engine's events have the real time.
+    rig.host.wallMs = () => systemClock.wallMs();
     onTestFinished(() => rig.restart());
     rig.parameters = { 'docker.socket': socketOf(program), 'docker.find_engines': false };
     rig.watch = { log: { source: 'container:shop', pattern: 'ERROR( end)?$', window: '1h' } };
@@ -69,6 +71,20 @@ describe.runIf(canRunPodman())('container logs', () => {
     return job.status({ stdout: 0, stderr: 0 }).stdout;
   }
 
+  test.each(['docker', 'podman'])('%s: a container between two runs is a gap', async (program) => {
+    const rig = await watching(program);
+    await countOf(rig);
+    await remove(program);
+    await create(program);
+    expect(await rig.check('watch')).not.toContain('may have been removed');
+    await remove(program);
+    await create(program);
+    await write(program, 'echo ERROR');
+    await remove(program);
+    await create(program);
+    expect(await rig.check('watch')).toContain('may have been removed before it was searched');
+  });
+
   test.each([
     ['docker', '--log-driver json-file'],
     ['docker', '--log-driver local'],
@@ -83,7 +99,10 @@ describe.runIf(canRunPodman())('container logs', () => {
     expect(await countOf(rig)).toBe(3);
     expect(await countOf(rig)).toBe(3);
     rig.restart();
-    await write(program, `${LONG_LINE}; yes same ERROR | head -200; printf 'in two ERR'; echo OR`);
+    await write(
+      program,
+      `${LONG_LINE}; yes same ERROR | head -200; printf 'in two ERR'; sleep 0.2; echo OR`,
+    );
     expect(await countOf(rig)).toBe(205);
 
     const lines = (text: string) =>

@@ -100,7 +100,7 @@ export async function* logEntries(
   const path = `/containers/${log.id}/logs?stdout=1&stderr=1&timestamps=1&${query}`;
   try {
     const body = await log.api.open(path, signal);
-    if (log.isTty) yield* ttyEntries(body, log.isRunning);
+    if (log.isTty) yield* ttyEntries(body, log);
     else yield* framedEntries(body, log.api.podmanVersion === undefined);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message.replace(log.id, log.name) : cause;
@@ -147,17 +147,18 @@ function frameEnd(bytes: Buffer): number {
 
 async function* ttyEntries(
   body: AsyncIterable<Buffer>,
-  isRunning: boolean,
+  { isRunning, api }: ContainerLog,
 ): AsyncGenerator<LogEntry> {
+  const parse = api.podmanVersion === undefined ? ttyEntry : podmanTtyEntry;
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of body) {
     rest = Buffer.concat([rest, chunk]);
     for (let end = ttyEnd(rest); end > 0; end = ttyEnd(rest)) {
-      yield ttyEntry(rest.subarray(0, end));
+      yield parse(rest.subarray(0, end));
       rest = rest.subarray(end);
     }
   }
-  if (rest.length > 0 && !isRunning) yield ttyEntry(rest);
+  if (rest.length > 0 && !isRunning) yield parse(rest);
 }
 
 function ttyEnd(bytes: Buffer): number {
@@ -173,6 +174,16 @@ function ttyEntry(line: Buffer): LogEntry {
     return entry;
   const text = entry.bytes.toString('latin1').replaceAll(repeated, '');
   return { ...entry, bytes: Buffer.from(text, 'latin1') };
+}
+
+/** Podman puts a new time before each write of a line. */
+function podmanTtyEntry(line: Buffer): LogEntry {
+  const entry = ttyEntry(line);
+  const inner = /(?!^)\d{4}-\d\d-\d\dT[\d:]{8}(?:\.\d{9})?(?:Z|[+-]\d\d:\d\d) /g;
+  return {
+    ...entry,
+    bytes: Buffer.from(entry.bytes.toString('latin1').replace(inner, ''), 'latin1'),
+  };
 }
 
 function entryOf(stream: 0 | 1, payload: Buffer): LogEntry {

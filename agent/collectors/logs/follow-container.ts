@@ -11,12 +11,15 @@ import {
 import { type EntryPosition, EntryReader, entryPosition } from './entry-reader';
 import type { LastOutput } from './last-output';
 import { addFlood, addGap, type LogReading, type OnLine, RUNS_BEHIND_MAX } from './log-reading';
+import { hasMissedContainer } from './missed-containers';
 
 export const containerCursor = entryPosition.extend({
   /** Absent while no container has the name. */
   id: z.string().optional(),
   /** Since when it has not existed. */
   missingMs: z.number().optional(),
+  /** The last container that was read, and when. */
+  previous: z.object({ id: z.string(), atMs: z.number() }).optional(),
   /** Consecutive runs that did not reach the end. */
   runsBehind: z.number(),
 });
@@ -49,10 +52,12 @@ export async function followContainer(
 ): Promise<ContainerCursor> {
   const options = { ...given, signal: timeLimit(given.signal, LIMIT_MS) };
   const { reading, lastOutput, key } = options;
+  const atMs = options.host.wallMs();
   const log = await findContainerLog(name, options);
   const isSame = cursor?.id === log?.id;
   if (cursor?.id !== undefined && !isSame) await finishReplaced(name, cursor, options);
   if (log === undefined) return whileMissing(name, cursor, options);
+  await noteMissed(log, cursor?.previous, options);
   // A new container is read from its start.
   const from = isSame ? cursor : cursor && { runsBehind: 0 };
   const runs = from?.runsBehind ?? 0;
@@ -60,7 +65,18 @@ export async function followContainer(
   const isResumed = from !== undefined && runs < RUNS_BEHIND_MAX;
   const position = await (isResumed ? read(log, from, options) : endOf(log, options));
   lastOutput.follow(key, log);
-  return { ...position, id: log.id, runsBehind: reading.isBehind ? runs + 1 : 0 };
+  const runsBehind = reading.isBehind ? runs + 1 : 0;
+  return { ...position, id: log.id, previous: { id: log.id, atMs }, runsBehind };
+}
+
+async function noteMissed(
+  log: ContainerLog,
+  previous: ContainerCursor['previous'],
+  { host, signal, reading }: ContainerOptions,
+): Promise<void> {
+  if (previous === undefined || previous.id === log.id) return;
+  if (await hasMissedContainer(log, previous, { nowMs: host.wallMs(), signal }))
+    addGap(reading, `A container ${log.name} may have been removed before it was searched.`);
 }
 
 function whileMissing(
@@ -71,7 +87,7 @@ function whileMissing(
   const missingMs = cursor === undefined ? 0 : (cursor.missingMs ?? host.wallMs());
   if (host.wallMs() - missingMs >= DEPLOYMENT_MS)
     reading.problem = `Container ${name} does not exist. Create it or correct the source.`;
-  return { missingMs, runsBehind: 0 };
+  return { missingMs, previous: cursor?.previous, runsBehind: 0 };
 }
 
 async function read(
