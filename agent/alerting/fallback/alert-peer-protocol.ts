@@ -40,6 +40,8 @@ const problemReport = z.object({
       failing: z.array(problem).max(SUBJECTS_MAX),
       /** Keys of those that were measured as OK. */
       passing: keys,
+      /** Since when each of them has been OK, in the same order. */
+      passingSinceMs: z.array(moment).max(KEYS_MAX).exactOptional(),
       /** Checks that have not run yet or did not fit. Their alerts stay as they are. */
       undecided: keys,
     })

@@ -52,16 +52,18 @@ export class ProblemRegistry {
         own.filter(({ key }) => !keys.has(key)),
         (one) => outcomeOf(one, report),
       );
-      conditions.push(
-        ...(ended.get('ok') ?? []).map((one) => ({ ...one, ...HEALTHY, sinceMs: nowMs })),
-      );
+      conditions.push(...(ended.get('ok') ?? []).map((one) => recovered(one, report, nowMs)));
       gone.push(...(ended.get('gone') ?? []).map(({ key }) => key));
     }
     return { conditions, gone };
   }
 }
 
-const HEALTHY = { severity: 'ok', text: '', isFlapping: false, isMissing: false } as const;
+/** Older agents do not report when a check recovered. */
+function recovered(problem: Condition, { subjects }: ProblemReport, nowMs: number): Condition {
+  const sinceMs = subjects?.passingSinceMs?.[subjects.passing.indexOf(problem.key)] ?? nowMs;
+  return { ...problem, severity: 'ok', text: '', isFlapping: false, isMissing: false, sinceMs };
+}
 
 /** Older agents do not report whether a check has ever worked, so only an open problem shows it. */
 function ofOlderAgent(problem: Problem, before: readonly Condition[]): Problem {
@@ -106,6 +108,7 @@ export function problemReportOf(
     subjects: {
       failing: failing.slice(0, SUBJECTS_MAX),
       passing: passing.slice(0, KEYS_MAX).map(({ check, item }) => checkKey(nodeId, check, item)),
+      passingSinceMs: passing.slice(0, KEYS_MAX).map(({ sinceMs }) => sinceMs),
       undecided: [...undecided],
     },
   };

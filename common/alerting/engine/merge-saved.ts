@@ -5,8 +5,9 @@ import type { NotifiedChannel, NotifiedIncident } from './notified';
 
 /**
  * Merges the states of two notifiers, such as a server and an agent or two partitions. The later
- * update wins, so merging is commutative and idempotent. Of duplicate incidents the older
- * continues, and the other is closed with a notification.
+ * update wins, except that a recovery keeps the time of its first observation. Merging is
+ * commutative and idempotent. Of duplicate incidents the older continues, and the other is closed
+ * with a notification.
  */
 export function mergeSaved(one: SavedAlerts, other: SavedAlerts): SavedAlerts {
   const notified = joinBy([...one.told, ...other.told], notificationKey, mergeNotified);
@@ -62,17 +63,26 @@ function joinIncidents(one: Incident, other: Incident): Incident {
   });
   const isHealthy = subjects.every(({ condition }) => condition.severity === 'ok');
   const closedMs = Math.max(one.closedMs ?? 0, other.closedMs ?? 0);
+  // A copy that only observed the same recoveries later does not extend the incident.
+  const hadEnded = subjects.every((subject) => subject.changedMs <= (older.closedMs ?? -1));
+  const end = isHealthy && hadEnded ? older : { title: newer.title, closedMs };
   return {
     ...newer,
+    title: end.title,
     subjects,
     openedMs: Math.min(one.openedMs, other.openedMs),
-    closedMs: isHealthy && closedMs > 0 ? closedMs : null,
+    closedMs: isHealthy && closedMs > 0 ? end.closedMs : null,
     isSettled: isHealthy && (older.isSettled || newer.isSettled),
   };
 }
 
 function joinSubjects(one: IncidentSubject, other: IncidentSubject): IncidentSubject {
-  return inOrder(one, other, one.changedMs - other.changedMs)[1];
+  const [older, newer] = inOrder(one, other, one.changedMs - other.changedMs);
+  const isRecovered = [one, other].every(
+    (each) => each.condition.severity === 'ok' && !each.isGone,
+  );
+  const isSameRecovery = isRecovered && newer.condition.sinceMs < older.changedMs;
+  return isSameRecovery ? older : newer;
 }
 
 function joinSent(one: NotifiedChannel, other: NotifiedChannel): NotifiedChannel {
