@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import { requireUser } from '@/app/_lib/current-user';
-import { DeviceHeader } from './_components/device-header';
+import { DeviceHeader } from './_components/lazy-device';
 import { NodeHeader } from './_components/node-header';
 import { NodeTabs } from './_components/node-tabs';
 import { findNode, lookUpDevice, lookUpNode } from './find-node';

@@ -2,9 +2,9 @@ import { AvailabilityCard } from '@/app/_components/availability-card';
 import { ParentsCard } from '@/app/_components/parents/parents-card';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { PortTable } from './_components/lazy-device';
 import { NodeProblems } from './_components/node-problems';
 import { NodeVitals } from './_components/node-vitals';
-import { PortTable } from './_components/port-table';
 import { SummaryCharts } from './_components/summary-charts';
 import { findNode, lookUpDevice } from './find-node';
 
