@@ -65,7 +65,7 @@ async function setUp(browser: Browser, server: BenchServer, file: string): Promi
   await page.getByLabel('Password', { exact: true }).fill(ada.password);
   await page.keyboard.press('Enter');
   await page.getByRole('heading', { name: 'Overview' }).waitFor();
-  await page.getByText(/\d%/).first().waitFor();
+  await page.getByText(/\d\s%/).first().waitFor();
   await page.context().storageState({ path: file });
   await page.context().close();
   return file;
