@@ -3,7 +3,7 @@ import { release, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { NodeRow } from '@/common/fleet/node';
-import { openBrowser, openPage } from '../../e2e/support/browser';
+import { load, openBrowser, openPage } from '../../e2e/support/browser';
 import { Installation, type InstallOptions } from './installation';
 
 export const ADMIN = { email: 'admin@example.org', password: 'correct horse battery' };
@@ -53,7 +53,8 @@ export function testFirstRun(options: InstallOptions): () => Installation {
     await page.goto(`${url}/nodes`);
     const row = page.getByRole('row').filter({ has: page.locator(`a[href="/nodes/${node?.id}"]`) });
     await expect.poll(() => row.innerText()).toMatch(/\d\s*%/);
-    await page.goto(`${url}/nodes/${node?.id}`);
+    await load(page, `${url}/nodes/${node?.id}`);
+    await page.getByRole('button', { name: 'Host details' }).click();
     const text = () => page.getByRole('main').innerText();
     await expect.poll(text).toContain(`${(totalmem() / 2 ** 30).toFixed(1)} GiB`);
     expect(await text()).toContain(release());
