@@ -51,7 +51,10 @@ function told(): readonly string[] {
   return received().map(({ type, data }) => `${type} ${data.subject}`);
 }
 
-function received(): readonly { readonly type: string; readonly data: { subject: string } }[] {
+function received(): readonly {
+  type: string;
+  data: { subject: string; incidents: { title: string }[] };
+}[] {
   return receiver.received.map(({ body }) => JSON.parse(body));
 }
 
@@ -162,6 +165,22 @@ test('the former address leads to the week, which shows a new rota and its overr
   expect(faults).toEqual([]);
 });
 
+test('the week opens on critical alerts, and also says if warnings reach nobody', async () => {
+  const { page, faults } = await open('/alerts/routing?check=other.check');
+  const chooseSeverity = async (name: string) => {
+    const dialog = await openWindow(page, page.getByRole('button', { name: 'Edit All alerts' }));
+    await dialog.getByRole('button', { name, exact: true }).click();
+    await dialog.getByRole('button', { name: 'Save' }).click();
+    await dialog.waitFor({ state: 'hidden' });
+  };
+  const gap = page.getByText(/^Nobody is notified of/);
+  await chooseSeverity('Critical');
+  expect(await gap.innerText()).toBe('Nobody is notified of warning alerts in these seven days.');
+  await chooseSeverity('All');
+  await gap.waitFor({ state: 'detached' });
+  expect(faults).toEqual([]);
+});
+
 test('an alert opens live, notifies, is acknowledged and silenced, and moves to history when resolved', async () => {
   const title = `${hostname()}: no backup since Tuesday (${backup.id})`;
   const { page, faults } = await open(`/alerts?check=${backup.id}`);
@@ -265,6 +284,11 @@ test('each alert page can be copied as an API call', async () => {
 test('a notification pending at a server kill is sent once after restart, as is its resolution', async () => {
   const about = (titles: readonly string[]) => titles.filter((one) => one.includes(queue.id));
   await closeWindows(browser);
+  // A notification that is still pending from the item's alert would share the message.
+  await until(
+    async () => mailbox.subjects,
+    (subjects) => subjects.some((one) => one.includes('/ is in use')),
+  );
   await queue.tell('critical', '10,000 wait');
   process.kill(launched.processId('dist/server/main.mjs'), 'SIGKILL');
   await launched.stop();
@@ -281,5 +305,11 @@ test('a notification pending at a server kill is sent once after restart, as is 
   const problem = `${hostname()}: 10,000 wait (${queue.id})`;
   const recovery = `Resolved on ${hostname()}: none waits (${queue.id})`;
   expect(about(mailbox.subjects)).toEqual([problem, recovery]);
-  expect(about(told())).toEqual([`alert.problem ${problem}`, `alert.recovery ${recovery}`]);
+  // The webhook also receives this host's real alerts, which may share a message.
+  const titles = () => received().flatMap(({ data }) => data.incidents.map(({ title }) => title));
+  await until(
+    async () => titles(),
+    (all) => all.includes(recovery),
+  );
+  expect(about(titles())).toEqual([problem, recovery]);
 });
