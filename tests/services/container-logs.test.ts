@@ -89,13 +89,14 @@ describe.runIf(canRunPodman())('container logs', () => {
     ['docker', '--log-driver json-file'],
     ['docker', '--log-driver local'],
     ['docker', '--tty'],
+    ['docker', '--tty --log-driver local'],
     ['podman', ''],
     ['podman', '--tty'],
   ])('%s %s: each new line is counted once', async (program, options) => {
     const rig = await watching(program, options);
     await write(program, 'echo old ERROR; echo old ERROR');
     expect(await countOf(rig)).toMatch(/^ok: container:shop: 0 lines/);
-    await write(program, 'echo old ERROR; echo old ERROR; echo é ERROR >&2');
+    await write(program, 'echo old ERROR; echo old ERROR; echo é 2026-01-02T03:04:05Z ERROR >&2');
     expect(await countOf(rig)).toBe(3);
     expect(await countOf(rig)).toBe(3);
     rig.restart();

@@ -1,6 +1,11 @@
 import { containerList, containerName } from '@/agent/collectors/containers/engine-api';
 import { findEngines, isAsleep } from '@/agent/collectors/containers/find-engines';
-import { findContainerLog, logEntries, tailQuery } from '@/agent/collectors/logs/container-log';
+import {
+  findContainerLog,
+  findPlace,
+  logEntries,
+  tailQuery,
+} from '@/agent/collectors/logs/container-log';
 import { LineSplitter } from '@/agent/collectors/logs/line-splitter';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { createSystemHost } from '@/agent/collectors/system-host';
@@ -36,11 +41,8 @@ export async function* containerLines(
   signal: AbortSignal,
 ): AsyncGenerator<string> {
   const host = createSystemHost(clock);
-  const log = await findContainerLog(container, {
-    host,
-    parameters: parametersOf?.('docker'),
-    signal,
-  });
+  const place = await findPlace(container, { host, parameters: parametersOf?.('docker'), signal });
+  const log = await findContainerLog(place, signal);
   if (log === undefined)
     throw new Error(`Container ${container} does not exist. Its log was removed with it.`);
   const splitters = [new LineSplitter(), new LineSplitter()] as const;

@@ -10,9 +10,11 @@ export interface ContainerLog {
   readonly id: string;
   readonly name: string;
   readonly driver: string;
-  /** Its output is one stream without frames. */
+  /** It has a terminal, so Docker's API sends its output without frames. */
   readonly isTty: boolean;
   readonly isRunning: boolean;
+  /** When it last started, or 0. */
+  readonly startedMs: number;
   /** Podman 4 attaches the parts of a line to the wrong lines when it is asked for a tail. */
   readonly garblesTail: boolean;
 }
@@ -26,6 +28,15 @@ export interface LogEntry {
   readonly bytes: Buffer;
 }
 
+/** Where a container's name is looked up. */
+export interface ContainerPlace {
+  readonly api: EngineApi;
+  /** Such as `web` or `web@alice`. */
+  readonly container: string;
+  /** Its name in the engine, without the suffix. */
+  readonly name: string;
+}
+
 export interface EngineAccess {
   readonly host: Host;
   /** Those of the docker pack. */
@@ -34,25 +45,31 @@ export interface EngineAccess {
 }
 
 const STAMP = /^(\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)) /;
+const DOCKER_STAMPS = /\d{4}-\d\d-\d\dT[\d:]{8}\.\d{9}Z /g;
 const HEADER_BYTES = 8;
 /** The frame type with which Docker reports a failure in the middle of a log. */
 const SYSTEM_ERROR = 3;
 const DOCKER_PART_BYTES = 16_384;
 const LINE_FEED = 10;
 
+export async function findPlace(
+  container: string,
+  { host, parameters, signal }: EngineAccess,
+): Promise<ContainerPlace> {
+  const { engine, name } = locateContainer(host, parameters, container);
+  await engine.api.negotiate(signal);
+  return { api: engine.api, container, name };
+}
+
 /**
- * @param container such as `web` or `web@alice`
  * @param id of an earlier container in the same engine, to find that instead
  * @returns `undefined` if it does not exist
  */
 export async function findContainerLog(
-  container: string,
-  { host, parameters, signal }: EngineAccess,
+  { api, container, name }: ContainerPlace,
+  signal: AbortSignal,
   id?: string,
 ): Promise<ContainerLog | undefined> {
-  const { engine, name } = locateContainer(host, parameters, container);
-  const { api } = engine;
-  await api.negotiate(signal);
   const found = await api
     .get(`/containers/${encodeURIComponent(id ?? name)}/json`, containerInspect, signal)
     .catch((error) => {
@@ -66,6 +83,7 @@ export async function findContainerLog(
     driver: found.HostConfig?.LogConfig?.Type ?? '',
     isTty: found.Config?.Tty === true,
     isRunning: found.State?.Running === true,
+    startedMs: Math.max(0, Date.parse(found.State?.StartedAt ?? '') || 0),
     garblesTail: Number.parseInt(api.podmanVersion ?? '', 10) < 5,
   };
 }
@@ -97,11 +115,14 @@ export async function* logEntries(
   query: string,
   signal: AbortSignal,
 ): AsyncGenerator<LogEntry> {
-  const path = `/containers/${log.id}/logs?stdout=1&stderr=1&timestamps=1&${query}`;
+  const isDocker = log.api.podmanVersion === undefined;
+  // Only Podman's own route has frames for a terminal, which separate its times from the output.
+  const route = log.isTty && !isDocker ? '/libpod/containers' : '/containers';
+  const path = `${route}/${log.id}/logs?stdout=1&stderr=1&timestamps=1&${query}`;
   try {
     const body = await log.api.open(path, signal);
-    if (log.isTty) yield* ttyEntries(body, log);
-    else yield* framedEntries(body, log.api.podmanVersion === undefined);
+    if (log.isTty && isDocker) yield* ttyEntries(body, log);
+    else yield* framedEntries(body, isDocker);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message.replace(log.id, log.name) : cause;
     const fix = /support|not logging|cannot read/.test(String(reason))
@@ -147,43 +168,44 @@ function frameEnd(bytes: Buffer): number {
 
 async function* ttyEntries(
   body: AsyncIterable<Buffer>,
-  { isRunning, api }: ContainerLog,
+  { startedMs }: ContainerLog,
 ): AsyncGenerator<LogEntry> {
-  const parse = api.podmanVersion === undefined ? ttyEntry : podmanTtyEntry;
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of body) {
     rest = Buffer.concat([rest, chunk]);
-    for (let end = ttyEnd(rest); end > 0; end = ttyEnd(rest)) {
-      yield parse(rest.subarray(0, end));
+    for (let end = ttyEnd(rest, startedMs); end > 0; end = ttyEnd(rest, startedMs)) {
+      yield ttyEntry(rest.subarray(0, end));
       rest = rest.subarray(end);
     }
   }
-  if (rest.length > 0 && !isRunning) yield parse(rest);
+  if (rest.length > 0) yield ttyEntry(rest);
 }
 
-function ttyEnd(bytes: Buffer): number {
+/**
+ * The last output before a restart may have no line break, and a long line of the `local` driver
+ * has none. Such a line ends at the next one's time, which is later than any that it can report.
+ */
+function ttyEnd(bytes: Buffer, startedMs: number): number {
   const end = bytes.indexOf(LINE_FEED) + 1;
-  return end === 0 && bytes.length > LINE_BYTES_MAX ? LINE_BYTES_MAX : end;
+  const text = bytes.toString('latin1', 0, end || bytes.length);
+  const [own, ...inner] = text.matchAll(DOCKER_STAMPS);
+  const next = inner.find(({ 0: stamp, index }) => {
+    if (own === undefined || stamp <= own[0]) return false;
+    const isAfterPart = index > DOCKER_PART_BYTES && text.endsWith(own[0], index);
+    return isAfterPart || text[index - 1] === '\r' || Date.parse(own[0].trim()) < startedMs;
+  });
+  return next?.index ?? (end === 0 && bytes.length > LINE_BYTES_MAX ? LINE_BYTES_MAX : end);
 }
 
-/** The engine repeats the time before each part of a long line. */
+/** Docker repeats the time before each part of a long line. */
 function ttyEntry(line: Buffer): LogEntry {
   const entry = entryOf(0, line);
-  const repeated = `${entry.stamp} `;
-  if (entry.stamp === '' || entry.bytes.length < 4_096 || !entry.bytes.includes(repeated))
-    return entry;
-  const text = entry.bytes.toString('latin1').replaceAll(repeated, '');
-  return { ...entry, bytes: Buffer.from(text, 'latin1') };
-}
-
-/** Podman puts a new time before each write of a line. */
-function podmanTtyEntry(line: Buffer): LogEntry {
-  const entry = ttyEntry(line);
-  const inner = /(?!^)\d{4}-\d\d-\d\dT[\d:]{8}(?:\.\d{9})?(?:Z|[+-]\d\d:\d\d) /g;
-  return {
-    ...entry,
-    bytes: Buffer.from(entry.bytes.toString('latin1').replace(inner, ''), 'latin1'),
-  };
+  const isLong = entry.stamp !== '' && line.length >= 4_096;
+  const isEnded = line.at(-1) === LINE_FEED || line.length >= LINE_BYTES_MAX;
+  if (isEnded && !isLong) return entry;
+  const text = entry.bytes.toString('latin1');
+  const joined = isLong ? text.replaceAll(`${entry.stamp} `, '') : text;
+  return { ...entry, bytes: Buffer.from(isEnded ? joined : `${joined}\n`, 'latin1') };
 }
 
 function entryOf(stream: 0 | 1, payload: Buffer): LogEntry {

@@ -2,8 +2,10 @@ import { z } from 'zod';
 import { timeLimit } from '../network/time-limit';
 import {
   type ContainerLog,
+  type ContainerPlace,
   type EngineAccess,
   findContainerLog,
+  findPlace,
   logEntries,
   sinceQuery,
   tailQuery,
@@ -11,15 +13,17 @@ import {
 import { type EntryPosition, EntryReader, entryPosition } from './entry-reader';
 import type { LastOutput } from './last-output';
 import { addFlood, addGap, type LogReading, type OnLine, RUNS_BEHIND_MAX } from './log-reading';
-import { hasMissedContainer } from './missed-containers';
+import type { NameEvent } from './missed-containers';
 
 export const containerCursor = entryPosition.extend({
   /** Absent while no container has the name. */
   id: z.string().optional(),
-  /** Since when it has not existed. */
+  /** Since when it has not existed, or 0 if it never has. */
   missingMs: z.number().optional(),
-  /** The last container that was read, and when. */
-  previous: z.object({ id: z.string(), atMs: z.number() }).optional(),
+  /** When the last run began. */
+  atMs: z.number().optional(),
+  /** The last container that was renamed, which a rollback gives the name again. */
+  renamed: entryPosition.extend({ id: z.string() }).optional(),
   /** Consecutive runs that did not reach the end. */
   runsBehind: z.number(),
 });
@@ -51,32 +55,53 @@ export async function followContainer(
   given: ContainerOptions,
 ): Promise<ContainerCursor> {
   const options = { ...given, signal: timeLimit(given.signal, LIMIT_MS) };
-  const { reading, lastOutput, key } = options;
   const atMs = options.host.wallMs();
-  const log = await findContainerLog(name, options);
+  const place = await findPlace(name, options);
+  const log = await findContainerLog(place, options.signal);
+  const events = await noteMissed(place, { cursor, log, atMs }, options);
   const isSame = cursor?.id === log?.id;
-  if (cursor?.id !== undefined && !isSame) await finishReplaced(name, cursor, options);
-  if (log === undefined) return whileMissing(name, cursor, options);
-  await noteMissed(log, cursor?.previous, options);
+  const replaced =
+    cursor && !isSame ? await finishReplaced(place, cursor, events, options) : undefined;
+  const renamed = replaced ?? cursor?.renamed;
+  if (log === undefined) return { ...whileMissing(name, cursor, options), atMs, renamed };
+  const known = cursor?.renamed?.id === log.id ? cursor.renamed : undefined;
   // A new container is read from its start.
-  const from = isSame ? cursor : cursor && { runsBehind: 0 };
+  const from = isSame ? cursor : cursor && { ...known, runsBehind: 0 };
+  return { ...(await readCurrent(log, from, options)), atMs, renamed };
+}
+
+async function readCurrent(
+  log: ContainerLog,
+  from: ContainerCursor | undefined,
+  options: ContainerOptions,
+): Promise<ContainerCursor> {
+  const { reading, lastOutput, key } = options;
   const runs = from?.runsBehind ?? 0;
-  if (runs >= RUNS_BEHIND_MAX) addFlood(reading, `container ${name}`);
+  if (runs >= RUNS_BEHIND_MAX) addFlood(reading, `container ${log.name}`);
   const isResumed = from !== undefined && runs < RUNS_BEHIND_MAX;
   const position = await (isResumed ? read(log, from, options) : endOf(log, options));
   lastOutput.follow(key, log);
-  const runsBehind = reading.isBehind ? runs + 1 : 0;
-  return { ...position, id: log.id, previous: { id: log.id, atMs }, runsBehind };
+  return { ...position, id: log.id, runsBehind: reading.isBehind ? runs + 1 : 0 };
 }
 
+/** Reports a container that had the name only between two runs, and returns the name's events. */
 async function noteMissed(
-  log: ContainerLog,
-  previous: ContainerCursor['previous'],
-  { host, signal, reading }: ContainerOptions,
-): Promise<void> {
-  if (previous === undefined || previous.id === log.id) return;
-  if (await hasMissedContainer(log, previous, { nowMs: host.wallMs(), signal }))
-    addGap(reading, `A container ${log.name} may have been removed before it was searched.`);
+  place: ContainerPlace,
+  {
+    cursor,
+    log,
+    atMs,
+  }: { cursor?: ContainerCursor | undefined; log?: ContainerLog | undefined; atMs: number },
+  { signal, reading, lastOutput, key }: ContainerOptions,
+): Promise<NameEvent[]> {
+  const period = { sinceMs: Math.min(cursor?.atMs ?? atMs, atMs), untilMs: atMs };
+  const { events, isKnown } = await lastOutput.eventsOf(key).between(place, period, signal);
+  if (cursor === undefined) return [];
+  const isReplaced = log !== undefined && log.id !== cursor.id && cursor.missingMs !== 0;
+  const isMissed = events.some(({ id }) => id !== cursor.id && id !== log?.id);
+  if (isMissed || (isReplaced && !isKnown))
+    addGap(reading, `A container ${place.container} may have been removed before it was searched.`);
+  return events;
 }
 
 function whileMissing(
@@ -87,28 +112,40 @@ function whileMissing(
   const missingMs = cursor === undefined ? 0 : (cursor.missingMs ?? host.wallMs());
   if (host.wallMs() - missingMs >= DEPLOYMENT_MS)
     reading.problem = `Container ${name} does not exist. Create it or correct the source.`;
-  return { missingMs, previous: cursor?.previous, runsBehind: 0 };
+  return { missingMs, runsBehind: 0 };
 }
 
 async function read(
   log: ContainerLog,
   position: EntryPosition,
-  { onLine, reading, signal }: ContainerOptions,
+  options: ContainerOptions,
 ): Promise<EntryPosition> {
+  const { onLine, reading, signal } = options;
+  const rotated = `The log of container ${log.name} was rotated or truncated before it was searched. Raise its max-size or max-file.`;
+  if (position.last === undefined && (await hasLostStart(log, options))) addGap(reading, rotated);
   const reader = new EntryReader(position, onLine);
   let isFound = false;
   for (const tail of position.last && !log.garblesTail ? TAILS : [])
     isFound ||= await reader.readAfter(logEntries(log, `tail=${tail}`, signal), false);
   const all = () => logEntries(log, sinceQuery(position.last?.stamp), signal);
   if (!isFound && !(await reader.readAfter(all(), true))) {
-    addGap(
-      reading,
-      `The log of container ${log.name} was rotated or truncated before it was searched. Raise its max-size or max-file.`,
-    );
+    addGap(reading, rotated);
     await reader.readNewer(all());
   }
   reading.isBehind = reader.isBehind;
   return reader.finish();
+}
+
+/** A log that was empty has no position, so only its follower knows how it began. */
+async function hasLostStart(
+  log: ContainerLog,
+  { lastOutput, key, signal }: ContainerOptions,
+): Promise<boolean> {
+  const first = lastOutput.firstOf(key, log.id);
+  if (first === undefined) return false;
+  for await (const { stamp, bytes } of logEntries(log, 'tail=all', signal))
+    if (stamp === first.stamp && bytes.equals(first.bytes)) return false;
+  return true;
 }
 
 async function endOf(log: ContainerLog, options: ContainerOptions): Promise<EntryPosition> {
@@ -124,24 +161,39 @@ async function endOf(log: ContainerLog, options: ContainerOptions): Promise<Entr
   return read(log, { last: { ...last, count: 1 } }, skipping);
 }
 
-/** Reads the last lines of a container that was removed or renamed. */
+/**
+ * Reads the last lines of a container that was removed or renamed.
+ * @returns its position, if it was renamed
+ */
 async function finishReplaced(
-  name: string,
+  place: ContainerPlace,
   cursor: ContainerCursor,
+  events: readonly NameEvent[],
   options: ContainerOptions,
-): Promise<void> {
+): Promise<ContainerCursor['renamed']> {
+  const { id } = cursor;
+  if (id === undefined) return undefined;
   const { reading, lastOutput, key } = options;
   const onLine: OnLine = (text, line) => options.onLine(text, line) || true;
-  const kept = lastOutput.of(key, cursor.id ?? '');
-  const renamed = await findContainerLog(name, options, cursor.id);
-  if (renamed !== undefined) {
-    await read(renamed, cursor, { ...options, onLine });
-    return;
-  }
+  const kept = lastOutput.of(key, id);
+  const renamed = await findContainerLog(place, options.signal, id);
+  if (renamed !== undefined)
+    return { ...(await read(renamed, cursor, { ...options, onLine })), id };
   const reader = new EntryReader(cursor, onLine);
   const isFound = await reader.readAfter(kept?.entries ?? [], true);
   if (!isFound) await reader.readNewer(kept?.entries ?? []);
   reader.finish();
-  if (kept === undefined || !isFound || (cursor.last === undefined && !kept.isWhole))
-    addGap(reading, `Container ${name} was removed before its last lines were searched.`);
+  // Following ends at the container's first exit.
+  const hasRestarted = events.some((event) => event.id === id && event.isStart);
+  if (
+    kept === undefined ||
+    !isFound ||
+    hasRestarted ||
+    (cursor.last === undefined && !kept.isWhole)
+  )
+    addGap(
+      reading,
+      `Container ${place.container} was removed before its last lines were searched.`,
+    );
+  return undefined;
 }

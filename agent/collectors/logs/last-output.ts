@@ -1,9 +1,13 @@
 import { type ContainerLog, type LogEntry, logEntries, tailQuery } from './container-log';
+import { NameEvents } from './missed-containers';
 
 interface Follower {
   readonly id: string;
+  readonly startedMs: number;
   readonly stream: AbortController;
   readonly entries: LogEntry[];
+  /** The first entry that it received. */
+  first?: LogEntry | undefined;
   sizeBytes: number;
   /** It has every entry since the container's first. */
   isWhole: boolean;
@@ -18,14 +22,29 @@ const TAIL = 100;
 /** Follows containers, because removing one deletes the lines that it wrote since the last run. */
 export class LastOutput {
   readonly #followers = new Map<string, Follower>();
+  readonly #events = new Map<string, NameEvents>();
+
+  /** @param key a log alert */
+  eventsOf(key: string): NameEvents {
+    const events = this.#events.get(key) ?? new NameEvents();
+    this.#events.set(key, events);
+    return events;
+  }
 
   /** @param key a log alert */
   follow(key: string, log: ContainerLog): void {
     const known = this.#followers.get(key);
-    if (known?.id === log.id && !(known.hasEnded && (log.isRunning || known.hasFailed))) return;
+    const isSameRun = known?.id === log.id && known.startedMs === log.startedMs;
+    if (isSameRun && !(known.hasEnded && (log.isRunning || known.hasFailed))) return;
     known?.stream.abort();
     const follower: Follower = {
-      ...{ id: log.id, stream: new AbortController(), entries: [], sizeBytes: 0 },
+      ...{
+        id: log.id,
+        startedMs: log.startedMs,
+        stream: new AbortController(),
+        entries: [],
+        sizeBytes: 0,
+      },
       ...{ isWhole: true, hasEnded: false, hasFailed: false },
     };
     this.#followers.set(key, follower);
@@ -38,11 +57,22 @@ export class LastOutput {
     return follower?.id === id && !follower.hasFailed ? follower : undefined;
   }
 
+  /** Also known if following failed, as a rotation can cause. */
+  firstOf(key: string, id: string): LogEntry | undefined {
+    const follower = this.#followers.get(key);
+    return follower?.id === id ? follower.first : undefined;
+  }
+
   keepOnly(keys: readonly string[]): void {
     for (const [key, { stream }] of this.#followers) {
       if (keys.includes(key)) continue;
       stream.abort();
       this.#followers.delete(key);
+    }
+    for (const [key, events] of this.#events) {
+      if (keys.includes(key)) continue;
+      events.close();
+      this.#events.delete(key);
     }
   }
 
@@ -53,13 +83,12 @@ export class LastOutput {
 
 async function read(follower: Follower, log: ContainerLog): Promise<void> {
   const { entries, stream } = follower;
-  // A followed log ends only when the container does, so its last line is complete.
-  const ending = { ...log, isRunning: false };
   try {
     const query = await tailQuery(log, TAIL, stream.signal);
-    for await (const entry of logEntries(ending, `follow=1&${query}`, stream.signal)) {
+    for await (const entry of logEntries(log, `follow=1&${query}`, stream.signal)) {
       // Copied, because a part would keep its whole chunk in memory.
       entries.push({ ...entry, bytes: Buffer.from(entry.bytes) });
+      follower.first ??= entries[0];
       follower.sizeBytes += entry.bytes.length + ENTRY_BYTES;
       if (follower.sizeBytes > BYTES_MAX) dropOlderHalf(follower);
     }

@@ -1,45 +1,93 @@
 import { z } from 'zod';
+import { parseJson } from '@/common/base/json';
+import type { EngineApi } from '../containers/engine-api';
 import { timeLimit } from '../network/time-limit';
-import type { ContainerLog } from './container-log';
+import type { ContainerPlace } from './container-log';
+import { LineSplitter } from './line-splitter';
 
 const LIMIT_MS = 2_000;
-const LENGTH_MAX = 1_000_000;
+const EVENTS_MAX = 1_000;
+const FILTERS = JSON.stringify({ type: ['container'], event: ['start', 'rename'] });
 
-const startEvent = z.object({
+const engineEvent = z.object({
+  Action: z.string(),
   Actor: z.object({ ID: z.string(), Attributes: z.object({ name: z.string() }) }),
+  timeNano: z.number(),
 });
 
+/** A container started under a name, or was renamed to it. */
+export interface NameEvent {
+  readonly id: string;
+  readonly isStart: boolean;
+  readonly atMs: number;
+}
+
 /**
- * Whether a third container ran under the name between the previous one and this one.
- * @param previous the container of the last run, and the time of that run
+ * Finds the containers that used a name between two runs. Docker is also followed, because it keeps
+ * only its last 256 events, and none across its restart.
  */
-export async function hasMissedContainer(
-  { api, id, name }: ContainerLog,
-  previous: { readonly id: string; readonly atMs: number },
-  { nowMs, signal }: { readonly nowMs: number; readonly signal: AbortSignal },
-): Promise<boolean> {
-  const query = new URLSearchParams({
-    since: (previous.atMs / 1_000).toFixed(3),
-    ...(api.podmanVersion === undefined
-      ? { until: (nowMs / 1_000).toFixed(3) }
-      : { stream: 'false' }),
-    filters: JSON.stringify({ type: ['container'], event: ['start'] }),
-  });
-  let text = '';
-  try {
-    for await (const chunk of await api.open(`/events?${query}`, timeLimit(signal, LIMIT_MS))) {
-      text += String(chunk);
-      if (text.length > LENGTH_MAX) return true;
+export class NameEvents {
+  #stream: AbortController | undefined;
+  #name = '';
+  #followed: NameEvent[] = [];
+
+  /** @returns the events, possibly twice, and whether the engine responded */
+  async between(
+    { api, name }: ContainerPlace,
+    { sinceMs, untilMs }: { readonly sinceMs: number; readonly untilMs: number },
+    signal: AbortSignal,
+  ): Promise<{ events: NameEvent[]; isKnown: boolean }> {
+    const isDocker = api.podmanVersion === undefined;
+    const since = `since=${(sinceMs / 1_000).toFixed(3)}`;
+    const end = isDocker ? `until=${(untilMs / 1_000).toFixed(3)}` : 'stream=false';
+    const polled: NameEvent[] = [];
+    let isKnown = true;
+    try {
+      for await (const event of eventsOf(api, name, `${since}&${end}`, timeLimit(signal, LIMIT_MS)))
+        if (polled.push(event) >= EVENTS_MAX) break;
+    } catch {
+      isKnown = false;
     }
-  } catch {
-    // Without any events, a missed container cannot be excluded.
-    if (text === '') return true;
+    if (name !== this.#name) this.close();
+    this.#followed = this.#followed.filter(({ atMs }) => atMs >= sinceMs);
+    if (isDocker && isKnown && this.#stream === undefined) void this.#follow(api, name, since);
+    const events = [...this.#followed, ...polled];
+    return { events: events.filter(({ atMs }) => atMs >= sinceMs && atMs < untilMs), isKnown };
   }
-  return text
-    .split('\n')
-    .slice(0, -1)
-    .some((line) => {
-      const { ID, Attributes } = startEvent.safeParse(JSON.parse(line || '{}')).data?.Actor ?? {};
-      return Attributes?.name === name && ID !== id && ID !== previous.id;
-    });
+
+  close(): void {
+    this.#stream?.abort();
+    this.#stream = undefined;
+    this.#followed = [];
+  }
+
+  async #follow(api: EngineApi, name: string, query: string): Promise<void> {
+    const stream = new AbortController();
+    this.#stream = stream;
+    this.#name = name;
+    try {
+      for await (const event of eventsOf(api, name, query, stream.signal))
+        if (this.#followed.length < EVENTS_MAX) this.#followed.push(event);
+    } catch {
+      // The next run connects again.
+    }
+    if (this.#stream === stream) this.#stream = undefined;
+  }
+}
+
+async function* eventsOf(
+  api: EngineApi,
+  name: string,
+  query: string,
+  signal: AbortSignal,
+): AsyncGenerator<NameEvent> {
+  const splitter = new LineSplitter();
+  const path = `/events?${query}&filters=${encodeURIComponent(FILTERS)}`;
+  for await (const chunk of await api.open(path, signal)) {
+    for (const { text } of splitter.lines(chunk)) {
+      const { Action, Actor, timeNano } = engineEvent.parse(parseJson(text));
+      if (Actor.Attributes.name === name)
+        yield { id: Actor.ID, isStart: Action === 'start', atMs: timeNano / 1e6 };
+    }
+  }
 }
