@@ -76,7 +76,7 @@ describe.runIf(canRunPodman())('podman', () => {
     rig.host.readLink = (path) => (path.startsWith(engine.root) ? SOCKET : readLink(path));
     await rig.run();
     expect(Object.keys(rig.data.containers)).toEqual(['web']);
-    expect(rig.data.engines).toBeUndefined();
+    expect(rig.data.engines).toEqual([]);
     expect(rig.checks.runner.report('docker.answers').output).toMatch(/^the Podman engine is up/);
   });
 

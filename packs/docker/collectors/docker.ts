@@ -100,9 +100,8 @@ export default defineCollector({
     );
     const engines = others.flatMap(({ status }) => status ?? []);
     const isExpecting = registry.expectsOthers(main);
-    const hasOthers = engines.length > 0 || isExpecting;
     const [first] = readings;
-    const status = statusOf(outcome, hasOthers ? engines : undefined, first !== undefined);
+    const status = statusOf(outcome, engines, first !== undefined);
     const absence = first || isExpecting ? undefined : withoutEngine(outcome, found, engines);
     if (absence !== undefined) return absence;
     const data = first && { version: first.version, ...containerData(readings, unread, context) };
@@ -156,15 +155,15 @@ interface Status {
   readonly available: number;
   readonly engine: string;
   readonly problem?: string;
-  readonly engines: EngineStatus[] | undefined;
+  readonly engines: EngineStatus[];
 }
 
-function statusOf(main: MainOutcome, others: EngineStatus[] | undefined, isAnyUp: boolean): Status {
+function statusOf(main: MainOutcome, others: EngineStatus[], isAnyUp: boolean): Status {
   if (main.kind === 'data') {
     const own = 'listed' in main.data ? { available: 1, engine: main.data.kind } : main.data;
     return { ...own, engines: others };
   }
-  const engines = [...(others ?? [])];
+  const engines = [...others];
   if (main.kind === 'missing-configuration') {
     const text = `Docker cannot be read: ${main.reason}. ${main.fix}`;
     engines.push({ name: 'Docker', state: 'unknown', text, is_expected: false });

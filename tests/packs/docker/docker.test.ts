@@ -93,6 +93,11 @@ describe('docker', () => {
     expect((await collect()).monitored).toMatchObject([{ name: 'web', state: 'critical', text }]);
   });
 
+  test('with only Docker, there are no other engines to check', async () => {
+    const data = { docker: await (await engine({}))() };
+    expect(await judgeShipped('docker.engines', { data })).toMatchObject({ state: 'ok' });
+  });
+
   test('an engine that a deployment slows down is still up', async () => {
     const collect = await engine({ '/info': () => sleep(3_200, INFO) });
     expect(await collect()).toMatchObject({ available: 1 });
