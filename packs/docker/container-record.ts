@@ -66,6 +66,8 @@ export type Exit = z.output<typeof exit>;
 
 /** Exit codes after SIGINT, SIGKILL and SIGTERM, or after a clean shutdown. */
 export const STOP_CODES: readonly number[] = [0, 130, 137, 143];
+/** Exit codes after SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE and SIGSEGV, which no stop sends. */
+const FAULT_CODES = [132, 133, 134, 135, 136, 139];
 /** SIGHUP, SIGUSR1 and SIGUSR2 request a reload. */
 const RELOAD_SIGNALS = ['1', '10', '12'];
 const SIGNAL_MS = 600_000;
@@ -110,8 +112,8 @@ export function isFailure({ config }: ContainerRecord, { code, ranMs, isOom }: E
 
 /** A failure that no operator caused. */
 export function isCrash(record: ContainerRecord, exit: Exit): boolean {
-  const isStop = exit.isSignalled || (exit.isCleanedLate && !record.isRemoved);
-  return !isStop && isFailure(record, exit);
+  const isSlowStop = exit.isCleanedLate && !record.isRemoved && !FAULT_CODES.includes(exit.code);
+  return !exit.isSignalled && !isSlowStop && isFailure(record, exit);
 }
 
 export function wouldRestart({ config, restarts = 0 }: ContainerRecord, code: number): boolean {

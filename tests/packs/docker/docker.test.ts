@@ -192,3 +192,16 @@ test.each([
     applyEvent(record, { atMs, action, exitCode: 2 }, true);
   expect(record.exit !== undefined && isCrash(record, record.exit)).toBe(expected);
 });
+
+test.each([
+  [134, 2_000, true],
+  [139, 2_000, true],
+  [139, 100, false],
+  [137, 2_000, false],
+  [143, 2_000, false],
+])('Podman 4.3: code %i with a second cleanup after %i ms is a crash: %s', (code, ms, expected) => {
+  const record = newRecord('web');
+  applyEvent(record, { atMs: 0, action: 'died', exitCode: code }, true);
+  for (const atMs of [0, ms]) applyEvent(record, { atMs, action: 'cleanup' }, true);
+  expect(record.exit !== undefined && isCrash(record, record.exit)).toBe(expected);
+});
