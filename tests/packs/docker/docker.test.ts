@@ -93,6 +93,11 @@ describe('docker', () => {
     expect((await collect()).monitored).toMatchObject([{ name: 'web', state: 'critical', text }]);
   });
 
+  test('with only Docker, there are no other engines to check', async () => {
+    const data = { docker: await (await engine({}))() };
+    expect(await judgeShipped('docker.engines', { data })).toMatchObject({ state: 'ok' });
+  });
+
   test('an engine that a deployment slows down is still up', async () => {
     const collect = await engine({ '/info': () => sleep(3_200, INFO) });
     expect(await collect()).toMatchObject({ available: 1 });
@@ -185,5 +190,18 @@ test.each([
   const record = newRecord('web');
   for (const [atMs, action] of [[0, 'died'], [0, 'cleanup'], ...later])
     applyEvent(record, { atMs, action, exitCode: 2 }, true);
+  expect(record.exit !== undefined && isCrash(record, record.exit)).toBe(expected);
+});
+
+test.each([
+  [134, 2_000, true],
+  [139, 2_000, true],
+  [139, 100, false],
+  [137, 2_000, false],
+  [143, 2_000, false],
+])('Podman 4.3: code %i with a second cleanup after %i ms is a crash: %s', (code, ms, expected) => {
+  const record = newRecord('web');
+  applyEvent(record, { atMs: 0, action: 'died', exitCode: code }, true);
+  for (const atMs of [0, ms]) applyEvent(record, { atMs, action: 'cleanup' }, true);
   expect(record.exit !== undefined && isCrash(record, record.exit)).toBe(expected);
 });
