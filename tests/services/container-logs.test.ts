@@ -1,7 +1,8 @@
 // Covers: agent/collectors/logs, agent/cluster/exec, packs/system
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ExecJob } from '@/agent/cluster/exec/exec-job';
 import { isLogAllowed, readLog } from '@/agent/cluster/exec/read-log';
+import { FirstOutput } from '@/agent/collectors/logs/first-output';
 import { systemClock } from '@/common/node/system-clock';
 import logAlerts from '@/packs/system/collectors/log_alerts';
 import { PackRig } from '../packs/pack-rig';
@@ -134,6 +135,23 @@ describe.runIf(canRunPodman())('container logs', () => {
     rig.watch = { log: { source: 'container:shop', pattern: 'FATAL' } };
     await write('docker', 'echo FATAL; seq 1000');
     expect(await countOf(rig)).toMatch(/^unknown: The log of container shop was rotated/);
+  });
+
+  test.each([
+    ['docker', '10k', 1],
+    ['podman', '10k', 1],
+    ['podman', '1m', 0],
+  ])('%s: a new log of %s that loses its start is a gap', async (program, size, gaps) => {
+    const rig = await watching(program);
+    await countOf(rig);
+    await remove(program);
+    using watch = vi.spyOn(FirstOutput.prototype, 'watch');
+    await create(program, `--log-opt max-size=${size}`);
+    await write(program, 'echo ERROR');
+    if (program === 'docker') await vi.waitFor(() => expect(watch).toHaveResolved(), 60_000);
+    await write(program, 'seq 1000');
+    await countOf(rig);
+    expect(gapsOf(rig)).toBe(gaps);
   });
 
   test('a container that is replaced while the agent is stopped is a gap', async () => {

@@ -52,6 +52,7 @@ export const containerInspect = z.object({
   Id: containerId.optional(),
   Name: z.string().optional(),
   RestartCount: count,
+  LogPath: z.string().nullish(),
   Config: z.object({ Tty: z.boolean() }).partial().nullish(),
   HostConfig: z
     .object({

@@ -10,6 +10,8 @@ export interface ContainerLog {
   readonly id: string;
   readonly name: string;
   readonly driver: string;
+  /** Podman's log file; otherwise empty. */
+  readonly path: string;
   /** It has a terminal, so Docker's API sends its output without frames. */
   readonly isTty: boolean;
   readonly isRunning: boolean;
@@ -81,6 +83,7 @@ export async function findContainerLog(
   return {
     ...{ api, id: found.Id, name: container },
     driver: found.HostConfig?.LogConfig?.Type ?? '',
+    path: (api.podmanVersion && found.LogPath) ?? '',
     isTty: found.Config?.Tty === true,
     isRunning: found.State?.Running === true,
     startedMs: Math.max(0, Date.parse(found.State?.StartedAt ?? '') || 0),

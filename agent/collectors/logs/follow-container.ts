@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises';
 import { z } from 'zod';
 import { timeLimit } from '../network/time-limit';
 import {
@@ -141,11 +142,19 @@ async function hasLostStart(
   log: ContainerLog,
   { lastOutput, key, signal }: ContainerOptions,
 ): Promise<boolean> {
+  if (await isNewerThanContainer(log)) return true;
   const first = lastOutput.firstOf(key, log.id);
   if (first === undefined) return false;
   for await (const { stamp, bytes } of logEntries(log, 'tail=all', signal))
     if (stamp === first.stamp && bytes.equals(first.bytes)) return false;
   return true;
+}
+
+/** Podman creates the file before the start, and replaces it when it is full. */
+async function isNewerThanContainer({ path, startedMs }: ContainerLog): Promise<boolean> {
+  if (path === '' || startedMs === 0) return false;
+  const stats = await stat(path).catch(() => undefined);
+  return stats !== undefined && stats.birthtimeMs > startedMs + 1;
 }
 
 async function endOf(log: ContainerLog, options: ContainerOptions): Promise<EntryPosition> {

@@ -60,7 +60,8 @@ export class LastOutput {
   /** Also known if following failed, as a rotation can cause. */
   firstOf(key: string, id: string): LogEntry | undefined {
     const follower = this.#followers.get(key);
-    return follower?.id === id ? follower.first : undefined;
+    const atStart = this.#events.get(key)?.firstOutput.of(id);
+    return atStart ?? (follower?.id === id ? follower.first : undefined);
   }
 
   keepOnly(keys: readonly string[]): void {

@@ -3,6 +3,7 @@ import { parseJson } from '@/common/base/json';
 import type { EngineApi } from '../containers/engine-api';
 import { timeLimit } from '../network/time-limit';
 import type { ContainerPlace } from './container-log';
+import { FirstOutput } from './first-output';
 import { LineSplitter } from './line-splitter';
 
 const LIMIT_MS = 2_000;
@@ -27,16 +28,18 @@ export interface NameEvent {
  * only its last 256 events, and none across its restart.
  */
 export class NameEvents {
+  readonly firstOutput = new FirstOutput();
   #stream: AbortController | undefined;
   #name = '';
   #followed: NameEvent[] = [];
 
   /** @returns the events, possibly twice, and whether the engine responded */
   async between(
-    { api, name }: ContainerPlace,
+    place: ContainerPlace,
     { sinceMs, untilMs }: { readonly sinceMs: number; readonly untilMs: number },
     signal: AbortSignal,
   ): Promise<{ events: NameEvent[]; isKnown: boolean }> {
+    const { api, name } = place;
     const isDocker = api.podmanVersion === undefined;
     const since = `since=${(sinceMs / 1_000).toFixed(3)}`;
     const end = isDocker ? `until=${(untilMs / 1_000).toFixed(3)}` : 'stream=false';
@@ -50,7 +53,7 @@ export class NameEvents {
     }
     if (name !== this.#name) this.close();
     this.#followed = this.#followed.filter(({ atMs }) => atMs >= sinceMs);
-    if (isDocker && isKnown && this.#stream === undefined) void this.#follow(api, name, since);
+    if (isDocker && isKnown && this.#stream === undefined) void this.#follow(place, since);
     const events = [...this.#followed, ...polled];
     return { events: events.filter(({ atMs }) => atMs >= sinceMs && atMs < untilMs), isKnown };
   }
@@ -59,15 +62,19 @@ export class NameEvents {
     this.#stream?.abort();
     this.#stream = undefined;
     this.#followed = [];
+    this.firstOutput.close();
   }
 
-  async #follow(api: EngineApi, name: string, query: string): Promise<void> {
+  async #follow(place: ContainerPlace, query: string): Promise<void> {
+    const { api, name } = place;
     const stream = new AbortController();
     this.#stream = stream;
     this.#name = name;
     try {
-      for await (const event of eventsOf(api, name, query, stream.signal))
+      for await (const event of eventsOf(api, name, query, stream.signal)) {
         if (this.#followed.length < EVENTS_MAX) this.#followed.push(event);
+        if (event.isStart) void this.firstOutput.watch(place, event.id);
+      }
     } catch {
       // The next run connects again.
     }
