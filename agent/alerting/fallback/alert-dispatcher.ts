@@ -1,4 +1,5 @@
 import type { Condition } from '@/common/alerting/alert';
+import type { MessageIncident } from '@/common/alerting/alert-message';
 import type { Threads } from '@/common/alerting/channels/channel-request';
 import type { ChannelSettings } from '@/common/alerting/channels/channel-settings';
 import type { OutgoingMessage, SavedAlerts } from '@/common/alerting/engine/alert-effects';
@@ -143,7 +144,8 @@ export class AlertDispatcher {
   /** @returns false if the message needs a retry */
   async #send({ channelId, message }: OutgoingMessage): Promise<boolean> {
     const { clock, log, notes } = this.#deps;
-    const notified = { ...message, notes: [...notes(), ...message.notes] };
+    const incidents = message.incidents.map(withReportedEnd);
+    const notified = { ...message, incidents, notes: [...notes(), ...message.notes] };
     const outcome = await this.#deliver(channelId, notified);
     const { is, response } = outcome;
     const titles = message.incidents.map(({ title }) => title);
@@ -174,4 +176,12 @@ export class AlertDispatcher {
       return { is: 'failed', response: messageOf(error) };
     }
   }
+}
+
+/** A recovery before this agent took over ends when its node reported it, not at the takeover. */
+function withReportedEnd(incident: MessageIncident): MessageIncident {
+  const { openedMs, closedMs, changes, leftOut } = incident;
+  const endMs = Math.max(...changes.map(({ sinceMs }) => sinceMs));
+  if (closedMs === null || leftOut > 0 || endMs <= openedMs) return incident;
+  return { ...incident, closedMs: Math.min(closedMs, endMs) };
 }

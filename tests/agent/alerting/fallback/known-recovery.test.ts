@@ -39,7 +39,7 @@ async function closeAndStop(): Promise<SavedAlerts> {
 /** Merges the notifier's log into the server's state, in either order and repeatedly. */
 async function mergeAfterOutage(server: SavedAlerts) {
   await zone.pass(120);
-  expect(zone.take().at(-1)).toMatch(/recovery/);
+  expect(zone.sent.at(-1)?.message.kind).toBe('recovery');
   const log = zone.notifiers[0]?.alerts.configStore.unreported as SavedAlerts;
   const merged = mergeSaved(server, log);
   expect(mergeSaved(log, server).incidents).toEqual(merged.incidents);
@@ -68,8 +68,10 @@ test.each([
   };
   await openAlert(() => report('critical'));
   report('ok');
+  const healedMs = zone.clock.wallMs();
   const server = await closeAndStop();
   expect(await mergeAfterOutage(server)).toEqual(server.incidents);
+  expect(zone.sent.at(-1)?.message.incidents[0]?.closedMs).toBe(healedMs);
 });
 
 test('a relapse during the outage extends the alert', async () => {
