@@ -165,7 +165,7 @@ test('the former address leads to the week, which shows a new rota and its overr
   expect(faults).toEqual([]);
 });
 
-test('the week opens on critical alerts, and also says if warnings reach nobody', async () => {
+test('the week opens on critical alerts, and also says if others reach nobody', async () => {
   const { page, faults } = await open('/alerts/routing?check=other.check');
   const chooseSeverity = async (name: string) => {
     const dialog = await openWindow(page, page.getByRole('button', { name: 'Edit All alerts' }));
@@ -175,9 +175,13 @@ test('the week opens on critical alerts, and also says if warnings reach nobody'
   };
   const gap = page.getByText(/^Nobody is notified of/);
   await chooseSeverity('Critical');
-  expect(await gap.innerText()).toBe('Nobody is notified of warning alerts in these seven days.');
+  await gap.nth(1).waitFor();
+  expect(await gap.allInnerTexts()).toEqual([
+    'Nobody is notified of warning alerts in these seven days.',
+    'Nobody is notified of unknown alerts in these seven days.',
+  ]);
   await chooseSeverity('All');
-  await gap.waitFor({ state: 'detached' });
+  await gap.first().waitFor({ state: 'detached' });
   expect(faults).toEqual([]);
 });
 

@@ -32,15 +32,19 @@ const SEVERITIES = [
 /** The days also change without an event, at midnight. */
 const REFRESH_MS = 60_000;
 
-/** A gap for warnings would be invisible on the tab that the page opens with. */
-function useWarningGaps(input: { readonly timeZone: string }, enabled: boolean): string[] {
+/** A gap for another severity would be invisible on the tab that the page opens with. */
+function useGaps(
+  input: { readonly timeZone: string },
+  severity: 'warning' | 'unknown',
+  enabled: boolean,
+): string[] {
   const { data } = useQuery(
     useTRPC().routes.week.queryOptions(
-      { ...input, severity: 'warning' },
+      { ...input, severity },
       { enabled, refetchInterval: REFRESH_MS, retry: false },
     ),
   );
-  return enabled && data ? gapWarnings(data, 'warning') : [];
+  return enabled && data ? gapWarnings(data, severity) : [];
 }
 
 /** Who is notified of an alert on each of seven days. */
@@ -65,7 +69,11 @@ export function WeekCard({ week, routes, actions }: WeekCardProps) {
       retry: false,
     }),
   );
-  const warningGaps = useWarningGaps(input, timeZone !== undefined && severity === 'critical');
+  const isFirstTab = timeZone !== undefined && severity === 'critical';
+  const otherGaps = [
+    ...useGaps(input, 'warning', isFirstTab),
+    ...useGaps(input, 'unknown', isFirstTab),
+  ];
   useCopyCall({ title: 'This week', path: 'routes.week', type: 'query', input });
   const shown = error === null ? data : undefined;
   return (
@@ -114,7 +122,7 @@ export function WeekCard({ week, routes, actions }: WeekCardProps) {
         {shown !== undefined && (
           <>
             <WarningList
-              warnings={[...shown.warnings, ...gapWarnings(shown, severity), ...warningGaps]}
+              warnings={[...shown.warnings, ...gapWarnings(shown, severity), ...otherGaps]}
             />
             <WeekDays week={shown} />
           </>
