@@ -44,4 +44,6 @@ export const reportedModules = nodeModules.extend({
 export interface TargetAllowlist extends ExecTarget {
   /** The patterns of commands that the node accepts from the server; null if unknown. */
   readonly allow: readonly string[] | null;
+  /** Its agent runs in a container, where commands cannot be allowed. */
+  readonly isInContainer?: boolean;
 }

@@ -27,7 +27,7 @@ import { createRateLimit } from '@/server/platform/rate-limit';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import { findCapturedLog } from './captured-log-queries';
-import { findTargets } from './target-queries';
+import { findContainerAgents, findTargets } from './target-queries';
 
 export interface ExecServiceDeps {
   readonly database: Database;
@@ -101,7 +101,8 @@ export function createExecService({ database, ask, audit, identity, clock, log }
     async allowlists(expression: string, by: Actor): Promise<TargetAllowlist[]> {
       permit(by, 'query');
       limit.take(by.user.id);
-      return readAllowlists(ask, await findTargets(database, expression));
+      const targets = await findTargets(database, expression);
+      return readAllowlists(ask, targets, await findContainerAgents(database));
     },
 
     /** The run is audited before any node receives it. */
@@ -204,9 +205,11 @@ export function createExecService({ database, ask, audit, identity, clock, log }
 function readAllowlists(
   ask: RequestNode,
   targets: readonly ExecTarget[],
+  containerAgents: ReadonlySet<string>,
 ): Promise<TargetAllowlist[]> {
   return Promise.all(
     targets.slice(0, ALLOWLISTS_MAX).map(async (target) => {
+      if (containerAgents.has(target.id)) return { ...target, allow: [], isInContainer: true };
       const response = await ask(target.id, { ask: 'modules' }).catch(() => null);
       const { data } = reportedModules.safeParse(response);
       const isOff = data?.modules.some(({ name, state }) => name === 'exec' && state !== 'running');

@@ -1,4 +1,5 @@
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { IN_CONTAINER } from '@/common/fleet/container-agent';
 import type { ExecTarget } from '@/common/fleet/exec';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
@@ -19,6 +20,14 @@ export async function findTargets(
     values,
   );
   return rows;
+}
+
+/** The IDs of nodes whose agent runs in a container. */
+export async function findContainerAgents(sql: Sql): Promise<ReadonlySet<string>> {
+  const { rows } = await sql.query<{ id: string }>(
+    `SELECT id FROM "Node" WHERE capabilities ? '${IN_CONTAINER}'`,
+  );
+  return new Set(rows.map(({ id }) => id));
 }
 
 /** As in `opsbro exec`, `node::NAME` and `role::ROLE` count as groups. */

@@ -26,31 +26,38 @@ export function RefusalNotice({
   );
   if (isPending) return <p className="text-ink-3">Checking what the nodes allow…</p>;
   const refusing = data.filter(({ allow }) => allow !== null && !isCommandAllowed(words, allow));
+  const inContainers = refusing.filter(({ isInContainer }) => isInContainer);
+  const allowable = refusing.filter(({ isInContainer }) => !isInContainer);
   const unchecked = total - data.filter(({ allow }) => allow !== null).length;
   // An allowlist entry cannot contain an argument with spaces, and `*` would allow more.
   const isPlain = words.every((word) => /^[^\s'*]+$/.test(word));
   return (
     <div role="status" className="flex flex-col gap-2">
-      {refusing.length > 0 && (
+      {inContainers.length > 0 && (
+        <p className="text-warning">
+          An agent in a container cannot run commands:{' '}
+          {inContainers.map(({ name }) => name).join(', ')}. Install the agent on the host instead.
+        </p>
+      )}
+      {allowable.length > 0 && (
         <>
           <p className="text-warning">
-            {formatPlural(refusing.length, 'node')} will refuse this command:{' '}
-            {refusing.map(({ name }) => name).join(', ')}. To allow{' '}
-            {isPlain ? 'it' : 'all commands as root'}, run this on each host. An agent in a
-            container cannot run commands.
+            {formatPlural(allowable.length, 'node')} will refuse this command:{' '}
+            {allowable.map(({ name }) => name).join(', ')}. To allow{' '}
+            {isPlain ? 'it' : 'all commands as root'}, run this on each host.
           </p>
           <CodeLine
             wrapped
             text={`sudo opsbro agent allow ${isPlain ? `--command '${words.join(' ')}'` : 'commands'}`}
             copyLabel="Copy the command"
           />
-          {stopOnFailure && refusing.length < total && (
-            <p>
-              A refusal is a failure and skips the later batches. To reach the other nodes, narrow
-              the targets or clear “Skip later batches after a failure”.
-            </p>
-          )}
         </>
+      )}
+      {stopOnFailure && refusing.length > 0 && refusing.length < total && (
+        <p>
+          A refusal is a failure and skips the later batches. To reach the other nodes, narrow the
+          targets or clear “Skip later batches after a failure”.
+        </p>
       )}
       {unchecked > 0 && (
         <p>

@@ -118,6 +118,15 @@ test('a node is targeted by name or ID', async () => {
     expect(await exec.targets({ groups })).toEqual([]);
 });
 
+test('a review says that an agent in a container can allow no command', async () => {
+  const change = (operation: string) =>
+    server.database.query(`UPDATE "Node" SET capabilities = ${operation}`);
+  await change(`coalesce(capabilities, '[]') || '["in-container"]'`);
+  const found = await server.as(operator).exec.allowlists({ groups: '*' });
+  await change(`capabilities - 'in-container'`);
+  expect(found).toMatchObject([{ allow: [], isInContainer: true }]);
+});
+
 test('the allowlist of a node is shown for a review, but not to viewers', async () => {
   expect(await server.as(operator).exec.allowlists({ groups: '*' })).toMatchObject([
     { allow: ['echo *'] },
