@@ -73,6 +73,8 @@ const RELOAD_SIGNALS = ['1', '10', '12'];
 const SIGNAL_MS = 600_000;
 /** From an exit to the last event of the stop that caused it. */
 const STOP_MS = 10_000;
+/** From an exit to the forced removal that caused it. */
+const REMOVAL_MS = 3_000;
 const LONG_RUN_MS = 3_600_000;
 const SHORT_RUN_MS = 10_000;
 
@@ -211,14 +213,19 @@ function cleanedUp(record: ContainerRecord, event: ContainerEvent): void {
   }
 }
 
-/** `podman rm -f` removes without a cleanup, but so does `--rm` after a crash. */
-function removed(record: ContainerRecord, _event: ContainerEvent, isPodman: boolean): void {
-  const { exit, config } = record;
-  const isForced =
-    isPodman &&
-    exit !== undefined &&
-    exit.cleanupMs === undefined &&
-    (config?.isDisposable === false || STOP_CODES.includes(exit.code));
-  if (exit?.isSignalled || isForced) record.exit = undefined;
+function removed(record: ContainerRecord, { atMs }: ContainerEvent, isPodman: boolean): void {
+  const { exit } = record;
+  if (exit?.isSignalled || (isPodman && isForcedRemoval(record, atMs))) record.exit = undefined;
   record.isRemoved = true;
+}
+
+/**
+ * `podman rm -f` usually removes without a cleanup, but so does `--rm` after a crash. Sometimes the
+ * exit's own cleanup comes first.
+ */
+function isForcedRemoval({ exit, config }: ContainerRecord, atMs: number): boolean {
+  if (exit === undefined) return false;
+  const isStopCode = STOP_CODES.includes(exit.code);
+  if (exit.cleanupMs === undefined) return isStopCode || config?.isDisposable === false;
+  return isStopCode && !exit.isOom && !exit.isRetried && atMs - exit.atMs < REMOVAL_MS;
 }

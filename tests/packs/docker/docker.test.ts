@@ -205,3 +205,24 @@ test.each([
   for (const atMs of [0, ms]) applyEvent(record, { atMs, action: 'cleanup' }, true);
   expect(record.exit !== undefined && isCrash(record, record.exit)).toBe(expected);
 });
+
+// In about one of ten runs of `podman rm -f`, the exit's own cleanup precedes the removal.
+test.each([
+  [137, 90, false],
+  [137, 2_000, false],
+  [143, 90, false],
+  [130, 90, false],
+  [143, 2_000, false],
+  [137, 5_000, true],
+  [1, 90, true],
+  [139, 90, true],
+])(
+  'Podman 4.3: code %i, a cleanup and a removal after %i ms is a crash: %s',
+  (code, ms, expected) => {
+    const record = newRecord('web');
+    applyEvent(record, { atMs: 0, action: 'died', exitCode: code }, true);
+    applyEvent(record, { atMs: 45, action: 'cleanup' }, true);
+    applyEvent(record, { atMs: ms, action: 'remove' }, true);
+    expect(record.exit !== undefined && isCrash(record, record.exit)).toBe(expected);
+  },
+);
