@@ -154,6 +154,19 @@ describe.runIf(canRunPodman())('container logs', () => {
     expect(gapsOf(rig)).toBe(gaps);
   });
 
+  test.each([
+    ['--log-opt max-size=1m', 1],
+    ['--log-driver local', 1],
+    ['--log-driver json-file', 0],
+  ])('first output while the agent is stopped, with %s: %i gaps', async (options, gaps) => {
+    const rig = await watching('docker', options);
+    await countOf(rig);
+    rig.restart();
+    await write('docker', 'echo start');
+    await countOf(rig);
+    expect(gapsOf(rig)).toBe(gaps);
+  });
+
   test('a container that is replaced while the agent is stopped is a gap', async () => {
     const rig = await watching('docker');
     await countOf(rig);

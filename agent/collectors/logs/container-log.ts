@@ -1,4 +1,9 @@
-import { containerInspect, type EngineApi, NotFoundError } from '../containers/engine-api';
+import {
+  containerInspect,
+  type EngineApi,
+  type HostConfig,
+  NotFoundError,
+} from '../containers/engine-api';
 import { locateContainer } from '../containers/find-engines';
 import type { CollectorParameters } from '../define-collector';
 import type { Host } from '../host';
@@ -10,6 +15,8 @@ export interface ContainerLog {
   readonly id: string;
   readonly name: string;
   readonly driver: string;
+  /** How much Docker keeps before it rotates lines away. */
+  readonly capacityBytes: number;
   /** Podman's log file; otherwise empty. */
   readonly path: string;
   /** It has a terminal, so Docker's API sends its output without frames. */
@@ -83,12 +90,24 @@ export async function findContainerLog(
   return {
     ...{ api, id: found.Id, name: container },
     driver: found.HostConfig?.LogConfig?.Type ?? '',
+    capacityBytes: capacityOf(found.HostConfig),
     path: (api.podmanVersion && found.LogPath) ?? '',
     isTty: found.Config?.Tty === true,
     isRunning: found.State?.Running === true,
     startedMs: Math.max(0, Date.parse(found.State?.StartedAt ?? '') || 0),
     garblesTail: Number.parseInt(api.podmanVersion ?? '', 10) < 5,
   };
+}
+
+/** Only `json-file` is unlimited by default. Other drivers are read from a `local` log of 100 MB. */
+function capacityOf(config: HostConfig): number {
+  const { Type = 'json-file', Config: options } = config?.LogConfig ?? {};
+  const isUnlimited = Type === 'json-file' || Type === 'journald';
+  const [, size, unit = ''] =
+    /^([\d.]+) ?([kmg]?)/.exec(`${options?.['max-size']}`.toLowerCase()) ?? [];
+  if (size === undefined) return isUnlimited ? Number.POSITIVE_INFINITY : 100_000_000;
+  const files = Number(options?.['max-file'] ?? (Type === 'local' ? 5 : 1));
+  return Number(size) * 1_000 ** ['', 'k', 'm', 'g'].indexOf(unit) * files;
 }
 
 /** The query for at least the last `count` lines. */

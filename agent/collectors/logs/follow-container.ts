@@ -1,4 +1,3 @@
-import { stat } from 'node:fs/promises';
 import { z } from 'zod';
 import { timeLimit } from '../network/time-limit';
 import {
@@ -14,6 +13,7 @@ import {
 import { type EntryPosition, EntryReader, entryPosition } from './entry-reader';
 import type { LastOutput } from './last-output';
 import { addFlood, addGap, type LogReading, type OnLine, RUNS_BEHIND_MAX } from './log-reading';
+import { mayHaveLostStart } from './lost-start';
 import type { NameEvent } from './missed-containers';
 
 export const containerCursor = entryPosition.extend({
@@ -121,40 +121,26 @@ async function read(
   position: EntryPosition,
   options: ContainerOptions,
 ): Promise<EntryPosition> {
-  const { onLine, reading, signal } = options;
-  const rotated = `The log of container ${log.name} was rotated or truncated before it was searched. Raise its max-size or max-file.`;
-  if (position.last === undefined && (await hasLostStart(log, options))) addGap(reading, rotated);
+  const { onLine, reading, signal, lastOutput, key } = options;
+  const rotated = (verb: string): string =>
+    `The log of container ${log.name} ${verb} rotated or truncated before it was searched. Raise its max-size or max-file.`;
+  const observed = {
+    first: lastOutput.firstOf(key, log.id),
+    since: lastOutput.followedSince(key, log.id),
+  };
+  if (position.last === undefined && (await mayHaveLostStart(log, observed, signal)))
+    addGap(reading, rotated('may have been'));
   const reader = new EntryReader(position, onLine);
   let isFound = false;
   for (const tail of position.last && !log.garblesTail ? TAILS : [])
     isFound ||= await reader.readAfter(logEntries(log, `tail=${tail}`, signal), false);
   const all = () => logEntries(log, sinceQuery(position.last?.stamp), signal);
   if (!isFound && !(await reader.readAfter(all(), true))) {
-    addGap(reading, rotated);
+    addGap(reading, rotated('was'));
     await reader.readNewer(all());
   }
   reading.isBehind = reader.isBehind;
   return reader.finish();
-}
-
-/** A log that was empty has no position, so only its follower knows how it began. */
-async function hasLostStart(
-  log: ContainerLog,
-  { lastOutput, key, signal }: ContainerOptions,
-): Promise<boolean> {
-  if (await isNewerThanContainer(log)) return true;
-  const first = lastOutput.firstOf(key, log.id);
-  if (first === undefined) return false;
-  for await (const { stamp, bytes } of logEntries(log, 'tail=all', signal))
-    if (stamp === first.stamp && bytes.equals(first.bytes)) return false;
-  return true;
-}
-
-/** Podman creates the file before the start, and replaces it when it is full. */
-async function isNewerThanContainer({ path, startedMs }: ContainerLog): Promise<boolean> {
-  if (path === '' || startedMs === 0) return false;
-  const stats = await stat(path).catch(() => undefined);
-  return stats !== undefined && stats.birthtimeMs > startedMs + 1;
 }
 
 async function endOf(log: ContainerLog, options: ContainerOptions): Promise<EntryPosition> {

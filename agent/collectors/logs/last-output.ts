@@ -1,4 +1,5 @@
 import { type ContainerLog, type LogEntry, logEntries, tailQuery } from './container-log';
+import type { ObservedStart } from './lost-start';
 import { NameEvents } from './missed-containers';
 
 interface Follower {
@@ -62,6 +63,12 @@ export class LastOutput {
     const follower = this.#followers.get(key);
     const atStart = this.#events.get(key)?.firstOutput.of(id);
     return atStart ?? (follower?.id === id ? follower.first : undefined);
+  }
+
+  followedSince(key: string, id: string): ObservedStart['since'] {
+    const follower = this.#followers.get(key);
+    if (follower?.id === id && (!follower.hasEnded || follower.first !== undefined)) return 'empty';
+    return this.#events.get(key)?.wasFollowing ? 'start' : 'never';
   }
 
   keepOnly(keys: readonly string[]): void {

@@ -29,6 +29,8 @@ export interface NameEvent {
  */
 export class NameEvents {
   readonly firstOutput = new FirstOutput();
+  /** Whether events were followed from the previous run to this one. */
+  wasFollowing = false;
   #stream: AbortController | undefined;
   #name = '';
   #followed: NameEvent[] = [];
@@ -52,6 +54,7 @@ export class NameEvents {
       isKnown = false;
     }
     if (name !== this.#name) this.close();
+    this.wasFollowing = this.#stream !== undefined;
     this.#followed = this.#followed.filter(({ atMs }) => atMs >= sinceMs);
     if (isDocker && isKnown && this.#stream === undefined) void this.#follow(place, since);
     const events = [...this.#followed, ...polled];
