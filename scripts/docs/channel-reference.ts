@@ -21,6 +21,7 @@ const URLS: Readonly<Record<ChannelKindName, readonly [string, ...string[]]>> = 
   ],
   gotify: ['gotify://push.example.com/TOKEN'],
   matrix: ['matrix://:syt_TOKEN@matrix.example.com/?rooms=!abcdef:example.com'],
+  pushover: ['pushover://:YourApplicationToken0000000000@YourUserKey0000000000000000000/'],
   exec: ['exec:///usr/local/bin/notify-ops'],
 };
 

@@ -213,7 +213,7 @@ export const OTHER_PLACES: readonly Omit<Section, 'key'>[] = [
     label: 'Channels',
     icon: BellRing,
     keywords:
-      'notifications mail slack teams discord webhook pagerduty test alert delivery secrets watchdog',
+      'notifications mail slack teams discord webhook pagerduty pushover test alert delivery secrets watchdog',
   },
   {
     href: '/alerts/noise',

@@ -13,6 +13,7 @@ export const CHANNEL_KIND_NAMES = [
   'webhook',
   'gotify',
   'matrix',
+  'pushover',
   'exec',
 ] as const;
 

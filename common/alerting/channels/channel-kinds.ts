@@ -6,6 +6,7 @@ import { mail } from './kinds/mail';
 import { matrix } from './kinds/matrix';
 import { ntfy } from './kinds/ntfy';
 import { pagerduty } from './kinds/pagerduty';
+import { pushover } from './kinds/pushover';
 import { slack } from './kinds/slack';
 import { teams } from './kinds/teams';
 import { telegram } from './kinds/telegram';
@@ -19,6 +20,7 @@ export const CHANNEL_KINDS: Readonly<Record<ChannelKindName, ChannelKind>> = {
   discord,
   telegram,
   ntfy,
+  pushover,
   pagerduty,
   webhook,
   gotify,

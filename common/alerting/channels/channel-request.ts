@@ -14,7 +14,7 @@ export interface HttpRequest {
   readonly method: 'POST' | 'PUT';
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** JSON. */
+  /** JSON, unless the headers give another type. */
   readonly body: string;
   /** Each attempt is signed according to Standard Webhooks. */
   readonly signing?: { readonly id: string; readonly secret: string };
@@ -22,6 +22,8 @@ export interface HttpRequest {
   readonly evaluateResponse?: (answer: Json) => ResponseVerdict;
   /** The fix for a 4xx response that concerns the channel rather than the message. */
   readonly findFix?: FindFix;
+  /** A rejection must not hold back the requests that follow. */
+  readonly mayBeRejected?: true;
 }
 
 export type FindFix = (answer: Json, text: string) => string | undefined;
@@ -72,6 +74,8 @@ export interface Delivery {
   readonly message: AlertMessage;
   readonly values: ChannelValues;
   readonly texts: MessageTexts;
+  /** For a type that sends a message in several parts. */
+  readonly textsOf: (part: AlertMessage) => MessageTexts;
   readonly threads: Threads;
 }
 

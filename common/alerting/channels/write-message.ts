@@ -21,8 +21,9 @@ export function writeMessage(
   { threads = {}, timeZone }: WriteOptions = {},
 ): readonly ChannelRequest[] {
   const worst = ofTheWorst(message);
-  const texts = messageTexts(worst, { templates: values, timeZone });
-  return CHANNEL_KINDS[kind].requests({ message: worst, values, texts, threads });
+  const textsOf = (part: AlertMessage) => messageTexts(part, { templates: values, timeZone });
+  const texts = textsOf(worst);
+  return CHANNEL_KINDS[kind].requests({ message: worst, values, texts, textsOf, threads });
 }
 
 /** Channels that receive every incident get split messages, which stay below this limit. */

@@ -42,7 +42,7 @@ function signed({ signing, body }: HttpRequest, { clock }: HttpTools) {
 
 function outcomeOf(
   response: HttpResponse,
-  { evaluateResponse, findFix }: HttpRequest,
+  { evaluateResponse, findFix, mayBeRejected }: HttpRequest,
   nowMs: number,
 ): DeliveryOutcome {
   const { status, text } = response;
@@ -57,6 +57,7 @@ function outcomeOf(
     const outcome: DeliveryOutcome = { is: 'failed', response: sentence(words, status, detail) };
     return wait === undefined ? outcome : { ...outcome, retryAfterMs: wait };
   }
+  if (mayBeRejected) return { is: 'delivered', response: `HTTP ${status}` };
   return rejection(status, detail, findFix?.(answer, text));
 }
 

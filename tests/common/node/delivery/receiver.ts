@@ -6,6 +6,7 @@ export interface Received {
   readonly method: string;
   /** The URL before it was redirected to this receiver. */
   readonly url: string;
+  readonly path: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
 }
@@ -23,9 +24,9 @@ export async function startReceiver(answer: (received: Received) => Answer = () 
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
-      const { method = '', headers } = request;
+      const { method = '', headers, url: path = '' } = request;
       const url = String(headers['x-meant-for']);
-      const one = { method, url, headers, body: Buffer.concat(chunks).toString('utf8') };
+      const one = { method, url, path, headers, body: Buffer.concat(chunks).toString('utf8') };
       received.push(one);
       const { status = 200, headers: own = {}, body = '{}' } = answer(one);
       response.writeHead(status, own).end(body);

@@ -68,8 +68,8 @@ export function ChannelList({ first, mayChange }: ChannelListProps) {
       >
         {data.length === 0 ? (
           <EmptyState icon={BellRing} title="No notification channels yet">
-            Send notifications by email, to Slack, Teams, Discord, Matrix, ntfy or PagerDuty, or to
-            your own program. You can test a channel before saving it.
+            Send notifications by email, to Slack, Teams, Discord, Matrix, ntfy, Pushover or
+            PagerDuty, or to your own program. You can test a channel before saving it.
           </EmptyState>
         ) : (
           <ChannelTable
