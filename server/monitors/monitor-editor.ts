@@ -20,9 +20,9 @@ import type { Database } from '@/server/db/database';
 import { manifestChange, type WriteForm } from '@/server/packs/form-writer';
 import type { Actor } from '@/server/platform/actor';
 import type { DeployedMonitors } from './deployed-monitors';
+import { planImport } from './import/plan-import';
 import { distinctFromRemoved } from './monitor-identity';
 import type { MonitorSecrets, NamedMonitor } from './monitor-secrets';
-import { planImport } from './plan-import';
 import { findRemovedMonitors } from './removed-monitor-store';
 
 export interface MonitorEditorDeps {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planImport } from '@/server/monitors/plan-import';
+import { planImport } from '@/server/monitors/import/plan-import';
 
 const SHOP = { type: 'http', title: 'Shop', target: 'https://shop.example/', tags: ['a', 'b'] };
 

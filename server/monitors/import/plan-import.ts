@@ -5,7 +5,7 @@ import { suggestedName, titleOfTarget } from '@/common/monitoring/monitor-label'
 import { MONITORS_MAX } from '@/common/monitoring/monitor-path';
 import type { ImportedLine } from '@/common/monitoring/monitor-view';
 import { secretNamesOf } from '@/common/monitoring/probe-secrets';
-import type { DeployedMonitor } from './deployed-monitors';
+import type { DeployedMonitor } from '../deployed-monitors';
 import { importLines } from './import-lines';
 
 /**
