@@ -2,7 +2,7 @@ import type { ChannelServiceDeps } from '@/server/alerting/channels/channel-serv
 import { lockRoutes } from '@/server/alerting/route-store';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import type { Actor } from '@/server/platform/actor';
-import type { Bus } from '@/server/platform/live/bus';
+import { rehearsable } from '@/server/platform/rehearsable';
 import { readStatusPage } from '@/server/status-page/status-page-store';
 import type { ApplyContext } from './apply-context';
 import { ChangeList, type ConfigChange } from './change-list';
@@ -30,14 +30,12 @@ export interface ProvisioningService {
   apply(request: ApplyRequest, by: Actor): Promise<ApplyResult>;
 }
 
-class DryRunRollback extends Error {}
-
 /**
  * Applies files through the ordinary services, all in one transaction. A dry run does the same and
  * rolls back, so it finds the same errors.
  */
 export function createProvisioningService(deps: ChannelServiceDeps): ProvisioningService {
-  const { database, seal, clock, bus } = deps;
+  const { database, seal, clock } = deps;
   return {
     export: () =>
       database.transaction(async (sql) => {
@@ -55,24 +53,16 @@ export function createProvisioningService(deps: ChannelServiceDeps): Provisionin
     async apply({ files: sources, dryRun, prune }, by) {
       const files = sources.map(readConfigFile);
       const changes = new ChangeList(prune);
-      const events: Parameters<Bus['publish']>[0][] = [];
-      try {
-        await database.transaction(async (sql) => {
-          await applySections({
-            ...deps,
-            database: { query: sql.query, transaction: (work) => work(sql) },
-            bus: { publish: (event) => void events.push(event) },
-            fleet: new FleetNames(sql),
-            files,
-            changes,
-            by,
-          });
-          if (dryRun) throw new DryRunRollback();
-        });
-        for (const event of events) bus.publish(event);
-      } catch (error) {
-        if (!(error instanceof DryRunRollback)) throw error;
-      }
+      await rehearsable(deps, { isDryRun: dryRun }, (within) =>
+        applySections({
+          ...deps,
+          ...within,
+          fleet: new FleetNames(within.database),
+          files,
+          changes,
+          by,
+        }),
+      );
       return { dryRun, changes: changes.changes, warnings: changes.warnings };
     },
   };
