@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { parseJson } from '@/common/base/json';
 import { type JsonAssertion, jsonProblem } from '@/common/monitoring/json-assertion';
 import { serviceError } from '../network/service-error';
 import { decodeBody } from './charset';
@@ -94,8 +95,7 @@ async function contentProblem(
   if (/zstd/i.test(headers['content-encoding'] ?? ''))
     return 'cannot decode the response: zstd is not supported';
   const text = decodeBody(body, headers['content-type'] ?? '');
-  // Servers often label UTF-8 with their default character set, so UTF-8 always counts too.
-  if (contains !== undefined && !text.includes(contains) && !body.includes(contains)) {
+  if (contains !== undefined && !isFound(contains, text, body)) {
     const size = body.length < BODY_BYTES_MAX ? `${body.length} bytes` : 'first 1 MiB';
     return `the response (${size}) does not contain ${JSON.stringify(contains)}`;
   }
@@ -104,4 +104,12 @@ async function contentProblem(
     : undefined;
   const source = isUtf8(body) && !body.includes(0) ? body.toString() : text;
   return jsonProblem(source, json, library?.selectJson);
+}
+
+/** Servers often label UTF-8 with their default character set, so UTF-8 always counts too. */
+function isFound(wanted: string, text: string, body: Buffer): boolean {
+  if (text.includes(wanted) || body.includes(wanted)) return true;
+  // `"status":"ok"` must not depend on how the JSON is indented or escaped.
+  const json = parseJson(text);
+  return typeof json === 'object' && JSON.stringify(json).includes(wanted);
 }

@@ -104,3 +104,14 @@ test.each([
     `${target} sent an invalid HTTP response: ${reason}`,
   );
 });
+
+test.each([
+  ['{\n  "status": "ok"\n}', '"status":"ok"', /^ok/],
+  ['{"status": "ok"}', '"status": "ok"', /^ok/],
+  ['{"name": "caf\\u00e9"}', 'café', /^ok/],
+  ['{"status": "not ok"}', '"status":"ok"', /^critical/],
+  ['<p>"status": "ok"</p>', '"status":"ok"', /^critical/],
+  ['{"text": "a b"}', 'ab', /^critical/],
+])('%j searched for %j', async (body, wanted, result) => {
+  expect(await monitor((_, response) => response.end(body), { contains: wanted })).toMatch(result);
+});
