@@ -97,6 +97,8 @@ const schema = z.object({
   OPSBRO_KEEP_ROLL_UPS: keeping('400d'),
   /** The Graphite plaintext listener; off by default. */
   OPSBRO_LISTEN_GRAPHITE: hostAndPort.optional(),
+  /** A plain HTTP port for heartbeat URLs; off by default. */
+  OPSBRO_LISTEN_HEARTBEATS: hostAndPort.optional(),
   /** Forwarding targets for node samples: Graphite plaintext and Prometheus remote write. */
   OPSBRO_FORWARD_GRAPHITE: hostAndPort.optional(),
   OPSBRO_FORWARD_WRITE: z
@@ -144,6 +146,7 @@ export interface ServerConfig {
   readonly retention: Retention;
   /** The Graphite listener; off by default. */
   readonly lines: ListenAddress | undefined;
+  readonly heartbeats?: ListenAddress | undefined;
   /** Sample forwarding; off by default. */
   readonly forward: ForwardConfig;
   /** Replaces the embedded sample store. */
@@ -169,6 +172,7 @@ const FORMS: Readonly<Record<string, string>> = {
     'a retention of at least 3h with an optional size limit, such as 7d or 7d 20GB',
   OPSBRO_KEEP_ROLL_UPS: 'a retention with an optional size limit, such as 400d or 400d 20GB',
   OPSBRO_LISTEN_GRAPHITE: 'a local address and port, such as 127.0.0.1:2003',
+  OPSBRO_LISTEN_HEARTBEATS: 'a local address and port, such as 0.0.0.0:3001',
   OPSBRO_FORWARD_GRAPHITE: 'a host and port, such as carbon.example.org:2003',
   OPSBRO_FORWARD_WRITE:
     'an address without a password, such as https://mimir.example.org/api/v1/push',
@@ -216,6 +220,7 @@ export function serverConfig(
     alertPrograms: data.OPSBRO_ALERTS_PROGRAMS,
     retention: { samples: data.OPSBRO_KEEP_SAMPLES, rollUps: data.OPSBRO_KEEP_ROLL_UPS },
     lines: addressIn(data.OPSBRO_LISTEN_GRAPHITE),
+    heartbeats: addressIn(data.OPSBRO_LISTEN_HEARTBEATS),
     forward: forwardOf(data),
     victoria: data.OPSBRO_VICTORIAMETRICS && {
       ...data.OPSBRO_VICTORIAMETRICS,

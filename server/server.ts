@@ -4,7 +4,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { startFailure } from '@/common/node/start-failure';
 import { createHttpServer } from './api/http/http-server';
-import { listen, listenLocally } from './api/http/listen';
+import { listen, listenForHeartbeats, listenLocally } from './api/http/listen';
 import { createHostRule } from './api/http/origin';
 import { createPlaintextPolicy } from './api/http/plaintext-policy';
 import { publicUrlsOf } from './api/http/public-urls';
@@ -68,8 +68,10 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
     tls?.stop();
     local?.close();
     listener.close();
+    http.heartbeats.close();
   }
   try {
+    if (config.heartbeats) await listenForHeartbeats(http.heartbeats, config.heartbeats);
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     const { openServer } = await import('./open-server');
     const open = await openServer({

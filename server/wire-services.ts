@@ -162,7 +162,12 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
   const writeForm = createFormWriter({ database, clock, revisions });
   const forms = { database, revisions, editor, writeForm };
   const { received } = storage.services;
-  const monitors = openMonitorsModule({ ...topic('monitors'), ...forms, received });
+  const monitors = openMonitorsModule({
+    ...topic('monitors'),
+    ...forms,
+    received,
+    channelDeps: alerting.channelDeps,
+  });
   const queryRules = openRulesModule({
     ...topic('rules'),
     ...storage.services,

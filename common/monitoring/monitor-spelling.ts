@@ -88,6 +88,7 @@ function normalizeValue(type: string, key: string, text: string): unknown {
     case 'certificate_days':
       return /^\d+$/.test(text) ? Number(text) : text;
     case 'interval':
+    case 'retry_interval':
     case 'timeout':
     case 'slow':
     case 'period':

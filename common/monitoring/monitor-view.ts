@@ -127,16 +127,40 @@ export interface MonitorDetail extends MonitorRow {
 
 /** What an import does with one line. */
 export interface ImportedLine {
+  /** For another tool's export, the monitor's ID or position there. */
   readonly line: number;
-  /** `exists`: an identical monitor exists, so the line is skipped. */
-  readonly outcome: 'add' | 'exists' | 'error';
+  /**
+   * `exists`: the monitor exists, so the line is skipped. `unsupported`: a monitor of another tool
+   * that is left out; unlike `error`, it does not block the import.
+   */
+  readonly outcome: 'add' | 'exists' | 'error' | 'unsupported';
   readonly name: string;
   readonly definition: MonitorDefinition | null;
   readonly error: string;
+  /** Its name in the other tool. */
+  readonly title?: string;
+  /** Its settings that are not carried over, or that behave differently. */
+  readonly notes?: readonly string[];
+}
+
+export interface ImportedChannel {
+  readonly name: string;
+  readonly outcome: 'add' | 'exists' | 'unsupported';
+  /** The destination, without secrets. */
+  readonly target: string;
+  /** The number of monitors in its new routes. */
+  readonly routed: number;
+  readonly error: string;
+  readonly notes: readonly string[];
 }
 
 export interface MonitorImport {
   readonly lines: readonly ImportedLine[];
   /** Why the monitors are not active yet, such as a required approval; otherwise empty. */
   readonly pending: string;
+  /** The tool whose export this is. */
+  readonly tool?: string;
+  readonly channels?: readonly ImportedChannel[];
+  /** What else is not carried over from that tool. */
+  readonly notes?: readonly string[];
 }

@@ -48,6 +48,8 @@ const probed = {
   timeout: durationText(100, PROBE_TIMEOUT_MS_LIMIT).default('5s'),
   /** Consecutive failures before the state changes. */
   attempts: wholeNumber(1, 20).default(2),
+  /** The time between those attempts. Default: five seconds. */
+  retry_interval: durationText(5_000, DAY_MS).exactOptional(),
   /** IDs or names of the probing nodes. If empty, `probes` nodes are picked from `group`. */
   nodes: z.array(text).max(PROBING_NODES_MAX).default([]),
   group: groupSetText.default(''),
@@ -88,6 +90,11 @@ const heartbeat = z
       .refine(isKnownTimeZone, { error: ({ input }) => timeZoneProblem(String(input)) })
       .default('UTC'),
     grace: durationText(0, 7 * DAY_MS).default('5m'),
+    /** The hash by which its URL in Uptime Kuma or Healthchecks is recognised. */
+    imported_token: z
+      .string()
+      .regex(/^pbkdf2:[\w-]{24}$/, 'expected the hash that an import wrote; or remove the key')
+      .exactOptional(),
   })
   .superRefine(({ period, schedule }, context) => {
     const message =

@@ -14,6 +14,7 @@ const UNUSED = [
   /\.(map|md|[cm]?tsx?)$/,
   /\/(\.[^/]+|__tests__|tests?)$/,
   /\.test\.[cm]?js$/,
+  /\/sql\.js\/dist\/(?!sql-asm-memory-growth\.js$)/,
   /\/@prisma\/client\/runtime\/query_compiler_(?!fast_bg\.postgresql\.)/,
   /\/next\/dist\/(bundle-analyzer|docs|esm)$/,
   /\/next\/dist\/compiled\/([^/]*-experimental|babel|babel-packages|terser|webpack)$/,

@@ -7,16 +7,20 @@ import { AppError, messageOf } from '@/common/base/errors';
  * Reads a text file, or standard input for `-`.
  * @throws {AppError} INVALID for an unreadable file, or a terminal, which would echo a secret
  */
-export async function readInput(file: string): Promise<string> {
+async function readInput(file: string): Promise<string> {
   if (file !== '-') {
     const bytes = await readFile(file).catch((error: unknown) => {
       throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}.`);
     });
     return decodeInput(bytes, file);
   }
+  return decodeInput(await readStandardInput(), 'The input');
+}
+
+export function readStandardInput(): Promise<Buffer> {
   if (process.stdin.isTTY)
     throw new AppError('INVALID', 'Expected input from a pipe or file. Append < FILE.');
-  return decodeInput(await buffer(process.stdin), 'The input');
+  return buffer(process.stdin);
 }
 
 /** Drops the byte order mark and the final blank lines that editors add. Other spaces are kept. */

@@ -19,17 +19,14 @@ import {
 import type { Database } from '@/server/db/database';
 import { manifestChange, type WriteForm } from '@/server/packs/form-writer';
 import type { Actor } from '@/server/platform/actor';
-import type { DeployedMonitors } from './deployed-monitors';
-import { planImport } from './import/plan-import';
+import { type ImportDeps, importMonitors } from './import/import-monitors';
 import { distinctFromRemoved } from './monitor-identity';
-import type { MonitorSecrets, NamedMonitor } from './monitor-secrets';
+import type { NamedMonitor } from './monitor-secrets';
 import { findRemovedMonitors } from './removed-monitor-store';
 
-export interface MonitorEditorDeps {
+export interface MonitorEditorDeps extends ImportDeps {
   readonly database: Database;
   readonly clock: Clock;
-  readonly deployed: DeployedMonitors;
-  readonly monitorSecrets: MonitorSecrets;
   readonly writeForm: WriteForm;
   /** Evaluates the monitors now, and probes the named one again. */
   readonly wake: (name?: string) => Promise<void>;
@@ -48,17 +45,10 @@ export interface MonitorEditor {
   remove(names: readonly string[], by: Actor): Promise<SavedRevision>;
 }
 
-const ERRORS_SHOWN = 20;
-
 /** Writes monitor files as revisions of the global packs. */
-export function createMonitorEditor({
-  database,
-  clock,
-  deployed,
-  monitorSecrets,
-  writeForm,
-  wake,
-}: MonitorEditorDeps): MonitorEditor {
+export function createMonitorEditor(deps: MonitorEditorDeps): MonitorEditor {
+  const { database, clock, deployed, monitorSecrets, writeForm, wake } = deps;
+
   async function write(
     verb: string,
     names: readonly string[],
@@ -91,32 +81,15 @@ export function createMonitorEditor({
       return saved;
     },
 
-    async import(text, isDryRun, by) {
-      const lines = planImport(text, await deployed.list());
-      if (lines.length === 0)
-        throw new AppError('INVALID', 'No monitors found. Enter one target per line.');
-      if (isDryRun) return { lines, pending: '' };
-      const errors = lines.flatMap(({ line, error }) =>
-        error === '' ? [] : `Line ${line}: ${error}.`,
-      );
-      if (errors.length > 0)
-        throw new AppError(
-          'INVALID',
-          [
-            `Nothing was imported. Invalid lines: ${errors.length}.`,
-            ...errors.slice(0, ERRORS_SHOWN),
-          ].join('\n'),
+    import(text, isDryRun, by) {
+      const add = (added: readonly NamedMonitor[]): Promise<SavedRevision> =>
+        write(
+          'Import',
+          added.map(({ name }) => name),
+          (files) => (added.length === 0 ? [] : filesFor(added, files, false)),
+          by,
         );
-      const added = lines.flatMap(({ outcome, name, definition }) =>
-        outcome === 'add' && definition !== null ? { name, definition } : [],
-      );
-      const { pending } = await write(
-        'Import',
-        added.map(({ name }) => name),
-        (files) => filesFor(added, files, false),
-        by,
-      );
-      return { lines, pending };
+      return importMonitors(deps, { text, isDryRun, by, add });
     },
 
     setPaused(names, isPaused, by) {

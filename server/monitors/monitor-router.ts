@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
+import { IMPORT_TEXT_LENGTH_MAX } from '@/common/monitoring/import-limits';
 import { monitorName, monitorNames } from '@/common/monitoring/monitor';
 import {
   monitorEdit,
@@ -28,9 +29,14 @@ export const monitorRouter = router({
     .input(z.strictObject({ nodeId: machineText(64, 1) }))
     .query(({ ctx, input }) => ctx.services.monitors.dependingOn(input.nodeId)),
 
-  /** Add monitors from lines or CSV: all of them, or none if a line is invalid. */
+  /** Add monitors from lines or CSV, unless a line is invalid. From the JSON of Uptime Kuma or Healthchecks, add those that are supported, and for an admin also the channels. */
   import: operatorProcedure
-    .input(z.strictObject({ text: z.string().max(1_000_000), dryRun: z.boolean().default(false) }))
+    .input(
+      z.strictObject({
+        text: z.string().max(IMPORT_TEXT_LENGTH_MAX),
+        dryRun: z.boolean().default(false),
+      }),
+    )
     .mutation(({ ctx, input }) =>
       ctx.services.monitors.import(input.text, input.dryRun, ctx.actor),
     ),

@@ -3,9 +3,10 @@ import type { MonitorTest } from '@/common/monitoring/monitor-input';
 import type { MonitorResult } from '@/common/monitoring/monitor-view';
 import type { Actor } from '@/server/platform/actor';
 import { createRateLimit } from '@/server/platform/rate-limit';
+import { findImported } from './imported-token';
 import { createMonitorEditor, type MonitorEditor, type MonitorEditorDeps } from './monitor-editor';
 import { createMonitorReader, type MonitorReader, type MonitorReaderDeps } from './monitor-reader';
-import { saveHeartbeat, saveStart } from './monitor-store';
+import { findMonitors, saveHeartbeat, saveStart } from './monitor-store';
 import type { Prober } from './prober';
 
 export interface MonitorServiceDeps extends MonitorReaderDeps, MonitorEditorDeps {
@@ -14,6 +15,8 @@ export interface MonitorServiceDeps extends MonitorReaderDeps, MonitorEditorDeps
 
 export interface MonitorService extends MonitorReader, MonitorEditor {
   test(test: MonitorTest, by: Actor): Promise<MonitorResult>;
+  /** The monitor that has this token in Uptime Kuma or Healthchecks. */
+  findImported(token: string): Promise<{ readonly token: string } | 'ambiguous' | undefined>;
   /** @returns whether the token is known */
   receiveHeartbeat(token: string, isFailure: boolean, message?: string): Promise<boolean>;
   /** Receives a signal that is not an outcome. @returns whether the token is known */
@@ -36,6 +39,12 @@ export function createMonitorService(deps: MonitorServiceDeps): MonitorService {
         await monitorSecrets.withEncoding(name, definition),
         await monitorSecrets.resolve({ name, definition }, secrets),
       );
+    },
+
+    async findImported(token) {
+      const found = findImported(await deps.deployed.list(), token);
+      if (typeof found !== 'object') return found;
+      return (await findMonitors(database, [found.name])).get(found.name);
     },
 
     async receiveHeartbeat(token, isFailure, message = '') {

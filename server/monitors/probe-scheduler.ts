@@ -9,7 +9,7 @@ import { durationMs } from '@/common/monitoring/probe-fields';
 import type { DeployedMonitor } from './deployed-monitors';
 import type { MonitorRecorder } from './monitor-recorder';
 
-/** The interval while a failure is unconfirmed or no node could probe. */
+/** The interval while no node could probe, and by default while a failure is unconfirmed. */
 const RETRY_MS = 5_000;
 /** Spreads the probes after a start or an import. */
 const STARTS_PER_SECOND = 100;
@@ -30,6 +30,8 @@ interface Schedule {
   result?: MonitorResult | undefined;
   /** When the last result was recorded. */
   recordedMs?: number;
+  /** A failure is unconfirmed. */
+  isRetrying?: boolean;
 }
 
 /** Decides when each monitor is probed. */
@@ -54,7 +56,8 @@ export class ProbeScheduler {
   expedite(name: string): void {
     const schedule = this.#schedules.get(name);
     if (schedule?.recordedMs === undefined || schedule.startedMs !== undefined) return;
-    schedule.dueMs = Math.min(schedule.dueMs, schedule.recordedMs + RETRY_MS);
+    const pauseMs = schedule.isRetrying ? retryMsOf(schedule.definition) : RETRY_MS;
+    schedule.dueMs = Math.min(schedule.dueMs, schedule.recordedMs + pauseMs);
   }
 
   /** Records finished probes and starts due ones, longest overdue first. */
@@ -85,11 +88,12 @@ export class ProbeScheduler {
     if (result === undefined) return;
     const { clock } = this.#deps;
     const intervalMs = durationMs(definition.interval);
+    const retryMs = retryMsOf(definition);
     const isLong = durationMs(definition.timeout) > SHORT_PROBE_MS_MAX;
     const policy = {
       attempts: definition.attempts,
       // A long probe may wait for another before it runs, which must not make its status stale.
-      intervalMs: intervalMs + (isLong ? PROBE_TIMEOUT_MS_LIMIT : 0),
+      intervalMs: Math.max(intervalMs, retryMs) + (isLong ? PROBE_TIMEOUT_MS_LIMIT : 0),
       isPaused: false,
       awaitsNodes: true,
     };
@@ -104,7 +108,9 @@ export class ProbeScheduler {
     const isUnsure = status.failingSinceMs !== null || status.state === 'unknown';
     // A slightly late start does not shift the following ones.
     const baseMs = dueMs > 0 && startedMs - dueMs < intervalMs / 2 ? dueMs : startedMs;
-    schedule.dueMs = isUnsure ? clock.nowMs() + RETRY_MS : baseMs + intervalMs;
+    const pauseMs = counted.state === 'unknown' ? RETRY_MS : retryMs;
+    schedule.dueMs = isUnsure ? clock.nowMs() + pauseMs : baseMs + intervalMs;
+    schedule.isRetrying = status.failingSinceMs !== null;
     schedule.recordedMs = clock.nowMs();
     schedule.result = undefined;
     schedule.startedMs = undefined;
@@ -119,4 +125,8 @@ export class ProbeScheduler {
     schedule.result = { ...result, startedMs };
     this.#onResult();
   }
+}
+
+function retryMsOf({ retry_interval }: ProbedMonitor): number {
+  return retry_interval === undefined ? RETRY_MS : durationMs(retry_interval);
 }

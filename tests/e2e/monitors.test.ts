@@ -9,6 +9,7 @@ import { createServer as createTlsServer } from 'node:tls';
 import packet from 'dns-packet';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { kumaDatabase } from '../support/kuma-database';
 import { makeCertificate } from '../support/test-certificate';
 import { load, navigate, openBrowser } from './support/browser';
 import { consoleApi } from './support/console-api';
@@ -258,6 +259,37 @@ test('pasted CSV is previewed with errors by line, then filtered, paused and clo
   await button('Save').click();
   await page.getByRole('heading', { name: 'Copy of Page <b>1' }).waitFor();
   await state('Up');
+});
+
+test('a kuma.db is read in the browser, and its push URL survives an edit but not a clone', async () => {
+  const buffer = await kumaDatabase(2, {
+    monitor: [
+      { name: 'Kuma <b>job', type: 'push', push_token: 'Ab3dEf7hIj', interval: 3_600 },
+      { name: 'Kuma queue', type: 'mqtt' },
+    ],
+  });
+  const choose = (content: Buffer) =>
+    field('File').setInputFiles({ name: 'kuma.db', mimeType: '', buffer: content });
+  const push = async () => (await fetch(new URL('/api/push/Ab3dEf7hIj', page.url()))).status;
+  await go('/monitors');
+  await open(button('Import'), dialog());
+  await choose(buffer.subarray(0, 8_192));
+  await dialog().getByText('kuma.db is damaged').waitFor();
+  await choose(buffer);
+  await dialog().getByRole('row', { name: 'Kuma queue Not imported: the type mqtt' }).waitFor();
+  await expectAccessible(page);
+  await button('Add 1 monitor').click();
+  await dialog().waitFor({ state: 'hidden' });
+
+  await go('/monitors/kuma-b-job');
+  await open(button('Edit'), dialog());
+  await field('Grace time').fill('10m');
+  await button('Save').click();
+  await dialog().waitFor({ state: 'hidden' });
+  await button('Clone').click();
+  await button('Save').click();
+  await page.getByRole('heading', { name: 'Copy of Kuma <b>job' }).waitFor();
+  expect(await push()).toBe(200);
 });
 
 test('removing a node names the monitors that need it', async () => {

@@ -30,11 +30,14 @@ const message = z
 export async function startPushover() {
   const messages: z.infer<typeof message>[] = [];
   const cancelled = new Set<unknown>();
+  function cancel(tag: string) {
+    for (const one of messages) if (one.tags === tag) cancelled.add(one);
+  }
   const receiver = await startReceiver(({ path, body }) => {
     if (service.isDown) return { status: 503 };
     const [, tag] = /^\/1\/receipts\/cancel_by_tag\/(\w+)\.json$/.exec(path) ?? [];
     if (tag !== undefined && body === `token=${PUSHOVER_TOKEN}`) {
-      for (const one of messages) if (one.tags === tag) cancelled.add(one);
+      cancel(tag);
       return { body: '{"status":1}' };
     }
     if (path !== '/1/messages.json') return { status: 404 };

@@ -4,7 +4,7 @@ import { createBrotliDecompress, createUnzip } from 'node:zlib';
 import { decodeText } from '@/common/base/decode-text';
 import type { HeartbeatBody } from '@/server/monitors/heartbeat-fields';
 
-const BODY_BYTES_MAX = 131_072;
+export const BODY_BYTES_MAX = 131_072;
 /** Some clients put the character set in Content-Encoding. */
 const UNENCODED = /^(?:identity|none|utf-?8|(?:us-)?ascii|iso-8859-1)?$/;
 

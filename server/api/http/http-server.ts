@@ -21,7 +21,7 @@ export interface Handlers {
   readonly auth: Handler;
   /** External alerts. */
   readonly alertmanager: Handler;
-  /** Heartbeat monitors. */
+  /** Heartbeat monitors, also at the URLs of Uptime Kuma and Healthchecks. */
   readonly heartbeat?: Handler;
   /** The Graphite-compatible API. */
   readonly graphite: Handler;
@@ -46,6 +46,7 @@ export interface HttpServerDeps {
 }
 
 const AUTH_BODY_BYTES_MAX = 4_096;
+const HEARTBEAT_PATH = /^\/(?:api\/heartbeat|api\/push|ping)\//;
 
 /** Stripped from requests: internal headers, and those used in past bypasses of Next's checks. */
 const OWN_HEADERS = [
@@ -61,6 +62,8 @@ const OWN_HEADERS = [
 
 export interface HttpServer {
   readonly server: Server;
+  /** Serves only heartbeats, for a second port. */
+  readonly heartbeats: Server;
   /** Sets the startup step shown to browsers. */
   waitFor(step: string): void;
   serve(handlers: Handlers): void;
@@ -73,6 +76,19 @@ export function createHttpServer(deps: HttpServerDeps): HttpServer {
   let step = 'starting';
 
   const readiness = () => handlers?.readiness() ?? { ready: false, step };
+
+  function receiveHeartbeat(
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> | void {
+    request.headers[CLIENT_ADDRESS_HEADER] = addressOf(request);
+    secure(request, response, { development, isStrict });
+    if (!HEARTBEAT_PATH.test(pathOf(request)))
+      return sendText(response, 404, 'This port serves only heartbeat URLs.\n');
+    if (handlers?.heartbeat === undefined)
+      return sendJson(response, 503, { error: `The server is not ready: ${step}.` });
+    return handlers.heartbeat(request, response);
+  }
 
   function answer(request: IncomingMessage, response: ServerResponse): Promise<void> | void {
     for (const name of OWN_HEADERS) delete request.headers[name];
@@ -88,20 +104,27 @@ export function createHttpServer(deps: HttpServerDeps): HttpServer {
     return route(handlers, path, request, response);
   }
 
-  const server = createServer({ connectionsCheckingInterval: 5_000 }, (request, response) => {
-    Promise.resolve()
-      .then(() => answer(request, response))
-      .catch((error: unknown) => {
-        log.error('request failed', { path: pathOf(request), reason: messageOf(error), error });
-        if (response.headersSent) response.destroy();
-        else sendJson(response, 500, { error: 'Internal error' });
-      });
-  });
-  server.requestTimeout = 60_000;
-  server.headersTimeout = 15_000;
+  function serverFor(handle: Handler): Server {
+    const server = createServer({ connectionsCheckingInterval: 5_000 }, (request, response) => {
+      Promise.resolve()
+        .then(() => handle(request, response))
+        .catch((error: unknown) => {
+          log.error('request failed', { path: pathOf(request), reason: messageOf(error), error });
+          if (response.headersSent) response.destroy();
+          else sendJson(response, 500, { error: 'Internal error' });
+        });
+    });
+    server.requestTimeout = 60_000;
+    server.headersTimeout = 15_000;
+    return server;
+  }
 
   return {
-    server,
+    // A heartbeat's token is its credential, and a job may use the host name of its former tool.
+    server: serverFor((request, response) =>
+      (HEARTBEAT_PATH.test(pathOf(request)) ? receiveHeartbeat : answer)(request, response),
+    ),
+    heartbeats: serverFor(receiveHeartbeat),
     waitFor(next) {
       step = next;
     },
@@ -121,8 +144,6 @@ function route(
   const changes = isChange(request);
   if (path.startsWith('/api/trpc/')) return handlers.trpc(request, response);
   if (path === '/api/alertmanager') return handlers.alertmanager(request, response);
-  if (path.startsWith('/api/heartbeat/') && handlers.heartbeat)
-    return handlers.heartbeat(request, response);
   if (path.startsWith('/api/graphite/')) return handlers.graphite(request, response);
   if (path.startsWith('/api/prometheus/api/v1/')) return handlers.prometheus(request, response);
   if (path === '/api/openapi.json') return sendOpenApi(response);

@@ -31,6 +31,20 @@ export async function listenLocally(
   return local;
 }
 
+/** @throws {AppError} as `listen`, naming the variable instead of the flags */
+export async function listenForHeartbeats(
+  server: NetServer,
+  { host, port }: { readonly host: string; readonly port: number },
+): Promise<void> {
+  await listen(server, host, port).catch((error: AppError) => {
+    const [problem] = error.message.split('. ');
+    throw new AppError(
+      error.code,
+      `OPSBRO_LISTEN_HEARTBEATS: ${problem}. Stop the former tool, or change this variable.`,
+    );
+  });
+}
+
 const LOOPBACK_INCLUDED = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|::)$/;
 
 function explained(error: Error, host: string, port: number): AppError {

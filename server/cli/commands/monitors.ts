@@ -6,7 +6,9 @@ import { targetOf } from '@/common/monitoring/monitor-label';
 import { shownMonitorState } from '@/common/monitoring/shown-monitor-state';
 import { type Command, defineCommand } from '../define-command';
 import { flag, SERVER_OPTIONS } from '../options';
-import { readInput, readSecret, secretWarnings } from '../read-input';
+import { importSummary, printImport } from '../print-import';
+import { readImportFile } from '../read-import-file';
+import { readSecret, secretWarnings } from '../read-input';
 
 const name = z.string().describe('Monitor name, as in the list.');
 
@@ -34,36 +36,21 @@ export const MONITOR_COMMANDS: readonly Command[] = [
   }),
   defineCommand({
     path: 'monitors import',
-    summary: 'Add monitors from a list of targets or a CSV file.',
+    summary: 'Add monitors from a list of targets, a CSV file, Uptime Kuma or Healthchecks.',
     options: { ...SERVER_OPTIONS, dryRun: flag('Show the result without adding anything.') },
     arguments: { file: z.string().describe('File to read, or - for standard input.') },
     async run({ options, arguments: { file }, out, client }) {
       const { dryRun } = options;
       const result = await client(options).api.monitors.import.mutate({
-        text: await readInput(file),
+        text: await readImportFile(file),
         dryRun,
       });
-      const count = (wanted: string): number =>
-        result.lines.filter(({ outcome }) => outcome === wanted).length;
+      const { length } = result.lines.filter(({ outcome }) => outcome === 'error');
       if (options.json) out.json(result);
-      else
-        out.table(
-          ['line', 'result', 'monitor'],
-          result.lines.map(({ line, outcome, name, error }) => [
-            String(line),
-            outcome,
-            error || name,
-          ]),
-        );
-      if (count('error') > 0)
-        throw new AppError(
-          'INVALID',
-          `${formatPlural(count('error'), 'invalid line')} in ${file}.`,
-        );
-      if (!options.json)
-        out.line(
-          `${dryRun ? 'Would add' : 'Added'} ${formatPlural(count('add'), 'monitor')}. ${result.pending}`.trim(),
-        );
+      else printImport(out, result);
+      if (length > 0)
+        throw new AppError('INVALID', `${formatPlural(length, 'invalid line')} in ${file}.`);
+      if (!options.json) out.line(importSummary(result, dryRun));
     },
   }),
   pauseCommand('pause', 'Stop the probes and alerts of a monitor.'),

@@ -34,7 +34,7 @@ export function MonitorDialog({ type, monitor, copy, onClose }: MonitorDialogPro
   const { monitors, parents } = useTRPC();
   const cache = useQueryClient();
   const router = useRouter();
-  const [form, setForm] = useState(() => monitorForm(type, monitor?.definition ?? copy));
+  const [form, setForm] = useState(() => initialForm(type, monitor?.definition, copy));
   const test = useMutation(monitors.test.mutationOptions());
   const save = useMutation(
     monitors.save.mutationOptions({
@@ -115,4 +115,15 @@ export function MonitorDialog({ type, monitor, copy, onClose }: MonitorDialogPro
       </DialogForm>
     </Dialog>
   );
+}
+
+function initialForm(
+  type: MonitorType,
+  saved: MonitorDefinition | null | undefined,
+  copy: MonitorDefinition | undefined,
+): MonitorForm {
+  if (copy === undefined) return monitorForm(type, saved);
+  // A former URL belongs to one monitor.
+  const { imported_token: _, ...form } = monitorForm(type, copy);
+  return form;
 }

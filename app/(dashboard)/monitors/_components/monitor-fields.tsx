@@ -94,6 +94,7 @@ export function MonitorFields(props: MonitorFieldsProps): ReactElement {
         <Section summary="Timing" note="Timeout, retries, slow responses">
           <Field {...props} name="timeout" label="Timeout" hint="At most 60s." />
           <Field {...props} name="attempts" label="Failures before alerting" />
+          <Field {...props} name="retry_interval" label="Time between retries" placeholder="5s" />
           <Field
             {...props}
             name="slow"
@@ -148,6 +149,13 @@ function HeartbeatFields(props: MonitorFieldsProps) {
         <Field {...props} name="grace" label="Grace time" hint="Allow for the job’s run time." />
         <Field {...props} {...TAGS} />
       </div>
+      {form.imported_token !== undefined && (
+        <CheckField
+          label="Also accept its URL from Uptime Kuma or Healthchecks"
+          checked={form.keepsImported}
+          onChange={(keepsImported) => onChange({ keepsImported })}
+        />
+      )}
       <Parents {...props} />
     </>
   );

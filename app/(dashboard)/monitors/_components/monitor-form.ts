@@ -27,6 +27,7 @@ const DEFAULTS = {
   interval: '60s',
   timeout: '5s',
   attempts: '2',
+  retry_interval: '',
   group: '',
   probes: '1',
   quorum: '1',
@@ -54,9 +55,21 @@ export interface MonitorForm extends Readonly<Record<MonitorTextField, string>> 
   readonly follow: boolean;
   readonly verify: boolean;
   readonly paused: boolean;
+  readonly imported_token?: string;
+  /** Whether the URL of the former tool stays valid. */
+  readonly keepsImported: boolean;
 }
 
-const PROBED = ['interval', 'timeout', 'slow', 'attempts', 'group', 'probes', 'quorum'] as const;
+const PROBED = [
+  'interval',
+  'timeout',
+  'slow',
+  'attempts',
+  'retry_interval',
+  'group',
+  'probes',
+  'quorum',
+] as const;
 const OWN_FIELDS: Readonly<Record<MonitorType, readonly MonitorTextField[]>> = {
   http: [
     ...PROBED,
@@ -101,6 +114,7 @@ export function monitorForm(type: MonitorType, definition?: MonitorDefinition | 
     follow: true,
     verify: true,
     paused: false,
+    keepsImported: true,
     ...definition,
     ...Object.fromEntries(texts),
   };
@@ -129,7 +143,7 @@ type DefinitionInput = inferRouterInputs<AppRouter>['monitors']['test']['definit
 
 /** The server converts and validates the texts. An empty field gets its default. */
 export function definitionOf(form: MonitorForm): DefinitionInput {
-  const { type, paused, parents, nodes, follow, verify } = form;
+  const { type, paused, parents, nodes, follow, verify, keepsImported, imported_token } = form;
   const target = form.target.trim();
   const texts = activeFields(form).filter((key) => form[key].trim() !== '' || key === form.timing);
   return {
@@ -138,6 +152,7 @@ export function definitionOf(form: MonitorForm): DefinitionInput {
     paused,
     parents,
     title: titleOf(form),
+    ...(type === 'heartbeat' && keepsImported && imported_token && { imported_token }),
     ...(type !== 'heartbeat' && { nodes, target }),
     ...(type === 'tls' && { verify, target: target.replace(/^https:\/\/([^/]+).*/i, '$1') }),
     ...(type === 'http' && {

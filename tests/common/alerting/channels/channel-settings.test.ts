@@ -72,6 +72,11 @@ const PASTED: readonly (readonly [string, ChannelSettings['kind'], Record<string
     { server: 'https://m.example.com', token: 'syt_1', room: '!a:example.com' },
   ],
   [`pagerduty:///${KEY}?severity=critical`, 'pagerduty', { key: KEY }],
+  [
+    `pover://${'u'.repeat(30)}@${'t'.repeat(30)}/phone`,
+    'pushover',
+    { user: 'u'.repeat(30), token: 't'.repeat(30), devices: 'phone' },
+  ],
   [`pagerduty://${KEY}@api`, 'pagerduty', { key: KEY }],
   [
     `pagerduty://events.eu.pagerduty.com/${KEY}`,

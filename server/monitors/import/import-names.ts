@@ -1,0 +1,74 @@
+import { definitionProblem } from '@/common/base/definition-schema';
+import { enteredMonitor, type MonitorDefinition } from '@/common/monitoring/monitor';
+import { suggestedName } from '@/common/monitoring/monitor-label';
+
+export interface NamedDefinition {
+  readonly name: string;
+  /** Null for an invalid file. */
+  readonly definition: MonitorDefinition | null;
+}
+
+interface KnownMonitor extends NamedDefinition {
+  readonly definition: MonitorDefinition;
+}
+
+/** Recognises the monitors that exist, and names new ones. */
+export class ImportNames {
+  readonly #names: Set<string>;
+  readonly #known = new Map<string, KnownMonitor>();
+
+  constructor(existing: readonly NamedDefinition[]) {
+    this.#names = new Set(existing.map(({ name }) => name));
+    for (const { name, definition } of existing)
+      if (definition !== null) this.#remember({ name, definition });
+  }
+
+  get size(): number {
+    return this.#names.size;
+  }
+
+  /** An imported heartbeat is known by its URL, and any other monitor by its title and target. */
+  find(definition: MonitorDefinition): KnownMonitor | undefined {
+    return this.#known.get(tokenOf(definition) ?? identityOf(definition));
+  }
+
+  /** @returns its name */
+  add(definition: MonitorDefinition): string {
+    const wanted = suggestedName(definition);
+    let name = wanted;
+    for (let suffix = 2; this.#names.has(name); suffix++) name = `${wanted}-${suffix}`;
+    this.#names.add(name);
+    this.#remember({ name, definition });
+    return name;
+  }
+
+  #remember(monitor: KnownMonitor): void {
+    const identity = identityOf(monitor.definition);
+    this.#known.set(identity, monitor).set(tokenOf(monitor.definition) ?? identity, monitor);
+  }
+}
+
+function tokenOf(definition: MonitorDefinition): string | undefined {
+  return definition.type === 'heartbeat' ? definition.imported_token : undefined;
+}
+
+function identityOf(definition: MonitorDefinition): string {
+  return JSON.stringify(
+    ['type', 'title', 'target', 'record'].map((key) => Reflect.get(definition, key)),
+  );
+}
+
+export function differingKey(
+  keys: readonly string[],
+  one: MonitorDefinition,
+  other: MonitorDefinition,
+): string | undefined {
+  return keys.find((key) => String(Reflect.get(one, key)) !== String(Reflect.get(other, key)));
+}
+
+/** @throws {Error} with the first problem */
+export function enteredDefinition(fields: Record<string, unknown>): MonitorDefinition {
+  const parsed = enteredMonitor.safeParse(fields);
+  if (parsed.success) return parsed.data;
+  throw new Error(definitionProblem(parsed.error, `a monitor of type ${fields.type}`).message);
+}

@@ -1,0 +1,70 @@
+import { parseJson } from '@/common/base/json';
+import type { ExportRow } from './export-row';
+
+const NAME = String.raw`[\p{L}_][\p{L}\d_]*|\x60[^\x60]+\x60`;
+const LITERAL = String.raw`"[^"\\]*"|'[^'\\]*'|-?\d+(?:\.\d+)?|true|false`;
+/** A name, an index, or a filter such as `[name = "db"]`. */
+const STEP = new RegExp(
+  String.raw`^(?:\.(${NAME}|"[^"\\]+")|\[(\d+)\]|\[\s*(${NAME})\s*=\s*(${LITERAL})\s*\])`,
+  'u',
+);
+const COMPARISON = new RegExp(String.raw`^(.*?)\s*(!=|[<>]=?|=)\s*(${LITERAL})$`);
+
+/**
+ * Converts the JSONata queries that have an exact equivalent: a path, its `$count()`, or a
+ * comparison of either that is expected to be true.
+ * @throws {Error} for any other query
+ */
+export function kumaAssertions(row: ExportRow): string[] {
+  const query = row.text('json_path').trim();
+  const operator = row.text('json_path_operator') || '==';
+  const expected = row.text('expected_value');
+  const [, left, compared, literal] = COMPARISON.exec(query) ?? [];
+  const assertions =
+    left !== undefined && operator === '==' && expected === 'true'
+      ? assertionsOf(left, compared ?? '', literal ?? '')
+      : assertionsOf(query, operator.replace('==', '='), writtenValue(expected, operator));
+  if (assertions !== undefined) return assertions;
+  throw new Error(
+    `its JSON query has no equivalent (${query.slice(0, 100)} ${operator}). Add an HTTP monitor with a JSON assertion`,
+  );
+}
+
+/** Kuma compares as text, as an unquoted value does: `1` equals both 1 and "1". */
+function writtenValue(expected: string, operator: string): string {
+  const value = parseJson(expected);
+  const isConstant = ['number', 'boolean'].includes(typeof value) && String(value) === expected;
+  return isConstant || /[<>]/.test(operator) ? expected : JSON.stringify(expected);
+}
+
+function assertionsOf(query: string, operator: string, value: string): string[] | undefined {
+  const [, counted] = /^\$count\((.*)\)$/.exec(query) ?? [];
+  const path = pathOf(counted?.trim() ?? query);
+  if (path === undefined || !/^(?:!?=|[<>]=?)$/.test(operator)) return undefined;
+  if (counted !== undefined)
+    return [
+      `${/\[\?[^\]]*\]$/.test(path) ? `count(${path})` : `${path}.length`} ${operator} ${value}`,
+    ];
+  if (operator !== '!=') return [`${path} ${operator} ${value}`];
+  // Kuma also fails on null, a list or an object, although they differ from the value.
+  const rooted = path.startsWith('$') ? path : `$.${path}`;
+  return [`${path} != ${value}`, `${path} != null`, `count($[?${rooted}.*]) = 0`];
+}
+
+function pathOf(query: string): string | undefined {
+  let rest = query.startsWith('$') ? query.slice(1) : `.${query}`;
+  let path = '$';
+  while (rest !== '') {
+    const [step, name, index, key = '', literal] = STEP.exec(rest) ?? [];
+    if (step === undefined) return undefined;
+    if (name !== undefined) path += keyOf(name);
+    else path += index === undefined ? `[?@${keyOf(key)} == ${literal}]` : `[${index}]`;
+    rest = rest.slice(step.length);
+  }
+  // Without a path, Kuma also compares a response that is not JSON.
+  return path === '$' ? undefined : path.replace(/^\$\./, '');
+}
+
+function keyOf(name: string): string {
+  return /^[`"]/.test(name) ? `[${JSON.stringify(name.slice(1, -1))}]` : `.${name}`;
+}
