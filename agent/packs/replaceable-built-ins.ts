@@ -37,6 +37,7 @@ export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([
   'postfix',
   'postgresql_clusters',
   'privileges',
+  'proxmox',
   'reboot',
   'resolver',
   'smart',

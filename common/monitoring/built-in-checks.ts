@@ -13,6 +13,7 @@ const CHECKS: Readonly<Record<string, string>> = {
   nut: 'answers',
   postfix: 'queue running stalled',
   postgresql: 'answers archiving connections permissions replication transactions wraparound',
+  proxmox: 'availability',
   rabbitmq: 'alarms answers files permissions',
   redis: 'answers clients memory persistence replication writes',
   sshd: 'failed-logins listens',

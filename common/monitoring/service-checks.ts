@@ -10,6 +10,7 @@ const AVAILABILITY_CHECKS: ReadonlyMap<string, readonly string[]> = new Map([
   ['nut.answers', ['nut-server']],
   ['postfix.running', ['postfix']],
   ['postgresql.answers', ['postgresql']],
+  ['proxmox.availability', ['pveproxy']],
   ['rabbitmq.answers', ['rabbitmq-server']],
   ['redis.answers', ['redis-server', 'redis', 'valkey-server', 'valkey']],
   ['sshd.listens', ['ssh', 'sshd']],

@@ -7,6 +7,10 @@ const down = (name: string, problem: string) => ({
   name: [name],
   text: [`${name} is down (${problem})`, `${name} is up`],
 });
+const finding = (name: string, problem: string, healthy: string) => ({
+  name: [name],
+  text: [`${name} ${problem}`, `${name} ${healthy}`],
+});
 const unit = { name: ['billing.service'] };
 const rule = {
   name: ['baseline.accounts: Only root has UID 0 (account toor)'],
@@ -128,6 +132,49 @@ export const SAMPLES = {
   },
   programs: { name: ['orders'], text: ['orders exited with code 1', 'orders returned metrics'] },
   prometheus: down('127.0.0.1:9100', 'connection refused'),
+  'proxmox.backup-age': finding(
+    'VM 100',
+    '(web) has no recorded backup to pbs; one was due at 2026-01-01 02:00 UTC',
+    '(web) was last backed up to pbs at 2026-01-02 02:10 UTC',
+  ),
+  'proxmox.backup-coverage': finding(
+    'VM 100',
+    '(web) is in no enabled backup job; add it to one, or tag it no-backup',
+    '(web) is in a backup job',
+  ),
+  'proxmox.backups': {
+    name: ['VM 100'],
+    text: [
+      'the backup of VM 100 (web) to pbs failed at 2026-01-01 02:10 UTC: no space left',
+      'VM 100 (web) was backed up at 2026-01-02 02:10 UTC',
+    ],
+  },
+  'proxmox.guests': finding(
+    'VM 100',
+    '(web) did not start when the host booted',
+    '(web) is running',
+  ),
+  'proxmox.quorum': {
+    name: ['quorum'],
+    text: [
+      'Proxmox cluster lab has no quorum, with 1 of 3 nodes online',
+      'Proxmox cluster lab has quorum, with 3 of 3 nodes online',
+    ],
+  },
+  'proxmox.replication': finding(
+    'replication 100-0',
+    'to pve2 failed: no space left',
+    'to pve2 is on schedule',
+  ),
+  'proxmox.storage': {
+    ...finding('storage nas', 'is 96 % full', 'is 40 % full'),
+    percent: [96, 40],
+  },
+  'proxmox.thin-pools': finding(
+    'thin pool pve/data',
+    'is 40 % full, and its metadata 97 %',
+    'is 40 % full, and its metadata 3 %',
+  ),
   rabbitmq: { memory_alarm: [1], disk_alarm: [0], name: ['orders'], messages: [120_000, 3] },
   'rabbitmq.cluster': {
     name: ['rabbit@mq-2'],

@@ -26,6 +26,7 @@ forget_if: >-
   or ({{collector.memcached.available}} == 0 and {{item.name}} in ['memcached.service'])
   or ({{collector.mongodb.available}} == 0 and {{item.name}} in ['mongod.service'])
   or ({{collector.nut.available}} == 0 and {{item.name}} in ['nut-server.service'])
+  or ({{collector.proxmox.available}} == 0 and {{item.name}} in ['pveproxy.service'])
   or ({{collector.rabbitmq.available}} == 0 and {{item.name}} in ['rabbitmq-server.service'])
   or ({{collector.haproxy.available}} == 0 and {{item.name}} in ['haproxy.service'])
   or ({{collector.sshd.available}} == 0 and {{item.name}} in ['ssh.service', 'sshd.service'])

@@ -1,0 +1,5 @@
+name: proxmox
+version: 1.0.0
+summary: Proxmox VE guests, storage, thin pools, quorum, replication and backups.
+topics: [automatic detection, monitoring, metrology]
+keywords: [proxmox, pve, virtualisation, qemu, lxc, backup]
