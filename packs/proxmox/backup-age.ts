@@ -44,8 +44,6 @@ async function ageItem(
     return { ...item, state: 'ok' };
   const fromSeconds = Math.max(successSeconds ?? scheduledSeconds, unknownUntilSeconds);
   const dueSeconds = await nextRun(job, fromSeconds);
-  if (dueSeconds === Number.POSITIVE_INFINITY && successSeconds === undefined)
-    return { ...item, state: 'warning', text: `${item.text}, and its job will not run again` };
   if (dueSeconds >= deadlineSeconds || isRunning) return { ...item, state: 'skipped' };
   return {
     ...item,

@@ -21,10 +21,18 @@ const jobForm = z.object({
 
 export type BackupJob = z.output<typeof jobForm>;
 
-/** The enabled jobs. `/cluster/backup-info/not-backed-up` would also count disabled ones. */
-export async function readBackupJobs(api: Api): Promise<BackupJob[]> {
+/** The jobs that will run again. `/cluster/backup-info/not-backed-up` also counts disabled ones. */
+export async function readBackupJobs(
+  api: Api,
+  schedules: Schedules,
+  nowSeconds: number,
+): Promise<BackupJob[]> {
   const all = await get(api, '/cluster/backup', z.array(jobForm));
-  const jobs = all.filter(({ enabled }) => enabled === 1);
+  // A time that changes once a day keeps the answer cached.
+  const todaySeconds = nowSeconds - (nowSeconds % 86_400);
+  const jobs: BackupJob[] = [];
+  for (const job of all.filter(({ enabled }) => enabled === 1))
+    if (Number.isFinite(await schedules.nextRun(api, job, todaySeconds))) jobs.push(job);
   // Otherwise the pool of a guest is hidden.
   for (const pool of new Set(jobs.flatMap((job) => job.pool || [])))
     await requirePrivilege(api, `/pool/${pool}`, 'Pool.Audit');

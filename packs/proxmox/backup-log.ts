@@ -28,7 +28,7 @@ export function parseBackupLog(task: Task, lines: readonly string[]): BackupRun 
     return { target, requested: task.vmid === undefined ? [] : [task.vmid], guests, problem };
   }
   // Quoted values, such as the notes template, may contain anything.
-  const words = command.match(/(?:'[^']*'|[^\s'])+/g) ?? [];
+  const words: string[] = command.match(/(?:'[^']*'|[^\s'])+/g) ?? [];
   const option = (name: string): string | undefined =>
     words.includes(name) ? words[words.indexOf(name) + 1]?.replaceAll("'", '') : undefined;
   const ids = /: vzdump((?: \d+)*)/.exec(command)?.[1]?.match(/\d+/g) ?? [];

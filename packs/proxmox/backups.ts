@@ -31,7 +31,8 @@ export async function readBackups(
   schedules: Schedules,
 ): Promise<BackupReading> {
   const { host, memory, parameters } = context;
-  const jobs = await readBackupJobs(api);
+  schedules.prune();
+  const jobs = await readBackupJobs(api, schedules, cluster.nowSeconds);
   const empty = { guests: {}, jobProblems: [], read: {}, arrivals: {} };
   const history = memory.get(MEMORY_KEY, historyForm) ?? empty;
   const backups = { cluster, jobs, history };
@@ -48,7 +49,6 @@ export async function readBackups(
       return { jobs, failures: waiting, ages: waiting, isPartial: true };
     }
     prune(history, cluster, destroyedGuests(context));
-    schedules.prune();
     const ages = await ageItems(backups, {
       deadlineSeconds: cluster.nowSeconds - 3_600 * parameters.number('backup_late_hours'),
       isRunning: cluster.nowSeconds - runningSeconds < RUNNING_SECONDS_MAX,

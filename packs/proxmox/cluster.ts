@@ -86,7 +86,7 @@ export async function readCluster(api: Api, host: Host): Promise<Cluster> {
   const resources = await get(api, '/cluster/resources', resourcesForm);
   const configured = await readConfigured(host, node);
   const nowSeconds = Math.floor(host.wallMs() / 1_000);
-  const visible = resources.filter((entry) => entry.type === 'qemu' || entry.type === 'lxc');
+  const visible = resources.filter((entry) => 'vmid' in entry);
   const visibleIds = new Set(visible.map(({ vmid }) => vmid));
   const local = resources.filter((entry) => entry.node === node);
   const storage = local.filter((entry) => entry.type === 'storage');

@@ -13,7 +13,7 @@ export const guestRecord = z.object({
   downSeconds: z.number().optional(),
   /** How many runs have reported it as down, up to a limit. */
   failedRuns: z.number().optional(),
-  /** A stop-mode backup stopped it, so a stop task until then was no operator's decision. */
+  /** When a backup last locked it while it ran. A stop task until then was the backup's. */
   backupStopSeconds: z.number().optional(),
   /** When it was last seen with a backup lock, while not known to be running. */
   backupSeconds: z.number().optional(),
@@ -85,25 +85,22 @@ export function withStatus(
 ): GuestRecord {
   if (guest.status === 'unknown') return record;
   const isUp = record.run !== undefined && record.downSeconds === undefined;
-  const locked = guest.lock === 'backup' && !isUp ? { backupSeconds: nowSeconds } : {};
-  const known = { ...record, ...locked };
+  const locked = isUp ? { backupStopSeconds: nowSeconds } : { backupSeconds: nowSeconds };
+  const known = guest.lock === 'backup' ? { ...record, ...locked } : record;
   if (guest.status === 'running') return afterRunning(known, guest, nowSeconds);
-  const isBackupStop = guest.lock === 'backup' && isUp;
-  return {
-    ...known,
-    downSeconds: record.downSeconds ?? nowSeconds,
-    ...(isBackupStop && { backupStopSeconds: nowSeconds }),
-  };
+  return { ...known, downSeconds: record.downSeconds ?? nowSeconds };
 }
 
 function afterRunning(record: GuestRecord, guest: Guest, nowSeconds: number): GuestRecord {
-  const { firstSeenSeconds, task, restartSeconds, run, backupSeconds = 0 } = record;
+  const { run, backupSeconds = 0 } = record;
   // The backup of a stopped VM starts a QEMU process, and the status outlasts the lock.
   if (Math.abs(nowSeconds - backupSeconds) < 2 * START_TOLERANCE_SECONDS) return record;
   const uptimeSeconds = guest.uptime ?? 0;
   const isSameRun = run !== undefined && !hasChanged(record, guest);
   const startSeconds = isSameRun ? run.startSeconds : nowSeconds - uptimeSeconds;
-  return { firstSeenSeconds, task, restartSeconds, run: { startSeconds, uptimeSeconds } };
+  const { firstSeenSeconds, task, restartSeconds, backupStopSeconds } = record;
+  const lasting = { firstSeenSeconds, task, restartSeconds, backupStopSeconds };
+  return { ...lasting, run: { startSeconds, uptimeSeconds } };
 }
 
 /** Whether it has started, stopped or restarted since the record was updated. */

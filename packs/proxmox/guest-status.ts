@@ -19,6 +19,9 @@ const DOWN_GRACE_SECONDS = 60;
 /** Covers the start of guests at boot, slow shutdowns and the moves of HA. */
 const SLOW_GRACE_SECONDS = 600;
 const RESTART_SHOWN_SECONDS = 900;
+/** After this long, a task counts as hung. Backups and migrations copy whole disks. */
+const TASK_SECONDS_MAX = 3_600;
+const COPY_SECONDS_MAX = 86_400;
 
 const FAILED_STATES: Readonly<Record<string, string>> = {
   'io-error': 'is paused after an I/O error; check whether its storage is full or unreachable',
@@ -113,6 +116,8 @@ function isWaiting(
   const awaitsBoot = (run?.startSeconds ?? 0) < bootSeconds - DOWN_GRACE_SECONDS;
   if (awaitsBoot && nowSeconds - bootSeconds < SLOW_GRACE_SECONDS) return true;
   return runningTasks.some(({ type, vmid }) => {
+    const secondsMax = /dump|migrate/.test(type) ? COPY_SECONDS_MAX : TASK_SECONDS_MAX;
+    if (nowSeconds - downSeconds > secondsMax) return false;
     if (type === 'startall') return awaitsBoot;
     if (type === 'vzdump') return guest.lock === 'backup';
     // A console stays open for as long as its user likes.

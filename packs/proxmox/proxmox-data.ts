@@ -58,8 +58,8 @@ export function proxmoxData(reading: NodeReading, parameters: CollectorParameter
 
 function findingsOf(reading: NodeReading, parameters: CollectorParameters) {
   const { cluster, backups } = reading;
-  const { guests: hiddenGuests, storage: hiddenStorage } = cluster.hidden;
-  const hidden = hiddenItems('guest list', 'VM.Audit on', hiddenGuests);
+  const hiddenStorage = hiddenItems('storage list', 'Datastore.Audit on', cluster.hidden.storage);
+  const hidden = hiddenItems('guest list', 'VM.Audit on', cluster.hidden.guests);
   const perGuest = (items: readonly Item[]) => bounded([...hidden, ...items], GUEST_LIST_BYTES);
   const other = (items: readonly Item[]) => bounded(items, OTHER_LIST_BYTES);
   const guests = unlessCurrent(cluster, 'guest status') ?? itemsOf('guest status', reading.guests);
@@ -68,12 +68,13 @@ function findingsOf(reading: NodeReading, parameters: CollectorParameters) {
   return {
     guests: perGuest(guests),
     storage: other([
-      ...hiddenItems('storage list', 'Datastore.Audit on', hiddenStorage),
+      ...hiddenStorage,
       ...(unlessCurrent(cluster, 'storage status') ?? cluster.storage.map(storageItem)),
     ]),
-    thin_pools: other(
-      mapped('thin pool status', reading.thinPools, (pools) => thinPoolItems(pools, cluster)),
-    ),
+    thin_pools: other([
+      ...hiddenStorage,
+      ...mapped('thin pool status', reading.thinPools, (pools) => thinPoolItems(pools, cluster)),
+    ]),
     quorum: other(quorumItems(cluster)),
     replication: other([...hidden, ...itemsOf('replication status', reading.replication)]),
     backups: perGuest(mapped('backup status', backups, ({ failures }) => failures)),

@@ -163,20 +163,33 @@ test('a guest from a failed node is given until the next run', async () => {
 test.each([
   [{ enabled: 0 }, {}, 'warning'],
   [{ enabled: '0' }, {}, 'warning'],
+  [{ schedule: '2020-01-01' }, {}, 'warning'],
   [{ exclude: '101,102' }, {}, 'warning'],
   [{ node: 'pve2' }, {}, 'warning'],
   [{ all: 0, vmid: '100,1010' }, {}, 'warning'],
   [{ all: 0, pool: 'prod' }, { pool: 'test' }, 'warning'],
   [{ all: 0, pool: 'prod' }, { pool: 'prod' }, 'ok'],
   [{ enabled: 0 }, { tags: 'no-backup' }, undefined],
-  [{ enabled: 0 }, { status: 'stopped' }, undefined],
+  [{ enabled: 0 }, { status: 'stopped' }, 'skipped'],
   [{ enabled: 0 }, { status: 'stopped', template: 1 }, undefined],
 ])('with the job %j, the coverage of the guest %j is %s', async (job, fields, state) => {
   const pve = await withJob(job);
   Object.assign(pve.guests[1], fields);
+  const { data } = await pve.collect();
+  expect(data.findings.backup_coverage.find(({ name }) => name === 'VM 101')?.state).toBe(state);
+});
+
+test('a guest without a job alerts after an hour, and stopping it is no recovery', async () => {
+  const pve = await withJob({ exclude: '101' });
   await pve.collect();
-  await pve.checks.collect(state === 'warning' ? 122 : 1);
-  expect(pve.states('backup-coverage')['VM 101']).toBe(state);
+  expect(await pve.checks.collect(119)).toEqual([]);
+  expect(await pve.checks.collect(3)).toEqual([
+    expect.stringContaining('in no enabled backup job'),
+  ]);
+  pve.guests[1].status = 'stopped';
+  pve.task('qmshutdown', 101);
+  expect(await pve.settle()).toEqual([]);
+  expect(pve.states('backup-coverage')['VM 101']).toBe('warning');
 });
 
 test.each([

@@ -178,3 +178,36 @@ test('an outage of the API before a crash is confirmed does not lose the crash',
   pve.responses = {};
   expect(await pve.settle()).toEqual([`guests critical: ${CRASH}`]);
 });
+
+test('a guest that a stop-mode backup leaves off alerts', async () => {
+  const { pve, guest } = await withGuest();
+  guest.lock = 'backup';
+  pve.task('qmshutdown', 100, { status: 'VM quit/powerdown failed - got timeout' });
+  await pve.run();
+  guest.lock = undefined;
+  await pve.run();
+  guest.status = 'stopped';
+  expect(await pve.settle()).toEqual([`guests critical: ${CRASH}`]);
+});
+
+test('a shutdown right after a backup does not alert', async () => {
+  const { pve, guest } = await withGuest();
+  guest.lock = 'backup';
+  await pve.run();
+  Object.assign(guest, { ...stopped, lock: undefined });
+  pve.task('qmshutdown', 100);
+  expect(await pve.settle()).toEqual([]);
+});
+
+test.each([
+  ['qmstart', HOUR],
+  ['vzdump', DAY],
+])('a hung %s task excuses a stopped guest for %i seconds', async (type, seconds) => {
+  const { pve, guest } = await withGuest();
+  Object.assign(guest, { ...stopped, lock: 'backup' });
+  pve.task(type, 100, running);
+  expect(await pve.settle()).toEqual([]);
+  pve.skip(seconds);
+  await pve.run(3);
+  expect(pve.states('guests')).toEqual({ 'VM 100': 'critical' });
+});

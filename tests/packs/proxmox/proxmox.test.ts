@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { flatten } from '@/agent/collectors/flatten';
+import proxmox from '@/packs/proxmox/collectors/proxmox';
 import { checkOf, Watchroom } from '../../common/alerting/engine/fleet';
 import { CLUSTER_CA, certificateFor, HOUR, MockProxmox, SECRET } from './mock-proxmox';
 
@@ -110,7 +112,10 @@ test('hidden storage is reported, unlike disabled storage and that of other node
   pve.storage = [{ storage: 'local' }];
   pve.files['/etc/pve/storage.cfg'] =
     'dir: local\n\tpath /a\n\nnfs: old\n\tdisable\n\ndir: far\n\tnodes pve2,pve10\n\npbs: pbs\n\tnodes pve2,pve1\n';
-  expect(await pve.settle()).toEqual([expect.stringMatching(/unknown: .*Datastore.Audit on pbs$/)]);
+  expect((await pve.settle()).sort()).toEqual([
+    expect.stringMatching(/^storage unknown: .*Datastore.Audit on pbs$/),
+    expect.stringMatching(/^thin-pools unknown: /),
+  ]);
 });
 
 test('a hung pvestatd makes storage unknown instead of inactive', async () => {
@@ -188,4 +193,17 @@ test('a quiet host is asked for little, and each task log is read once', async (
   expect(['resources', 'tasks', 'replication', 'log', 'lvmthin', 'analyze'].map(count)).toEqual([
     10, 2, 2, 0, 0, 0,
   ]);
+});
+
+test('a host with 1,200 guests stays within the limits of a collector', async () => {
+  const pve = await MockProxmox.start();
+  const ids = Array.from({ length: 1_200 }, (_, index) => 100 + index);
+  for (const vmid of ids) pve.guest(vmid, { name: `app-${vmid}.example.org`, cpu: 0.5, mem: 1 });
+  pve.guests.at(-1).status = 'io-error';
+  pve.jobs = [{ id: 'daily', schedule: '02:00', all: 1, storage: 'pbs' }];
+  pve.backup(Object.fromEntries(ids.map((vmid) => [vmid, vmid === 1_299 ? 'timeout' : 'ok'])));
+  const { data } = await pve.collect();
+  const { facts } = flatten('proxmox', proxmox.shape, data);
+  expect(facts.findings.guests[0]).toMatchObject({ name: 'VM 1299', state: 'critical' });
+  expect(facts.findings.backups[0]).toMatchObject({ name: 'VM 1299', state: 'critical' });
 });
