@@ -5,7 +5,7 @@ import { parseJson } from '@/common/base/json';
 import { reasonText } from './item';
 
 /** A connection to this host's pveproxy. */
-export interface Api extends Pick<TextRequest, 'tls' | 'pinned' | 'signal'> {
+export interface Api extends Required<Pick<TextRequest, 'pool' | 'signal'>> {
   /** `https://127.0.0.1:8006` */
   readonly origin: string;
   /** `USER@REALM!NAME=SECRET` */

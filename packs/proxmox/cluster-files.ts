@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { type Host, HostFileError } from '@/agent/collectors/host';
 import { ServiceError } from '@/agent/collectors/network/service-error';
+import type { PinnedTrust } from '@/agent/collectors/network/tls-pool';
 import { parseJson } from '@/common/base/json';
-import type { Api } from './api';
 
 const CA_FILE = '/etc/pve/pve-root-ca.pem';
 const CERTIFICATE_FILES = ['/etc/pve/local/pve-ssl.pem', '/etc/pve/local/pveproxy-ssl.pem'];
@@ -18,7 +18,7 @@ export interface Configured {
 }
 
 /** Trusts the cluster's CA and this host's own certificates, which may be for any name. */
-export async function readTrust(host: Host): Promise<Pick<Api, 'tls' | 'pinned'>> {
+export async function readTrust(host: Host): Promise<PinnedTrust> {
   const ca = await readFile(host, CA_FILE);
   if (ca === undefined)
     throw new ServiceError('broken', `${CA_FILE} is missing; check the service pve-cluster`);
@@ -28,7 +28,7 @@ export async function readTrust(host: Host): Promise<Pick<Api, 'tls' | 'pinned'>
     const leaf = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/.exec(chain)?.[0];
     if (leaf !== undefined) pinned.push(leaf);
   }
-  return { tls: { ca }, pinned };
+  return { ca, pinned };
 }
 
 const guestList = z.object({

@@ -7,6 +7,7 @@ import {
 } from '@/agent/collectors/define-collector';
 import { addressText } from '@/agent/collectors/network/service-address';
 import { ServiceError } from '@/agent/collectors/network/service-error';
+import { openTlsPool } from '@/agent/collectors/network/tls-pool';
 import { LIMITED, notQueried, queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
@@ -114,9 +115,7 @@ async function ask(context: CollectContext, origin: string, signal: AbortSignal)
     if (!watch.runs(host)) throw new ServiceError('absent', 'pveproxy is not running');
     return missingConfiguration('no Proxmox API token is set', TOKEN_FIX);
   }
-  const token = secret.includes('=')
-    ? secret.replace(/^PVEAPIToken[= ]/, '')
-    : `${parameters.text('token_id').trim()}=${secret}`;
+  const token = fullToken(secret, parameters.text('token_id').trim());
   if (!/^[!-~]+@[\w.-]+![\w.-]+=[\w-]+$/.test(token)) {
     const reason =
       'the Proxmox API token is malformed: expected its secret, or USER@REALM!NAME=SECRET';
@@ -124,8 +123,9 @@ async function ask(context: CollectContext, origin: string, signal: AbortSignal)
   }
   const reader = readers.get(parameters) ?? new NodeReader();
   readers.set(parameters, reader);
+  const pool = await openTlsPool(await readTrust(host));
   try {
-    const api = { origin, token, signal, ...(await readTrust(host)) };
+    const api = { origin, token, signal, pool };
     const data = proxmoxData(await reader.read(api, context), parameters);
     return { kind: 'data', data } as const;
   } catch (error) {
@@ -137,5 +137,11 @@ async function ask(context: CollectContext, origin: string, signal: AbortSignal)
     const fix =
       'pveproxy must serve a certificate from /etc/pve/local. After replacing one, run: systemctl restart pveproxy';
     return notQueried(error.message, fix);
+  } finally {
+    pool.destroy();
   }
+}
+
+function fullToken(secret: string, id: string): string {
+  return secret.includes('=') ? secret.replace(/^PVEAPIToken[= ]/, '') : `${id}=${secret}`;
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { flatten } from '@/agent/collectors/flatten';
 import proxmox from '@/packs/proxmox/collectors/proxmox';
 import { checkOf, Watchroom } from '../../common/alerting/engine/fleet';
+import { makeCertificate } from '../../support/test-certificate';
 import { CLUSTER_CA, certificateFor, HOUR, MockProxmox, SECRET } from './mock-proxmox';
 
 test('a host without Proxmox is not eligible, and one without a token asks for it', async () => {
@@ -55,6 +56,17 @@ test("the token is sent only to this host's own certificates", async () => {
   expect(pve.requests).toEqual([]);
   pve.server.setSecureContext(custom);
   expect(await pve.collect()).toMatchObject({ data: { available: 1 } });
+});
+
+test.each([
+  [Date.UTC(2099, 0), { available: 1 }],
+  [1_000, { available: 0, problem: expect.stringContaining('certificate has expired') }],
+])('a self-signed custom certificate works until it expires (%i)', async (validToMs, data) => {
+  const pve = await MockProxmox.start();
+  const custom = await makeCertificate({ name: 'pve.example.org', validFromMs: 0, validToMs });
+  pve.files['/etc/pve/local/pveproxy-ssl.pem'] = custom.cert;
+  pve.server.setSecureContext(custom);
+  expect(await pve.collect()).toMatchObject({ data });
 });
 
 test.each([
@@ -143,7 +155,7 @@ test.each([
   expect(pve.states('quorum')).toEqual(states);
 });
 
-test('hosts that report the same shared storage cause one notification', async () => {
+test('hosts that report shared storage within the group wait cause one notification', async () => {
   const pve = await MockProxmox.start();
   pve.storage = [{ storage: 'nas', status: 'unknown' }];
   await pve.settle();
