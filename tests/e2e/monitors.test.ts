@@ -264,7 +264,7 @@ test('pasted CSV is previewed with errors by line, then filtered, paused and clo
 test('a kuma.db is read in the browser, and its push URL survives an edit but not a clone', async () => {
   const buffer = await kumaDatabase(2, {
     monitor: [
-      { name: 'Kuma <b>job', type: 'push', push_token: 'Ab3dEf7hIj', interval: 3_600 },
+      { name: 'Kuma <b>sync', type: 'push', push_token: 'Ab3dEf7hIj', interval: 3_600 },
       { name: 'Kuma queue', type: 'mqtt' },
     ],
   });
@@ -281,14 +281,14 @@ test('a kuma.db is read in the browser, and its push URL survives an edit but no
   await button('Add 1 monitor').click();
   await dialog().waitFor({ state: 'hidden' });
 
-  await go('/monitors/kuma-b-job');
+  await go('/monitors/kuma-b-sync');
   await open(button('Edit'), dialog());
   await field('Grace time').fill('10m');
   await button('Save').click();
   await dialog().waitFor({ state: 'hidden' });
   await button('Clone').click();
   await button('Save').click();
-  await page.getByRole('heading', { name: 'Copy of Kuma <b>job' }).waitFor();
+  await page.getByRole('heading', { name: 'Copy of Kuma <b>sync' }).waitFor();
   expect(await push()).toBe(200);
 });
 

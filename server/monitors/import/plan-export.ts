@@ -62,7 +62,10 @@ function distinctDefinition(
     throw new Error('one of its credentials has a control character, or is too long');
   const first = enteredDefinition({
     ...fields,
-    title: title.slice(0, TITLE_LENGTH_MAX),
+    title: title
+      .replace(/\p{Cc}+/gu, ' ')
+      .slice(0, TITLE_LENGTH_MAX)
+      .trim(),
     ...(draft.token !== undefined && { imported_token: hashOfImportedToken(draft.token) }),
   });
   const twin = exported.find(first);
