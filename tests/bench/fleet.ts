@@ -1,26 +1,32 @@
 /**
  * A simulated fleet on one server, with real connections. Each host replays the series, checks
- * and inventory of a real agent, which is first recorded for seven minutes. `--recording FILE` keeps
- * that for later runs. Pages are loaded meanwhile, and every acknowledged sample is verified.
+ * and inventory of a real agent. The first run records it under an accelerated clock, in half a minute;
+ * `--recording FILE` replaces the cached file. Pages are loaded meanwhile, and every acknowledged
+ * sample is verified.
  *
  *     npm run bench:fleet -- --agents 2000 --minutes 3
  *
  * Equivalent to `npm run bench -- fleet`. `--postgres` uses Debian's PostgreSQL instead of the
  * embedded database, and `--profile` writes a server CPU profile to a folder. Exits with 1 if an
- * acknowledged sample is missing.
+ * acknowledged sample is missing. `--minutes 0` ends once the fleet has joined, and `--checkout DIR`
+ * runs the server that is built there.
  *
  * `--victoria` stores the samples in VictoriaMetrics, and `--servers 2` divides the agents between two
  * servers. Both imply `--postgres`.
  *
- * The server holds the current hour in memory. With `--past`, each host first backfills that hour,
- * so a run that starts at twenty to the hour covers peak memory and sealing.
+ * `--seal 3` sets the clocks so that an hour is due for sealing three minutes after the start, and
+ * measures until it is sealed. With `--past 60`, each host first backfills that many minutes of the
+ * hour, which the server holds in memory.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { HOUR_MS, MINUTE_MS } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
+import { createClient } from '@/server/api/client/create-client';
 import { openDatabase } from '@/server/db/open-database';
 import { createSampleStore } from '@/server/metrics/storage/sample-store';
 import { VictoriaSampleStore } from '@/server/metrics/victoria/victoria-sample-store';
@@ -28,12 +34,14 @@ import { QuietLog } from '../support/quiet-log';
 import { ageQueue, TestVictoria } from '../support/test-victoria';
 import { startBenchPostgres } from './bench-postgres';
 import { type BenchServer, startBenchServer } from './bench-server';
-import { firstAccount } from './first-account';
+import { setTimeOfHour } from './clock-flag';
+import { firstAccount, tokenOf } from './first-account';
 import { type FleetProcess, startFleet } from './fleet/fleet-process';
 import { openPages } from './fleet/page-times';
 import { type ReadBack, readBack } from './fleet/read-back';
 import { recordAgent } from './fleet/record-agent';
 import { readRecording, START_UP_MS } from './fleet/recording';
+import { watchSealing } from './fleet/sealing-watch';
 import { percentile } from './percentile';
 import { cpuSeconds, memoryBytes, peakBytes } from './process-meter';
 
@@ -44,7 +52,9 @@ const { values } = parseArgs({
     postgres: { type: 'boolean', default: false },
     victoria: { type: 'boolean', default: false },
     servers: { type: 'string', default: '1' },
-    past: { type: 'boolean', default: false },
+    seal: { type: 'string' },
+    past: { type: 'string', default: '0' },
+    checkout: { type: 'string', default: '.' },
     recording: { type: 'string' },
     profile: { type: 'string' },
   },
@@ -55,10 +65,12 @@ const LOOK_EVERY_MS = 10_000;
 const SUMMARY_MINUTES = 30;
 const CONNECT_MS_MAX = 1_200_000;
 const MIB = 1024 * 1024;
+/** The server seals an hour this long after its end. */
+const SEAL_GRACE_MS = 2 * MINUTE_MS;
 
 async function main(): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-fleet-'));
-  const file = values.recording ?? join(work, 'recording');
+  const file = values.recording ?? cachedRecording();
   if (!existsSync(file)) await recordAgent(join(work, 'recorded'), file);
   const recording = readRecording(file);
   say(`${recording.series.length} series per agent`);
@@ -66,8 +78,9 @@ async function main(): Promise<void> {
   const postgres = isShared ? startBenchPostgres() : undefined;
   const victoria = values.victoria ? await TestVictoria.start() : undefined;
   const url = postgres?.url('source');
-  const fleet = await startFleet(Number(values.agents), values.past, file);
-  const servers = await startServers(work, {
+  const { flag, pastFromMs, sealMs } = await setClock();
+  const fleet = await startFleet(Number(values.agents), pastFromMs, file, flag);
+  const servers = await startServers(work, flag, {
     ...(url && { DATABASE_URL: url }),
     ...(victoria && { OPSBRO_VICTORIAMETRICS: victoria.url }),
   });
@@ -76,7 +89,7 @@ async function main(): Promise<void> {
     const acknowledged = join(work, 'acknowledged');
     const cookie = await firstAccount(servers[0]);
     await admitAll(servers[0], fleet);
-    await run({ servers, pids, fleet, cookie });
+    await run({ servers, pids, fleet, cookie, sealMs });
     await fleet.finish(acknowledged);
     say(`peak memory per server: ${servers.map(({ pid }) => Math.round(peakBytes(pid) / MIB))} MB`);
     const stoppingMs = performance.now();
@@ -100,13 +113,36 @@ async function main(): Promise<void> {
   }
 }
 
-async function startServers(work: string, environment): Promise<BenchServer[]> {
-  const flags = values.profile ? ['--cpu-prof', `--cpu-prof-dir=${values.profile}`] : [];
-  const servers = [await startBenchServer(join(work, '0'), { environment, flags })];
+function cachedRecording(): string {
+  const agent = createHash('sha256').update(readFileSync('dist/agent/opsbro.mjs')).digest('hex');
+  return `node_modules/.cache/opsbro/fleet-recording-${agent.slice(0, 16)}`;
+}
+
+/** Without `--seal`, the run starts after a sealing, so that it does not depend on the time of day. */
+async function setClock() {
+  const pastMs = Number(values.past) * MINUTE_MS;
+  if (values.seal === undefined) {
+    const flag = await setTimeOfHour(Math.max(SEAL_GRACE_MS, Math.min(pastMs, HOUR_MS - 1)));
+    return { flag, pastFromMs: pastMs > 0 ? Date.now() - pastMs : undefined, sealMs: undefined };
+  }
+  if (values.victoria) throw new Error('--seal needs the embedded store; omit --victoria');
+  const dueInMs = Number(values.seal) * MINUTE_MS;
+  const flag = await setTimeOfHour(HOUR_MS + SEAL_GRACE_MS - dueInMs);
+  const endMs = Math.round((Date.now() + dueInMs - SEAL_GRACE_MS) / HOUR_MS) * HOUR_MS;
+  const pastFromMs = Math.min(Date.now() - START_UP_MS, endMs - Math.max(pastMs, MINUTE_MS));
+  return { flag, pastFromMs, sealMs: endMs + SEAL_GRACE_MS };
+}
+
+async function startServers(work: string, clock: string, environment): Promise<BenchServer[]> {
+  const profile = values.profile ? ['--cpu-prof', `--cpu-prof-dir=${values.profile}`] : [];
+  const options = { environment, checkout: values.checkout, flags: [clock] };
+  const servers = [
+    await startBenchServer(join(work, '0'), { ...options, flags: [clock, ...profile] }),
+  ];
   while (servers.length < Number(values.servers)) {
     const directory = join(work, String(servers.length));
     cpSync(join(work, '0', 'server/keys'), join(directory, 'server/keys'), { recursive: true });
-    servers.push(await startBenchServer(directory, { environment }));
+    servers.push(await startBenchServer(directory, options));
   }
   return servers;
 }
@@ -131,6 +167,8 @@ interface Bench {
   readonly pids: readonly number[];
   readonly fleet: FleetProcess;
   readonly cookie: string;
+  /** When the hour is due for sealing. */
+  readonly sealMs: number | undefined;
 }
 
 async function admitAll(server: BenchServer, { publicKeys }: FleetProcess): Promise<void> {
@@ -142,38 +180,75 @@ async function admitAll(server: BenchServer, { publicKeys }: FleetProcess): Prom
   say(`${publicKeys.length} nodes enrolled after ${seconds(startedMs)} s`);
 }
 
-/** Waits until all agents are connected, then measures for the configured duration. */
+/** Waits until all agents have joined, then measures for the configured duration. */
 async function run(bench: Bench): Promise<void> {
-  const { servers, fleet } = bench;
-  const { publicKeys } = fleet;
+  const { fleet, sealMs } = bench;
   const startedMs = performance.now();
-  await fleet.connect(servers.map(({ url, serverKey }) => ({ url, serverKey })));
-  for (let looks = 1; ; looks += 1) {
-    const { connected, troubles } = await fleet.look();
-    if (connected === publicKeys.length) break;
-    if (looks % 20 === 0) say(`  ${connected} connected after ${seconds(startedMs)} s`);
-    if (performance.now() - startedMs > CONNECT_MS_MAX) {
-      throw new Error(`${connected} of ${publicKeys.length} connected: ${troubles.at(-1)}`);
-    }
-    await sleep(250);
-  }
-  say(`all connected after ${seconds(startedMs)} s`);
-  await watch(bench, START_UP_MS / 60_000);
-  for (let turns = 0; turns < 60 && (await fleet.look()).waiting > publicKeys.length / 4; turns++)
-    await watch(bench, 0.1);
+  await connectAll(bench);
+  if (sealMs === undefined && Number(values.minutes) === 0) return;
+  const hasPast = sealMs !== undefined || Number(values.past) > 0;
+  if (!hasPast) await watch(bench, lasting(START_UP_MS / MINUTE_MS));
+  const hasBacklog = async () => (await fleet.look()).waiting > fleet.publicKeys.length / 4;
+  const isLate = lasting(CONNECT_MS_MAX / MINUTE_MS);
+  await watch(bench, async () => !(await hasBacklog()) || (await isLate()));
   say(`measuring after ${seconds(startedMs)} s`);
+  if (sealMs !== undefined) return measureSealing(bench, sealMs);
   for (let left = Number(values.minutes); left > 0; left -= SUMMARY_MINUTES) {
-    await measure(bench, Math.min(left, SUMMARY_MINUTES));
+    await measure(bench, lasting(Math.min(left, SUMMARY_MINUTES)));
   }
 }
 
-async function measure(bench: Bench, minutes: number) {
-  const pages = openPages(bench.servers[0].url, bench.cookie);
-  const tookMs = await watch(bench, minutes);
-  const pageMs = await pages.stop();
+/** An agent has joined once its definitions and first check results are acknowledged. */
+async function connectAll({ servers, fleet, pids }: Bench): Promise<void> {
+  const agents = fleet.publicKeys.length;
+  const startedMs = performance.now();
+  const cpuBefore = pids.map(cpuSeconds);
+  const routineMs: number[] = [];
+  await fleet.connect(servers.map(({ url, serverKey }) => ({ url, serverKey })));
+  for (let looks = 1, wasConnected = false; ; looks += 1) {
+    const { connected, joined, troubles, routineTookMs } = await fleet.look();
+    routineMs.push(...routineTookMs);
+    if (connected === agents && !wasConnected) say(`all connected after ${seconds(startedMs)} s`);
+    wasConnected ||= connected === agents;
+    if (joined === agents) break;
+    const progress = `${connected} connected and ${joined} joined after ${seconds(startedMs)} s`;
+    if (looks % 40 === 0) say(`  ${progress}`);
+    if (performance.now() - startedMs > CONNECT_MS_MAX)
+      throw new Error(`${progress}: ${troubles.at(-1)}`);
+    await sleep(250);
+  }
+  const cpuMs = pids.map((pid, at) => ((cpuSeconds(pid) - cpuBefore[at]) * 1_000) / agents);
+  say(`all joined after ${seconds(startedMs)} s, ${cpuMs.map(Math.round).join(' / ')} CPU ms each`);
+  sayLatency('reports of joined agents meanwhile', routineMs);
+}
+
+async function measureSealing(bench: Bench, sealMs: number): Promise<void> {
+  if (Date.now() > sealMs) say('the hour was due before the backlog was sent; raise --seal');
+  const token = await tokenOf(bench.servers[0], bench.cookie);
+  const isSealed = await watchSealing(bench.servers.map(({ url }) => createClient({ url, token })));
+  // The server looks for a finished hour once a minute.
+  await measure(bench, async () => (await isSealed()) && Date.now() > sealMs + MINUTE_MS);
+}
+
+type IsOver = () => Promise<boolean>;
+
+function lasting(minutes: number): IsOver {
+  const endMs = performance.now() + minutes * MINUTE_MS;
+  return async () => performance.now() >= endMs;
+}
+
+function sayLatency(what: string, tookMs: readonly number[]): void {
+  if (tookMs.length === 0) return;
   const at = (share: number) => Math.round(percentile(tookMs, share));
-  const reports = `p50 ${at(0.5)}, p99 ${at(0.99)}, max ${at(1)} ms`;
-  say(`${tookMs.length} reports, from creation to acknowledgement: ${reports}`);
+  const times = `p50 ${at(0.5)}, p99 ${at(0.99)}, max ${at(1)} ms`;
+  say(`${tookMs.length} ${what}, from creation to acknowledgement: ${times}`);
+}
+
+async function measure(bench: Bench, isOver: IsOver) {
+  const pages = openPages(bench.servers[0].url, bench.cookie);
+  const tookMs = await watch(bench, isOver);
+  const pageMs = await pages.stop();
+  sayLatency('reports', tookMs);
   console.table(pageMs);
 }
 
@@ -181,12 +256,11 @@ async function measure(bench: Bench, minutes: number) {
  * Prints a line per poll, since leaks show as memory growth.
  * @returns report latencies
  */
-async function watch({ pids, fleet }: Bench, minutes: number): Promise<number[]> {
+async function watch({ pids, fleet }: Bench, isOver: IsOver): Promise<number[]> {
   const all: number[] = [];
   const startedMs = performance.now();
-  const endMs = startedMs + minutes * 60_000;
   let cpuBefore = pids.map(cpuSeconds);
-  while (performance.now() < endMs) {
+  while (!(await isOver())) {
     const fromMs = performance.now();
     await sleep(LOOK_EVERY_MS);
     const { connected, waiting, tookMs, troubles } = await fleet.look();

@@ -10,7 +10,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setTimeOfHour } from './clock-flag';
 import { flood } from './series/flood';
 import { type Load, STEP_MS, samplesOf, writeRequests } from './series/load';
 import { type Found, measureOpsbro } from './series/opsbro';
@@ -20,7 +20,12 @@ import { installedStores, type StoreKind } from './series/stores';
 const HOUR_MS = 3_600_000;
 const RUN_MS = 8 * 60_000;
 const rounds = Number(process.argv[2] ?? 60);
-const endMs = await hourWithRoom();
+/**
+ * The flood uses the current hour, like live samples. OpsBro would seal a past hour during the run
+ * at four times the cost, so its clock shows a time with room for the flood before it.
+ */
+const clock = await setTimeOfHour(Math.min(Math.max(rounds, 18) * STEP_MS, HOUR_MS - RUN_MS));
+const endMs = Math.floor(Date.now() / HOUR_MS) * HOUR_MS;
 const endS = endMs / 1_000;
 const hosts = Number(process.argv[3] ?? 1_000);
 const peers = process.argv[4]?.split(',');
@@ -35,27 +40,13 @@ const DAY: readonly Load[] = [
 ];
 const CROWD: Load = { hosts: [0, hosts], series: 100, rounds, fromMs: endMs + STEP_MS };
 
-/**
- * The flood uses the current hour, like live samples. OpsBro would seal a past hour during the run
- * at four times the cost, making the result depend on the time of day.
- * @returns the start of an hour with enough elapsed time for the flood and enough left for the run
- */
-async function hourWithRoom(): Promise<number> {
-  const startMs = Math.floor((Date.now() + RUN_MS) / HOUR_MS) * HOUR_MS;
-  const waitMs = startMs + Math.min(rounds * STEP_MS, HOUR_MS - RUN_MS) - Date.now();
-  if (waitMs > 0)
-    console.info(`waits ${Math.ceil(waitMs / 60_000)} minutes for the next hour to have room`);
-  await sleep(Math.max(0, waitMs));
-  return startMs;
-}
-
 async function main(): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-series-'));
   const day = bodiesOf(DAY);
   const crowd = bodiesOf([CROWD]);
   const found = new Map<string, Found>();
   try {
-    const ours = await measureOpsbro(work, { day, crowd, crowdLoad: CROWD, endS });
+    const ours = await measureOpsbro(work, clock, { day, crowd, crowdLoad: CROWD, endS });
     found.set('OpsBro, its agents', { ...ours, flooded: ours.byAgents });
     found.set('OpsBro, remote write', ours);
     for (const kind of installedStores().filter(({ name }) => peers?.includes(name) ?? true)) {

@@ -12,11 +12,15 @@ export type FleetRequest =
 /** Statistics since the last poll. */
 export interface FleetLook {
   readonly connected: number;
+  /** Agents whose definitions and first check results are acknowledged. */
+  readonly joined: number;
   /** Unacknowledged reports. */
   readonly waiting: number;
   readonly troubles: readonly string[];
   /** Time from report creation to acknowledgement. */
   readonly tookMs: readonly number[];
+  /** The same, for reports that an agent created after it had joined. */
+  readonly routineTookMs: readonly number[];
 }
 
 /** A line of the fleet's output file: how much of an agent's replay was acknowledged. */
@@ -46,16 +50,18 @@ const ROOMY = [
 
 /**
  * Starts simulated hosts in a separate process, to keep their cost apart from the server's.
- * @param hasPast whether each first backfills the current hour
+ * @param pastFromMs the time from which each first backfills
+ * @param clock see `clockFlag`
  */
 export async function startFleet(
   agents: number,
-  hasPast: boolean,
+  pastFromMs: number | undefined,
   recording: string,
+  clock: string,
 ): Promise<FleetProcess> {
   const program = fileURLToPath(new URL('./fleet-program.ts', import.meta.url));
-  const child = fork(program, [String(agents), String(hasPast), recording], {
-    execArgv: [...process.execArgv, ...ROOMY],
+  const child = fork(program, [String(agents), String(pastFromMs ?? 0), recording], {
+    execArgv: [...process.execArgv, ...ROOMY, clock],
   });
   child.once('exit', (code) => {
     if (code !== 0 && code !== null) throw new Error(`the fleet ended with code ${code}`);

@@ -1,7 +1,6 @@
 import { createWriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HOUR_MS } from '@/common/base/duration';
 import { REPORT_LIMITS } from '@/common/protocol/report';
 import { frameLength } from '@/common/protocol/sample-frame';
 import type { Acknowledged, FleetLook, FleetRequest } from './fleet-process';
@@ -17,11 +16,20 @@ import type { FleetServer } from './simulated-link';
 let tookMs: number[] = [];
 let troubles: string[] = [];
 let isReporting = true;
-const hasPast = process.argv[3] === 'true';
+let routineTookMs: number[] = [];
+const pastFromMs = Number(process.argv[3]);
 const recording = readRecording(process.argv[4]);
+/** By then, an agent has reported all its definitions and first results. */
+const JOIN_MS = 3_000;
+const firstReports = recording.reports.findIndex(
+  ({ atMs }) => atMs > recording.reports[0].atMs + JOIN_MS,
+);
 
 const agents = Array.from({ length: Number(process.argv[2]) }, (_, number) => {
-  return new SimulatedAgent(number, (ms) => tookMs.push(ms));
+  return new SimulatedAgent(number, firstReports, (ms, isRoutine) => {
+    tookMs.push(ms);
+    if (isRoutine) routineTookMs.push(ms);
+  });
 });
 
 function connect(servers: readonly FleetServer[]): void {
@@ -38,10 +46,9 @@ function connect(servers: readonly FleetServer[]): void {
  */
 async function keepReporting(agent: SimulatedAgent, number: number): Promise<void> {
   while (!agent.isConnected) await sleep(Math.random() * 2_000);
-  agent.startMs =
-    Date.now() -
-    (hasPast ? Math.floor((Date.now() % HOUR_MS) / REPORT_EVERY_MS) * REPORT_EVERY_MS : 0);
   const joinedMs = Date.now();
+  const pastMs = pastFromMs === 0 ? 0 : joinedMs - pastFromMs;
+  agent.startMs = joinedMs - Math.floor(pastMs / REPORT_EVERY_MS) * REPORT_EVERY_MS;
   const frames = [];
   for (const report of replay(recording, number, agent.startMs)) {
     frames.push(...report.frames);
@@ -62,9 +69,11 @@ function look(): FleetLook {
   const seen = {
     connected: agents.filter(({ isConnected }) => isConnected).length,
     waiting: agents.reduce((sum, { waiting }) => sum + waiting, 0),
-    ...{ troubles, tookMs },
+    joined: agents.filter(({ hasJoined }) => hasJoined).length,
+    ...{ troubles, tookMs, routineTookMs },
   };
   tookMs = [];
+  routineTookMs = [];
   troubles = [];
   return seen;
 }

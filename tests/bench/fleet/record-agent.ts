@@ -1,13 +1,17 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serialize } from 'node:v8';
 import { WebSocket, WebSocketServer } from 'ws';
 import { wire } from '@/common/protocol/wire';
 import { startBenchServer } from '../bench-server';
+import { clockFlag } from '../clock-flag';
 import { LOOP_MS, START_UP_MS } from './recording';
+
+/** The agent starts in real time, because its first collectors run programs with timeouts. */
+const CLOCK = { speedFromMs: 8_000, speed: 20 };
 
 /** Saves everything that a default agent on this host announces and reports. */
 export async function recordAgent(directory: string, file: string): Promise<void> {
@@ -42,15 +46,16 @@ export async function recordAgent(directory: string, file: string): Promise<void
   ];
   const agent = spawn(
     process.execPath,
-    ['dist/agent/opsbro.mjs', 'agent', 'start', '--data', data, ...uplink],
+    [clockFlag(CLOCK), 'dist/agent/opsbro.mjs', 'agent', 'start', '--data', data, ...uplink],
     { stdio: ['ignore', 'ignore', 'inherit'] },
   );
-  await sleep(START_UP_MS + LOOP_MS + 15_000);
+  await sleep(CLOCK.speedFromMs + (START_UP_MS + LOOP_MS + 30_000) / CLOCK.speed);
   const recording = { series: [...series.values()], reports: [...reports.values()] };
   agent.kill();
   await once(agent, 'exit');
   proxy.close();
   await server.stop();
   if (recording.reports.length === 0) throw new Error('the agent reported nothing');
+  mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, serialize(recording));
 }

@@ -3,7 +3,7 @@ import { deserialize } from 'node:v8';
 import type { Announcement, Report } from '@/common/protocol/report';
 
 /** The reports of this period carry the inventory and definitions. They are replayed once. */
-export const START_UP_MS = 120_000;
+export const START_UP_MS = 30_000;
 /** The following period is repeated. Healthy checks are reported once in it. */
 export const LOOP_MS = 300_000;
 
@@ -29,12 +29,22 @@ export function* replay({ reports }: Recording, agent: number, startMs: number):
   const loopStart = reports.findIndex(({ atMs }) => atMs >= reports[0].atMs + START_UP_MS);
   const loop = reports.slice(loopStart);
   let shiftMs = startMs - reports[0].atMs;
-  for (const report of reports.slice(0, loopStart)) yield shifted(report, shiftMs);
+  for (const report of reports.slice(0, loopStart))
+    yield shifted(withOwnTimes(report, agent), shiftMs);
   const entry = agent % loop.length;
   // The extra millisecond keeps two samples from sharing a timestamp.
   shiftMs += loop[0].atMs - loop[entry].atMs + 1;
   for (let round = loop.slice(entry); ; round = loop, shiftMs += LOOP_MS + 1)
     for (const report of round) yield shifted(report, shiftMs);
+}
+
+/** Documents with a time in them differ between real hosts, so a server cannot share them. */
+function withOwnTimes(report: Report, agent: number): Report {
+  const documents = report.documents.map((one) => ({
+    ...one,
+    json: one.json.replace(/(?<="sinceMs":)\d{13}/g, (ms) => String(Number(ms) - agent)),
+  }));
+  return { ...report, documents };
 }
 
 function shifted(value, shiftMs: number) {

@@ -20,6 +20,9 @@ function subscribe(link: ServerLink): void {
   link.packs(() => void link.reportAppliedPacks({ scopes: [] }).catch(ignore));
 }
 
+/** Receives the time from creation to acknowledgement, and whether the agent had joined before. */
+type OnAcknowledged = (tookMs: number, isRoutine: boolean) => void;
+
 /** A simulated agent. Unacknowledged reports are buffered and resent. */
 export class SimulatedAgent {
   acknowledgedFrames = 0;
@@ -28,13 +31,20 @@ export class SimulatedAgent {
   isConnected = false;
   readonly link: SimulatedLink;
   readonly #waiting: Report[] = [];
-  readonly #onAcknowledged: (tookMs: number) => void;
+  readonly #firstReports: number;
+  readonly #onAcknowledged: OnAcknowledged;
+  #joinedMs = Number.POSITIVE_INFINITY;
   #isSending = false;
 
-  /** @param onAcknowledged receives the time from report creation to acknowledgement */
-  constructor(number: number, onAcknowledged: (tookMs: number) => void) {
+  /** @param firstReports the number of reports after which it has joined */
+  constructor(number: number, firstReports: number, onAcknowledged: OnAcknowledged) {
+    this.#firstReports = firstReports;
     this.#onAcknowledged = onAcknowledged;
     this.link = new SimulatedLink(`fleet-${String(number).padStart(5, '0')}`);
+  }
+
+  get hasJoined(): boolean {
+    return Number.isFinite(this.#joinedMs);
   }
 
   get waiting(): number {
@@ -78,12 +88,17 @@ export class SimulatedAgent {
       const answer = await this.link.send(next).catch(() => undefined);
       if (answer === undefined) break;
       if (answer.kind === 'refused') throw new Error(`a report was refused: ${answer.reason}`);
-      if (answer.kind === 'taken') {
-        this.#waiting.shift();
-        this.acknowledgedFrames += next.frames.length;
-        this.#onAcknowledged(systemClock.wallMs() - next.atMs);
-      } else await sleep(RETRY_MS);
+      if (answer.kind === 'taken') this.#acknowledge(next);
+      else await sleep(RETRY_MS);
     }
     this.#isSending = false;
+  }
+
+  #acknowledge({ frames, sequence, atMs }: Report): void {
+    const nowMs = systemClock.wallMs();
+    this.#waiting.shift();
+    this.acknowledgedFrames += frames.length;
+    if (sequence === this.#firstReports) this.#joinedMs = nowMs;
+    this.#onAcknowledged(nowMs - atMs, atMs > this.#joinedMs);
   }
 }

@@ -24,10 +24,11 @@ export interface Found {
 /** Measures OpsBro through remote write, like its peers, and through agent reports. */
 export async function measureOpsbro(
   work: string,
+  clock: string,
   { day, crowd, crowdLoad, endS }: { day: Bodies; crowd: Bodies; crowdLoad: Load; endS: number },
 ): Promise<Found & { readonly byAgents: Flooded }> {
   const directory = join(work, 'opsbro');
-  const server = await startBenchServer(directory);
+  const server = await startBenchServer(directory, { flags: [clock] });
   try {
     const headers = {
       authorization: `Bearer ${await tokenOf(server, await firstAccount(server))}`,
