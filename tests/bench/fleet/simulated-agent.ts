@@ -5,6 +5,8 @@ import type { Announcement, Report } from '@/common/protocol/report';
 import { type FleetServer, SimulatedLink } from './simulated-link';
 
 const RETRY_MS = 1_000;
+/** After joining, an agent's slower collectors and rules still report for the first time. */
+const SETTLE_MS = 15_000;
 
 /**
  * Subscribes and responds like a real agent, since the server tracks and wakes each subscription.
@@ -20,7 +22,7 @@ function subscribe(link: ServerLink): void {
   link.packs(() => void link.reportAppliedPacks({ scopes: [] }).catch(ignore));
 }
 
-/** Receives the time from creation to acknowledgement, and whether the agent had joined before. */
+/** Receives the time from creation to acknowledgement, and whether the agent had joined and settled. */
 type OnAcknowledged = (tookMs: number, isRoutine: boolean) => void;
 
 /** A simulated agent. Unacknowledged reports are buffered and resent. */
@@ -99,6 +101,6 @@ export class SimulatedAgent {
     this.#waiting.shift();
     this.acknowledgedFrames += frames.length;
     if (sequence === this.#firstReports) this.#joinedMs = nowMs;
-    this.#onAcknowledged(nowMs - atMs, atMs > this.#joinedMs);
+    this.#onAcknowledged(nowMs - atMs, atMs > this.#joinedMs + SETTLE_MS);
   }
 }
