@@ -45,6 +45,7 @@ function configSubscription(
 
 /** Omits `parseAsync`, which tRPC would prefer but zod does not compile. */
 const synchronousReport = { parse: report.parse, safeParse: report.safeParse };
+const synchronousAnnouncement = { parse: announcement.parse, safeParse: announcement.safeParse };
 
 /** tRPC's types allow for a subscription without a signal; one on a socket always has its own. */
 const NEVER = new AbortController().signal;
@@ -94,7 +95,7 @@ export const agentRouter = agentRouterOf({
   retire: agentProcedure.mutation(({ ctx }) => ctx.connection.retire()),
 
   announce: agentProcedure
-    .input(announcement)
+    .input(synchronousAnnouncement)
     .mutation(({ ctx, input }) => ctx.connection.announce(input)),
 
   report: agentProcedure

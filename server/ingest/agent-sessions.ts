@@ -10,7 +10,6 @@ import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { AgentAlerts } from '@/server/alerting/fallback/agent-alerts';
 import type { AgentEnforcement } from '@/server/compliance/agent-enforcement';
 import type { Database } from '@/server/db/database';
-import { LockQueue } from '@/server/db/lock-queue';
 import { storableJson } from '@/server/fleet/nodes/node-facts';
 import type { NodeStore } from '@/server/fleet/nodes/node-store';
 import type { AgentZones } from '@/server/fleet/zones/agent-zones';
@@ -25,6 +24,7 @@ import { type AgentClock, createAgentClock } from './agent-clock';
 import type { AgentConnection } from './agent-connection';
 import type { AgentPeer } from './agent-peer';
 import { createAgentProofs } from './agent-proofs';
+import { type AnnouncementQueue, createAnnouncementQueue } from './announcement-queue';
 import { NotAdmittedError } from './checked-report';
 import type { Committer } from './committer';
 import type { NodeAdmitter } from './enrolment/admit-node';
@@ -73,12 +73,13 @@ export function createAgentSessions(deps: AgentSessionsDeps) {
   const live = createLiveSessions({ ...deps, statuses: statusesOf });
   const unproven = createUnauthenticatedPool(deps.clock);
   const opener = createSessionOpener({ ...deps, tick, live });
-  // A new node writes hundreds of series. One at a time, they leave the database free for reports.
-  const announcements = new LockQueue();
+  const announcements = createAnnouncementQueue((wanted) =>
+    deps.samples.resolveAll(database, wanted),
+  );
   const queue = createHandshakeQueue(
     deps.clock,
     () => database.health().waiting,
-    () => announcements.waiting > ANNOUNCEMENTS_WAITING_MAX || deps.committer.isBehind(),
+    () => announcements.waiting() > ANNOUNCEMENTS_WAITING_MAX || deps.committer.isBehind(),
   );
   const enrolments = createEnrolmentQueue(deps.admitter);
   const parts = { ...deps, tick, live, unproven, opener, queue, announcements };
@@ -94,7 +95,7 @@ interface Parts extends AgentSessionsDeps {
   readonly live: ReturnType<typeof createLiveSessions>;
   readonly unproven: UnauthenticatedPool;
   readonly opener: ReturnType<typeof createSessionOpener>;
-  readonly announcements: LockQueue;
+  readonly announcements: AnnouncementQueue;
   readonly queue: HandshakeQueue;
 }
 
@@ -230,9 +231,7 @@ function createIntake(
 
     async announce({ epoch: run, series }) {
       const descriptions = series.map(({ slot: _slot, ...description }) => description);
-      const ids = await deps.announcements.run(() =>
-        deps.samples.resolve(deps.database, member(), descriptions),
-      );
+      const ids = await deps.announcements.resolve({ nodeId: member(), descriptions });
       tableOf(run).announce(series, ids);
       if (isExcessRecorded || !ids.includes(NOT_STORED)) return;
       isExcessRecorded = true;

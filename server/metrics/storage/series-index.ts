@@ -12,7 +12,7 @@ import { asMetricName } from '@/common/metrics/promql/metric-labels';
 import type { SeriesSelector } from '@/common/metrics/range';
 import type { Database, Sql } from '@/server/db/database';
 import { ByteMap } from './byte-map';
-import { type WrittenSeries, writeSeries } from './write-series';
+import { insertSeries, type WrittenSeries, writeSeries } from './write-series';
 
 /** Counts only series with a sample today or yesterday. */
 export const SERIES_PER_NODE_MAX = 10_000;
@@ -64,6 +64,8 @@ class KnownSeries {
   readonly #hashById: Map<number, number>;
   /** When they were read, in days since 1970. */
   readonly day: number;
+  /** Set while an unknown series is probably not stored either, as for a node that just joined. */
+  isNew = false;
 
   constructor(day: number, from?: KnownSeries) {
     this.day = day;
@@ -217,6 +219,7 @@ export class SeriesIndex {
       );
       for (const row of rows) known.add(row.id, row.key, row);
     }
+    known.isNew = known.idByKey.size === 0 && sql === this.#database;
     if (sql === this.#database) this.#nodes.set(nodeId, known);
     return known;
   }
@@ -229,9 +232,13 @@ export class SeriesIndex {
     const known = new Map(nodes.map((node) => [node.nodeId, node.known]));
     const isFresh = ({ nodeId, key }: WrittenSeries) => !known.get(nodeId)?.idByKey.has(key);
     const changed = new Set(missing.filter(isFresh).map(({ nodeId }) => nodeId));
-    await writeSeries(sql, missing, this.#today(), ({ nodeId, key, description }, id) => {
+    const isNew = (one: WrittenSeries) => known.get(one.nodeId)?.isNew && isFresh(one);
+    const add = ({ nodeId, key, description }: WrittenSeries, id: number) =>
       known.get(nodeId)?.add(id, key, description);
-    });
+    const today = this.#today();
+    const left = missing.every(isNew) ? await insertSeries(sql, missing, today, add) : missing;
+    if (left.length > 0) for (const node of known.values()) node.isNew = false;
+    await writeSeries(sql, left, today, add);
     const { channel } = this.#database;
     for (const nodeId of changed) {
       this.#versions.set(nodeId, (this.#versions.get(nodeId) ?? 0) + 1);

@@ -1,6 +1,6 @@
 import { AppError } from '@/common/base/errors';
 import type { SeriesDescription } from '@/common/base/metric';
-import type { Sql } from '@/server/db/database';
+import type { Sql, SqlValue } from '@/server/db/database';
 
 /** A series to write. */
 export interface WrittenSeries {
@@ -40,6 +40,59 @@ export async function writeSeries(
   }
 }
 
+/**
+ * Like `writeSeries` for series that are probably all new, at two thirds of the cost. It must not run
+ * in a transaction, which a conflict would abort.
+ * @returns the series that remain for `writeSeries`
+ */
+export async function insertSeries(
+  sql: Sql,
+  series: readonly WrittenSeries[],
+  day: number,
+  onWritten: (series: WrittenSeries, id: number) => void,
+): Promise<readonly WrittenSeries[]> {
+  for (const one of series) checkText(one);
+  for (let start = 0; start < series.length; start += AT_ONCE) {
+    const some = series.slice(start, start + AT_ONCE);
+    const ids = await insert(sql, some, day).catch((error: unknown) => {
+      if ((error as { code?: unknown }).code === UNIQUE_VIOLATION) return [];
+      throw error;
+    });
+    if (ids.length === 0) return series.slice(start);
+    for (const [index, one] of some.entries()) onWritten(one, ids[index] as number);
+  }
+  return [];
+}
+
+const UNIQUE_VIOLATION = '23505';
+
+const INSERT = `INSERT INTO "Series" ("nodeId", key, metric, labels, path, unit, kind, help, "liveDay")
+  SELECT s ->> 0, s ->> 1, s ->> 2, s -> 3, s ->> 4, s ->> 5, s ->> 6, s ->> 7, $2
+  FROM jsonb_array_elements($1::jsonb) WITH ORDINALITY AS given(s, place)`;
+
+/** Without the IDs in `$3`, PostgreSQL scans all nodes. */
+const OWNERS = `(SELECT id FROM "Node" UNION ALL SELECT id FROM "SampleSource") n
+  WHERE id = ANY($3::text[])`;
+
+/** @returns the IDs, which ascend in the order of `series`; none if a node or source is missing */
+async function insert(sql: Sql, series: readonly WrittenSeries[], day: number): Promise<number[]> {
+  const { rows } = await sql.query<{ ids: number[] | null }>(
+    `WITH written AS (${INSERT}
+       WHERE (SELECT count(DISTINCT id) FROM ${OWNERS}) = cardinality($3) ORDER BY place RETURNING id)
+     SELECT json_agg(id ORDER BY id) AS ids FROM written`,
+    parametersOf(series, day),
+  );
+  return rows[0]?.ids ?? [];
+}
+
+function parametersOf(series: readonly WrittenSeries[], day: number): SqlValue[] {
+  const columns = series.map(({ nodeId, key, description }) => {
+    const { metric, labels, path, unit, kind, help } = description;
+    return [nodeId, key, metric, labels, path, unit, kind, help];
+  });
+  return [JSON.stringify(columns), day, [...new Set(series.map(({ nodeId }) => nodeId))]];
+}
+
 interface WrittenRow extends Pick<WrittenSeries, 'nodeId' | 'key'> {
   readonly id: number;
 }
@@ -49,37 +102,16 @@ async function upsert(
   series: readonly WrittenSeries[],
   day: number,
 ): Promise<readonly WrittenRow[]> {
-  const columns = series.map(
-    ({ nodeId, key, description: { metric, labels, path, unit, kind, help } }) => [
-      nodeId,
-      key,
-      metric,
-      labels,
-      path,
-      unit,
-      kind,
-      help,
-    ],
-  );
   // One JSON value is cheaper to transfer than thousands of rows.
   const { rows } = await sql.query<{ written: WrittenRow[] | null }>(
-    `WITH written AS (INSERT INTO "Series" ("nodeId", key, metric, labels, path, unit, kind, help, "liveDay")
-     SELECT s ->> 0, s ->> 1, s ->> 2, s -> 3, s ->> 4, s ->> 5, s ->> 6, s ->> 7, $2
-     FROM jsonb_array_elements($1::jsonb) AS s
-     WHERE (SELECT jsonb_object_agg(id, true)
-       FROM (SELECT id FROM "Node" UNION ALL SELECT id FROM "SampleSource") n
-       WHERE id = ANY($3::text[])) ? (s ->> 0)
+    `WITH written AS (${INSERT}
+     WHERE (SELECT jsonb_object_agg(id, true) FROM ${OWNERS}) ? (s ->> 0)
      ON CONFLICT ("nodeId", key) DO UPDATE
        SET path = excluded.path, unit = excluded.unit, kind = excluded.kind, help = excluded.help,
            "liveDay" = greatest("Series"."liveDay", excluded."liveDay")
      RETURNING id, "nodeId", key)
      SELECT json_agg(written) AS written FROM written`,
-    [
-      JSON.stringify(columns),
-      day,
-      // Otherwise PostgreSQL scans all nodes.
-      [...new Set(series.map(({ nodeId }) => nodeId))],
-    ],
+    parametersOf(series, day),
   );
   return rows[0]?.written ?? [];
 }
