@@ -38,8 +38,12 @@ const BEHIND_MS = 4_000;
 const BATCH_MAX = 256;
 /** The weight of a report with events or documents, whose extra statements block UI queries. */
 const WITH_EVENTS = 16;
-/** The number of statuses or documents that weigh as much as one report. */
+/** The number of statuses that weigh as much as one report. */
 const ROWS_A_REPORT = 4;
+/** The same for documents, most of which are stored once for all nodes. */
+const DOCUMENTS_A_REPORT = 8;
+/** An agent's first reports of a run carry all its definitions, facts and statuses. */
+const FIRST_REPORTS = 10;
 /** The number of samples that weigh as much as one report. */
 const SAMPLES_A_REPORT = 1_250;
 /** The batch limit for a long queue. */
@@ -57,12 +61,16 @@ const TIMES_KEPT = 512;
  * are the bottleneck. Reports are acknowledged after the commit.
  */
 export function createCommitter({ commit, health, clock }: CommitterDeps) {
-  const queue: Waiting[] = [];
+  // Each batch draws from both, so that running agents never wait for all the starting ones.
+  const running: Waiting[] = [];
+  const starting: Waiting[] = [];
+  const queues = [running, starting];
   const commitTimesMs: number[] = [];
   const stats = { reports: 0, repeated: 0, samples: 0 };
   const delayed: Waiting[] = [];
   const delay = new CommitDelay(clock, () => {
-    queue.push(...delayed.splice(0));
+    for (const one of delayed.splice(0))
+      (one.checked.report.sequence > FIRST_REPORTS ? running : starting).push(one);
     void work();
   });
   let working = false;
@@ -71,18 +79,17 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
   async function work(): Promise<void> {
     if (working) return;
     working = true;
-    while (queue.length > 0) {
-      queue.sort((a, b) => turnMs(a) - turnMs(b));
-      const batch = queue.splice(0, batchLength(queue));
+    while (running.length + starting.length > 0) {
+      const batch = queues.flatMap(nextBatch);
       for (const { weight } of batch) waitingWeight -= weight;
       await settle(batch);
-      deferOverdue();
+      for (const queue of queues) deferOverdue(queue);
     }
     working = false;
   }
 
   /** Only in a long queue: a short one empties with the next batch. */
-  function deferOverdue(): void {
+  function deferOverdue(queue: Waiting[]): void {
     for (const waiting of queue.splice(batchLength(queue))) {
       if (clock.nowMs() - waiting.arrivedMs < WAIT_MS_MAX) queue.push(waiting);
       else {
@@ -144,11 +151,16 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
 
     /** Whether another session would cause rejected reports or agent timeouts. */
     isBehind(): boolean {
-      const waitedMs = clock.nowMs() - (queue[0]?.arrivedMs ?? Number.POSITIVE_INFINITY);
+      const firstMs = queues.map(([first]) => first?.arrivedMs ?? Number.POSITIVE_INFINITY);
+      const waitedMs = clock.nowMs() - Math.min(...firstMs);
       return waitedMs >= BEHIND_MS || waitingWeight >= QUEUE_MAX / 2;
     },
 
-    stats: () => ({ ...stats, waiting: queue.length + delayed.length, ...spreadOf(commitTimesMs) }),
+    stats: () => ({
+      ...stats,
+      waiting: running.length + starting.length + delayed.length,
+      ...spreadOf(commitTimesMs),
+    }),
   };
 }
 
@@ -160,17 +172,22 @@ function spreadOf(commitTimesMs: readonly number[]) {
   };
 }
 
-/** Routine reports keep nodes live, so they pass the large first reports of joining agents. */
+function nextBatch(queue: Waiting[]): Waiting[] {
+  queue.sort((a, b) => turnMs(a) - turnMs(b));
+  return queue.splice(0, batchLength(queue));
+}
+
+/** Routine reports keep nodes live, so they pass large ones. */
 function turnMs({ arrivedMs, weight }: Waiting): number {
   return arrivedMs + Math.min(YIELD_MS_MAX, weight * YIELD_MS);
 }
 
 function weightOf({ report, append }: CheckedReport): number {
-  const rows =
-    report.statuses.length + report.checks.length + report.facts.length + report.documents.length;
+  const rows = report.statuses.length + report.checks.length + report.facts.length;
   return (
     (hasEvents(report) ? WITH_EVENTS : 1) +
     Math.floor(rows / ROWS_A_REPORT) +
+    Math.floor(report.documents.length / DOCUMENTS_A_REPORT) +
     Math.floor(append.samples / SAMPLES_A_REPORT)
   );
 }
