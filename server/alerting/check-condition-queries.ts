@@ -1,6 +1,7 @@
 import type { Condition } from '@/common/alerting/alert';
 import { checkKey, checkSubjects, withOpenChecks } from '@/common/alerting/check-subjects';
 import type { Sql } from '@/server/db/database';
+import { DOCUMENTS } from '@/server/db/document-sql';
 import { checkState, type StatusColumns } from '@/server/monitoring/checks/check-columns';
 import { LAST_PROBLEM } from '@/server/monitoring/checks/check-row';
 import { placeOf, type WatchedNode } from '@/server/monitoring/watched-node-queries';
@@ -44,9 +45,9 @@ export async function findCheckConditions(
   const { rows } = await sql.query<StoredState>(
     `SELECT "nodeId", "check", state, since, output, "isFlapping", items,
        ${NEVER_WORKED} AS "neverWorked",
-       (SELECT left(json->>'summary', 120) FROM "NodeDocument" doc
+       (SELECT left(json->>'summary', 120) FROM ${DOCUMENTS} doc
          WHERE doc."nodeId" = "NodeCheck"."nodeId" AND doc.kind = 'check'
-           AND doc.key = "NodeCheck"."check") AS summary
+           AND doc.key = "NodeCheck"."check" LIMIT 1) AS summary
      FROM "NodeCheck"
      WHERE "nodeId" = ANY($1::text[]) AND applies AND (rank <= ${LAST_PROBLEM} OR "isFlapping"
        OR state <> 'pending' AND ("nodeId", "check") IN (SELECT * FROM unnest($2::text[], $3::text[])))`,

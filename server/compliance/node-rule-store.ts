@@ -1,25 +1,36 @@
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 
-/** Indexes a node's reported rule status for fleet counts. */
-export async function saveRules(sql: Sql, nodeId: string): Promise<void> {
-  await sql.query(
-    `DELETE FROM "NodeRule" old WHERE "nodeId" = $1 AND NOT EXISTS (${REPORTED}
-      AND doc.key = old.rules AND item ->> 'name' = old.rule)`,
-    [nodeId],
-  );
-  await sql.query(
-    `INSERT INTO "NodeRule" ("nodeId", rules, rule, state, since)
-     SELECT DISTINCT ON (doc.key, item ->> 'name') $1, doc.key, item ->> 'name', item ->> 'state',
-       to_timestamp((item ->> 'sinceMs')::float8 / 1000)
-     FROM ${DOCUMENTS}
-     ON CONFLICT ("nodeId", rules, rule) DO UPDATE SET state = excluded.state, since = excluded.since
-     WHERE ("NodeRule".state, "NodeRule".since) IS DISTINCT FROM (excluded.state, excluded.since)`,
-    [nodeId],
-  );
+export interface ReportedRuleFiles {
+  readonly nodeId: string;
+  /** The keys of the reported documents. */
+  readonly keys: readonly string[];
 }
 
-const DOCUMENTS = `"NodeDocument" doc, jsonb_array_elements(doc.json -> 'rules') AS item
-  WHERE doc."nodeId" = $1 AND doc.kind = 'rules' AND doc.key <> '${ALL_KEYS}'`;
+/** Indexes the reported rule status of nodes for fleet counts. Call after saving the documents. */
+export async function saveRules(sql: Sql, reported: readonly ReportedRuleFiles[]): Promise<void> {
+  const files = reported.flatMap(({ nodeId, keys }) => keys.map((key) => ({ nodeId, key })));
+  if (files.length === 0) return;
+  await sql.query(SAVE, [JSON.stringify(files), reported.map(({ nodeId }) => nodeId)]);
+}
 
-const REPORTED = `SELECT FROM ${DOCUMENTS}`;
+const rulesOf = (nodeId: string, key: string) => `(SELECT json -> 'rules' FROM "NodeDocument" doc
+  WHERE doc."nodeId" = ${nodeId} AND doc.kind = 'rules' AND doc.key = ${key})`;
+
+const SAVE = `WITH file AS (
+    SELECT * FROM jsonb_to_recordset($1::jsonb) AS file("nodeId" text, key text)
+  ), reported AS (
+    SELECT DISTINCT ON ("nodeId", key, name) "nodeId", key, name, state, "sinceMs"
+    FROM file, jsonb_to_recordset(${rulesOf('file."nodeId"', 'file.key')})
+      AS item(name text, state text, "sinceMs" float8)
+  ), removed AS (
+    DELETE FROM "NodeRule" old WHERE "nodeId" = ANY($2::text[]) AND CASE
+      WHEN ("nodeId", rules) IN (SELECT * FROM file)
+      THEN ("nodeId", rules, rule) NOT IN (SELECT "nodeId", key, name FROM reported)
+      WHEN ("nodeId", '${ALL_KEYS}') IN (SELECT * FROM file)
+      THEN ${rulesOf('old."nodeId"', 'old.rules')} IS NULL END
+  )
+  INSERT INTO "NodeRule" ("nodeId", rules, rule, state, since)
+  SELECT "nodeId", key, name, state, to_timestamp("sinceMs" / 1000) FROM reported
+  ON CONFLICT ("nodeId", rules, rule) DO UPDATE SET state = excluded.state, since = excluded.since
+  WHERE ("NodeRule".state, "NodeRule".since) IS DISTINCT FROM (excluded.state, excluded.since)`;

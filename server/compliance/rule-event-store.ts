@@ -10,37 +10,26 @@ export const RULE_EVENTS_RETENTION_MS = 90 * DAY_MS;
 /** Rows per statement, to limit how long the connection is held. */
 const ROWS_AT_ONCE = 2_000;
 
-export async function addRuleEvents(
-  sql: Sql,
-  nodeId: string,
-  events: readonly ReportedRuleEvent[],
-): Promise<void> {
-  if (events.length === 0) return;
-  const rows = events.map(({ atMs, ...event }) => {
-    return { ...event, at: new Date(atMs).toISOString() };
-  });
-  await sql.query(
-    `INSERT INTO "RuleEvent" ("nodeId", rules, rule, at, "from", "to", text, changes)
-     SELECT $1, rules, rule, at, "from", "to", text, changes
-     FROM jsonb_to_recordset($2::jsonb) AS reported(rules text, rule text, at timestamptz,
-       "from" text, "to" text, text text, changes text[])`,
-    [nodeId, JSON.stringify(rows)],
-  );
+export interface ReportedRuleEvents {
+  readonly nodeId: string;
+  readonly events: readonly ReportedRuleEvent[];
 }
 
-/** Identifies generators among the events' files, from earlier reports. */
-export async function findGenerators(
+export async function addRuleEvents(
   sql: Sql,
-  nodeId: string,
-  events: readonly Pick<ReportedRuleEvent, 'rules'>[],
-): Promise<ReadonlySet<string>> {
-  if (events.length === 0) return new Set();
-  const { rows } = await sql.query<{ key: string }>(
-    `SELECT key FROM "NodeDocument" WHERE "nodeId" = $1 AND kind = 'rules' AND key = ANY($2::text[])
-       AND json -> 'rules' -> 0 ->> 'type' = 'generator'`,
-    [nodeId, [...new Set(events.map(({ rules }) => rules))]],
+  ...reported: readonly ReportedRuleEvents[]
+): Promise<void> {
+  const rows = reported.flatMap(({ nodeId, events }) =>
+    events.map(({ atMs, ...event }) => ({ ...event, nodeId, at: new Date(atMs) })),
   );
-  return new Set(rows.map(({ key }) => key));
+  if (rows.length === 0) return;
+  await sql.query(
+    `INSERT INTO "RuleEvent" ("nodeId", rules, rule, at, "from", "to", text, changes)
+     SELECT "nodeId", rules, rule, at, "from", "to", text, changes
+     FROM jsonb_to_recordset($1::jsonb) AS reported("nodeId" text, rules text, rule text,
+       at timestamptz, "from" text, "to" text, text text, changes text[])`,
+    [JSON.stringify(rows)],
+  );
 }
 
 export interface RuleHistoryQuery {

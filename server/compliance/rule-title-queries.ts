@@ -1,5 +1,7 @@
 import type { RuleRow } from '@/common/compliance/compliance-view';
+import type { ReportedRuleEvent } from '@/common/compliance/reported-rules';
 import type { Sql } from '@/server/db/database';
+import type { ReportedRuleEvents } from './rule-event-store';
 
 type RuleLabel = Pick<RuleRow, 'rules' | 'rule' | 'title'>;
 
@@ -26,4 +28,51 @@ export async function withTitles<Row extends RuleLabel>(
     const title = titles.get(keyOf(row));
     return title === undefined ? row : { ...row, title };
   });
+}
+
+export interface DescribedRuleEvents {
+  /** With their titles. */
+  readonly ruleEvents: (ReportedRuleEvent & RuleLabel)[];
+  /** The IDs of the events' files that are generators. */
+  readonly generators: ReadonlySet<string>;
+}
+
+interface RuleFile {
+  readonly place: number;
+  readonly rules: string;
+  readonly isGenerator: boolean | null;
+  readonly titles: Readonly<Record<string, string | null>> | null;
+}
+
+/** Describes the events of several reports from the rule files that their nodes have reported. */
+export async function describeRuleEvents(
+  sql: Sql,
+  reported: readonly ReportedRuleEvents[],
+): Promise<DescribedRuleEvents[]> {
+  const wanted = reported.flatMap(({ nodeId, events }, place) =>
+    Array.from(new Set(events.map(({ rules }) => rules)), (rules) => ({ place, nodeId, rules })),
+  );
+  const found = wanted.length === 0 ? [] : await findRuleFiles(sql, wanted);
+  return reported.map(({ events }, place) => {
+    const files = found.filter((file) => file.place === place);
+    const ruleEvents = events.map((event) => {
+      const title = files.find(({ rules }) => rules === event.rules)?.titles?.[event.rule];
+      return typeof title === 'string' ? { ...event, title } : event;
+    });
+    const generators = files.filter(({ isGenerator }) => isGenerator).map(({ rules }) => rules);
+    return { ruleEvents, generators: new Set(generators) };
+  });
+}
+
+async function findRuleFiles(sql: Sql, wanted: readonly object[]): Promise<readonly RuleFile[]> {
+  const { rows } = await sql.query<RuleFile>(
+    `SELECT place, rules, items -> 0 ->> 'type' = 'generator' AS "isGenerator",
+       (SELECT json_object_agg(name, title)
+        FROM jsonb_to_recordset(items) AS item(name text, title text)) AS titles
+     FROM jsonb_to_recordset($1::jsonb) AS wanted(place int4, "nodeId" text, rules text), LATERAL (
+       SELECT json -> 'rules' AS items FROM "NodeDocument"
+       WHERE "nodeId" = wanted."nodeId" AND kind = 'rules' AND key = wanted.rules LIMIT 1) file`,
+    [JSON.stringify(wanted)],
+  );
+  return rows;
 }

@@ -183,11 +183,10 @@ export class DeviceService {
     const atMs = this.#deps.clock.wallMs();
     await addDevice(sql, { ...device, groups: [...new Set(groups)].sort(), now: new Date(atMs) });
     const memberships = [{ group: DEVICE_GROUP, source: 'detected', detector: '', sinceMs: atMs }];
-    await this.#deps.documents.save(
-      sql,
-      { nodeId, atMs, epoch: DEVICE_EPOCH, currentEpoch: DEVICE_EPOCH, sequence: 0 },
-      [{ kind: 'groups', key: '', content: { memberships } }],
-    );
+    const origin = { nodeId, atMs, epoch: DEVICE_EPOCH, currentEpoch: DEVICE_EPOCH, sequence: 0 };
+    await this.#deps.documents.save(sql, [
+      { origin, documents: [{ kind: 'groups', key: '', content: { memberships } }] },
+    ]);
     await saveMemberOf(sql, nodeId);
   }
 

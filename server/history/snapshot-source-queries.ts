@@ -1,6 +1,7 @@
 import type { PackDescriptor } from '@/common/base/pack-descriptor';
 import type { SnapshotEntries, SnapshotPart } from '@/common/fleet/node-snapshot';
 import type { Sql } from '@/server/db/database';
+import { DOCUMENTS } from '@/server/db/document-sql';
 
 /** Parts that are read together; each source has a stamp that changes with it. */
 export const SNAPSHOT_SOURCES = ['node', 'checks', 'rules', 'packs', 'lists', 'facts'] as const;
@@ -52,7 +53,7 @@ export const PRESENT: Readonly<Record<SnapshotSource, Read>> = {
 
   async packs(sql, nodeIds) {
     const { rows } = await sql.query<{ nodeId: string; json: PackDescriptor }>(
-      `SELECT "nodeId", json FROM "NodeDocument"
+      `SELECT "nodeId", json FROM ${DOCUMENTS} doc
        WHERE "nodeId" = ANY($1::text[]) AND kind = 'pack' AND key <> '*' ORDER BY key`,
       [nodeIds],
     );
@@ -226,7 +227,7 @@ export async function findStamps(
     `SELECT node.id, md5(ROW(${NODE_COLUMNS})::text) AS node,
        ${stampOf(`one."check" || one.state`, '"NodeCheck" one WHERE one."nodeId" = node.id AND applies')} AS checks,
        ${stampOf(`one.rules || one.rule || one.state`, '"NodeRule" one WHERE one."nodeId" = node.id')} AS rules,
-       ${stampOf(`one.key || one.epoch || one.sequence`, `"NodeDocument" one WHERE one."nodeId" = node.id AND one.kind = 'pack'`)} AS packs,
+       ${stampOf(`one.key || one.epoch || one.sequence`, `${DOCUMENTS} one WHERE one."nodeId" = node.id AND one.kind = 'pack'`)} AS packs,
        ${stampOf(FACTS, `${OF_NODE} AND one.collector = ANY($3::text[])`)} AS lists,
        ${stampOf(FACTS, `${OF_NODE} AND one.collector <> ALL($3::text[])`)} AS facts
      FROM (SELECT * FROM "Node" WHERE id > $1 ORDER BY id LIMIT $2) node ORDER BY node.id`,

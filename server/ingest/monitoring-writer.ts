@@ -1,5 +1,5 @@
 import type { Log } from '@/common/base/log';
-import { ALL_KEYS } from '@/common/protocol/node-document';
+import { ALL_KEYS, type DocumentKind } from '@/common/protocol/node-document';
 import type { Report } from '@/common/protocol/report';
 import { addEvidence } from '@/server/alerting/incidents/evidence-store';
 import { saveRules } from '@/server/compliance/node-rule-store';
@@ -28,19 +28,26 @@ export interface Arrival {
  */
 export type WriteMonitoring = (sql: Sql, arrivals: readonly Arrival[]) => Promise<void>;
 
-/** Checks are batched, because they change on hundreds of nodes at once. Configuration is not. */
+/** The number of statements does not depend on the number of reports, except for evidence. */
 export function createMonitoringWriter(deps: MonitoringWriterDeps): WriteMonitoring {
   return async (sql, arrivals) => {
-    const toCount: string[] = [];
-    for (const arrival of arrivals) {
-      const hasList = await writeSetUp(deps, sql, arrival);
-      if (hasList || arrival.report.checks.length > 0) toCount.push(arrival.origin.nodeId);
-    }
+    const withList = await writeDocuments(deps, sql, arrivals);
+    const withChecks = arrivals.filter(({ report }) => report.checks.length > 0);
+    const toCount = new Set([...withList, ...withChecks.map(({ origin }) => origin.nodeId)]);
+    await addRuleEvents(
+      sql,
+      ...arrivals.map(({ origin, report }) => ({
+        nodeId: origin.nodeId,
+        events: report.ruleEvents,
+      })),
+    );
+    for (const { origin, report } of arrivals)
+      await addEvidence(sql, origin.nodeId, report.checkEvidence);
     await saveStatuses(
       sql,
       arrivals.map(({ origin, report }) => ({ origin, statuses: report.checks })),
     );
-    if (toCount.length > 0) await refreshCheckCounts(sql, toCount);
+    if (toCount.size > 0) await refreshCheckCounts(sql, [...toCount]);
     await addCheckEvents(
       sql,
       arrivals.map(({ origin, report }) => ({ nodeId: origin.nodeId, events: report.checkEvents })),
@@ -48,19 +55,25 @@ export function createMonitoringWriter(deps: MonitoringWriterDeps): WriteMonitor
   };
 }
 
-/** @returns whether the node reported its check list, which may have removed checks */
-async function writeSetUp(
-  { documents, log }: MonitoringWriterDeps,
+/** @returns the nodes that reported their check list, which may have removed checks */
+async function writeDocuments(
+  { documents: store, log }: MonitoringWriterDeps,
   sql: Sql,
-  { origin, report }: Arrival,
-): Promise<boolean> {
-  const { nodeId } = origin;
-  const { valid, illFormed } = readReported(report.documents);
-  if (illFormed > 0) log.warn('invalid documents', { nodeId, documents: illFormed });
-  await documents.save(sql, origin, valid);
-  if (valid.some(({ kind }) => kind === 'groups')) await saveMemberOf(sql, nodeId);
-  if (valid.some(({ kind }) => kind === 'rules')) await saveRules(sql, nodeId);
-  await addRuleEvents(sql, nodeId, report.ruleEvents);
-  await addEvidence(sql, nodeId, report.checkEvidence);
-  return valid.some(({ kind, key }) => kind === 'check' && key === ALL_KEYS);
+  arrivals: readonly Arrival[],
+): Promise<readonly string[]> {
+  const reports = arrivals.map(({ origin, report }) => {
+    const { valid, illFormed } = readReported(report.documents);
+    if (illFormed > 0)
+      log.warn('invalid documents', { nodeId: origin.nodeId, documents: illFormed });
+    return { origin, documents: valid };
+  });
+  const keysOf = (wanted: DocumentKind) =>
+    reports.flatMap(({ origin: { nodeId }, documents }) => {
+      const keys = documents.filter(({ kind }) => kind === wanted).map(({ key }) => key);
+      return keys.length === 0 ? [] : [{ nodeId, keys }];
+    });
+  await store.save(sql, reports);
+  await saveMemberOf(sql, ...keysOf('groups').map(({ nodeId }) => nodeId));
+  await saveRules(sql, keysOf('rules'));
+  return keysOf('check').flatMap(({ nodeId, keys }) => (keys.includes(ALL_KEYS) ? [nodeId] : []));
 }

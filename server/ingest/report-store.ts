@@ -108,12 +108,22 @@ export async function claimSequences(
 }
 
 /** A collector's latest facts stay valid until replaced, regardless of when they arrived. */
-export async function saveNodeFacts(sql: Sql, nodeId: string, facts: NodeFacts): Promise<void> {
-  const columns = Object.entries(facts);
-  if (columns.length === 0) return;
-  const assignments = columns.map(([name], index) => `"${name}" = $${index + 2}`).join(', ');
-  await sql.query(`UPDATE "Node" SET ${assignments} WHERE id = $1`, [
-    nodeId,
-    ...columns.map(([, value]) => value),
-  ]);
+export async function saveNodeFacts(
+  sql: Sql,
+  reported: readonly { readonly nodeId: string; readonly facts: NodeFacts }[],
+): Promise<void> {
+  const rows = reported
+    .filter(({ facts }) => Object.keys(facts).length > 0)
+    .map(({ nodeId, facts }) => ({ id: nodeId, ...facts }));
+  if (rows.length === 0) return;
+  await sql.query(
+    `UPDATE "Node" node
+     SET ${FACTS.map((name) => `${name} = coalesce(reported.${name}, node.${name})`).join(', ')}
+     FROM json_to_recordset($1::json)
+       AS reported(id text, os text, kernel text, architecture text, addresses text[])
+     WHERE node.id = reported.id AND node.id = ANY($2::text[])`,
+    [JSON.stringify(rows), rows.map(({ id }) => id)],
+  );
 }
+
+const FACTS: readonly (keyof NodeFacts)[] = ['os', 'kernel', 'architecture', 'addresses'];

@@ -1,6 +1,5 @@
 import type { TimelineEntry } from '@/common/fleet/timeline';
-import { findGenerators } from '@/server/compliance/rule-event-store';
-import { withTitles } from '@/server/compliance/rule-title-queries';
+import { describeRuleEvents } from '@/server/compliance/rule-title-queries';
 import type { Sql } from '@/server/db/database';
 import type { RecordMemberChanges } from '@/server/fleet/membership/member-event-store';
 import { nodeFactsOf } from '@/server/fleet/nodes/node-facts';
@@ -85,14 +84,19 @@ async function writeParts(
     sql,
     arrivals.map(({ origin, report }) => ({ origin, items: report.facts })),
   );
-  for (const { origin, items } of facts)
-    await saveNodeFacts(sql, origin.nodeId, nodeFactsOf(items));
+  await saveNodeFacts(
+    sql,
+    facts.map(({ origin, items }) => ({ nodeId: origin.nodeId, facts: nodeFactsOf(items) })),
+  );
   await writeMonitoring(sql, arrivals);
   const reported: NewEntry[] = [];
   const ofMembers: TimelineEntry[] = [];
-  for (const { nodeId, report } of wave) {
-    const generators = await findGenerators(sql, nodeId, report.ruleEvents);
-    const ruleEvents = await withTitles(sql, report.ruleEvents, nodeId);
+  const described = await describeRuleEvents(
+    sql,
+    wave.map(({ nodeId, report }) => ({ nodeId, events: report.ruleEvents })),
+  );
+  for (const [index, { nodeId, report }] of wave.entries()) {
+    const { ruleEvents = [], generators } = described[index] ?? {};
     const happened = [
       ...report.events,
       ...monitoringEntries({ ...report, ruleEvents }, generators),

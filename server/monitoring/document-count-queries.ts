@@ -1,5 +1,6 @@
 import { type DocumentKind, type DocumentOf, readDocument } from '@/common/protocol/node-document';
 import type { Sql, SqlValue } from '@/server/db/database';
+import { DOCUMENTS } from '@/server/db/document-sql';
 
 /** Maximum nodes sampled. Others usually match, and can be queried individually. */
 const NODES_MAX = 1_000;
@@ -24,7 +25,7 @@ export async function countedDocuments<Kind extends DocumentKind>(
   const ofNode = nodeId === undefined ? '' : `AND "nodeId" = $${values.push(nodeId)}`;
   const { rows } = await sql.query<{ json: string; nodes: number }>(
     `SELECT json::text AS json, count(*)::int4 AS nodes
-     FROM (SELECT json FROM "NodeDocument" WHERE kind = $1 AND "key" = $2 ${ofNode}
+     FROM (SELECT json FROM ${DOCUMENTS} doc WHERE kind = $1 AND "key" = $2 ${ofNode}
            LIMIT ${NODES_MAX}) reported
      GROUP BY reported.json ORDER BY nodes DESC, json LIMIT 50`,
     values,
@@ -33,4 +34,14 @@ export async function countedDocuments<Kind extends DocumentKind>(
     const document = readDocument(kind, json);
     return document === undefined ? [] : [{ document, nodes }];
   });
+}
+
+/** Whether any SNMP device has this check. */
+export async function isCheckOfDevices(sql: Sql, check: string): Promise<boolean> {
+  const { rows } = await sql.query(
+    `SELECT FROM ${DOCUMENTS} doc WHERE kind = 'check' AND key = $1
+       AND "nodeId" IN (SELECT id FROM "Node" WHERE "deviceState" IS NOT NULL) LIMIT 1`,
+    [check],
+  );
+  return rows.length > 0;
 }

@@ -9,11 +9,6 @@ export interface Origin {
   readonly currentEpoch: string;
 }
 
-/** `$1` to `$4` of a statement that uses `isNewer`. */
-export function placeOf({ nodeId, epoch, sequence, currentEpoch }: Origin) {
-  return [nodeId, epoch, sequence, currentEpoch] as const;
-}
-
 /** SQL for the columns that identify a row's report. */
 export interface OriginColumns {
   readonly epoch: string;
@@ -26,13 +21,28 @@ export interface IncomingSql extends OriginColumns {
   readonly current: string;
 }
 
-const ONE_REPORT: IncomingSql = { epoch: '$2', sequence: '$3', current: '$4' };
+/** The columns of an `Origin` in a JSON record set. */
+export const ORIGIN_COLUMNS = '"nodeId" text, epoch text, sequence int8, "currentEpoch" text';
+
+/** A row with `ORIGIN_COLUMNS` that is aliased as `incoming`. */
+export const INCOMING: IncomingSql = {
+  epoch: 'incoming.epoch',
+  sequence: 'incoming.sequence',
+  current: 'incoming."currentEpoch"',
+};
+
+/** A JSON object of current epochs by node, for `ON CONFLICT`, which sees only stored columns. */
+export function currentEpochs(reports: readonly { readonly origin: Origin }[]): string {
+  return JSON.stringify(
+    Object.fromEntries(reports.map(({ origin }) => [origin.nodeId, origin.currentEpoch])),
+  );
+}
 
 /**
  * SQL for whether incoming data is newer than the row. Within an epoch, the sequence decides. The
  * current epoch beats all others, which are compared by their chronologically sorting names.
  */
-export function isNewer({ epoch, sequence }: OriginColumns, incoming = ONE_REPORT): string {
+export function isNewer({ epoch, sequence }: OriginColumns, incoming: IncomingSql): string {
   return `CASE
     WHEN ${epoch} = ${incoming.epoch} THEN ${sequence} < ${incoming.sequence}
     WHEN ${epoch} = ${incoming.current} THEN false

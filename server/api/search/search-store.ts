@@ -2,6 +2,7 @@ import type { SearchHit } from '@/common/admin/search';
 import type { DocumentKind } from '@/common/protocol/node-document';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database } from '@/server/db/database';
+import { DOCUMENTS, documentKeysSql } from '@/server/db/document-sql';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { HAS_AGENT, statusColumns } from '@/server/fleet/nodes/status-sql';
 
@@ -79,9 +80,9 @@ export function createSearchStore(database: Database) {
       if (keys.length === 0) return [];
       const { rows } = await database.query<{ key: string; nodes: number; summary: string | null }>(
         `SELECT found.key,
-           (SELECT count(*)::int4 FROM "NodeDocument" one
+           (SELECT count(*)::int4 FROM ${DOCUMENTS} one
             WHERE one.kind = $1 AND one.key = found.key) AS nodes,
-           (SELECT one.json ->> 'summary' FROM "NodeDocument" one
+           (SELECT one.json ->> 'summary' FROM ${DOCUMENTS} one
             WHERE one.kind = $1 AND one.key = found.key LIMIT 1) AS summary
          FROM unnest($2::text[]) WITH ORDINALITY AS found(key, place) ORDER BY place`,
         [kind, keys],
@@ -93,16 +94,8 @@ export function createSearchStore(database: Database) {
 
 export type NamedDocument = Extract<DocumentKind, 'check' | 'role' | 'pack'>;
 
-/** Uses a loose index scan, because there are nodes × checks documents but few distinct keys. */
 const KEYS_FOUND = `
-  WITH RECURSIVE step(key) AS (
-    (SELECT key FROM "NodeDocument" WHERE kind = $4 ORDER BY key LIMIT 1)
-    UNION ALL
-    SELECT (SELECT next.key FROM "NodeDocument" next
-            WHERE next.kind = $4 AND next.key > step.key ORDER BY next.key LIMIT 1)
-    FROM step WHERE step.key IS NOT NULL
-  )
-  SELECT key FROM step WHERE key <> $5 AND lower(key) LIKE ALL ($1::text[])
+  SELECT key FROM (${documentKeysSql('$4')}) found WHERE key <> $5 AND lower(key) LIKE ALL ($1::text[])
   ORDER BY strpos(lower(key), $2) = 0, length(key), key LIMIT $3`;
 
 function parametersOf({ words, limit }: Wanted) {

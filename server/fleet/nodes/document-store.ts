@@ -7,8 +7,10 @@ import {
   readDocument,
 } from '@/common/protocol/node-document';
 import type { Database, Sql } from '@/server/db/database';
-import { isNewer, type Origin, placeOf } from '@/server/platform/report-origin';
-import type { ReportedDocument } from './reported-document';
+import { DOCUMENTS } from '@/server/db/document-sql';
+import { currentEpochs, INCOMING, isNewer, ORIGIN_COLUMNS } from '@/server/platform/report-origin';
+import { byKind, type ReportedDocuments, type ReportedKind } from './reported-document';
+import { markReplaced, shareDocuments } from './shared-document-store';
 
 /** The node roles that these silences match on. Usually there are none, and no query runs. */
 export async function findNodeRoles(
@@ -30,15 +32,13 @@ export function createDocumentStore(database: Database) {
   return {
     /**
      * Saves documents newer than the stored ones. The key list is stored as a document too:
-     * unlisted keys are deleted, and older reports cannot restore them.
+     * unlisted keys are deleted, and older reports cannot restore them. Each node may appear only
+     * once.
      */
-    async save(sql: Sql, origin: Origin, reported: readonly ReportedDocument[]): Promise<void> {
-      if (reported.length === 0) return;
-      await sql.query(SAVE, [...placeOf(origin), new Date(origin.atMs), JSON.stringify(reported)]);
-      const lists = reported.filter(({ key }) => key === ALL_KEYS);
-      if (lists.length === 0) return;
-      await sql.query(DROP_DOCUMENTS, placeOf(origin));
-      if (lists.some(({ kind }) => kind === 'check')) await sql.query(DROP_CHECKS, placeOf(origin));
+    async save(sql: Sql, reports: readonly ReportedDocuments[]): Promise<void> {
+      const { own, changed } = await shareDocuments(sql, reports.flatMap(byKind));
+      await saveOwn(sql, own);
+      await markReplaced(sql, changed);
     },
 
     /** A node's documents of a kind by key, except incompatible ones. */
@@ -47,7 +47,7 @@ export function createDocumentStore(database: Database) {
       kind: Kind,
     ): Promise<readonly DocumentOf<Kind>[]> {
       const { rows } = await database.query<{ json: string }>(
-        `SELECT json::text AS json FROM "NodeDocument"
+        `SELECT json::text AS json FROM ${DOCUMENTS} doc
          WHERE "nodeId" = $1 AND kind = $2 AND key <> '${ALL_KEYS}' ORDER BY key COLLATE "C"`,
         [nodeId, kind],
       );
@@ -61,7 +61,7 @@ export function createDocumentStore(database: Database) {
       key: string,
     ): Promise<DocumentOf<Kind> | undefined> {
       const { rows } = await database.query<{ json: string }>(
-        `SELECT json::text AS json FROM "NodeDocument"
+        `SELECT json::text AS json FROM ${DOCUMENTS} doc
          WHERE "nodeId" = $1 AND kind = $2 AND key = $3 AND key <> '${ALL_KEYS}'`,
         [nodeId, kind, key],
       );
@@ -70,39 +70,65 @@ export function createDocumentStore(database: Database) {
   };
 }
 
-/**
- * SQL that selects a node's key list. With `=` on the kind, PostgreSQL may choose the kind and key
- * index and read the lists of all nodes: 14 ms per report with 1,000 nodes.
- */
-const isListOf = (kind: string) =>
-  `list."nodeId" = $1 AND list.kind IS NOT DISTINCT FROM ${kind} AND list.key = '${ALL_KEYS}'`;
-
-/** Whether a list that is not older than the report lacks the key, as SQL. */
-function isUnlisted(kind: string, key: string): string {
-  return `EXISTS (SELECT FROM "NodeDocument" list
-    WHERE ${isListOf(kind)}
-      AND NOT list.json ? ${key}
-      AND NOT (${isNewer({ epoch: 'list.epoch', sequence: 'list.sequence' })}))`;
+async function saveOwn(sql: Sql, reported: readonly ReportedKind[]): Promise<void> {
+  if (reported.length === 0) return;
+  const incoming = reported.map(({ origin, kind, documents }) => {
+    return { ...origin, at: new Date(origin.atMs), kind, documents };
+  });
+  const { rows } = await sql.query<{ list: string }>(SAVE, [
+    JSON.stringify(incoming),
+    currentEpochs(reported),
+  ]);
+  const accepted = new Set(rows.map(({ list }) => list));
+  const lists = reported
+    .filter(({ origin, kind }) => accepted.has(`${origin.nodeId} ${kind}`))
+    .map(({ origin, kind, documents }) => {
+      return { ...origin, kind, keys: documents.find(({ key }) => key === ALL_KEYS)?.content };
+    });
+  if (lists.length === 0) return;
+  await sql.query(DROP_UNLISTED, [JSON.stringify(lists), lists.map(({ nodeId }) => nodeId)]);
 }
 
-const SAVE = `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
-  SELECT $1, reported.kind, reported.key, reported.content, $5, $2, $3
-  FROM jsonb_to_recordset($6::jsonb) AS reported(kind text, key text, content jsonb)
-  WHERE reported.key = '${ALL_KEYS}' OR NOT ${isUnlisted('reported.kind', 'reported.key')}
-  ON CONFLICT ("nodeId", kind, key) DO UPDATE
-  SET json = excluded.json, at = excluded.at, epoch = excluded.epoch, sequence = excluded.sequence
-  WHERE ${isNewer({ epoch: '"NodeDocument".epoch', sequence: '"NodeDocument".sequence' })}`;
-
 /**
- * Deletes rows missing from this report's key list, if the list was accepted. Rows from newer
- * reports survive a late list.
+ * Omits keys that a newer list lacks, and returns the accepted lists. With `=` on a list's kind,
+ * PostgreSQL may choose the kind and key index and read the lists of all nodes.
  */
+const SAVE = `WITH incoming AS MATERIALIZED (
+    SELECT incoming.*, (SELECT json FROM "NodeDocument" list
+      WHERE list."nodeId" = incoming."nodeId" AND list.kind IS NOT DISTINCT FROM incoming.kind
+        AND list.key = '${ALL_KEYS}'
+        AND NOT ${isNewer({ epoch: 'list.epoch', sequence: 'list.sequence' }, INCOMING)}) AS "newerList"
+    FROM jsonb_to_recordset($1::jsonb)
+      AS incoming(${ORIGIN_COLUMNS}, at timestamptz, kind text, documents jsonb)
+  ), saved AS (
+    INSERT INTO "NodeDocument" AS stored ("nodeId", kind, key, json, at, epoch, sequence)
+    SELECT "nodeId", kind, key, content, at, epoch, sequence
+    FROM incoming, jsonb_to_recordset(documents) AS reported(key text, content jsonb)
+    WHERE "newerList" IS NULL OR "newerList" ? key
+    ON CONFLICT ("nodeId", kind, key) DO UPDATE
+    SET json = excluded.json, at = excluded.at, epoch = excluded.epoch, sequence = excluded.sequence
+    WHERE ${isNewer(
+      { epoch: 'stored.epoch', sequence: 'stored.sequence' },
+      {
+        epoch: 'excluded.epoch',
+        sequence: 'excluded.sequence',
+        current: '($2::jsonb ->> excluded."nodeId")',
+      },
+    )}
+    RETURNING "nodeId", kind, key
+  )
+  SELECT "nodeId" || ' ' || kind AS list FROM saved WHERE key = '${ALL_KEYS}'`;
+
+/** Deletes rows that an accepted key list lacks. Rows from newer reports survive a late list. */
 function dropUnlisted(table: string, key: string, kind: string): string {
-  return `DELETE FROM ${table} one USING "NodeDocument" list
-    WHERE ${isListOf(kind)} AND (list.epoch, list.sequence) = ($2, $3)
-      AND one."nodeId" = $1 AND one.${key} <> '${ALL_KEYS}' AND NOT list.json ? one.${key}
-      AND ${isNewer({ epoch: 'one.epoch', sequence: 'one.sequence' })}`;
+  return `DELETE FROM ${table} one USING incoming
+    WHERE one."nodeId" = ANY($2::text[]) AND one."nodeId" = incoming."nodeId"
+      AND incoming.kind IS NOT DISTINCT FROM ${kind}
+      AND one.${key} <> '${ALL_KEYS}' AND one.${key} <> ALL(incoming.keys)
+      AND ${isNewer({ epoch: 'one.epoch', sequence: 'one.sequence' }, INCOMING)}`;
 }
 
-const DROP_DOCUMENTS = dropUnlisted('"NodeDocument"', 'key', 'one.kind');
-const DROP_CHECKS = dropUnlisted('"NodeCheck"', '"check"', "'check'");
+const DROP_UNLISTED = `WITH incoming AS (
+    SELECT * FROM jsonb_to_recordset($1::jsonb) AS incoming(${ORIGIN_COLUMNS}, kind text, keys text[])
+  ), checks AS (${dropUnlisted('"NodeCheck"', '"check"', "'check'")})
+  ${dropUnlisted('"NodeDocument"', 'key', 'one.kind')}`;

@@ -23,11 +23,12 @@ const MEMBERSHIPS = `coalesce((
       AND membership->>'source' <> 'given'
   ), '[]')`;
 
-/** Call after a node reports changed groups. */
-export async function saveMemberOf(sql: Sql, nodeId: string): Promise<void> {
+/** Call after nodes report changed groups. */
+export async function saveMemberOf(sql: Sql, ...nodeIds: readonly string[]): Promise<void> {
+  if (nodeIds.length === 0) return;
   await sql.query(
     `UPDATE "Node" SET "memberOf" = ${memberOfSql('groups')}, memberships = ${MEMBERSHIPS}
-     WHERE id = $1`,
-    [nodeId],
+     WHERE id = ANY($1::text[])`,
+    [nodeIds],
   );
 }

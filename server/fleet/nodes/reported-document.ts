@@ -7,6 +7,7 @@ import {
   type NodeDocument,
   readDocument,
 } from '@/common/protocol/node-document';
+import type { Origin } from '@/server/platform/report-origin';
 
 /** A document validated against its kind's schema. */
 export interface ReportedDocument {
@@ -14,6 +15,23 @@ export interface ReportedDocument {
   readonly key: string;
   /** The parsed value, so that unknown fields never reach the database. */
   readonly content: unknown;
+}
+
+/** The documents of one report. */
+export interface ReportedDocuments {
+  readonly origin: Origin;
+  readonly documents: readonly ReportedDocument[];
+}
+
+/** The documents of one report and kind. */
+export interface ReportedKind extends ReportedDocuments {
+  readonly kind: DocumentKind;
+}
+
+export function byKind({ origin, documents }: ReportedDocuments): ReportedKind[] {
+  return Array.from(new Set(documents.map(({ kind }) => kind)), (kind) => {
+    return { origin, kind, documents: documents.filter((one) => one.kind === kind) };
+  });
 }
 
 /**
@@ -25,23 +43,21 @@ export function readReported(documents: readonly NodeDocument[]): {
   readonly illFormed: number;
 } {
   const byKey = new Map(documents.map((one) => [`${one.kind} ${one.key}`, one]));
-  const read = [...byKey.values()].map(({ kind, key, json }) => {
-    return { kind, key, content: cachedContentOf(kind, key, json) };
-  });
+  const read = [...byKey.values()].map(cachedDocumentOf);
   const reported = read.filter(({ content }) => content !== undefined);
   return { valid: reported, illFormed: read.length - reported.length };
 }
 
 /** Agents of one version report the same few hundred definitions at every start. */
-const validated = new BoundedCache<string, { json: string; content: unknown }>(1_000);
+const validated = new BoundedCache<string, { json: string; document: ReportedDocument }>(1_000);
 const CACHED_LENGTH_MAX = 32_768;
 
-function cachedContentOf(kind: DocumentKind, key: string, json: string): unknown {
+function cachedDocumentOf({ kind, key, json }: NodeDocument): ReportedDocument {
   const known = validated.get(`${kind} ${key}`);
-  if (known?.json === json) return known.content;
-  const content = contentOf(kind, key, json);
-  if (json.length <= CACHED_LENGTH_MAX) validated.put(`${kind} ${key}`, { json, content });
-  return content;
+  if (known?.json === json) return known.document;
+  const document = { kind, key, content: contentOf(kind, key, json) };
+  if (json.length <= CACHED_LENGTH_MAX) validated.put(`${kind} ${key}`, { json, document });
+  return document;
 }
 
 function contentOf(kind: DocumentKind, key: string, json: string): unknown {

@@ -7,6 +7,7 @@ import {
 import { PROBLEM_STATES, rankOf } from '@/common/base/check-counts';
 import type { SoftStatus } from '@/common/monitoring/check-status';
 import type { CheckRow, SoftResult } from '@/common/monitoring/check-view';
+import { DOCUMENTS } from '@/server/db/document-sql';
 import { HANDLED_CHECKS } from '@/server/fleet/nodes/handling-queries';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { statusColumns } from '@/server/fleet/nodes/status-sql';
@@ -23,8 +24,8 @@ const STATUS_NAMES = Object.keys(STATUS_COLUMNS).map((name) => `c."${name}"`);
 export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${statusColumns('n')},
   c."check", c.pack, c.rank, c."softSince", ${STATUS_NAMES.join(', ')},
   CASE WHEN c."softState" IS NOT NULL THEN (
-    SELECT json FROM "NodeDocument" doc
-    WHERE doc."nodeId" = c."nodeId" AND doc.kind = 'check' AND doc.key = c."check"
+    SELECT json FROM ${DOCUMENTS} doc
+    WHERE doc."nodeId" = c."nodeId" AND doc.kind = 'check' AND doc.key = c."check" LIMIT 1
   ) END AS definition,
   CASE WHEN c.rank <= ${LAST_PROBLEM} THEN (
     SELECT member.hold

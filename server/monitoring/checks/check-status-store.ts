@@ -2,7 +2,13 @@ import { CHECK_STATES_BY_RANK, rankOf } from '@/common/base/check-counts';
 import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
-import { isNewer, type Origin } from '@/server/platform/report-origin';
+import {
+  currentEpochs,
+  INCOMING,
+  isNewer,
+  ORIGIN_COLUMNS,
+  type Origin,
+} from '@/server/platform/report-origin';
 import { storedExplanation } from '../stored-explanation';
 import { STATUS_COLUMNS, toColumns } from './check-columns';
 
@@ -16,18 +22,17 @@ const SET = `left(encode(sha256(convert_to(
 
 /**
  * Updates the check counts in node rows, in the transaction that changed the checks, so that fleet
- * views need not read individual checks.
+ * views need not read individual checks. With a plain join, PostgreSQL scans the checks of all nodes.
  */
 export async function refreshCheckCounts(sql: Sql, nodeIds: readonly string[]): Promise<void> {
   await sql.query(
     `UPDATE "Node" node SET "checkCounts" = counted.counts, "checkSet" = counted.set
-     FROM (
-       SELECT wanted.id, ARRAY[${COUNTS}] AS counts, coalesce(${SET}, '') AS set
-       FROM unnest($1::text[]) AS wanted(id)
-       LEFT JOIN "NodeCheck" c ON c."nodeId" = wanted.id AND c.applies
-       GROUP BY wanted.id
+     FROM unnest($1::text[]) AS wanted(id), LATERAL (
+       SELECT ARRAY[${COUNTS}] AS counts, coalesce(${SET}, '') AS set
+       FROM (SELECT "check", rank, applies FROM "NodeCheck" WHERE "nodeId" = wanted.id OFFSET 0) c
+       WHERE c.applies
      ) counted
-     WHERE node.id = counted.id
+     WHERE node.id = wanted.id AND node.id = ANY($1::text[])
        AND (node."checkCounts", node."checkSet") IS DISTINCT FROM (counted.counts, counted.set)`,
     [nodeIds],
   );
@@ -45,16 +50,11 @@ export interface ReportedStatuses {
 export async function saveStatuses(sql: Sql, reported: readonly ReportedStatuses[]): Promise<void> {
   const some = reported.filter(({ statuses }) => statuses.length > 0);
   if (some.length === 0) return;
-  await sql.query(SAVE, [
-    some.map(({ origin }) => origin.nodeId),
-    some.map(({ origin }) => origin.epoch),
-    some.map(({ origin }) => origin.sequence),
-    some.map(({ origin }) => origin.currentEpoch),
-    some.map(({ statuses }) => {
-      const newest = new Map(statuses.map((one) => [one.check, one]));
-      return JSON.stringify([...newest.values()].map(rowOf));
-    }),
-  ]);
+  const incoming = some.map(({ origin, statuses }) => {
+    const newest = new Map(statuses.map((one) => [one.check, one]));
+    return { ...origin, statuses: [...newest.values()].map(rowOf) };
+  });
+  await sql.query(SAVE, [JSON.stringify(incoming), currentEpochs(some)]);
 }
 
 function rowOf({ check, explanationJson, ...status }: ReportedCheckStatus): object {
@@ -85,28 +85,23 @@ const EXPLANATION = `COALESCE(excluded.explanation, CASE
 const newValueOf = (name: string) =>
   `${name} = ${name === '"explanation"' ? EXPLANATION : `excluded.${name}`}`;
 
-const CURRENT = 'ANY($4::text[])';
+const CURRENT = '($2::jsonb ->> excluded."nodeId")';
 
-/** As in `isListOf`, the key lists are looked up by node. */
-const SAVE = `WITH incoming AS (
-    SELECT * FROM unnest($1::text[], $2::text[], $3::int8[], $5::text[])
-      AS incoming("nodeId", epoch, sequence, statuses)
-  ), list AS MATERIALIZED (
-    SELECT "nodeId", epoch, sequence, json FROM "NodeDocument"
-    WHERE "nodeId" = ANY($1) AND kind IS NOT DISTINCT FROM 'check' AND key = '${ALL_KEYS}'
+/** As for documents, the key lists are looked up by node. */
+const SAVE = `WITH incoming AS MATERIALIZED (
+    SELECT incoming.*, (SELECT json FROM "NodeDocument" list
+      WHERE list."nodeId" = incoming."nodeId" AND list.kind IS NOT DISTINCT FROM 'check'
+        AND list.key = '${ALL_KEYS}'
+        AND NOT ${isNewer({ epoch: 'list.epoch', sequence: 'list.sequence' }, INCOMING)}) AS "newerList"
+    FROM jsonb_to_recordset($1::jsonb) AS incoming(${ORIGIN_COLUMNS}, statuses jsonb)
   )
   INSERT INTO "NodeCheck" ("nodeId", "check", ${NAMES.join(', ')}, "softSince", epoch, sequence)
   SELECT incoming."nodeId", reported."check", ${NAMES.map((name) => `reported.${name}`).join(', ')},
     CASE WHEN reported."softState" IS NULL THEN NULL ELSE reported."lastResultAt" END,
     incoming.epoch, incoming.sequence
-  FROM incoming, jsonb_to_recordset(incoming.statuses::jsonb)
+  FROM incoming, jsonb_to_recordset(incoming.statuses)
     AS reported("check" text, ${COLUMNS.map(([name, type]) => `"${name}" ${type}`).join(', ')})
-  WHERE NOT EXISTS (
-    SELECT FROM list WHERE list."nodeId" = incoming."nodeId" AND NOT list.json ? reported."check"
-      AND NOT (${isNewer(
-        { epoch: 'list.epoch', sequence: 'list.sequence' },
-        { epoch: 'incoming.epoch', sequence: 'incoming.sequence', current: CURRENT },
-      )}))
+  WHERE "newerList" IS NULL OR "newerList" ? reported."check"
   ON CONFLICT ("nodeId", "check") DO UPDATE
   SET ${NAMES.map(newValueOf).join(', ')},
     "softSince" = CASE WHEN excluded."softAttempt" > "NodeCheck"."softAttempt"

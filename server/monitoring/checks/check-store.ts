@@ -3,6 +3,7 @@ import { type CheckSpan, withOutages } from '@/common/monitoring/check-span';
 import type { CheckRow } from '@/common/monitoring/check-view';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database, Sql } from '@/server/db/database';
+import { DOCUMENTS } from '@/server/db/document-sql';
 import { findStatuses } from '@/server/fleet/nodes/node-event-store';
 import { countChecks, groupChecks } from './check-count-queries';
 import { findDefinitions } from './check-definitions';
@@ -90,7 +91,7 @@ export function createCheckStore(database: Database) {
       const { rows } = await database.query<CheckNote>(
         `SELECT "key" AS "check", json->>'summary' AS summary, json->>'way' AS way,
            (json->>'intervalMs')::float8 AS "intervalMs"
-         FROM "NodeDocument" WHERE "nodeId" = $1 AND kind = 'check' AND "key" <> '${ALL_KEYS}'`,
+         FROM ${DOCUMENTS} doc WHERE "nodeId" = $1 AND kind = 'check' AND "key" <> '${ALL_KEYS}'`,
         [nodeId],
       );
       return new Map(rows.map((row) => [row.check, row]));

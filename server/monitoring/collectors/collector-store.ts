@@ -3,7 +3,12 @@ import { type CollectorStatus, collectorStatus } from '@/common/fleet/collector'
 import type { CollectorView } from '@/common/fleet/node';
 import type { Database, Sql } from '@/server/db/database';
 import type { NewFacts } from '@/server/fleet/nodes/node-facts';
-import { isNewer, type Origin, type OriginColumns } from '@/server/platform/report-origin';
+import {
+  currentEpochs,
+  isNewer,
+  type Origin,
+  type OriginColumns,
+} from '@/server/platform/report-origin';
 
 /** A section of one report. A batch has at most one per node. */
 interface Reported<Item> {
@@ -86,12 +91,6 @@ function isNewerThan(part: 'status' | 'facts'): string {
     ...of('excluded'),
     current: '($2::jsonb ->> excluded."nodeId")',
   });
-}
-
-function currentEpochs(reports: readonly Reported<unknown>[]): string {
-  return JSON.stringify(
-    Object.fromEntries(reports.map(({ origin }) => [origin.nodeId, origin.currentEpoch])),
-  );
 }
 
 /** A statement cannot update a row twice, so a report's last item for a collector wins. */

@@ -2,6 +2,7 @@ import { type PackDescriptor, reportedPackErrors } from '@/common/base/pack-desc
 import type { PackDetail, PackForm, PackRow } from '@/common/packs/configuration-view';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
+import { DOCUMENTS, documentKeysSql } from '@/server/db/document-sql';
 import { type Counted, countedDocuments } from '@/server/monitoring/document-count-queries';
 import { effectiveParameters } from '@/server/monitoring/effective-parameters';
 
@@ -11,19 +12,12 @@ const FAULTS_MAX = 50;
 /** Every pack that some node has, by name. */
 export async function listPacks(sql: Sql): Promise<PackRow[]> {
   const { rows } = await sql.query<PackRow>(
-    `WITH RECURSIVE step(key) AS (
-       (SELECT key FROM "NodeDocument" WHERE kind = 'pack' ORDER BY key LIMIT 1)
-       UNION ALL
-       SELECT (SELECT next.key FROM "NodeDocument" next
-               WHERE next.kind = 'pack' AND next.key > step.key ORDER BY next.key LIMIT 1)
-       FROM step WHERE step.key IS NOT NULL
-     )
-     SELECT step.key AS name,
-       (SELECT count(*)::int4 FROM "NodeDocument" one
+    `SELECT step.key AS name,
+       (SELECT count(*)::int4 FROM ${DOCUMENTS} one
         WHERE one.kind = 'pack' AND one.key = step.key) AS nodes,
-       coalesce((SELECT one.json ->> 'summary' FROM "NodeDocument" one
+       coalesce((SELECT one.json ->> 'summary' FROM ${DOCUMENTS} one
                  WHERE one.kind = 'pack' AND one.key = step.key LIMIT 1), '') AS summary
-     FROM step WHERE key <> '${ALL_KEYS}' ORDER BY key LIMIT ${PACKS_MAX}`,
+     FROM (${documentKeysSql("'pack'")}) step WHERE key <> '${ALL_KEYS}' ORDER BY key LIMIT ${PACKS_MAX}`,
   );
   return [...rows];
 }

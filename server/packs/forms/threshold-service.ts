@@ -20,6 +20,7 @@ import {
 import type { Database } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
 import { findDefinitions, parametersOf } from '@/server/monitoring/checks/check-definitions';
+import { isCheckOfDevices } from '@/server/monitoring/document-count-queries';
 import type { Actor } from '@/server/platform/actor';
 import type { WriteForm } from '../form-writer';
 import type { PackEditor } from '../pack-editor';
@@ -104,8 +105,7 @@ async function findCheck(database: Database, check: string, nodeId?: string): Pr
   const hasMounts = descriptor.expressions.some(({ text }) =>
     /collector\.diskusage(?:\.\*|\}\})/.test(text),
   );
-  const ofDevice = { kind: 'check', key: check, node: { deviceState: { not: null } } };
-  const isOfDevices = (await database.prisma.nodeDocument.count({ where: ofDevice })) > 0;
+  const isOfDevices = await isCheckOfDevices(database, check);
   // A device reports no packs.
   const used = isOfDevices
     ? definitions.flatMap(({ card }) => parametersOf(card))

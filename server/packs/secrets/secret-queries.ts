@@ -1,4 +1,5 @@
 import type { Sql } from '@/server/db/database';
+import { DOCUMENTS } from '@/server/db/document-sql';
 import { deployTargetSql, OPEN } from '../rollouts/rollout-store';
 
 export interface PackUse {
@@ -22,7 +23,7 @@ export async function findPackUse(
        CASE WHEN runs.applies OR NOT doc.json -> 'files' @> '[{"kind":"collectors"}]' THEN true
          WHEN runs.has_run THEN false END AS "isUsed",
        jsonb_path_query_array(doc.json, '$.parameters[*] ? (@.level == "local").name') AS local
-     FROM "NodeDocument" doc, LATERAL (
+     FROM ${DOCUMENTS} doc, LATERAL (
        SELECT bool_or(state NOT IN ('pending', 'not-eligible')) AS applies, bool_and(state <> 'pending') AS has_run
        FROM "NodeCollector" WHERE "nodeId" = doc."nodeId" AND status ->> 'pack' = doc.key) runs
      WHERE doc.kind = 'pack' AND doc."nodeId" = ANY($1::text[]) AND doc.key = ANY($2::text[]) ORDER BY 1, 2`,

@@ -1,12 +1,13 @@
 import type { HostDefinitions } from '@/common/packs/pack-validation';
 import type { Sql } from '@/server/db/database';
+import { DOCUMENTS } from '@/server/db/document-sql';
 import { shippedNames } from '../shipped-packs';
 
 /** Neither shipped ($1) nor deployed by this server. Paths of Windows hosts have backslashes. */
 const onHost = (item: string, path: string): string =>
   `(${item} ->> 'level' <> 'core' OR key <> ALL($1::text[])) AND ${item} ->> '${path}' !~ '[/\\\\]packs[/\\\\]pushed[/\\\\]'`;
 
-const HOST_PACKS = `SELECT "nodeId", key, json FROM "NodeDocument"
+const HOST_PACKS = `SELECT "nodeId", key, json FROM ${DOCUMENTS} doc
   WHERE kind = 'pack' AND (key <> ALL($1::text[]) OR json ->> 'level' <> 'core') AND EXISTS (
     SELECT FROM jsonb_array_elements(json -> 'directories') directory WHERE ${onHost('directory', 'path')})`;
 
@@ -17,7 +18,7 @@ const HOST_PACKS = `SELECT "nodeId", key, json FROM "NodeDocument"
 export async function findHostDefinitions(
   sql: Sql,
 ): Promise<Omit<HostDefinitions, 'functions'> | undefined> {
-  const reported = await sql.query(`SELECT FROM "NodeDocument" WHERE kind = 'pack' LIMIT 1`);
+  const reported = await sql.query(`SELECT FROM ${DOCUMENTS} doc WHERE kind = 'pack' LIMIT 1`);
   if (reported.rows.length === 0) return undefined;
   const { rows } = await sql.query<{ kind: string; name: string }>(
     `WITH pack AS MATERIALIZED (${HOST_PACKS})

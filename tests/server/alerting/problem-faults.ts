@@ -68,9 +68,10 @@ export function faultsOf(rig: AlertRig) {
       changes: [],
       from: 'fixed',
     } as const;
-    return addRuleEvents(database, 'web', [
-      { ...event, text: `${rolledBackText('global', revision)}a`, to },
-    ]);
+    return addRuleEvents(database, {
+      nodeId: 'web',
+      events: [{ ...event, text: `${rolledBackText('global', revision)}a`, to }],
+    });
   };
   const expire = () => rig.pass(3_600_000);
   return {

@@ -162,7 +162,7 @@ test.each([
   });
   const event = { rules: 'shop.web', rule: 'a', atMs: clock.wallMs(), changes: [] };
   const text = `${rolledBackText('global', 2)}a`;
-  await addRuleEvents(database, 'web', [{ ...event, text, from: 'fixed', to }]);
+  await addRuleEvents(database, { nodeId: 'web', events: [{ ...event, text, from: 'fixed', to }] });
   await settle();
   await rig.restart();
   await rig.pass(3_600_000);

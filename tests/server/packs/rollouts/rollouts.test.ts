@@ -217,7 +217,10 @@ test('a rollout step is atomic when the server is killed at any statement', asyn
   expect(await rolledBackBefore(server.database, scope, revision + 1)).toEqual([revision]);
   const text = `${rolledBackText(scope, revision)}/etc/motd is as it was`;
   const told = { rules: 'linux.motd', rule: 'text', atMs: clock.wallMs(), changes: [], text };
-  await addRuleEvents(server.database, 'n1', [{ ...told, from: 'fixed', to: 'not-eligible' }]);
+  await addRuleEvents(server.database, {
+    nodeId: 'n1',
+    events: [{ ...told, from: 'fixed', to: 'not-eligible' }],
+  });
   expect((await last())?.undoings).toEqual([
     {
       ...{ nodeId: 'n1', name: 'web-1', rule: 'linux.motd: text', isLeft: false },
@@ -489,7 +492,10 @@ test('a change that an abort could not revert raises an alert with a link', asyn
   const report = (to: 'error' | 'not-eligible', what: string) => {
     const text = rolledBackText(scope, revision) + what;
     const event = { rules: 'shop.web', rule: 'a', atMs: clock.wallMs(), changes: [], text };
-    return addRuleEvents(server.database, 'n1', [{ ...event, from: 'fixed', to }]);
+    return addRuleEvents(server.database, {
+      nodeId: 'n1',
+      events: [{ ...event, from: 'fixed', to }],
+    });
   };
   await report('not-eligible', 'restore /etc/motd');
   expect(await alerts()).toEqual([]);
@@ -511,7 +517,7 @@ test('the alert of a rollback names the remaining changes of each host', async (
   const report = (nodeId: string, rule: string, to: 'error' | 'not-eligible' = 'error') => {
     const text = `${rolledBackText(scope, revision)}${rule} remains`;
     const event = { rules: 'shop.web', rule, atMs: clock.wallMs(), changes: [], text };
-    return addRuleEvents(server.database, nodeId, [{ ...event, from: 'fixed', to }]);
+    return addRuleEvents(server.database, { nodeId, events: [{ ...event, from: 'fixed', to }] });
   };
   const alert = async () => (await findProblems(server.database, clock.wallMs()))[0];
   await report('n1', 'a');

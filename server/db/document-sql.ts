@@ -1,0 +1,32 @@
+/**
+ * The documents of all nodes, as a FROM item with the columns of "NodeDocument". Checks, dashboards
+ * and packs must be read through it, because most are stored once for many nodes; see
+ * `shared-document-store.ts`. Filter it by values or in a correlated subquery: PostgreSQL cannot
+ * push a join condition into it.
+ */
+export const DOCUMENTS = `(
+  SELECT "nodeId", kind, key, json, at, epoch, sequence FROM "NodeDocument"
+  UNION ALL
+  SELECT used."nodeId", used.kind, shared.key, shared.json, used.at, used.epoch, used.sequence
+  FROM "NodeDocumentSet" used JOIN "SharedDocument" shared ON shared.hash = used.hash
+  WHERE shared.key <> ALL(used.replaced))`;
+
+/**
+ * SQL for the distinct keys of a kind that any node has, including that of the key list. It uses a
+ * loose index scan, because there are many documents but few keys.
+ */
+export function documentKeysSql(kind: string): string {
+  return `WITH RECURSIVE step(key) AS (
+      (SELECT key FROM "NodeDocument" WHERE kind = ${kind} ORDER BY key LIMIT 1)
+      UNION ALL
+      SELECT (SELECT next.key FROM "NodeDocument" next
+              WHERE next.kind = ${kind} AND next.key > step.key ORDER BY next.key LIMIT 1)
+      FROM step WHERE step.key IS NOT NULL
+    )
+    SELECT key FROM step WHERE key IS NOT NULL
+    UNION
+    SELECT shared.key FROM "DocumentSet" sets JOIN "SharedDocument" shared USING (hash),
+      LATERAL (SELECT FROM "NodeDocumentSet" used
+        WHERE used.hash = sets.hash AND shared.key <> ALL(used.replaced) LIMIT 1) used
+    WHERE sets.kind = ${kind}`;
+}
