@@ -134,7 +134,9 @@ async function setClock() {
 }
 
 async function startServers(work: string, clock: string, environment): Promise<BenchServer[]> {
-  const profile = values.profile ? ['--cpu-prof', `--cpu-prof-dir=${values.profile}`] : [];
+  const profile = values.profile
+    ? ['--cpu-prof', '--cpu-prof-interval=10000', `--cpu-prof-dir=${values.profile}`]
+    : [];
   const options = { environment, checkout: values.checkout, flags: [clock] };
   const servers = [
     await startBenchServer(join(work, '0'), { ...options, flags: [clock, ...profile] }),
