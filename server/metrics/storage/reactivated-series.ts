@@ -22,13 +22,15 @@ export class ReactivatedSeries {
    */
   async mark(sql: Sql, open: OpenSamples, nowMs: number): Promise<ReadonlySet<string>> {
     const today = Math.floor(nowMs / DAY_MS);
-    const ids = this.#ids.splice(0).filter((id) => (open.last(id)?.atMs ?? 0) >= today * DAY_MS);
+    const ids = this.#ids.splice(0);
+    // Decodes the open hour, which for a whole fleet would block the event loop for seconds.
+    const isOfToday = (id: number) => (open.last(id)?.atMs ?? 0) >= today * DAY_MS;
     const nodeIds = new Set<string>();
     for (let start = 0; start < ids.length; start += AT_ONCE) {
       const { rows } = await sql.query<{ nodeId: string }>(
         `WITH marked AS (UPDATE "Series" SET "liveDay" = $2 WHERE id = ANY($1::int[]) AND "liveDay" < $2)
          SELECT DISTINCT "nodeId" FROM "Series" WHERE id = ANY($1::int[]) AND "liveDay" < $2 - 1`,
-        [ids.slice(start, start + AT_ONCE), today],
+        [ids.slice(start, start + AT_ONCE).filter(isOfToday), today],
       );
       for (const { nodeId } of rows) nodeIds.add(nodeId);
     }
