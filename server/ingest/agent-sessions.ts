@@ -29,7 +29,8 @@ import { NotAdmittedError } from './checked-report';
 import type { Committer } from './committer';
 import type { NodeAdmitter } from './enrolment/admit-node';
 import { createEnrolmentQueue } from './enrolment-queue';
-import { createHandshakeQueue, type HandshakeQueue } from './handshake-queue';
+import { createFirstSessionQueue, type FirstSessionQueue } from './first-session-queue';
+import { createHandshakeQueue, type HandshakeQueue, NEW_NODE_PLACE_MS } from './handshake-queue';
 import { createLiveSessions } from './live-sessions';
 import { createSessionOpener } from './session-opener';
 import { statusOf } from './session-store';
@@ -76,13 +77,21 @@ export function createAgentSessions(deps: AgentSessionsDeps) {
   const announcements = createAnnouncementQueue((wanted) =>
     deps.samples.resolveAll(database, wanted),
   );
-  const queue = createHandshakeQueue(
-    deps.clock,
-    () => database.health().waiting,
-    () => announcements.waiting() > ANNOUNCEMENTS_WAITING_MAX || deps.committer.isBehind(),
-  );
+  const statementsWaiting = () => database.health().waiting;
+  const isBehind = () =>
+    announcements.waiting() > ANNOUNCEMENTS_WAITING_MAX || deps.committer.isBehind();
+  const firstSessions = createFirstSessionQueue();
+  const queues = {
+    known: createHandshakeQueue(deps.clock, statementsWaiting, isBehind),
+    new: createHandshakeQueue(
+      deps.clock,
+      statementsWaiting,
+      () => firstSessions.isFull() || deps.committer.hasStartingBacklog() || isBehind(),
+      NEW_NODE_PLACE_MS,
+    ),
+  };
   const enrolments = createEnrolmentQueue(deps.admitter);
-  const parts = { ...deps, tick, live, unproven, opener, queue, announcements };
+  const parts = { ...deps, tick, live, unproven, opener, queues, firstSessions, announcements };
   return {
     connect: (peer: AgentPeer): AgentConnection =>
       createConnection({ ...parts, admitter: enrolments.forConnection() }, peer),
@@ -96,7 +105,9 @@ interface Parts extends AgentSessionsDeps {
   readonly unproven: UnauthenticatedPool;
   readonly opener: ReturnType<typeof createSessionOpener>;
   readonly announcements: AnnouncementQueue;
-  readonly queue: HandshakeQueue;
+  /** Separate, so that a joining fleet does not use up the retry slots of reconnecting nodes. */
+  readonly queues: { readonly known: HandshakeQueue; readonly new: HandshakeQueue };
+  readonly firstSessions: FirstSessionQueue;
 }
 
 function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
@@ -130,11 +141,13 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
 
     async open(proof) {
       proofs.checkSession(proof);
-      deps.queue.enter();
+      const isNew = proof.ticket.length === 0;
+      deps.queues[isNew ? 'new' : 'known'].enter();
       if (isAsked) throw new AppError('FORBIDDEN', 'Only one session is allowed per connection.');
       isAsked = true;
       const place = { sessionId, address: peer.address, startedMs, close };
-      const { opened, skewMsBefore } = await opener.open(proof, place);
+      const open = () => opener.open(proof, place);
+      const { opened, skewMsBefore } = await (isNew ? deps.firstSessions.run(open) : open());
       nodeId = opened.nodeId; // Set first, so that `end` finds it even if a later step fails.
       const skew = { beforeMs: skewMsBefore, nowMs: proof.clockSkewMs };
       await recordSkew(deps, opened.nodeId, skew);

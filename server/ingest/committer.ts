@@ -21,6 +21,11 @@ interface Waiting {
   readonly reject: (error: unknown) => void;
 }
 
+interface Queue {
+  readonly reports: Waiting[];
+  readonly batchWeight: number;
+}
+
 /**
  * Queue capacity in small reports. Beyond it, agents keep their data and retry. It fits a whole
  * fleet, because waiting is free while mass retries starve the commit.
@@ -36,6 +41,8 @@ const BEHIND_MS = 4_000;
  * statement waits for an event loop turn, which is slow on a busy server.
  */
 const BATCH_MAX = 256;
+/** The first reports of two agents, which take about 150 ms. */
+const STARTING_BATCH_MAX = 512;
 /** The weight of a report with events or documents, whose extra statements block UI queries. */
 const WITH_EVENTS = 16;
 /** The number of statuses that weigh as much as one report. */
@@ -61,16 +68,17 @@ const TIMES_KEPT = 512;
  * are the bottleneck. Reports are acknowledged after the commit.
  */
 export function createCommitter({ commit, health, clock }: CommitterDeps) {
-  // Each batch draws from both, so that running agents never wait for all the starting ones.
-  const running: Waiting[] = [];
-  const starting: Waiting[] = [];
+  // They take turns, so that running agents wait for at most one batch of starting ones.
+  const running: Queue = { reports: [], batchWeight: BATCH_MAX };
+  const starting: Queue = { reports: [], batchWeight: STARTING_BATCH_MAX };
   const queues = [running, starting];
+  const queued = () => running.reports.length + starting.reports.length;
   const commitTimesMs: number[] = [];
   const stats = { reports: 0, repeated: 0, samples: 0 };
   const delayed: Waiting[] = [];
   const delay = new CommitDelay(clock, () => {
     for (const one of delayed.splice(0))
-      (one.checked.report.sequence > FIRST_REPORTS ? running : starting).push(one);
+      (one.checked.report.sequence > FIRST_REPORTS ? running : starting).reports.push(one);
     void work();
   });
   let working = false;
@@ -79,19 +87,24 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
   async function work(): Promise<void> {
     if (working) return;
     working = true;
-    while (running.length + starting.length > 0) {
-      const batch = queues.flatMap(nextBatch);
-      for (const { weight } of batch) waitingWeight -= weight;
-      await settle(batch);
-      for (const queue of queues) deferOverdue(queue);
+    while (queued() > 0) {
+      for (const queue of queues) if (queue.reports.length > 0) await commitNext(queue);
     }
     working = false;
   }
 
+  async function commitNext(queue: Queue): Promise<void> {
+    queue.reports.sort((a, b) => turnMs(a) - turnMs(b));
+    const batch = queue.reports.splice(0, batchLength(queue));
+    for (const { weight } of batch) waitingWeight -= weight;
+    await settle(batch);
+    deferOverdue(queue);
+  }
+
   /** Only in a long queue: a short one empties with the next batch. */
-  function deferOverdue(queue: Waiting[]): void {
-    for (const waiting of queue.splice(batchLength(queue))) {
-      if (clock.nowMs() - waiting.arrivedMs < WAIT_MS_MAX) queue.push(waiting);
+  function deferOverdue(queue: Queue): void {
+    for (const waiting of queue.reports.splice(batchLength(queue))) {
+      if (clock.nowMs() - waiting.arrivedMs < WAIT_MS_MAX) queue.reports.push(waiting);
       else {
         waitingWeight -= waiting.weight;
         waiting.reject(new AppError('BUSY', TOO_MANY));
@@ -151,14 +164,20 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
 
     /** Whether another session would cause rejected reports or agent timeouts. */
     isBehind(): boolean {
-      const firstMs = queues.map(([first]) => first?.arrivedMs ?? Number.POSITIVE_INFINITY);
+      const firstMs = queues.map(
+        ({ reports: [first] }) => first?.arrivedMs ?? Number.POSITIVE_INFINITY,
+      );
       const waitedMs = clock.nowMs() - Math.min(...firstMs);
       return waitedMs >= BEHIND_MS || waitingWeight >= QUEUE_MAX / 2;
     },
 
+    /** Whether the first reports of starting agents already fill two batches. */
+    hasStartingBacklog: (): boolean =>
+      starting.reports.reduce((sum, { weight }) => sum + weight, 0) >= 2 * STARTING_BATCH_MAX,
+
     stats: () => ({
       ...stats,
-      waiting: running.length + starting.length + delayed.length,
+      waiting: queued() + delayed.length,
       ...spreadOf(commitTimesMs),
     }),
   };
@@ -170,11 +189,6 @@ function spreadOf(commitTimesMs: readonly number[]) {
     commitMsMedian: sorted[Math.floor(sorted.length / 2)] ?? 0,
     commitMsMax: sorted.at(-1) ?? 0,
   };
-}
-
-function nextBatch(queue: Waiting[]): Waiting[] {
-  queue.sort((a, b) => turnMs(a) - turnMs(b));
-  return queue.splice(0, batchLength(queue));
 }
 
 /** Routine reports keep nodes live, so they pass large ones. */
@@ -193,8 +207,8 @@ function weightOf({ report, append }: CheckedReport): number {
 }
 
 /** The size of the next batch, at least one. */
-function batchLength(queue: readonly Waiting[]): number {
-  const weightMax = Math.min(LONG_BATCH_MAX, Math.max(BATCH_MAX, queue.length / 2));
+function batchLength({ reports: queue, batchWeight }: Queue): number {
+  const weightMax = Math.min(LONG_BATCH_MAX, Math.max(batchWeight, queue.length / 2));
   let weight = 0;
   const end = queue.findIndex((waiting) => {
     weight += waiting.weight;

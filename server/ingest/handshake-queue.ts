@@ -15,6 +15,8 @@ const PLACE_MS = 1_000 / HANDSHAKES_PER_SECOND;
  */
 const STATEMENTS_WAITING_MAX = 50;
 const PLACE_BEHIND_MS = 5 * PLACE_MS;
+/** A new node costs far more than a reconnection, and each rejected attempt costs two signatures. */
+export const NEW_NODE_PLACE_MS = 10 * PLACE_MS;
 
 export interface HandshakeQueue {
   /**
@@ -32,6 +34,7 @@ export function createHandshakeQueue(
   clock: Clock,
   statementsWaiting: () => number = () => 0,
   areReportsBehind: () => boolean = () => false,
+  placeBehindMs = PLACE_BEHIND_MS,
 ): HandshakeQueue {
   let tokens = AT_ONCE_MAX;
   let countedMs = clock.nowMs();
@@ -47,7 +50,7 @@ export function createHandshakeQueue(
         tokens -= 1;
         return;
       }
-      nextPlaceMs = Math.max(nextPlaceMs, nowMs) + (isBehind ? PLACE_BEHIND_MS : PLACE_MS);
+      nextPlaceMs = Math.max(nextPlaceMs, nowMs) + (isBehind ? placeBehindMs : PLACE_MS);
       throw new AppError('BUSY', 'Too many agents are connecting; try again in a moment.', {
         retryAfterMs: Math.ceil(nextPlaceMs - nowMs),
       });

@@ -1,4 +1,5 @@
 import { WebSocketServer } from 'ws';
+import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { wire } from '@/common/protocol/wire';
 import { agentPeer, PLAIN_PEERS } from '@/server/ingest/agent-peer';
@@ -35,7 +36,13 @@ export function createAgentApi(sessions: AgentSessions, log: Log, rules = PLAIN_
             error: error.cause ?? error,
           });
         } else {
-          log.info('agent rejected', { path, code: error.code, reason: error.message });
+          // A joining fleet is asked to wait dozens of times a second.
+          const isPaced = AppError.is(error.cause) && error.cause.retryAfterMs !== undefined;
+          log[isPaced ? 'debug' : 'info']('agent rejected', {
+            path,
+            code: error.code,
+            reason: error.message,
+          });
         }
       },
     },

@@ -7,7 +7,7 @@ import { FakeClock } from '../../support/fake-clock';
 const plain: Report = {
   ...{
     epoch: 'run',
-    sequence: 1,
+    sequence: 500,
     atMs: 0,
     appliedRevision: 0,
     frames: [],
@@ -190,4 +190,28 @@ test('under overload, routine reports pass heavy ones, which are deferred before
   expect(outcomes).toHaveLength(301);
   expect(outcomes).toContain('BUSY');
   expect(committer.stats().waiting).toBe(0);
+});
+
+test('an alert of a running agent is in the next batch, however long joining nodes have waited', async () => {
+  const clock = new FakeClock();
+  const batches: string[][] = [];
+  const committer = createCommitter({
+    commit(batch) {
+      batches.push(batch.map(({ nodeId }) => nodeId));
+      return new Promise((resolve) => clock.after(1_000, () => resolve(batch)));
+    },
+    health: () => ({ full: false }) as never,
+    clock,
+  });
+  const first = checkedOf('joining', { ...withEvent, sequence: 1 });
+  const sent = Array.from({ length: 120 }, () => committer.commit(first));
+  expect(committer.hasStartingBacklog()).toBe(true);
+  await clock.advance(2_500);
+  sent.push(committer.commit(checkedOf('running', withEvent)));
+  await clock.advance(500);
+  expect(batches.map(({ length }) => length)).toEqual([1, 32, 32, 1]);
+  expect(batches.at(-1)).toEqual(['running']);
+  await clock.advance(4_000);
+  await Promise.all(sent);
+  expect(committer.hasStartingBacklog()).toBe(false);
 });
