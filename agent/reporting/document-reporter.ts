@@ -5,6 +5,7 @@ import {
   DOCUMENT_LENGTH_MAX,
   type DocumentKind,
   type DocumentOf,
+  type NodeDocument,
   readDocument,
   SINGLE_KINDS,
   type SingleKind,
@@ -46,33 +47,37 @@ export class DocumentReporter {
 
   /** Reports any changes to documents of this kind. */
   report(kind: DocumentKind): void {
-    if (isSingle(kind)) {
-      this.#reportOne(kind, '', this.#deps.sources[kind]());
-      return;
-    }
+    const changed = isSingle(kind)
+      ? this.#changeOf(kind, '', this.#deps.sources[kind]())
+      : this.#changesOf(kind);
+    if (changed.length > 0) this.#deps.sink.add('documents', ...changed);
+  }
+
+  #changesOf(kind: Listed): NodeDocument[] {
     const present = this.#deps.sources[kind]();
     const keys = present.map(keyOf).filter((key) => key !== '');
-    for (const one of present) this.#reportOne(kind, keyOf(one), one);
+    const changed = present.flatMap((one) => this.#changeOf(kind, keyOf(one), one));
     const kept = new Set(keys);
     for (const place of this.#reported.keys()) {
       const [ofKind, key = ''] = place.split(' ', 2);
       if (ofKind === kind && key !== ALL_KEYS && !kept.has(key)) this.#reported.delete(place);
     }
-    this.#reportOutput(kind, ALL_KEYS, JSON.stringify([...keys].sort()));
+    return [...changed, ...this.#ifChanged(kind, ALL_KEYS, JSON.stringify([...keys].sort()))];
   }
 
-  #reportOne(kind: DocumentKind, key: string, content: object): void {
+  #changeOf(kind: DocumentKind, key: string, content: object): NodeDocument[] {
     const json = fitting(content);
-    if (json.length > DOCUMENT_LENGTH_MAX || readDocument(kind, json) === undefined) {
-      this.#deps.log.warn('failed to report a document', { kind, key, length: json.length });
-    } else this.#reportOutput(kind, key, json);
+    if (json.length <= DOCUMENT_LENGTH_MAX && readDocument(kind, json) !== undefined)
+      return this.#ifChanged(kind, key, json);
+    this.#deps.log.warn('failed to report a document', { kind, key, length: json.length });
+    return [];
   }
 
-  #reportOutput(kind: DocumentKind, key: string, json: string): void {
+  #ifChanged(kind: DocumentKind, key: string, json: string): NodeDocument[] {
     const place = `${kind} ${key}`;
-    if (this.#reported.get(place) === json) return;
+    if (this.#reported.get(place) === json) return [];
     this.#reported.set(place, json);
-    this.#deps.sink.add('documents', { kind, key, json });
+    return [{ kind, key, json }];
   }
 }
 

@@ -94,6 +94,7 @@ export class ReportCollector implements ReportSink, SectionSink {
 
   add<Name extends SectionName>(section: Name, ...items: readonly SectionItems[Name][]): void {
     if (items.length === 0) return;
+    if (section === 'documents') this.#keepTogether(section, items);
     for (const item of items) this.#room().add(section, item);
     this.#armClose(SECTIONS[section].isPrompt ? PROMPT_DELAY_MS : CLOSE_DELAY_MS);
   }
@@ -128,6 +129,12 @@ export class ReportCollector implements ReportSink, SectionSink {
     }
     this.#unfit.add(series);
     return undefined;
+  }
+
+  /** The server stores a kind of document once for all nodes only if it arrives in one report. */
+  #keepTogether<Name extends SectionName>(name: Name, items: readonly SectionItems[Name][]): void {
+    if (items.length < 2 || this.#draft.hasRoom(name, items)) return;
+    if (new ReportDraft().hasRoom(name, items)) this.close();
   }
 
   #room(): ReportDraft {

@@ -38,6 +38,15 @@ export class ReportDraft {
     );
   }
 
+  /** Whether all of these can be added before a limit of their section is reached. */
+  hasRoom<Name extends SectionName>(name: Name, items: readonly SectionItems[Name][]): boolean {
+    const { textLength, limit } = SECTIONS[name];
+    const length = items.reduce((sum, item) => sum + (textLength?.(item) ?? 0), this.#textLength);
+    return (
+      length <= TEXT_LENGTH_MAX && (this.#sections.get(name)?.size ?? 0) + items.length <= limit
+    );
+  }
+
   /** Samples with the same timestamp share a frame. */
   sample(atMs: number, slot: number, value: number): void {
     const frame = this.#frames.get(atMs) ?? { slots: [], values: [] };

@@ -19,6 +19,7 @@ import type { CheckReport } from '@/common/monitoring/check-report';
 import { createChannelSender } from '@/common/node/delivery/channel-sender';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
+import { DOCUMENTS } from '@/server/db/document-sql';
 import { until } from '../scripts/launched';
 import { QuietLog } from '../support/quiet-log';
 import { startTestServer, type TestServer, viewer } from '../support/test-server';
@@ -123,12 +124,18 @@ test('the server receives a failing check with its explanation, and all packs an
   expect(JSON.stringify(explanation)).toContain('collector.memory.memtotal');
   const { prisma } = server.database;
   // Documents are spread over several reports.
-  const kindsOf = async (...keys: string[]) =>
-    (await prisma.nodeDocument.findMany({ where: { nodeId, key: { in: keys } } }))
-      .map(({ kind }) => kind)
-      .sort();
+  const kindsOf = async (...keys: string[]) => {
+    const { rows } = await server.database.query<{ kind: string }>(
+      `SELECT kind FROM ${DOCUMENTS} doc WHERE "nodeId" = $1 AND key = ANY($2::text[]) ORDER BY kind`,
+      [nodeId, keys],
+    );
+    return rows.map(({ kind }) => kind);
+  };
   await expect.poll(() => kindsOf('own', 'own.always')).toEqual(['check', 'pack']);
   await expect.poll(async () => (await kindsOf('*')).length).toBeGreaterThanOrEqual(5);
+  await expect
+    .poll(() => prisma.nodeDocumentSet.count({ where: { nodeId, kind: { not: 'dashboard' } } }))
+    .toBe(2);
   expect(log.lines.filter(({ message }) => message === 'failed to report a document')).toEqual([]);
   const told = await prisma.timelineEntry.findMany({ where: { nodeId, kind: 'check-state' } });
   expect(told.map(({ text }) => text)).toContainEqual(
