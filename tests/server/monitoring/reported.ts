@@ -1,3 +1,5 @@
+import type { PackDescriptor } from '@/common/base/pack-descriptor';
+import type { RulesDescriptor } from '@/common/compliance/reported-rules';
 import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 import type { CheckDescriptor, ReportedCheckStatus } from '@/common/monitoring/check-status';
 import type { GroupMembership } from '@/common/monitoring/detection';
@@ -74,4 +76,40 @@ export function changeOf(
   output = '',
 ): CheckHistoryEntry {
   return { check, kind: 'state', from, to, atMs: 5_000, output };
+}
+
+export function packDocument(name: string, summary = 'A pack of a test.'): NodeDocument {
+  const pack: PackDescriptor = {
+    ...{ name, summary, version: '1.0.0', level: 'local', parameters: [], files: [] },
+    ...{ directories: [{ level: 'local', path: `/packs/${name}` }], notLoaded: [] },
+  };
+  return { kind: 'pack', key: name, json: JSON.stringify(pack) };
+}
+
+export function dashboardDocument(pack: string, title = 'A dashboard'): NodeDocument {
+  const series = [{ metric: `${pack}.value`, labels: {}, name: '' }];
+  const dashboard = {
+    ...{ id: `${pack}.main`, name: 'main', pack, level: 'core', path: `/packs/${pack}`, title },
+    panels: [{ title: 'Value', help: '', kind: 'line', unit: null, series }],
+    ...{ group: pack, leftOut: [] },
+  };
+  return { kind: 'dashboard', key: dashboard.id, json: JSON.stringify(dashboard) };
+}
+
+export function rulesDocument(id: string, names: readonly string[]): NodeDocument {
+  const rules: RulesDescriptor = {
+    ...{ id, pack: 'site', level: 'local', path: '/packs/site', summary: '', mode: 'audit' },
+    intervalMs: 60_000,
+    rules: names.map((name) => ({
+      ...{ name, title: `Title of ${name}`, type: 'file-rights', why: '', state: 'compliant' },
+      ...{ sinceMs: 1_000, reason: '', version: '0123456789ab', differences: [] },
+    })),
+  };
+  return { kind: 'rules', key: id, json: JSON.stringify(rules) };
+}
+
+/** Documents of one kind with their key list, as in the first report of an agent's run. */
+export function withKeys(documents: readonly NodeDocument[]): NodeDocument[] {
+  const keys = documents.map(({ key }) => key);
+  return [...documents, keysOf(documents[0]?.kind ?? 'check', keys)];
 }

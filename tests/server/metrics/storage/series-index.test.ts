@@ -56,6 +56,31 @@ describe('series', () => {
     await expect(store.resolveAll(database, [...both, stranger])).rejects.toThrow(/not enrolled/);
   });
 
+  test.each([
+    ['an inactive one', 0],
+    ['an inactive one after the first statement', 2_200],
+  ])('of a node without active series get their own IDs beside %s', async (_, place) => {
+    const wanted = cores(2_500);
+    const [old] = await store.resolve(database, NODE, wanted.slice(place, place + 1));
+    await database.query('UPDATE "Series" SET "liveDay" = 1');
+    const ids = await (await openStore(database)).resolve(database, NODE, wanted);
+    const { rows } = await database.query<{ id: number; path: string }>(
+      'SELECT id, path FROM "Series" WHERE "liveDay" > 1',
+    );
+    const pathById = new Map(rows.map(({ id, path }) => [id, path]));
+    expect(ids.map((id) => pathById.get(id))).toEqual(wanted.map(({ path }) => path));
+    expect(ids[place]).toBe(old);
+  });
+
+  test('that two requests or servers create at once get the same IDs', async () => {
+    const stores = [store, store, await openStore(database)];
+    const [ids, ...others] = await Promise.all(
+      stores.map((one) => one.resolve(database, NODE, cores(50))),
+    );
+    expect(others).toEqual([ids, ids]);
+    expect(await store.rows(NODE)).toHaveLength(50);
+  });
+
   test('take a new unit and help under their old id', async () => {
     const [series] = cores(1);
     if (series === undefined) throw new Error('no series');
