@@ -28,6 +28,7 @@ const directory = mkdtempSync(join(tmpdir(), 'opsbro-tells-'));
 const log = new QuietLog();
 let server: TestServer;
 let agent: Agent;
+let samples: SampleStore;
 let nodeId: string;
 
 beforeAll(async () => {
@@ -57,6 +58,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await agent.stop('the test is over');
+  await samples.stop();
   await server[Symbol.asyncDispose]();
   rmSync(directory, { recursive: true, force: true });
 });
@@ -89,7 +91,7 @@ async function createAgent(config: AgentConfig, identity: ReturnType<typeof open
   const parts = { clock, random, host, log, config, version: '0.0.0-test', uplink, packs };
   const gossip = systemGossip({ clock, log, dataDirectory: directory });
   const courier = createChannelSender({ clock });
-  const samples = new SampleStore({
+  samples = new SampleStore({
     clock,
     log,
     directory: join(directory, 'samples'),
