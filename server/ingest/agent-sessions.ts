@@ -10,7 +10,6 @@ import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { AgentAlerts } from '@/server/alerting/fallback/agent-alerts';
 import type { AgentEnforcement } from '@/server/compliance/agent-enforcement';
 import type { Database } from '@/server/db/database';
-import { LockQueue } from '@/server/db/lock-queue';
 import { storableJson } from '@/server/fleet/nodes/node-facts';
 import type { NodeStore } from '@/server/fleet/nodes/node-store';
 import type { AgentZones } from '@/server/fleet/zones/agent-zones';
@@ -25,11 +24,13 @@ import { type AgentClock, createAgentClock } from './agent-clock';
 import type { AgentConnection } from './agent-connection';
 import type { AgentPeer } from './agent-peer';
 import { createAgentProofs } from './agent-proofs';
+import { type AnnouncementQueue, createAnnouncementQueue } from './announcement-queue';
 import { NotAdmittedError } from './checked-report';
 import type { Committer } from './committer';
 import type { NodeAdmitter } from './enrolment/admit-node';
 import { createEnrolmentQueue } from './enrolment-queue';
-import { createHandshakeQueue, type HandshakeQueue } from './handshake-queue';
+import { createFirstSessionQueue, type FirstSessionQueue } from './first-session-queue';
+import { createHandshakeQueue, type HandshakeQueue, NEW_NODE_PLACE_MS } from './handshake-queue';
 import { createLiveSessions } from './live-sessions';
 import { createSessionOpener } from './session-opener';
 import { statusOf } from './session-store';
@@ -73,15 +74,24 @@ export function createAgentSessions(deps: AgentSessionsDeps) {
   const live = createLiveSessions({ ...deps, statuses: statusesOf });
   const unproven = createUnauthenticatedPool(deps.clock);
   const opener = createSessionOpener({ ...deps, tick, live });
-  // A new node writes hundreds of series. One at a time, they leave the database free for reports.
-  const announcements = new LockQueue();
-  const queue = createHandshakeQueue(
-    deps.clock,
-    () => database.health().waiting,
-    () => announcements.waiting > ANNOUNCEMENTS_WAITING_MAX || deps.committer.isBehind(),
+  const announcements = createAnnouncementQueue((wanted) =>
+    deps.samples.resolveAll(database, wanted),
   );
+  const statementsWaiting = () => database.health().waiting;
+  const isBehind = () =>
+    announcements.waiting() > ANNOUNCEMENTS_WAITING_MAX || deps.committer.isBehind();
+  const firstSessions = createFirstSessionQueue();
+  const queues = {
+    known: createHandshakeQueue(deps.clock, statementsWaiting, isBehind),
+    new: createHandshakeQueue(
+      deps.clock,
+      statementsWaiting,
+      () => firstSessions.isFull() || deps.committer.hasStartingBacklog() || isBehind(),
+      NEW_NODE_PLACE_MS,
+    ),
+  };
   const enrolments = createEnrolmentQueue(deps.admitter);
-  const parts = { ...deps, tick, live, unproven, opener, queue, announcements };
+  const parts = { ...deps, tick, live, unproven, opener, queues, firstSessions, announcements };
   return {
     connect: (peer: AgentPeer): AgentConnection =>
       createConnection({ ...parts, admitter: enrolments.forConnection() }, peer),
@@ -94,8 +104,10 @@ interface Parts extends AgentSessionsDeps {
   readonly live: ReturnType<typeof createLiveSessions>;
   readonly unproven: UnauthenticatedPool;
   readonly opener: ReturnType<typeof createSessionOpener>;
-  readonly announcements: LockQueue;
-  readonly queue: HandshakeQueue;
+  readonly announcements: AnnouncementQueue;
+  /** Separate, so that a joining fleet does not use up the retry slots of reconnecting nodes. */
+  readonly queues: { readonly known: HandshakeQueue; readonly new: HandshakeQueue };
+  readonly firstSessions: FirstSessionQueue;
 }
 
 function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
@@ -129,11 +141,13 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
 
     async open(proof) {
       proofs.checkSession(proof);
-      deps.queue.enter();
+      const isNew = proof.ticket.length === 0;
+      deps.queues[isNew ? 'new' : 'known'].enter();
       if (isAsked) throw new AppError('FORBIDDEN', 'Only one session is allowed per connection.');
       isAsked = true;
       const place = { sessionId, address: peer.address, startedMs, close };
-      const { opened, skewMsBefore } = await opener.open(proof, place);
+      const open = () => opener.open(proof, place);
+      const { opened, skewMsBefore } = await (isNew ? deps.firstSessions.run(open) : open());
       nodeId = opened.nodeId; // Set first, so that `end` finds it even if a later step fails.
       const skew = { beforeMs: skewMsBefore, nowMs: proof.clockSkewMs };
       await recordSkew(deps, opened.nodeId, skew);
@@ -230,9 +244,7 @@ function createIntake(
 
     async announce({ epoch: run, series }) {
       const descriptions = series.map(({ slot: _slot, ...description }) => description);
-      const ids = await deps.announcements.run(() =>
-        deps.samples.resolve(deps.database, member(), descriptions),
-      );
+      const ids = await deps.announcements.resolve({ nodeId: member(), descriptions });
       tableOf(run).announce(series, ids);
       if (isExcessRecorded || !ids.includes(NOT_STORED)) return;
       isExcessRecorded = true;

@@ -21,6 +21,11 @@ interface Waiting {
   readonly reject: (error: unknown) => void;
 }
 
+interface Queue {
+  readonly reports: Waiting[];
+  readonly batchWeight: number;
+}
+
 /**
  * Queue capacity in small reports. Beyond it, agents keep their data and retry. It fits a whole
  * fleet, because waiting is free while mass retries starve the commit.
@@ -36,10 +41,16 @@ const BEHIND_MS = 4_000;
  * statement waits for an event loop turn, which is slow on a busy server.
  */
 const BATCH_MAX = 256;
+/** The first reports of two agents, which take about 150 ms. */
+const STARTING_BATCH_MAX = 512;
 /** The weight of a report with events or documents, whose extra statements block UI queries. */
 const WITH_EVENTS = 16;
-/** The number of statuses or documents that weigh as much as one report. */
+/** The number of statuses that weigh as much as one report. */
 const ROWS_A_REPORT = 4;
+/** The same for documents, most of which are stored once for all nodes. */
+const DOCUMENTS_A_REPORT = 8;
+/** An agent's first reports of a run carry all its definitions, facts and statuses. */
+const FIRST_REPORTS = 10;
 /** The number of samples that weigh as much as one report. */
 const SAMPLES_A_REPORT = 1_250;
 /** The batch limit for a long queue. */
@@ -57,12 +68,17 @@ const TIMES_KEPT = 512;
  * are the bottleneck. Reports are acknowledged after the commit.
  */
 export function createCommitter({ commit, health, clock }: CommitterDeps) {
-  const queue: Waiting[] = [];
+  // They take turns, so that running agents wait for at most one batch of starting ones.
+  const running: Queue = { reports: [], batchWeight: BATCH_MAX };
+  const starting: Queue = { reports: [], batchWeight: STARTING_BATCH_MAX };
+  const queues = [running, starting];
+  const queued = () => running.reports.length + starting.reports.length;
   const commitTimesMs: number[] = [];
   const stats = { reports: 0, repeated: 0, samples: 0 };
   const delayed: Waiting[] = [];
   const delay = new CommitDelay(clock, () => {
-    queue.push(...delayed.splice(0));
+    for (const one of delayed.splice(0))
+      (one.checked.report.sequence > FIRST_REPORTS ? running : starting).reports.push(one);
     void work();
   });
   let working = false;
@@ -71,20 +87,24 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
   async function work(): Promise<void> {
     if (working) return;
     working = true;
-    while (queue.length > 0) {
-      queue.sort((a, b) => turnMs(a) - turnMs(b));
-      const batch = queue.splice(0, batchLength(queue));
-      for (const { weight } of batch) waitingWeight -= weight;
-      await settle(batch);
-      deferOverdue();
+    while (queued() > 0) {
+      for (const queue of queues) if (queue.reports.length > 0) await commitNext(queue);
     }
     working = false;
   }
 
+  async function commitNext(queue: Queue): Promise<void> {
+    queue.reports.sort((a, b) => turnMs(a) - turnMs(b));
+    const batch = queue.reports.splice(0, batchLength(queue));
+    for (const { weight } of batch) waitingWeight -= weight;
+    await settle(batch);
+    deferOverdue(queue);
+  }
+
   /** Only in a long queue: a short one empties with the next batch. */
-  function deferOverdue(): void {
-    for (const waiting of queue.splice(batchLength(queue))) {
-      if (clock.nowMs() - waiting.arrivedMs < WAIT_MS_MAX) queue.push(waiting);
+  function deferOverdue(queue: Queue): void {
+    for (const waiting of queue.reports.splice(batchLength(queue))) {
+      if (clock.nowMs() - waiting.arrivedMs < WAIT_MS_MAX) queue.reports.push(waiting);
       else {
         waitingWeight -= waiting.weight;
         waiting.reject(new AppError('BUSY', TOO_MANY));
@@ -144,11 +164,22 @@ export function createCommitter({ commit, health, clock }: CommitterDeps) {
 
     /** Whether another session would cause rejected reports or agent timeouts. */
     isBehind(): boolean {
-      const waitedMs = clock.nowMs() - (queue[0]?.arrivedMs ?? Number.POSITIVE_INFINITY);
+      const firstMs = queues.map(
+        ({ reports: [first] }) => first?.arrivedMs ?? Number.POSITIVE_INFINITY,
+      );
+      const waitedMs = clock.nowMs() - Math.min(...firstMs);
       return waitedMs >= BEHIND_MS || waitingWeight >= QUEUE_MAX / 2;
     },
 
-    stats: () => ({ ...stats, waiting: queue.length + delayed.length, ...spreadOf(commitTimesMs) }),
+    /** Whether the first reports of starting agents already fill two batches. */
+    hasStartingBacklog: (): boolean =>
+      starting.reports.reduce((sum, { weight }) => sum + weight, 0) >= 2 * STARTING_BATCH_MAX,
+
+    stats: () => ({
+      ...stats,
+      waiting: queued() + delayed.length,
+      ...spreadOf(commitTimesMs),
+    }),
   };
 }
 
@@ -160,24 +191,24 @@ function spreadOf(commitTimesMs: readonly number[]) {
   };
 }
 
-/** Routine reports keep nodes live, so they pass the large first reports of joining agents. */
+/** Routine reports keep nodes live, so they pass large ones. */
 function turnMs({ arrivedMs, weight }: Waiting): number {
   return arrivedMs + Math.min(YIELD_MS_MAX, weight * YIELD_MS);
 }
 
 function weightOf({ report, append }: CheckedReport): number {
-  const rows =
-    report.statuses.length + report.checks.length + report.facts.length + report.documents.length;
+  const rows = report.statuses.length + report.checks.length + report.facts.length;
   return (
     (hasEvents(report) ? WITH_EVENTS : 1) +
     Math.floor(rows / ROWS_A_REPORT) +
+    Math.floor(report.documents.length / DOCUMENTS_A_REPORT) +
     Math.floor(append.samples / SAMPLES_A_REPORT)
   );
 }
 
 /** The size of the next batch, at least one. */
-function batchLength(queue: readonly Waiting[]): number {
-  const weightMax = Math.min(LONG_BATCH_MAX, Math.max(BATCH_MAX, queue.length / 2));
+function batchLength({ reports: queue, batchWeight }: Queue): number {
+  const weightMax = Math.min(LONG_BATCH_MAX, Math.max(batchWeight, queue.length / 2));
   let weight = 0;
   const end = queue.findIndex((waiting) => {
     weight += waiting.weight;

@@ -5,6 +5,8 @@ import type { Announcement, Report } from '@/common/protocol/report';
 import { type FleetServer, SimulatedLink } from './simulated-link';
 
 const RETRY_MS = 1_000;
+/** After joining, an agent's slower collectors and rules still report for the first time. */
+const SETTLE_MS = 15_000;
 
 /**
  * Subscribes and responds like a real agent, since the server tracks and wakes each subscription.
@@ -20,6 +22,9 @@ function subscribe(link: ServerLink): void {
   link.packs(() => void link.reportAppliedPacks({ scopes: [] }).catch(ignore));
 }
 
+/** Receives the time from creation to acknowledgement, and whether the agent had joined and settled. */
+type OnAcknowledged = (tookMs: number, isRoutine: boolean) => void;
+
 /** A simulated agent. Unacknowledged reports are buffered and resent. */
 export class SimulatedAgent {
   acknowledgedFrames = 0;
@@ -28,13 +33,20 @@ export class SimulatedAgent {
   isConnected = false;
   readonly link: SimulatedLink;
   readonly #waiting: Report[] = [];
-  readonly #onAcknowledged: (tookMs: number) => void;
+  readonly #firstReports: number;
+  readonly #onAcknowledged: OnAcknowledged;
+  #joinedMs = Number.POSITIVE_INFINITY;
   #isSending = false;
 
-  /** @param onAcknowledged receives the time from report creation to acknowledgement */
-  constructor(number: number, onAcknowledged: (tookMs: number) => void) {
+  /** @param firstReports the number of reports after which it has joined */
+  constructor(number: number, firstReports: number, onAcknowledged: OnAcknowledged) {
+    this.#firstReports = firstReports;
     this.#onAcknowledged = onAcknowledged;
     this.link = new SimulatedLink(`fleet-${String(number).padStart(5, '0')}`);
+  }
+
+  get hasJoined(): boolean {
+    return Number.isFinite(this.#joinedMs);
   }
 
   get waiting(): number {
@@ -78,12 +90,17 @@ export class SimulatedAgent {
       const answer = await this.link.send(next).catch(() => undefined);
       if (answer === undefined) break;
       if (answer.kind === 'refused') throw new Error(`a report was refused: ${answer.reason}`);
-      if (answer.kind === 'taken') {
-        this.#waiting.shift();
-        this.acknowledgedFrames += next.frames.length;
-        this.#onAcknowledged(systemClock.wallMs() - next.atMs);
-      } else await sleep(RETRY_MS);
+      if (answer.kind === 'taken') this.#acknowledge(next);
+      else await sleep(RETRY_MS);
     }
     this.#isSending = false;
+  }
+
+  #acknowledge({ frames, sequence, atMs }: Report): void {
+    const nowMs = systemClock.wallMs();
+    this.#waiting.shift();
+    this.acknowledgedFrames += frames.length;
+    if (sequence === this.#firstReports) this.#joinedMs = nowMs;
+    this.#onAcknowledged(nowMs - atMs, atMs > this.#joinedMs + SETTLE_MS);
   }
 }
