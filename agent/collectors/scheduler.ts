@@ -123,19 +123,29 @@ export class Scheduler {
    * block the others.
    */
   async #runInTurn(due: readonly Entry[], atMs: number): Promise<void> {
+    let turn: Turn | undefined;
     for (const { name } of due) {
-      if (this.#stopped) return;
-      const turn = this.#turn();
+      if (this.#stopped) break;
+      // The timer can fire only while a job waits, so jobs that do not wait share one.
+      if (turn === undefined || turn.isOver) turn = new Turn(this.#deps.clock);
       await Promise.race([this.#deps.run(name, atMs), turn.over]);
-      turn.cancel();
     }
+    turn?.cancel();
   }
+}
 
-  #turn(): { readonly over: Promise<void>; readonly cancel: Cancel } {
-    let cancel: Cancel = () => undefined;
-    const over = new Promise<void>((resolve) => {
-      cancel = this.#deps.clock.after(0, resolve);
+/** Ends when the event loop next runs its timers. */
+class Turn {
+  readonly over: Promise<void>;
+  isOver = false;
+  cancel: Cancel = () => undefined;
+
+  constructor(clock: Clock) {
+    this.over = new Promise((resolve) => {
+      this.cancel = clock.after(0, () => {
+        this.isOver = true;
+        resolve();
+      });
     });
-    return { over, cancel };
   }
 }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
+import { atNextTick } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -218,7 +219,7 @@ export class PackStore {
 
   #lookLater(): void {
     if (this.#stopped) return;
-    this.#cancel = this.#deps.clock.after(LOOK_EVERY_MS, () => void this.#look());
+    this.#cancel = atNextTick(this.#deps.clock, LOOK_EVERY_MS, () => void this.#look());
   }
 
   async #look(): Promise<void> {

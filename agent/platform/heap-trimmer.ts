@@ -1,4 +1,5 @@
 import type { Cancel, Clock } from '@/common/base/clock';
+import { atNextTick } from './shared-tick';
 
 export interface HeapTrimmerDeps {
   readonly clock: Clock;
@@ -29,7 +30,7 @@ export function trimHeap({ clock, heapBytes, cpuMs, collect }: HeapTrimmerDeps):
   let wasAtRest = true;
   let restsUntilMs = 0;
   let cpuMsBefore = cpuMs();
-  let cancel = clock.after(LOOK_MS, look);
+  let cancel = atNextTick(clock, LOOK_MS, look);
 
   function look(): void {
     const isAtRest = cpuMs() - cpuMsBefore < BUSY_SHARE * LOOK_MS;
@@ -44,7 +45,7 @@ export function trimHeap({ clock, heapBytes, cpuMs, collect }: HeapTrimmerDeps):
     }
     wasAtRest = isAtRest;
     cpuMsBefore = cpuMs();
-    cancel = clock.after(LOOK_MS, look);
+    cancel = atNextTick(clock, LOOK_MS, look);
   }
 
   return () => cancel();

@@ -1,5 +1,6 @@
 import type { Cancel, Clock } from '@/common/base/clock';
 import type { Random } from '@/common/base/random';
+import { atTime, TICK_MS } from './shared-tick';
 
 export interface RunScheduleDeps {
   readonly clock: Clock;
@@ -82,8 +83,10 @@ export class RunSchedule {
 
   /** Schedules the collector's dependent jobs, unless they have just run. */
   collectorRan(name: string): void {
+    const entries = this.#byCollector.get(name);
+    if (entries === undefined) return;
     const nowMs = this.#deps.clock.nowMs();
-    for (const entry of this.#byCollector.get(name) ?? []) {
+    for (const entry of entries) {
       const isTime = nowMs - entry.lastMs >= entry.paceMs * (1 - EARLY_SHARE);
       if (isTime) entry.dueMs = Math.min(entry.dueMs, nowMs + GATHER_MS);
       if (entry.dueMs < this.#armedMs) this.#arm();
@@ -99,7 +102,7 @@ export class RunSchedule {
     if (entry === undefined || entry.paceMs === paceMs) return;
     entry.paceMs = paceMs;
     if (entry.collectors.size > 0) return;
-    entry.dueMs = this.#deps.clock.nowMs() + this.#untilNextMs(entry);
+    entry.dueMs = this.#nextMs(entry, this.#deps.clock.nowMs());
     this.#arm();
   }
 
@@ -132,23 +135,36 @@ export class RunSchedule {
     this.#cancel = undefined;
     this.#armedMs = firstMs;
     if (firstMs === Number.POSITIVE_INFINITY) return;
-    const delayMs = Math.max(0, firstMs - this.#deps.clock.nowMs());
-    this.#cancel = this.#deps.clock.after(delayMs, () => this.#wake());
+    const { clock } = this.#deps;
+    this.#cancel = atTime(clock, firstMs, () => this.#wake());
   }
 
   #wake(): void {
     this.#cancel = undefined;
-    const nowMs = this.#deps.clock.nowMs();
+    // A real timer can fire a millisecond early.
+    const nowMs = Math.max(this.#deps.clock.nowMs(), this.#armedMs);
     for (const entry of [...this.#entries.values()].filter(({ dueMs }) => dueMs <= nowMs)) {
       entry.lastMs = nowMs;
-      entry.dueMs = nowMs + this.#untilNextMs(entry);
+      entry.dueMs = this.#nextMs(entry, nowMs);
       this.#deps.run(entry.id);
     }
     this.#arm();
   }
 
-  #untilNextMs({ intervalMs, paceMs, collectors }: Entry): number {
-    if (collectors.size > 0) return intervalMs * (1 + LATE_SHARE);
-    return paceMs * (1 + JITTER_SHARE * (2 * this.#deps.random.next() - 1));
+  #nextMs({ intervalMs, paceMs, collectors }: Entry, nowMs: number): number {
+    if (collectors.size > 0) {
+      const latestMs = nowMs + intervalMs * (1 + LATE_SHARE);
+      return onTick(latestMs, nowMs + intervalMs + GATHER_MS, latestMs);
+    }
+    const jitterMs = paceMs * JITTER_SHARE;
+    const wantedMs = nowMs + paceMs + jitterMs * (2 * this.#deps.random.next() - 1);
+    const earliestMs = nowMs + paceMs * (1 - EARLY_SHARE);
+    return onTick(wantedMs, earliestMs, nowMs + paceMs + jitterMs);
   }
+}
+
+/** The shared tick nearest to `wantedMs` within these bounds, if there is one. */
+function onTick(wantedMs: number, earliestMs: number, latestMs: number): number {
+  const nearest = Math.min(Math.round(wantedMs / TICK_MS), Math.floor(latestMs / TICK_MS));
+  return nearest * TICK_MS >= earliestMs ? nearest * TICK_MS : wantedMs;
 }

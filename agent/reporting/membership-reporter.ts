@@ -1,5 +1,6 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { SectionSink } from '@/agent/collectors/report-sink';
+import { atNextTick } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
 import type { Random } from '@/common/base/random';
 import type { MemberChange } from '@/common/fleet/member';
@@ -51,8 +52,14 @@ export class MembershipReporter {
     const firstMs = 1_000 + random.next() * (ROUND_TRIPS_MS / 4);
     this.#cancels = [
       unfollow,
-      this.#every(LOOK_MS, LOOK_MS, () => this.#look()),
-      this.#every(firstMs, ROUND_TRIPS_MS, () => changed('round-trips')),
+      repeat(
+        (round) => atNextTick(clock, LOOK_MS, round),
+        () => this.#look(),
+      ),
+      repeat(
+        (round, isFirst) => clock.after(isFirst ? firstMs : ROUND_TRIPS_MS, round),
+        () => changed('round-trips'),
+      ),
     ];
   }
 
@@ -77,14 +84,13 @@ export class MembershipReporter {
     }
     if (isAnyReached) changed('round-trips');
   }
+}
 
-  #every(firstMs: number, thenMs: number, act: () => void): Cancel {
-    const { clock } = this.#deps;
-    const round = (): void => {
-      cancel = clock.after(thenMs, round);
-      act();
-    };
-    let cancel = clock.after(firstMs, round);
-    return () => cancel();
-  }
+function repeat(arm: (round: () => void, isFirst: boolean) => Cancel, act: () => void): Cancel {
+  const round = (): void => {
+    cancel = arm(round, false);
+    act();
+  };
+  let cancel = arm(round, true);
+  return () => cancel();
 }

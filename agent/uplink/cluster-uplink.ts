@@ -4,6 +4,7 @@ import { type TunnelCounts, TunnelEndpoint } from '@/agent/cluster/tunnel/tunnel
 import type { ClusterTransport } from '@/agent/cluster/wire';
 import { readZoneFiles } from '@/agent/cluster/zone-files';
 import type { ResolvedGossipSettings } from '@/agent/config/gossip-settings';
+import { atNextTick } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
@@ -133,6 +134,6 @@ export class ClusterUplink {
     this.#served = wire;
     this.#store.selfChanged();
     this.#checkRoute();
-    this.#cancelLook = clock.after(LOOK_EVERY_MS, () => this.#look());
+    this.#cancelLook = atNextTick(clock, LOOK_EVERY_MS, () => this.#look());
   }
 }

@@ -1,5 +1,6 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { PeerRpc, RpcSender } from '@/agent/cluster/peer-rpc';
+import { atNextTick } from '@/agent/platform/shared-tick';
 import type { Condition } from '@/common/alerting/alert';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import { mergeSaved } from '@/common/alerting/engine/merge-saved';
@@ -168,7 +169,7 @@ export class FallbackAlerting {
     this.#take(alertRole({ isAlone, hasServer, canNotify, selfId: self().metadata.id, members }));
     this.#asked.syncSilences();
     this.#act(members);
-    this.#cancel = clock.after(LOOK_EVERY_MS, () => this.#look());
+    this.#cancel = atNextTick(clock, LOOK_EVERY_MS, () => this.#look());
   }
 
   #show(notifierState: NotifierState): void {

@@ -58,10 +58,12 @@ export class Prober {
   /** Starts after a random fraction of the interval, so that members do not probe in lockstep. */
   start(): void {
     const { clock, config, random } = this.#deps;
+    this.#parts.roster.onListed = () => {};
     this.#cancel = clock.after(random.next() * config.probeIntervalMs, () => this.#tick());
   }
 
   stop(): void {
+    this.#parts.roster.onListed = () => {};
     this.#cancel();
     this.#timers.cancelAll();
     for (const member of this.#probes.keys()) this.end(member);
@@ -184,6 +186,11 @@ export class Prober {
   #tick(): void {
     const { clock, config, random } = this.#deps;
     const { awareness, onFailure, roster } = this.#parts;
+    if (roster.size === 0 && roster.presentCount === 1) {
+      // There is nothing to probe until another member appears.
+      roster.onListed = () => this.start();
+      return;
+    }
     const delayMs = config.probeIntervalMs * awareness.scale;
     this.#cancel = clock.after(delayMs, () => this.#tick());
     const returned = this.#returned?.state === 'alive' ? this.#returned : undefined;

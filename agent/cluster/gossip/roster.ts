@@ -23,6 +23,8 @@ export class Roster {
   readonly #relays = new Map<string, Set<Member>>();
   protected readonly sums = new HashSums(BUCKET_COUNT);
   protected readonly view = new HashSums(1);
+  /** Called when a member is added or changes. */
+  onListed: () => void = () => {};
   #probed = 0;
   #remoteMembers = 0;
 
@@ -161,6 +163,7 @@ export class Roster {
   }
 
   #enlist(member: Member): void {
+    this.onListed();
     this.#sum(member.broadcast.metadata, member.state, 1);
     if (this.isRemote(member)) {
       this.#remoteMembers += 1;

@@ -1,3 +1,4 @@
+import { atNextTick, TICK_MS } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -34,7 +35,8 @@ export interface KvPeersDeps {
   readonly replica: () => KvReplica;
 }
 
-const LOOK_MS = 1_000;
+/** The pause after a comparison that found differences. */
+const AGAIN_MS = 1_000;
 /** The anti-entropy interval. A comparison that finds differences is repeated immediately. */
 const COMPARE_MS = 30_000;
 /** Writes within this window are batched. */
@@ -65,8 +67,11 @@ export class KvPeers {
   }
 
   start(): void {
-    void this.#look().then(() => {
-      if (!this.#isStopped) this.#cancelLook = this.#deps.clock.after(LOOK_MS, () => this.start());
+    void this.#look().then((isNew) => {
+      if (this.#isStopped) return;
+      this.#cancelLook = atNextTick(this.#deps.clock, isNew ? AGAIN_MS : TICK_MS, () =>
+        this.start(),
+      );
     });
   }
 
@@ -82,16 +87,17 @@ export class KvPeers {
     this.#cancelBroadcast ??= this.#deps.clock.after(GATHER_MS, () => this.#broadcastPending());
   }
 
-  /** Never rejects. */
-  async #look(): Promise<void> {
+  /** Never rejects. @returns whether it found differences */
+  async #look(): Promise<boolean> {
     const { clock, replica } = this.#deps;
     this.#serve();
-    if (clock.nowMs() < this.#compareMs) return;
+    if (clock.nowMs() < this.#compareMs) return false;
     replica().prune();
     const [other] = this.#neighbours(1);
-    if (other === undefined) return;
+    if (other === undefined) return false;
     const isNew = await this.#compare(other);
     this.#compareMs = clock.nowMs() + (isNew ? 0 : COMPARE_MS);
+    return isNew;
   }
 
   /** Gossip reopens its transport when its zone or keys change. */

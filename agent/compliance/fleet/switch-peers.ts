@@ -1,6 +1,7 @@
 import { isPresent } from '@/agent/cluster/gossip/broadcast';
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { PeerRpc } from '@/agent/cluster/peer-rpc';
+import { atNextTick, TICK_MS } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -42,6 +43,7 @@ export class SwitchPeers {
   #roundsLeft = 0;
   #fanout = 1;
   #askMs = 0;
+  #isStarted = false;
   #cancel: Cancel = () => undefined;
 
   constructor(deps: SwitchPeersDeps) {
@@ -49,12 +51,14 @@ export class SwitchPeers {
   }
 
   start(): void {
-    this.#cancel = this.#deps.clock.after(ROUND_MS, () => this.start());
+    this.#isStarted = true;
     this.#serve();
     this.#round();
+    this.#arm();
   }
 
   stop(): void {
+    this.#isStarted = false;
     this.#cancel();
   }
 
@@ -65,6 +69,14 @@ export class SwitchPeers {
   spread(from: 'server' | 'peer'): void {
     this.#fanout = from === 'peer' ? CUT_OFF_FANOUT : 1;
     this.#roundsLeft = ROUNDS;
+    this.#arm();
+  }
+
+  #arm(): void {
+    if (!this.#isStarted) return;
+    const periodMs = this.#roundsLeft > 0 ? ROUND_MS : TICK_MS;
+    this.#cancel();
+    this.#cancel = atNextTick(this.#deps.clock, periodMs, () => this.start());
   }
 
   /** Gossip reopens its transport when its zone or keys change. */

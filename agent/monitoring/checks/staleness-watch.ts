@@ -1,3 +1,4 @@
+import { atNextTick } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
 
 export interface StalenessWatchDeps {
@@ -39,6 +40,6 @@ export class StalenessWatch {
     const passedMs = nowMs - this.#lookedMs;
     this.#lookedMs = nowMs;
     look(passedMs > 2 * LOOK_EVERY_MS ? passedMs : 0);
-    this.#cancel = clock.after(LOOK_EVERY_MS, () => this.#look());
+    this.#cancel = atNextTick(clock, LOOK_EVERY_MS, () => this.#look());
   }
 }

@@ -154,7 +154,7 @@ export class Roles {
     this.#isLooking = true;
     await this.evaluate();
     this.#isLooking = false;
-    this.#lookAfter(LOOK_EVERY_MS);
+    if (this.#entries.size > 0) this.#lookAfter(LOOK_EVERY_MS);
   }
 
   async #lookAt(entry: RoleEntry, reports: readonly CheckReport[]): Promise<void> {

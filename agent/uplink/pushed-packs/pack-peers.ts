@@ -1,5 +1,6 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { PeerRpc } from '@/agent/cluster/peer-rpc';
+import { atNextTick } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -62,7 +63,7 @@ export class PackPeers {
     }
     this.#served = rpc;
     const again = () => {
-      if (!this.#isStopped) this.#cancel = clock.after(LOOK_MS, () => this.start());
+      if (!this.#isStopped) this.#cancel = atNextTick(clock, LOOK_MS, () => this.start());
     };
     if (this.#isAlone()) void this.#ask().finally(again);
     else again();
