@@ -30,12 +30,14 @@ export interface HostQuery {
   readonly given: Arguments;
 }
 
-/** Thrown to abort a run that needs a host query. The next run has the result. */
-export class Suspension extends Error {
+/**
+ * Thrown to abort a run that needs a host query. The next run has the result.
+ * It is no Error, whose stack trace would cost more than most queries.
+ */
+export class Suspension {
   readonly query: HostQuery;
 
   constructor(query: HostQuery) {
-    super('waiting for a host query');
     this.query = query;
   }
 }

@@ -40,20 +40,23 @@ export function createProgram(text: string, language: Language): Program {
   requirePaths(text, tree, language);
   const run = compileTree(text, tree);
   const needsHost = asksHost(tree);
+  const evaluate = (around: EvaluationContext): Value => {
+    const alone = needsHost ? { ...around, host: undefined } : around;
+    const frame = new Frame(alone, tree);
+    try {
+      return run(frame);
+    } catch (error) {
+      throw withLocation(text, frame, error);
+    }
+  };
   return {
     text,
     tree,
     needsHost,
-    evaluate(around) {
-      const alone = needsHost ? { ...around, host: undefined } : around;
-      const frame = new Frame(alone, tree);
-      try {
-        return run(frame);
-      } catch (error) {
-        throw withLocation(text, frame, error);
-      }
-    },
-    resolve: (around) => runTree({ text, tree, run }, around),
+    evaluate,
+    resolve: needsHost
+      ? (around) => runTree({ text, tree, run }, around)
+      : async (around) => evaluate(around),
     async explain(around) {
       const { run: watched, trace } = watchedRun(tree);
       try {

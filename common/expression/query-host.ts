@@ -23,30 +23,41 @@ export async function queryHost(
   if (ask === undefined) throw new OperationError(`${name} has no host query.`);
   const wantedMs = typeof timeoutMs === 'function' ? timeoutMs(given) : timeoutMs;
   const limitMs = Math.min(wantedMs, LIMITS.hostMs);
-  return withinTime(around.clock, limitMs, name, async (signal) => {
-    const { random, regex, clock, host } = around;
-    const tools: HostTools = { meter, random, regex, wallMs: clock.wallMs(), signal };
-    try {
-      return await ask(given, host, tools);
-    } catch (error) {
-      if (error instanceof OperationError) throw error;
-      return new Missing(`${name}: ${messageOf(error)}`);
-    }
-  });
+  const control = new AbortController();
+  const { random, regex, clock, host } = around;
+  const tools: HostTools = {
+    ...{ meter, random, regex, wallMs: clock.wallMs() },
+    // Most queries return at once, and need neither a signal nor a timer.
+    get signal() {
+      return control.signal;
+    },
+  };
+  try {
+    const answer = ask(given, host, tools);
+    if (!(answer instanceof Promise)) return answer;
+    return await withinTime(answer, { clock, limitMs, name, control });
+  } catch (error) {
+    if (error instanceof OperationError) throw error;
+    return new Missing(`${name}: ${messageOf(error)}`);
+  }
+}
+
+interface TimeLimit {
+  readonly clock: Clock;
+  readonly limitMs: number;
+  readonly name: string;
+  readonly control: AbortController;
 }
 
 function withinTime(
-  clock: Clock,
-  limitMs: number,
-  name: string,
-  ask: (signal: AbortSignal) => Promise<Value>,
+  answer: Promise<Value>,
+  { clock, limitMs, name, control }: TimeLimit,
 ): Promise<Value> {
-  const control = new AbortController();
   return new Promise((resolve, reject) => {
     const cancel = clock.after(limitMs, () => {
       control.abort();
       resolve(new Missing(`${name} timed out after ${formatDuration(limitMs)}`));
     });
-    ask(control.signal).then(resolve, reject).finally(cancel);
+    answer.then(resolve, reject).finally(cancel);
   });
 }
