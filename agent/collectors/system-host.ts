@@ -101,12 +101,14 @@ const TEXT_BYTES_MAX = 4 * 1024 * 1024;
 const OPEN_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 
 /**
- * Files in `/proc` report a size of zero, so all reads share one buffer that doubles when it fills.
+ * Files in `/proc` report a size of zero, so all reads share one buffer. A larger file gets
+ * its own, which doubles when it fills and is not kept.
  */
 function createTextReader(): (path: string) => string {
-  let buffer: Buffer = Buffer.allocUnsafeSlow(64 * 1024);
+  const shared: Buffer = Buffer.allocUnsafeSlow(256 * 1024);
 
   function readAll(file: number): string {
+    let buffer = shared;
     let length = 0;
     for (;;) {
       const read = readSync(file, buffer, length, buffer.length - length, null);
