@@ -30,6 +30,7 @@ export function withinBytes<Entry>(
   entries: readonly Entry[],
   bytesMax: number = LIST_BYTES_MAX,
 ): Entry[] {
+  if (Buffer.byteLength(JSON.stringify(entries)) <= bytesMax) return [...entries];
   let sizeBytes = 0;
   return entries.filter((entry) => {
     sizeBytes += Buffer.byteLength(JSON.stringify(entry)) + 1;

@@ -238,7 +238,13 @@ function checkFact(value: unknown, path: string, depth: number): void {
   if (!isJsonContainer(value)) {
     throw new Error(`${path}: expected a JSON-serialisable fact, found ${show(value)}`);
   }
+  // A package list has thousands of entries, whose paths only an error needs.
+  if (depth < FACT_DEPTH_MAX && Array.isArray(value) && value.every(isText)) return;
   for (const [key, inner] of Object.entries(value)) checkFact(inner, `${path}.${key}`, depth + 1);
+}
+
+function isText(value: unknown): boolean {
+  return typeof value === 'string';
 }
 
 function isJsonContainer(value: unknown): value is object {

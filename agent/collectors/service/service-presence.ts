@@ -7,6 +7,7 @@ import {
 } from '../define-collector';
 import type { Host } from '../host';
 import { isThisMachine, type ServiceAddress } from '../network/service-address';
+import { isEnabled } from './enabled-services';
 import { isRunning, processesOf } from './running-programs';
 import { type KnownService, recallService, rememberService } from './service-memory';
 
@@ -179,12 +180,4 @@ const PROGRAM_DIRECTORIES = [
 
 export function isRemote(address: ServiceAddress): boolean {
   return !('path' in address) && !isThisMachine(address.host);
-}
-
-/** A service file counts only if its init system is running. Containers have none. */
-function isEnabled(host: Host, service: string): boolean {
-  if (host.exists('/run/systemd/system')) {
-    return host.exists(`/etc/systemd/system/multi-user.target.wants/${service}.service`);
-  }
-  return host.exists('/run/openrc') && host.exists(`/etc/runlevels/default/${service}`);
 }
