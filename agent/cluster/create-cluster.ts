@@ -22,12 +22,14 @@ export interface CreateClusterDeps {
   readonly gossip: GossipSeams;
 }
 
+type CheckSummary = Pick<CheckReport, 'applies' | 'state'>;
+
 /** Sources of this agent's member metadata, read on demand. */
 export interface MetadataSources {
   name(): string;
   readonly groups: { all(): readonly string[] };
   readonly bus: AgentEvents;
-  checks(): readonly CheckReport[];
+  checks(): readonly CheckSummary[];
   roles(): readonly RoleDescriptor[];
   teller(): NotifierState;
   /** Directly, not through a relay. */
@@ -67,7 +69,7 @@ export function createCluster(deps: CreateClusterDeps, sources: MetadataSources)
 }
 
 /** Counts only the checks that apply to this node. */
-function countsOf(checks: readonly CheckReport[]): CheckCounts {
+function countsOf(checks: readonly CheckSummary[]): CheckCounts {
   const counts = Object.fromEntries(CHECK_STATES.map((state) => [state, 0]));
   for (const { applies, state } of checks) if (applies) counts[state] = (counts[state] ?? 0) + 1;
   return counts as CheckCounts;

@@ -72,6 +72,8 @@ export class CollectorLifecycle {
   #runs = 0;
   #failures = 0;
   #skipped = 0;
+  /** Cached, because every value that an expression reads needs it. */
+  #status: CollectorStatus | undefined;
   #hanging = false;
 
   constructor(
@@ -120,9 +122,15 @@ export class CollectorLifecycle {
   setStatus(situation: RunStatus): void {
     if (situation.state !== this.#situation.state) this.#sinceMs = this.#deps.clock.wallMs();
     this.#situation = situation;
+    this.#status = undefined;
   }
 
   get status(): CollectorStatus {
+    if (this.#status?.intervalMs !== this.intervalMs) this.#status = this.#describe();
+    return this.#status;
+  }
+
+  #describe(): CollectorStatus {
     const { name, summary } = this.collector;
     const { state, reason, fix } = this.#situation;
     return {

@@ -152,6 +152,11 @@ export class CollectorRunner {
     return this.#lives.get(name)?.parameters.hasCredentials === true;
   }
 
+  /** Like `report` without the cost; `undefined` for an unknown collector. */
+  status(name: string): CollectorStatus | undefined {
+    return this.#lives.get(name)?.status;
+  }
+
   /** @throws {AppError} NOT_FOUND */
   report(name: string): CollectorReport {
     return reportOf(this.#find(name));

@@ -8,6 +8,8 @@ export interface StateWriterDeps {
 /** The write delay for state changes. Minor changes, such as output, use the longer delay. */
 const SOON_MS = 1_000;
 const EVENTUALLY_MS = 60_000;
+/** For values that the next run recomputes. Each write wears flash storage. */
+const LAZILY_MS = 900_000;
 
 /** Persists state promptly after a change, and occasionally otherwise. */
 export class StateWriter {
@@ -21,8 +23,16 @@ export class StateWriter {
 
   /** Marks the state as dirty. */
   remember(isChange: boolean): void {
+    this.#writeWithin(isChange ? SOON_MS : EVENTUALLY_MS);
+  }
+
+  /** Marks the state as dirty in a way that a crash may lose. */
+  rememberLazily(): void {
+    this.#writeWithin(LAZILY_MS);
+  }
+
+  #writeWithin(delayMs: number): void {
     const { clock } = this.#deps;
-    const delayMs = isChange ? SOON_MS : EVENTUALLY_MS;
     const dueMs = clock.nowMs() + delayMs;
     if (this.#cancel !== undefined && this.#dueMs <= dueMs) return;
     this.#cancel?.();

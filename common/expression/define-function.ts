@@ -63,6 +63,8 @@ interface FunctionHeader<P extends readonly Parameter[]> {
   readonly examples: readonly (readonly [expression: string, result: string])[];
   /** Accepts missing arguments. Otherwise a missing argument makes the result missing. */
   readonly takesMissing?: true;
+  /** Its result never changes while the agent runs, although it queries the host. */
+  readonly isConstant?: true;
 }
 
 export const FUNCTION_GROUPS = [

@@ -15,12 +15,14 @@ import {
 } from '@/common/monitoring/check-lifecycle';
 import type { CheckOverride } from '@/common/monitoring/check-override';
 import type { CheckReport } from '@/common/monitoring/check-report';
+import { isNever } from '../expression/inputs';
 import type { Applicability } from './applicability';
 import type { CheckVariant } from './check-variants';
 import type { CompiledCheck } from './compiled-check';
 import { ItemRegistry } from './item-registry';
 import { afterItems } from './item-summary';
 import { PerfSeries } from './perf-series';
+import { ResultCache } from './result-cache';
 import type { ItemRun } from './run-items';
 
 /** A check's state before its definition was loaded. */
@@ -39,6 +41,7 @@ export class CheckEntry {
   readonly parameters: RootScope;
   readonly series: PerfSeries;
   readonly items: ItemRegistry;
+  readonly results = new ResultCache();
   life: CheckLifecycle;
   overrides: readonly CheckOverride[] = [];
   /** The variant that produced the last result, for explanations. */
@@ -47,6 +50,7 @@ export class CheckEntry {
   /** The monotonic time of the last result, or of the start of the wait for one. */
   #submittedMs: number;
   #applicability: Applicability;
+  #isApplicabilityCurrent = isNever;
   #isSettled: boolean;
 
   constructor(
@@ -133,17 +137,31 @@ export class CheckEntry {
     return this.#applicability.applies;
   }
 
+  /** Whether it does not apply, for a reason that has not changed since. */
+  get isStillExcluded(): boolean {
+    return !this.applies && this.#isApplicabilityCurrent();
+  }
+
   /**
    * A check that no longer applies loses its state.
+   * @param isCurrent tests whether this applicability still holds
    * @returns the resulting events
    */
-  applyIf(applicability: Applicability, at: Instant): readonly CheckEvent[] {
+  applyIf(applicability: Applicability, at: Instant, isCurrent = isNever): readonly CheckEvent[] {
     const before = this.#applicability.applies;
     this.#applicability = applicability;
+    this.#isApplicabilityCurrent = isCurrent;
     if (applicability.applies || !(before || this.life.state !== 'pending')) return [];
     this.#submittedMs = at.nowMs;
     const { reason } = applicability;
     return [...this.items.clear(reason, at), ...this.#step(afterEnd(this.life, reason, at))];
+  }
+
+  /** Whether its last runs counted towards nothing: no attempts, and no end of flapping. */
+  get isSteady(): boolean {
+    const isSteady = ({ life }: { readonly life: CheckLifecycle }): boolean =>
+      life.soft === null && life.recent.every((state) => state === life.recent[0]);
+    return isSteady(this) && this.items.all().every(isSteady);
   }
 
   /** The delay between its last result and its next run. */

@@ -89,7 +89,9 @@ export class CheckRunner {
     const { clock, searchPath, privileged } = deps;
     this.#watch = new StalenessWatch({ clock, look: (lostMs) => this.#lookAll(lostMs) });
     this.#runCheck = createCheckRun({ clock, searchPath, privileged, signal: this.#stop.signal });
-    const run = (id: string) => void this.#run(id);
+    const run = (id: string): void => {
+      if (!this.#entries.get(id)?.isStillExcluded) void this.#run(id);
+    };
     this.#schedule = new RunSchedule({ clock: deps.clock, random: deps.random, run });
   }
 
@@ -152,6 +154,10 @@ export class CheckRunner {
 
   reports(): CheckReport[] {
     return [...this.#entries.values()].map(({ report }) => report);
+  }
+
+  states(): Pick<CheckReport, 'applies' | 'state'>[] {
+    return [...this.#entries.values()].map(({ applies, life }) => ({ applies, state: life.state }));
   }
 
   /**
@@ -271,7 +277,11 @@ export class CheckRunner {
         [...this.#entries.values()].some((one) => one.misses(name));
       return runItems(entry, entry.check.items, { contexts, run: this.#runCheck, isMissing });
     }
-    if (entry.overrides.length === 0) return this.#runCheck(entry.check, contexts.ofCheck(entry));
+    if (entry.overrides.length === 0) {
+      contexts.beginRun(entry);
+      entry.results.result ??= await this.#runCheck(entry.check, contexts.ofCheck(entry));
+      return entry.results.result;
+    }
     let worst: CheckResult | undefined;
     let holds = false;
     for (const variant of contexts.variants(entry)) {
@@ -291,6 +301,7 @@ export class CheckRunner {
     // A former definition may have had conditions.
     const isForAll = check.condition === null && check.isFor === null;
     let found: Applicability = { applies: true };
+    const isUnchanged = this.#contexts.watchApplicability(entry);
     if (!this.#contexts.isEnabled(entry))
       found = { applies: false, reason: 'disabled by an override' };
     else if (!isForAll) {
@@ -308,7 +319,7 @@ export class CheckRunner {
         return found;
       }
     }
-    const events = entry.applyIf(found, this.#at());
+    const events = entry.applyIf(found, this.#at(), isUnchanged);
     if (events.length > 0 && this.#isInForce(entry)) this.#happened(entry, events);
     return found;
   }
@@ -316,13 +327,13 @@ export class CheckRunner {
   /** A check that has become applicable runs immediately. */
   async #lookAgain(entry: CheckEntry): Promise<void> {
     if (this.#warmUp.lacksData(entry)) return;
-    const did = entry.applies;
+    const { applies: did, reason: reasonBefore } = entry.report;
     const does = (await this.#look(entry)).applies;
     if (!this.#isInForce(entry)) return;
-    if (did !== does) {
-      this.#stateWriter.remember(true);
+    if (did !== does) this.#stateWriter.remember(true);
+    // No scheduled run reports the reason of a check that stays excluded.
+    if (did !== does || reasonBefore !== entry.report.reason)
       this.#deps.onChange?.(entry.report, []);
-    }
     if (does && !did && entry.check.definition.source.kind !== 'passive') {
       await this.#run(entry.check.id);
     }
@@ -345,6 +356,8 @@ export class CheckRunner {
     const changes = entries.filter(({ kind }) => kind !== 'attempt');
     this.#remember(changes);
     if (entry.items.hasLearned) this.#stateWriter.remember(true);
+    else if (entry.isSteady) this.#stateWriter.rememberLazily();
+    else this.#stateWriter.remember(false);
     entry.items.hasLearned = false;
     this.#deps.onChange?.(entry.report, changes);
   }
@@ -352,7 +365,7 @@ export class CheckRunner {
   #remember(changes: readonly CheckHistoryEntry[]): void {
     this.#history.add(changes);
     logChanges(this.#deps.log, changes);
-    this.#stateWriter.remember(changes.length > 0);
+    if (changes.length > 0) this.#stateWriter.remember(true);
   }
 
   #lookAll(lostMs: number): void {

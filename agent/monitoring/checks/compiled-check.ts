@@ -22,6 +22,7 @@ import type { CheckOutput, CheckPrograms } from '@/common/monitoring/evaluate-ch
 import { withItemRoot } from '@/common/monitoring/listed-items';
 import { readCheck } from '@/common/monitoring/read-check';
 import { collectorsOf } from '../expression/collectors-of';
+import { type Inputs, inputsOf } from '../expression/inputs';
 
 /** A check whose expressions are compiled. */
 export interface CompiledCheck extends CheckPrograms {
@@ -38,6 +39,9 @@ export interface CompiledCheck extends CheckPrograms {
   readonly words: readonly Template[];
   /** The collectors that it reads from. */
   readonly collectors: ReadonlySet<string>;
+  readonly conditionInputs: Inputs;
+  /** The inputs of its result or, with `for_each`, of each item's result. */
+  readonly resultInputs: Inputs;
   /** One of its expressions queries the host. */
   readonly needsHost: boolean;
 }
@@ -51,6 +55,10 @@ export interface CompiledItems extends Pick<ItemRules, 'whenMissing'> {
   readonly missingOutput: CheckOutput | null;
   /** The state of a present item depends on `{{item.remembered}}`. */
   readonly usesMemory: boolean;
+}
+
+interface CompiledOutput extends CheckOutput {
+  readonly programs: readonly Program[];
 }
 
 /** A check is stale after this many intervals without a result, subject to the minimum below. */
@@ -96,16 +104,16 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
   const unknownIf = optional('unknown_if', (isEvaluated && source.unknownIf) || null);
   const recoverIf = optional('recover_if', isEvaluated ? source.recoverIf : null);
   const programs = [
-    condition,
     criticalIf,
     warningIf,
     unknownIf,
     recoverIf,
     ...variables.map(([, each]) => each),
   ];
-  const present = programs.filter((program) => program !== null);
+  const present = [condition, ...programs].filter((program) => program !== null);
   const items = definition.items && compileItems(file, definition.items, plain, present);
   const reading = items === null ? present : [items.list, ...present];
+  const outputs = outputsOf(file, isEvaluated ? source.outputs : null, language);
   return {
     id: `${file.pack}.${file.name}`,
     file,
@@ -119,14 +127,30 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
     warningIf,
     unknownIf,
     recoverIf,
-    outputs: outputsOf(file, isEvaluated ? source.outputs : null, language),
+    outputs,
     words:
       source.kind === 'plugin' && file.root === undefined
         ? wordsOf(file, source.words, language)
         : [],
     collectors: new Set(reading.flatMap(({ tree }) => collectorsOf(tree))),
+    conditionInputs: inputsOf([condition]),
+    resultInputs: resultInputsOf(definition, programs, items, outputs),
     needsHost: present.some(({ needsHost }) => needsHost),
   };
+}
+
+function resultInputsOf(
+  { source }: CheckDefinition,
+  programs: readonly (Program | null)[],
+  items: CompiledItems | null,
+  outputs: Readonly<Record<string, CompiledOutput | null>>,
+): Inputs {
+  if (source.kind !== 'evaluated') return null;
+  return inputsOf([
+    ...programs,
+    ...(items === null ? [] : [items.skipIf, items.rememberIf]),
+    ...Object.values(outputs).flatMap((output) => output?.programs ?? []),
+  ]);
 }
 
 function programOf(
@@ -210,13 +234,14 @@ function wordsOf(file: DefinitionFile, words: readonly string[], language: Langu
  * @param isExpression true in the original's format; otherwise the text is a template
  * @throws {ExpressionError} for invalid syntax
  */
-function createOutput(text: string, isExpression: boolean, language: Language): CheckOutput {
+function createOutput(text: string, isExpression: boolean, language: Language): CompiledOutput {
   if (!isExpression) {
     const template = createTemplate(text, language);
-    return { fill: (around) => tried(() => template.fill(around)) };
+    return { programs: template.programs, fill: (around) => tried(() => template.fill(around)) };
   }
   const program = createProgram(text, language);
   return {
+    programs: [program],
     fill: (around) =>
       tried(() => {
         const value = program.evaluate(around);

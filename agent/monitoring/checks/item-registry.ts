@@ -52,6 +52,8 @@ const FORGOTTEN_MS = 60_000;
 export class ItemRegistry {
   readonly #items: Map<string, TrackedItem>;
   readonly #forgottenUntilMs = new Map<string, number>();
+  /** Reset by `#step`, which is part of every change of the items. */
+  #sorted: readonly TrackedItem[] | undefined;
   #listedNowMs: number | undefined;
   /** The check has read its list at least once, also before a restart. */
   hasListed: boolean;
@@ -66,10 +68,11 @@ export class ItemRegistry {
   }
 
   /** Worst first. */
-  all(): TrackedItem[] {
-    return [...this.#items.values()].sort(
+  all(): readonly TrackedItem[] {
+    this.#sorted ??= [...this.#items.values()].sort(
       (a, b) => rankOf(a.life.state) - rankOf(b.life.state) || (a.name < b.name ? -1 : 1),
     );
+    return this.#sorted;
   }
 
   find(name: string): TrackedItem | undefined {
@@ -195,6 +198,7 @@ export class ItemRegistry {
 
   /** Healthy items that come and go leave no history. */
   #step(item: TrackedItem, { life, events }: CheckStep): CheckEvent[] {
+    this.#sorted = undefined;
     this.#items.set(item.name, {
       ...item,
       life,

@@ -57,9 +57,8 @@ export async function runItems(
   const enabled = listed.filter(
     (item) => deps.contexts.isItemEnabled(entry, item.name) && isMonitored(item, entry.items),
   );
-  const measurable = await withoutSkipped(entry.check, enabled, (item) =>
-    deps.contexts.ofItem(entry, item),
-  );
+  deps.contexts.beginRun(entry);
+  const measurable = await unskipped(entry, enabled, deps.contexts);
   const admitted = withinLimit(measurable, known);
   const present = await measureAll(entry, rules, admitted, deps);
   const excess = measurable.length - admitted.length;
@@ -93,13 +92,34 @@ export async function withoutSkipped(
   items: readonly ListedItem[],
   contextOf: (item: ListedItem) => CheckContext,
 ): Promise<readonly ListedItem[]> {
-  const skipIf = check.items?.skipIf ?? null;
-  if (skipIf === null) return items;
+  const measurable: ListedItem[] = [];
+  for (const item of items) if (!(await isSkipped(check, contextOf(item)))) measurable.push(item);
+  return measurable;
+}
+
+/** Like `withoutSkipped`, through the check's cache. */
+async function unskipped(
+  entry: CheckEntry,
+  items: readonly ListedItem[],
+  contexts: CheckContexts,
+): Promise<readonly ListedItem[]> {
+  if (entry.check.items?.skipIf === null) return items;
   const measurable: ListedItem[] = [];
   for (const item of items) {
-    if (!(await isMet(skipIf, await contextOfCheck(check, contextOf(item))))) measurable.push(item);
+    const cached = cachedItem(entry, item);
+    cached.isSkipped ??= await isSkipped(entry.check, contexts.ofItem(entry, item));
+    if (!cached.isSkipped) measurable.push(item);
   }
   return measurable;
+}
+
+async function isSkipped(check: CompiledCheck, context: CheckContext): Promise<boolean> {
+  const skipIf = check.items?.skipIf ?? null;
+  return skipIf !== null && isMet(skipIf, await contextOfCheck(check, context));
+}
+
+function cachedItem({ results, items }: CheckEntry, item: ListedItem) {
+  return results.of(item, items.memoryOf(item.name));
 }
 
 /** A skipped item keeps its problem and what was learned. Otherwise it is not shown as OK. */
@@ -139,9 +159,14 @@ async function measureAll(
 ): Promise<Map<string, PresentItem>> {
   const { clock } = deps.contexts.ofCheck(entry)();
   const present = new Map<string, PresentItem>();
+  const cachedOrMeasured = async (item: ListedItem): Promise<PresentItem> => {
+    const cached = cachedItem(entry, item);
+    cached.outcome ??= await measure(entry, rules, item, deps);
+    return cached.outcome;
+  };
   for (let from = 0; from < admitted.length; from += PARALLEL_MAX) {
     const batch = admitted.slice(from, from + PARALLEL_MAX);
-    for (const one of await Promise.all(batch.map((item) => measure(entry, rules, item, deps)))) {
+    for (const one of await Promise.all(batch.map(cachedOrMeasured))) {
       const duplicate = present.get(one.name);
       if (duplicate === undefined || rankOf(one.result.state) < rankOf(duplicate.result.state))
         present.set(one.name, one);

@@ -7,6 +7,7 @@ import { createProgram, type Program } from '@/common/expression/program';
 import { createTemplate, type Template } from '@/common/expression/template';
 import { type DetectorDefinition, readDetector } from '@/common/monitoring/read-detector';
 import { collectorsOf } from '../expression/collectors-of';
+import { type Inputs, inputsOf } from '../expression/inputs';
 
 /** A detector whose expressions are compiled. */
 export interface CompiledDetector {
@@ -18,6 +19,7 @@ export interface CompiledDetector {
   readonly groups: readonly Template[];
   /** The collectors that it reads from. */
   readonly collectors: ReadonlySet<string>;
+  readonly inputs: Inputs;
 }
 
 /** @throws {AppError} INVALID with the file, line and cause */
@@ -45,6 +47,7 @@ export function compileDetector(file: DefinitionFile, language: Language): Compi
     condition,
     groups,
     collectors: new Set(programs.flatMap(({ tree }) => collectorsOf(tree))),
+    inputs: inputsOf(programs),
   };
 }
 

@@ -15,6 +15,7 @@ import type {
   GroupMembership,
 } from '@/common/monitoring/detection';
 import type { Evaluator } from '../expression/evaluator';
+import { isNever, watchInputs } from '../expression/inputs';
 import { compileDetector } from './compiled-detector';
 import { DetectorEntry } from './detector-entry';
 import { type Detected, evaluateDetector, explainGroup } from './evaluate-detector';
@@ -24,7 +25,7 @@ export interface DetectionDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
+  readonly evaluator: Pick<Evaluator, 'language' | 'surroundings' | 'markOf'>;
   /** `undefined` for an unknown collector. */
   readonly collectorState: (name: string) => CollectorState | undefined;
   readonly groups: NodeGroups;
@@ -58,7 +59,7 @@ export class Detection {
   constructor(deps: DetectionDeps) {
     const { clock, random } = deps;
     this.#deps = deps;
-    this.#schedule = new RunSchedule({ clock, random, run: (id) => void this.#run(id) });
+    this.#schedule = new RunSchedule({ clock, random, run: (id) => this.#runIfChanged(id) });
   }
 
   /**
@@ -153,6 +154,12 @@ export class Detection {
     return findDefinition(this.#entries, 'detector', name);
   }
 
+  #runIfChanged(id: string): void {
+    const entry = this.#entries.get(id);
+    if (entry?.isCurrent()) entry.settledMs = this.#deps.clock.nowMs();
+    else void this.#run(id);
+  }
+
   /** Concurrent calls for a detector share the run in progress. */
   #run(id: string): Promise<void> {
     const inFlight = this.#running.get(id);
@@ -166,14 +173,16 @@ export class Detection {
     const entry = this.#entries.get(id);
     if (entry === undefined || this.#stopped) return;
     try {
+      const isUnchanged = watchInputs(entry.detector.inputs, this.#deps.evaluator.markOf);
       const detected = await evaluateDetector(entry.detector, this.#surroundings(entry));
-      if (this.#entries.get(id) === entry && !this.#stopped) this.#take(entry, detected);
+      if (this.#entries.get(id) === entry && !this.#stopped)
+        this.#take(entry, detected, isUnchanged);
     } catch (error) {
       this.#deps.log.error('a detector failed', { detector: id, reason: messageOf(error) });
     }
   }
 
-  #take(entry: DetectorEntry, detected: Detected): void {
+  #take(entry: DetectorEntry, detected: Detected, isUnchanged: () => boolean): void {
     const { detector, giver } = entry;
     const before = entry.state;
     const reasonBefore = entry.reason;
@@ -185,6 +194,7 @@ export class Detection {
       detected.state === 'error' ||
       (mayGiveMore && states.some((state) => UNSETTLED.includes(state)));
     const finding = { ...detected, isEarly, isUnsettled };
+    entry.isCurrent = isUnsettled ? isNever : isUnchanged;
     const gives = entry.take(finding, this.#deps.groups.of(giver), this.#at());
     if (entry.state !== before && entry.state === 'error') {
       this.#deps.log.warn('detector is failing', { detector: detector.id, reason: entry.reason });

@@ -1,5 +1,6 @@
 import type { RootScope } from '@/common/expression/scope';
 import type { DetectorDescriptor, DetectorState } from '@/common/monitoring/detection';
+import { isNever } from '../expression/inputs';
 import type { CompiledDetector } from './compiled-detector';
 import type { Detected } from './evaluate-detector';
 import type { GroupOrigin } from './group-memberships';
@@ -33,6 +34,8 @@ export class DetectorEntry {
   sinceMs: number;
   /** Monotonic time of the last conclusive run, or of the start of the wait. */
   settledMs: number;
+  /** Whether its last run was conclusive, and its inputs have not changed since. */
+  isCurrent = isNever;
 
   constructor(
     detector: CompiledDetector,

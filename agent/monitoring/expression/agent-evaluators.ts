@@ -24,7 +24,7 @@ export function createAgentEvaluators(deps: AgentEvaluatorsDeps): AgentEvaluator
   const { facts, runner } = deps;
   const collectors: CollectorValues = {
     names: () => runner.names(),
-    report: (name) => (runner.has(name) ? runner.report(name) : undefined),
+    report: (name) => runner.status(name),
     data: (name) => (runner.has(name) ? runner.tree(name) : undefined),
   };
   const own = createEvaluator({ ...deps, collectors, host: facts });

@@ -6,6 +6,7 @@ import { nearest } from '@/common/base/nearest';
 import { CollectedTree } from '@/common/expression/collected-tree';
 import type { RootScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
+import type { CollectorMark } from './inputs';
 
 type CollectorCondition = Pick<CollectorReport, 'state' | 'reason' | 'intervalMs' | 'pack'>;
 
@@ -31,7 +32,10 @@ const STALE_MS_MIN = 60_000;
  * `{{collector.NAME.…}}`: each collector's last good data. Stale data is missing, so that dependent
  * checks become unknown instead of keeping their state.
  */
-export function collectorScope(collectors: CollectorValues, clock: Clock): RootScope {
+export function collectorScope(
+  collectors: CollectorValues,
+  clock: Clock,
+): RootScope & { readonly markOf: CollectorMark } {
   const trees = new WeakMap<CollectedData, CollectedTree>();
   const freshOf = (name: string): CollectedData | Missing => {
     const data = collectors.data(name);
@@ -41,14 +45,14 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
       report.state === 'error' ? new CollectorFailure(reason) : new Missing(reason);
     if (data === undefined && isAbsent(report)) return new CollectorAbsence(reasonOf(name, report));
     if (data === undefined) return missing(reasonOf(name, report));
-    const ageMs = clock.wallMs() - data.atMs;
-    if (ageMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * report.intervalMs)) {
+    if (isStale(data, report, clock)) {
       // An age would change the reason on every run, so the text uses a fixed value.
       return missing(`collector ${name} has had no data since ${formatExact(data.atMs, 'UTC')}`);
     }
     return data;
   };
   return {
+    markOf: collectorMarks(collectors, clock),
     lookup(path) {
       const [name = ''] = path.segments;
       if (name === '*')
@@ -73,6 +77,56 @@ export function collectorScope(collectors: CollectorValues, clock: Clock): RootS
       return { source, atMs, pack: report.pack, ...(unit === undefined ? {} : { unit }) };
     },
   };
+}
+
+function isStale({ atMs }: CollectedData, { intervalMs }: CollectorCondition, clock: Clock) {
+  return clock.wallMs() - atMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * intervalMs);
+}
+
+/** Everything on which `lookup` depends. */
+interface Mark {
+  readonly state: string | undefined;
+  readonly reason: string | undefined;
+  /** The time of stale data, which its reason includes. */
+  readonly staleMs: number | undefined;
+  data: CollectedData | undefined;
+}
+
+function collectorMarks(collectors: CollectorValues, clock: Clock): CollectorMark {
+  const marks = new Map<string, Mark>();
+  return (name) => {
+    const report = collectors.report(name);
+    const data = collectors.data(name);
+    const staleMs = data && report && isStale(data, report, clock) ? data.atMs : undefined;
+    const [state, reason] = [report?.state, report?.reason];
+    const known = marks.get(name);
+    const isSame =
+      known !== undefined &&
+      known.state === state &&
+      known.reason === reason &&
+      known.staleMs === staleMs &&
+      hasSameValues(known.data, data);
+    const mark = isSame ? known : { state, reason, staleMs, data };
+    mark.data = data;
+    marks.set(name, mark);
+    return mark;
+  };
+}
+
+function hasSameValues(left: CollectedData | undefined, right: CollectedData | undefined): boolean {
+  if (left === right) return true;
+  if (left === undefined || left.samples.length !== right?.samples.length) return false;
+  // Recorded data has facts without their text.
+  const hasSameFacts = left.factsJson
+    ? left.factsJson === right.factsJson
+    : left.facts === right.facts;
+  return (
+    hasSameFacts &&
+    left.samples.every(({ series, value }, at) => {
+      const other = right.samples[at];
+      return other?.series === series && Object.is(other.value, value);
+    })
+  );
 }
 
 /** Alerting finds the collector's name in this form. */

@@ -17,6 +17,7 @@ import { createRegex } from '@/common/expression/re2-regex';
 import { type RootScope, scopeOf, treeScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
 import { type CollectorValues, collectorScope } from './collector-scope';
+import type { CollectorMark } from './inputs';
 
 export interface EvaluatorDeps {
   readonly clock: Clock;
@@ -35,6 +36,8 @@ export interface Evaluator {
   use(added: readonly ExpressionFunction[]): void;
   /** @param roots additional scopes, such as pack parameters and variables */
   surroundings(roots?: Readonly<Record<string, RootScope>>): EvaluationContext;
+  /** Without it, unchanged inputs are evaluated again. */
+  readonly markOf?: CollectorMark;
   functions(): readonly FunctionDoc[];
   /**
    * @param parameters the values of `{{parameters.…}}`; absent without a pack
@@ -78,6 +81,7 @@ export function createEvaluator(deps: EvaluatorDeps): Evaluator {
       language = createLanguage(added);
     },
     surroundings,
+    markOf: collector.markOf,
     functions: () => describeFunctions(language.functions.values()),
     evaluate: async (text, parameters) =>
       createProgram(text, language).explain(surroundings(parameters && { parameters })),

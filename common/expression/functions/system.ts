@@ -15,6 +15,7 @@ export const SYSTEM_FUNCTIONS = [
     returns: 'linux, windows, darwin or another platform name',
     examples: [['system_get_os()', "'linux'"]],
     needs: 'host',
+    isConstant: true,
     ask: (_, host) => host.platform,
   }),
   defineFunction({

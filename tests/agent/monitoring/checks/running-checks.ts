@@ -19,6 +19,10 @@ export class RunningChecks {
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-items-'));
   /** By collector: its data, or a state without data such as `error`. */
   data: Record<string, unknown> = {};
+  /** When the collectors last had data. Default: just now. */
+  dataMs: number | undefined;
+  /** How many values of collectors the checks have read. */
+  reads = 0;
   /** Files that `file_exists` does not find. */
   readonly deleted = new Set<string>();
   /** What cluster functions query. */
@@ -30,8 +34,11 @@ export class RunningChecks {
   pack: CheckPack;
   runner: CheckRunner;
   #changes: string[] = [];
+  readonly #skips: boolean;
 
-  constructor(pack: CheckPack) {
+  /** @param skips whether unchanged inputs are recognised */
+  constructor(pack: CheckPack, skips = true) {
+    this.#skips = skips;
     this.pack = pack;
     this.runner = this.#start();
     onTestFinished(() => rmSync(this.directory, { recursive: true }));
@@ -71,25 +78,31 @@ export class RunningChecks {
         data: (name) =>
           stateOf(name) === 'ok'
             ? {
-                atMs: clock.wallMs(),
+                atMs: this.dataMs ?? clock.wallMs(),
                 samples: [],
                 facts: JSON.parse(JSON.stringify(this.data[name])),
+                factsJson: JSON.stringify(this.data[name]),
               }
             : undefined,
       },
       clock,
     );
+    const lookup = (path) => {
+      this.reads += 1;
+      return collector.lookup(path);
+    };
     const runner = new CheckRunner({
       clock,
       random,
       log,
       evaluator: {
         language,
+        ...(this.#skips && { markOf: collector.markOf }),
         surroundings: (roots) => ({
           clock,
           random,
           host: { ...host, cluster: this.cluster },
-          scope: scopeOf({ collector, ...roots }),
+          scope: scopeOf({ collector: { ...collector, lookup }, ...roots }),
         }),
       },
       collectorState: stateOf,
