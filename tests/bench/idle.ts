@@ -1,34 +1,51 @@
 /**
- * Idle cost of the default agent and server, with node_exporter, Netdata and an idle Node.js process
- * running at the same time. Other built checkouts can be added for comparison.
+ * Idle cost of the default agent and server, with node_exporter, Netdata, zabbix-agent2 and an idle
+ * Node.js process running at the same time. Other built checkouts can be added for comparison.
  *
- *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...]
+ *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...] [--node PATH]...
+ *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...] --services
+ *
+ * `--node` adds an agent on that Node.js. `--services` needs root, and measures the installed
+ * service on a systemd host with nginx, PostgreSQL and Redis.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuSeconds, memoryBytes } from './process-meter';
+import { parseArgs } from 'node:util';
+import { cpuSeconds, memoryBytes, writtenBytes } from './process-meter';
 import { type Subject, startOpsbro, startPeers } from './subjects';
 
 const MINUTE_MS = 60_000;
 const MIB = 1024 * 1024;
+const DAY_MINUTES = 1_440;
 /** Memory is read after each part of the run, to show a trend. */
 const PARTS = 8;
 
 async function main(): Promise<void> {
-  const [warmUp = '5', measured = '10', ...checkouts] = process.argv.slice(2);
+  const { values, positionals } = parseArgs({
+    options: { node: { type: 'string', multiple: true }, services: { type: 'boolean' } },
+    allowPositionals: true,
+  });
+  const [warmUp = '5', measured = '10', ...others] = positionals;
+  const checkouts = ['.', ...others];
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-idle-'));
   const subjects: Subject[] = [];
+  const cleanUps: (() => unknown)[] = [];
   try {
-    subjects.push(...startPeers(join(work, 'peers')));
-    for (const [index, checkout] of ['.', ...checkouts].entries()) {
-      subjects.push(...(await startOpsbro(checkout, join(work, String(index)))));
+    if (values.services) {
+      const { startOnServiceHosts } = await import('./service-hosts');
+      subjects.push(...(await startOnServiceHosts(checkouts, work, cleanUps)));
+    } else {
+      subjects.push(...(await startPeers(join(work, 'peers'))));
+      for (const [index, checkout] of checkouts.entries())
+        subjects.push(...(await startOpsbro(checkout, join(work, String(index)), values.node)));
     }
     await sleep(Number(warmUp) * MINUTE_MS);
     await measure(subjects, Number(measured));
   } finally {
     for (const subject of subjects) await subject.stop();
+    for (const cleanUp of cleanUps.toReversed()) await cleanUp();
     rmSync(work, { recursive: true, force: true });
   }
 }
@@ -37,15 +54,19 @@ async function measure(subjects: readonly Subject[], minutes: number): Promise<v
   const runs = subjects.map((subject) => ({
     ...subject,
     cpuBefore: cpuSeconds(subject.pid),
+    writtenBefore: writtenBytes(subject.pid),
     rssMb: [rssMbOf(subject)],
   }));
   for (let part = 0; part < PARTS; part++) {
     await sleep((minutes * MINUTE_MS) / PARTS);
     for (const run of runs) run.rssMb.push(rssMbOf(run));
   }
-  const rows = runs.map(({ name, pid, cpuBefore, rssMb }) => {
+  const rows = runs.map(({ name, pid, cpuBefore, writtenBefore, rssMb }) => {
     const row = {
       'CPU s/min': Number(((cpuSeconds(pid) - cpuBefore) / minutes).toFixed(3)),
+      'Written MB/day': Math.round(
+        ((writtenBytes(pid) - writtenBefore) / MIB / minutes) * DAY_MINUTES,
+      ),
       'RSS MB, start to end': rssMb.join(' '),
     };
     return [name, row];

@@ -34,6 +34,16 @@ export function memoryBytes(pid: number): { readonly rss: number; readonly pss: 
   return { rss, pss };
 }
 
+/**
+ * Bytes that a process and its ended children sent to storage, in whole pages and without the file
+ * system's journal. Data that was truncated before it was written back does not count.
+ */
+export function writtenBytes(pid: number): number {
+  const io = read(`/proc/${pid}/io`);
+  const field = (key: string) => Number(new RegExp(`^${key}: (\\d+)`, 'm').exec(io)?.[1] ?? 0);
+  return field('write_bytes') - field('cancelled_write_bytes');
+}
+
 /** The highest resident size that a process has had. */
 export function peakBytes(pid: number): number {
   return kib(read(`/proc/${pid}/status`), 'VmHWM');

@@ -1,8 +1,10 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { agentPublicKey } from '@/scripts/lib/agent-process.mjs';
+import { pollZabbix, ZABBIX_PROGRAM, zabbixConfiguration } from './zabbix-agent';
 
 /** A running program whose idle cost is measured. */
 export interface Subject {
@@ -11,54 +13,90 @@ export interface Subject {
   stop(): Promise<void>;
 }
 
-const EXPORTER_ADDRESS = '127.0.0.1:29100';
+export const EXPORTER_PORT = 29_100;
 const SCRAPE_INTERVAL_MS = 10_000;
 
-/** The server and its agent in the default configuration, started as by `npm start`. */
-export async function startOpsbro(checkout: string, directory: string): Promise<Subject[]> {
-  const label = checkout === '.' ? '' : ` (${basename(resolve(checkout))})`;
+export function labelOf(checkout: string): string {
+  return checkout === '.' ? '' : ` (${basename(resolve(checkout))})`;
+}
+
+/**
+ * The server and its agent in the default configuration, started as by `npm start`.
+ * @param nodes further Node.js programs, each of which runs another agent
+ */
+export async function startOpsbro(
+  checkout: string,
+  directory: string,
+  nodes: readonly string[] = [],
+): Promise<Subject[]> {
+  const label = labelOf(checkout);
   // The checkout's own launcher supplies its flags and environment.
   const launcher = await import(
-    pathToFileURL(join(checkout, 'scripts/lib/server-process.mjs')).href
+    pathToFileURL(resolve(checkout, 'scripts/lib/server-process.mjs')).href
   );
   const server = launcher.startServerProcess(
     { port: '0', host: '127.0.0.1', data: directory },
     () => undefined,
   );
   const { agentUrl, serverKey } = await server.ready;
-  const data = join(directory, 'agent');
-  await server.enrol(await agentPublicKey(data), 'bench');
   const flags: string[] = JSON.parse(readFileSync(join(checkout, 'agent/v8-flags.json'), 'utf8'));
-  const start = ['dist/agent/opsbro.mjs', 'agent', 'start', '--data', data];
-  const uplink = ['--server', agentUrl, '--server-key', serverKey];
-  const agent = spawn(process.execPath, [...flags, ...start, ...uplink], {
-    cwd: checkout,
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
-  return [
-    subjectOf(`OpsBro agent${label}`, agent),
-    subjectOf(`OpsBro server${label}`, server.child),
-  ];
+  const agents: Subject[] = [];
+  for (const [at, node] of [process.execPath, ...nodes].entries()) {
+    const data = join(directory, `agent-${at}`);
+    await server.enrol(await agentPublicKey(data), `bench-${at}`);
+    const start = ['dist/agent/opsbro.mjs', 'agent', 'start', '--data', data];
+    const uplink = ['--server', agentUrl, '--server-key', serverKey];
+    const agent = spawn(node, [...flags, ...start, ...uplink], {
+      cwd: checkout,
+      stdio: ['ignore', 'ignore', 'inherit'],
+    });
+    const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim();
+    agents.push(subjectOf(`OpsBro agent${label}, ${version}`, agent));
+  }
+  return [...agents, subjectOf(`OpsBro server${label}`, server.child)];
 }
 
 /** The installed peers, and a Node.js process that only waits. */
-export function startPeers(directory: string): Subject[] {
+export async function startPeers(directory: string): Promise<Subject[]> {
+  const zabbix = isInstalled('zabbix_agent2', 'zabbix-agent2')
+    ? [await startZabbix(directory)]
+    : [];
   const idle = spawn(process.execPath, ['-e', 'setInterval(() => {}, 10_000)']);
   return [
     subjectOf('Node.js, idle', idle),
     ...(isInstalled('prometheus-node-exporter') ? [startNodeExporter()] : []),
     ...(isInstalled('netdata') ? [startNetdata(directory)] : []),
+    ...zabbix,
   ];
 }
 
 function startNodeExporter(): Subject {
-  const child = spawn('prometheus-node-exporter', [`--web.listen-address=${EXPORTER_ADDRESS}`], {
-    stdio: 'ignore',
-  });
-  const scrape = async () => (await fetch(`http://${EXPORTER_ADDRESS}/metrics`)).text();
-  const timer = setInterval(() => void scrape(), SCRAPE_INTERVAL_MS);
-  child.once('exit', () => clearInterval(timer));
+  const address = `--web.listen-address=127.0.0.1:${EXPORTER_PORT}`;
+  const child = spawn('prometheus-node-exporter', [address], { stdio: 'ignore' });
+  child.once('exit', scrapeExporter('127.0.0.1'));
   return subjectOf('node_exporter', child);
+}
+
+/** @returns a function that stops scraping */
+export function scrapeExporter(address: string): () => void {
+  const scrape = async () => (await fetch(`http://${address}:${EXPORTER_PORT}/metrics`)).text();
+  const timer = setInterval(() => void scrape(), SCRAPE_INTERVAL_MS);
+  return () => clearInterval(timer);
+}
+
+async function startZabbix(directory: string): Promise<Subject> {
+  mkdirSync(directory, { recursive: true });
+  const file = join(directory, 'zabbix.conf');
+  writeFileSync(file, zabbixConfiguration('127.0.0.1', directory));
+  const child = spawn(ZABBIX_PROGRAM, ['-c', file], { stdio: 'ignore' });
+  try {
+    await sleep(3_000);
+    child.once('exit', await pollZabbix('127.0.0.1', false));
+  } catch (error) {
+    child.kill();
+    throw error;
+  }
+  return subjectOf('zabbix-agent2', child);
 }
 
 /**
@@ -98,9 +136,9 @@ function startNetdata(directory: string): Subject {
   return subjectOf('Netdata', spawn('netdata', ['-D', '-c', file], { env, stdio: 'ignore' }));
 }
 
-function isInstalled(name: string): boolean {
+export function isInstalled(name: string, debianPackage = name): boolean {
   const found = ['/usr/bin', '/usr/sbin'].some((folder) => existsSync(join(folder, name)));
-  if (!found) console.log(`skipped: ${name} is not installed (apt-get install ${name})`);
+  if (!found) console.log(`skipped: ${name} is not installed (apt-get install ${debianPackage})`);
   return found;
 }
 
