@@ -92,7 +92,10 @@ function withoutUnusedTables() {
       for (const { filter, contents } of UNUSED_TABLES) onLoad({ filter }, () => ({ contents }));
       // Probes for Cloudflare Workers with `Response`, which on Node.js 20 loads all of `fetch`.
       onLoad({ filter: /[\\/]pg[\\/]lib[\\/]stream\.js$/ }, async ({ path }) => ({
-        contents: (await readFile(path, 'utf8')).replace('if (isCloudflareRuntime())', 'if (false)'),
+        contents: (await readFile(path, 'utf8')).replace(
+          'if (isCloudflareRuntime())',
+          'if (false)',
+        ),
       }));
       // Probes for a debug colouring library, which causes a warning in the single executable.
       onLoad({ filter: /[\\/]mysql2[\\/]lib[\\/]helpers\.js$/ }, async ({ path }) => ({

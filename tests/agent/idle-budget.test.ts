@@ -101,7 +101,13 @@ async function idleAgent() {
   const [clock, random, log] = [new CountingClock(), seededRandom(1), new QuietLog()];
   const config = resolveConfig([], { dataDirectory, packsDirectory: join(process.cwd(), 'packs') });
   const places = packLocations(config);
-  const store = new PackStore({ clock, log, places, validators: packValidators, isCoreBundled: true });
+  const store = new PackStore({
+    clock,
+    log,
+    places,
+    validators: packValidators,
+    isCoreBundled: true,
+  });
   const uplink = createUplink({
     ...{ clock, random, log, dataDirectory, serverUrl: null, serverKey: '', agentVersion: '0.0.0' },
     ...{ hostname: 'idle', bootId: 'idle', machineId: 'idle' },
@@ -139,13 +145,18 @@ test('an idle agent stays within its budgets', async () => {
   await clock.pass(MINUTES * 60);
   clock.counts.checkRuns += reported.mock.calls.length;
   for (const name of Object.keys(BUDGETS) as (keyof Counts)[])
-    expect.soft((clock.counts[name] - before[name]) / MINUTES, name).toBeLessThanOrEqual(BUDGETS[name]);
+    expect
+      .soft((clock.counts[name] - before[name]) / MINUTES, name)
+      .toBeLessThanOrEqual(BUDGETS[name]);
   expect(agent.info().collectors.ok).toBeGreaterThan(20);
 
   compliance.load(packs.tree.packs);
   const inspections = compliance
     .definitions()
-    .reduce((sum, { rules, definition }) => sum + (rules.length * 60_000) / definition.intervalMs, 0);
+    .reduce(
+      (sum, { rules, definition }) => sum + (rules.length * 60_000) / definition.intervalMs,
+      0,
+    );
   await compliance.stop();
   expect(inspections).toBeLessThanOrEqual(RULES_INSPECTED_MAX);
 });

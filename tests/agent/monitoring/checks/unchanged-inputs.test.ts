@@ -116,14 +116,31 @@ test('a detector that was skipped for hours keeps its group for an hour after a 
   const { clock, directory } = start([]);
   const [log, random] = [new QuietLog(), seededRandom(1)];
   const shop = { state: 'ok', reason: '', intervalMs: 60_000, pack: 'test', jobs: 0 };
-  const data = () => ({ atMs: clock.wallMs(), samples: [], facts: { jobs: shop.jobs }, factsJson: `${shop.jobs}` });
+  const data = () => ({
+    atMs: clock.wallMs(),
+    samples: [],
+    facts: { jobs: shop.jobs },
+    factsJson: `${shop.jobs}`,
+  });
   const evaluator = createEvaluator({
     ...{ clock, random, host: {}, configuration: () => null },
-    collectors: { names: () => [], report: () => shop, data: () => (shop.state === 'ok' ? data() : undefined) },
+    collectors: {
+      names: () => [],
+      report: () => shop,
+      data: () => (shop.state === 'ok' ? data() : undefined),
+    },
   });
   const groups = openNodeGroups({ clock, log, dataDirectory: directory });
   const collectorState = () => shop.state;
-  const detection = new Detection({ clock, random, log, evaluator, groups, collectorState, onChange() {} });
+  const detection = new Detection({
+    clock,
+    random,
+    log,
+    evaluator,
+    groups,
+    collectorState,
+    onChange() {},
+  });
   const text = 'summary: Busy\nif: "{{collector.shop.jobs}} > 0"\ngroups: [busy]\ninterval: 60s';
   const detectors = [{ ...checkFile('busy', text), kind: 'detectors' }];
   detection.load([{ name: 'test', parameters: [], files: { detectors } }]);
