@@ -152,10 +152,8 @@ export class RunSchedule {
   }
 
   #nextMs({ intervalMs, paceMs, collectors }: Entry, nowMs: number): number {
-    if (collectors.size > 0) {
-      const latestMs = nowMs + intervalMs * (1 + LATE_SHARE);
-      return onTick(latestMs, nowMs + intervalMs + GATHER_MS, latestMs);
-    }
+    // On an earlier tick, it could run just before a slow collector ends, and miss its result.
+    if (collectors.size > 0) return nowMs + intervalMs * (1 + LATE_SHARE);
     const jitterMs = paceMs * JITTER_SHARE;
     const wantedMs = nowMs + paceMs + jitterMs * (2 * this.#deps.random.next() - 1);
     const earliestMs = nowMs + paceMs * (1 - EARLY_SHARE);

@@ -29,7 +29,7 @@ const BUDGETS = {
   filesOpened: 490,
   filesExamined: 220,
   programsStarted: 2,
-  timersFired: 90,
+  timersFired: 95,
   checkRuns: 50,
 };
 

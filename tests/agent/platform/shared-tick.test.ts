@@ -51,3 +51,17 @@ test.each([1_000, 3_000, 10_000, 15_000, 60_000])(
     expect(Math.min(...gapsMs)).toBeGreaterThanOrEqual(0.8 * intervalMs);
   },
 );
+
+test('a job waits a quarter of its interval for a slow collector, whatever the phase', async () => {
+  const clock = new FakeClock();
+  const times: number[] = [];
+  const run = () => void times.push(clock.nowMs());
+  const schedule = new RunSchedule({ clock, random: seededRandom(1), run });
+  schedule.replace([{ id: 'job', intervalMs: 10_000, collectors: new Set(['slow']), mark: '' }]);
+  for (const delayMs of [1_500, 12_400, 12_400]) {
+    await clock.advance(delayMs);
+    schedule.collectorRan('slow');
+  }
+  await clock.advance(100);
+  expect(times).toEqual([1_550, 13_950, 26_350]);
+});
