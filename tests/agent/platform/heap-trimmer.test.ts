@@ -32,8 +32,7 @@ test('startup garbage is released once, and small amounts are ignored', async ()
   expect(heap.collections).toBe(2);
 });
 
-test('the garbage of a burst is released only after it ends', async () => {
-  const leftMb = 8;
+test.each([8, 1])('%i MB from a burst are released only after it ends', async (leftMb) => {
   const { clock, heap } = await settledHeap();
   Object.assign(heap, { garbageMb: leftMb, busyShare: 0.05 });
   await clock.advance(10 * MINUTE_MS);
@@ -58,11 +57,11 @@ test('nothing is collected after a stop', async () => {
   expect(heap.garbageMb).toBe(8);
 });
 
-test('the fluctuation of an idle heap is left to V8', async () => {
+test('a heap that regrows after each collection is collected every five minutes', async () => {
   const { clock, heap } = await settledHeap();
   for (let minute = 0; minute < 20; minute++) {
-    heap.garbageMb = minute % 7;
+    heap.garbageMb = 3;
     await clock.advance(MINUTE_MS);
   }
-  expect(heap.collections).toBe(2);
+  expect(heap.collections).toBe(2 + 4 * 2);
 });

@@ -19,7 +19,7 @@ const definition = serviceDefinition(
 );
 
 test('memory flags go on the command line for Node.js and in the environment for the executable', () => {
-  expect(definition.words.slice(0, 2)).toEqual(['/usr/bin/node', '--max-old-space-size=64']);
+  expect(definition.words.slice(0, 2)).toEqual(['/usr/bin/node', '--optimize-for-size']);
   expect(definition.environment).toEqual({});
   const executable = serviceDefinition(
     { execPath: '/usr/local/bin/opsbro', script: undefined },
