@@ -18,6 +18,9 @@ export const complianceRouter = router({
   /** Get fleet compliance now and over 90 days, least compliant rules first. */
   overview: viewerProcedure.query(({ ctx }) => ctx.services.compliance.overview()),
 
+  /** Get whether any rule is added, enforced or waived, beyond the built-in audit. */
+  isInUse: viewerProcedure.query(({ ctx }) => ctx.services.compliance.isInUse()),
+
   /** Get compliance by pack, group or zone. */
   groups: viewerProcedure
     .input(z.strictObject({ by: z.enum(COMPLIANCE_GROUPINGS) }))

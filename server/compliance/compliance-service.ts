@@ -68,11 +68,13 @@ function complianceReads(deps: ComplianceServiceDeps) {
       return {
         counts: sumOfRules(rows),
         days: days.get('') ?? [],
-        rows: await withTitles(database, rows.sort(byLeastCompliant)),
+        rows: await withTitles(database, rows.toSorted(byLeastCompliant)),
         files: await store.heads(),
         isInUse: await store.isInUse(),
       };
     },
+
+    isInUse: (): Promise<boolean> => store.isInUse(),
 
     /** Least compliant first. */
     async groups(by: ComplianceGrouping): Promise<ComplianceGroupRow[]> {

@@ -7,11 +7,12 @@ import {
 } from '@/common/compliance/compliance-view';
 import { rulesDescriptor } from '@/common/compliance/reported-rules';
 import { ALL_KEYS } from '@/common/protocol/node-document';
-import type { Database } from '@/server/db/database';
+import type { Database, Sql } from '@/server/db/database';
+import { FingerprintedRead } from '@/server/db/fingerprinted-read';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { statusColumns } from '@/server/fleet/nodes/status-sql';
 import { countedDocuments } from '@/server/monitoring/document-count-queries';
-import { RULE_STATUS_SQL, rankOf } from './rule-status-sql';
+import { RULE_STATUS_FINGERPRINT_SQL, RULE_STATUS_SQL, rankOf } from './rule-status-sql';
 import { addedUp, timesOf } from './score-store';
 
 const MEMBERS_MAX = 500;
@@ -20,34 +21,32 @@ const RULES_MAX = 1_000;
 /** A rule's reported details, without its status. */
 const detail = rulesDescriptor.shape.rules.element;
 
+/** One node's copy of each rule file. A loose index scan, because there are few distinct keys. */
+const FILES = `(WITH RECURSIVE step(key, json) AS (
+    (SELECT key, json FROM "NodeDocument" WHERE kind = 'rules' ORDER BY key LIMIT 1)
+    UNION ALL
+    SELECT next.* FROM step, LATERAL (SELECT key, json FROM "NodeDocument" doc
+      WHERE kind = 'rules' AND doc.key > step.key ORDER BY key LIMIT 1) next
+  ) SELECT * FROM step WHERE key <> '${ALL_KEYS}') file`;
+
 /** Reads rule status. Ingest writes it; see `saveRules`. */
 export function createComplianceStore(database: Database) {
+  const kept = new FingerprintedRead<readonly RuleRow[]>();
   return {
     /** Fleet-wide status of each rule, sorted by name. */
-    async rules(nowMs: number): Promise<RuleRow[]> {
-      const { rows } = await database.query<{
-        rules: string;
-        rule: string;
-        standing: string;
-        count: number;
-      }>(
-        `SELECT rules, rule, standing, count(*)::int4 AS count FROM ${RULE_STATUS_SQL}
-         GROUP BY rules, rule, standing ORDER BY rules, rule`,
-        timesOf(nowMs),
-      );
-      const counts = addedUp(rows, ({ rules, rule }) => JSON.stringify([rules, rule]));
-      return [...counts].slice(0, RULES_MAX).map(([key, counts]) => {
-        const [rules, rule] = JSON.parse(key) as [string, string];
-        return { rules, rule, counts };
-      });
-    },
+    rules: (nowMs: number): Promise<readonly RuleRow[]> =>
+      kept.get({
+        fingerprint: async () =>
+          JSON.stringify((await database.query(RULE_STATUS_FINGERPRINT_SQL, timesOf(nowMs))).rows),
+        read: () => countByRule(database, nowMs),
+      }),
 
     /** The descriptions of rule files. */
     async heads(): Promise<RulesHead[]> {
       const { rows } = await database.query<RulesHead>(
-        `SELECT DISTINCT ON (key) key AS id, json ->> 'pack' AS pack,
+        `SELECT key AS id, json ->> 'pack' AS pack,
            json ->> 'summary' AS summary, json ->> 'mode' AS mode
-         FROM "NodeDocument" WHERE kind = 'rules' AND key <> '${ALL_KEYS}' ORDER BY key`,
+         FROM ${FILES} ORDER BY key`,
       );
       return [...rows];
     },
@@ -55,7 +54,7 @@ export function createComplianceStore(database: Database) {
     async isInUse(): Promise<boolean> {
       const { rows } = await database.query(
         `SELECT FROM "RuleWaiver" UNION ALL
-         SELECT FROM (SELECT DISTINCT ON (key) json FROM "NodeDocument" WHERE kind = 'rules') file
+         SELECT FROM ${FILES}
          WHERE json ->> 'level' <> 'core' OR json ->> 'mode' <> 'audit' LIMIT 1`,
       );
       return rows.length > 0;
@@ -103,6 +102,24 @@ export function createComplianceStore(database: Database) {
       return rows.flatMap(memberOf);
     },
   };
+}
+
+async function countByRule(sql: Sql, nowMs: number): Promise<RuleRow[]> {
+  const { rows } = await sql.query<{
+    rules: string;
+    rule: string;
+    standing: string;
+    count: number;
+  }>(
+    `SELECT rules, rule, standing, count(*)::int4 AS count FROM ${RULE_STATUS_SQL}
+         GROUP BY rules, rule, standing ORDER BY rules, rule`,
+    timesOf(nowMs),
+  );
+  const counts = addedUp(rows, ({ rules, rule }) => JSON.stringify([rules, rule]));
+  return [...counts].slice(0, RULES_MAX).map(([key, counts]) => {
+    const [rules, rule] = JSON.parse(key) as [string, string];
+    return { rules, rule, counts };
+  });
 }
 
 interface MemberFound extends StoredStatusFields {

@@ -1,19 +1,20 @@
 import { RULE_STATUSES, WAIVABLE_STATES } from '@/common/compliance/compliance-view';
+import { fingerprintSql } from '@/server/db/fingerprinted-read';
 import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 
 const WAIVABLE = WAIVABLE_STATES.map((state) => `'${state}'`).join(', ');
+
+const REPORTED = `SELECT id, name, "memberOf", zone, ("lastReportAt" >= $1) IS TRUE AS reports
+  FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT}`;
+const WAIVED = 'FROM "RuleWaiver" WHERE "endedAt" IS NULL AND "expiresAt" > $2';
 
 /**
  * SQL for the status of every rule on every admitted node. `$1` is the staleness cutoff and `$2` is
  * now. Reporting nodes and active waivers are computed once rather than per rule.
  */
 export const RULE_STATUS_SQL = `(
-  WITH reported AS MATERIALIZED (
-    SELECT id, name, "memberOf", zone, ("lastReportAt" >= $1) IS TRUE AS reports
-    FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT}),
-  waived AS MATERIALIZED (
-    SELECT rules, rule, "nodeId", "group" FROM "RuleWaiver"
-    WHERE "endedAt" IS NULL AND "expiresAt" > $2)
+  WITH reported AS MATERIALIZED (${REPORTED}),
+  waived AS MATERIALIZED (SELECT rules, rule, "nodeId", "group" ${WAIVED})
   SELECT one."nodeId", one.rules, one.rule, one.state, one.since, reported.name, reported."memberOf", reported.zone,
     CASE WHEN one.state = 'not-eligible' THEN one.state
          WHEN NOT reported.reports THEN 'no-report'
@@ -23,6 +24,16 @@ export const RULE_STATUS_SQL = `(
              AND (waived."group" = '' OR waived."group" = ANY (reported."memberOf"))) THEN 'waived'
          ELSE one.state END AS standing
   FROM "NodeRule" one JOIN reported ON reported.id = one."nodeId") standing_rules`;
+
+/**
+ * Changes with any status in `RULE_STATUS_SQL`, and has its parameters. "NodeRule" is written with
+ * the far fewer documents that it indexes, and `xmin` changes with every write to one.
+ */
+export const RULE_STATUS_FINGERPRINT_SQL = `SELECT ARRAY[
+  (SELECT ${fingerprintSql('id, "memberOf", reports')} FROM (${REPORTED}) reported),
+  (SELECT ${fingerprintSql('id')} ${WAIVED}),
+  (SELECT ${fingerprintSql('"nodeId", key, xmin')} FROM "NodeDocument" WHERE kind = 'rules')
+]::text AS fingerprint`;
 
 /** SQL for a status's position in `RULE_STATUSES`. */
 export function rankOf(status: string): string {

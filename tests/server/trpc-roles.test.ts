@@ -88,6 +88,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'compliance.killSwitch': 'viewer',
   'compliance.matrix': 'viewer',
   'compliance.onNode': 'viewer',
+  'compliance.isInUse': 'viewer',
   'compliance.overview': 'viewer',
   'compliance.pause': 'operator',
   'compliance.plan': 'operator',

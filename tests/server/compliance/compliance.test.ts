@@ -2,9 +2,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { User } from '@/common/admin/user';
 import type { ComplianceState } from '@/common/compliance/compliance';
 import type { ReportedRuleEvent, RulesDescriptor } from '@/common/compliance/reported-rules';
+import { createComplianceStore } from '@/server/compliance/compliance-store';
 import { expireRuleEvents } from '@/server/compliance/rule-event-store';
 import { withTitles } from '@/server/compliance/rule-title-queries';
 import { recordScores } from '@/server/compliance/score-store';
+import { addWaiver } from '@/server/compliance/waiver-store';
 import { createDocumentStore } from '@/server/fleet/nodes/document-store';
 import { createMonitoringWriter } from '@/server/ingest/monitoring-writer';
 import { monitoringEntries } from '@/server/monitoring/monitoring-entries';
@@ -200,4 +202,31 @@ test('shows a title as soon as one node reports it', async () => {
   const event = { ...drift, rules: plain.id, atMs: AT, text: '', changes: [] };
   const ruleEvents = await withTitles(server.database, [event], 'b');
   expect(monitoringEntries({ ...EMPTY_REPORT, ruleEvents })[0]?.text).toContain(title);
+});
+
+test('the kept rule counts follow every report, waiver, group, admission and silent node', async () => {
+  const kept = createComplianceStore(server.database);
+  const nowMs = clock.wallMs();
+  await addNodes(server, [{ id: 'new', ageMs: 0 }], nowMs);
+  await tells('new', card({ own: 'compliant' }));
+  const statusAt = async (atMs: number) => {
+    const counts = (await kept.rules(atMs)).find(({ rule }) => rule === 'own')?.counts ?? {};
+    return Object.keys(counts).filter((status) => counts[status] > 0);
+  };
+  const setNode = (columns: string) =>
+    server.database.query(`UPDATE "Node" SET ${columns} WHERE id = 'new'`);
+  expect(await statusAt(nowMs)).toEqual(['compliant']);
+  expect(await kept.rules(nowMs + 1)).toBe(await kept.rules(nowMs));
+  await tells('new', card({ own: 'drifted' }));
+  expect(await statusAt(nowMs)).toEqual(['drifted']);
+  const waiver = { id: 'w', rules: 'site.files', rule: 'own', nodeId: '', group: 'lab' };
+  const terms = { reason: 'test', owner: 'Ada', createdBy: 'Ada', createdMs: nowMs };
+  await addWaiver(server.database, { ...waiver, ...terms, expiresMs: nowMs + MINUTE_MS });
+  expect(await statusAt(nowMs)).toEqual(['drifted']);
+  await setNode(`"memberOf" = '{lab}'`);
+  expect(await statusAt(nowMs)).toEqual(['waived']);
+  expect(await statusAt(nowMs + MINUTE_MS)).toEqual(['drifted']);
+  expect(await statusAt(nowMs + 16 * MINUTE_MS)).toEqual(['no-report']);
+  await setNode(`admission = 'revoked'`);
+  expect(await statusAt(nowMs + 16 * MINUTE_MS)).toEqual([]);
 });
