@@ -5,6 +5,8 @@ export interface SharedReadOptions<Value> {
   readonly read: () => Promise<Value>;
   /** The minimum time from the start of this value's read to the start of the next. */
   readonly restMsAfter: (value: Value) => number;
+  /** Awaited before each read, so that callers who arrive meanwhile share it. */
+  readonly gather?: () => Promise<void>;
 }
 
 /**
@@ -34,12 +36,13 @@ export class SharedRead<Value> {
   }
 
   async #after(before: Promise<Value> | undefined): Promise<Value> {
-    const { clock, read, restMsAfter } = this.#options;
+    const { clock, read, restMsAfter, gather } = this.#options;
     const beforeMs = this.#readMs;
     this.#readMs = Number.POSITIVE_INFINITY;
     const restMs = (await before?.then(restMsAfter, () => 0)) ?? 0;
     const waitMs = beforeMs + restMs - clock.nowMs();
     if (waitMs > 0) await new Promise<void>((resolve) => clock.after(waitMs, resolve));
+    if (gather !== undefined) await gather();
     this.#readMs = clock.nowMs();
     return read();
   }

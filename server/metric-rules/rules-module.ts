@@ -34,8 +34,9 @@ export function openRulesModule(deps: RulesModuleDeps) {
   deps.lifecycle.onStop(() => job.stop());
   const service: QueryRuleService = {
     async list() {
-      const statuses = await findGroupStatuses(database);
       const groups = await deployed.groups();
+      if (groups.length === 0) return [];
+      const statuses = await findGroupStatuses(database);
       const handlingOf = await findHandling(database);
       return groups.map((deployedGroup) => {
         const group = statuses.get(groupKey(deployedGroup)) ?? unevaluatedGroup(deployedGroup);

@@ -17,6 +17,9 @@ export type NodeRoles = ReadonlyMap<string, readonly string[]>;
 
 export type MaintenanceTest = (node: MaintainedNode) => NodeMaintenance | null;
 
+/** The test without any maintenance silence, for which no node needs to be read. */
+export const NO_MAINTENANCE: MaintenanceTest = () => null;
+
 /**
  * The single definition of node maintenance: an active maintenance silence that would suppress a
  * node-down alert. Silences limited to checks do not count.
@@ -27,6 +30,7 @@ export function maintenanceAt(
   played: NodeRoles,
   nowMs: number,
 ): MaintenanceTest {
+  if (silences.length === 0) return NO_MAINTENANCE;
   const watch = new SilenceWatch(silences.filter(({ kind }) => kind === 'maintenance'));
   watch.look(nowMs);
   return (node) => {

@@ -30,22 +30,37 @@ export async function countOpenAlerts(sql: Sql): Promise<readonly OpenAlerts[]> 
   return rows;
 }
 
-/**
- * Open alerts with a problem that is not shown as a node, a reporting node's check or one of the
- * listed keys.
- */
+/** An open problem that is not shown as a node or as a reporting node's check. */
+export interface OtherProblem {
+  readonly incidentId: bigint;
+  /** Null for the checks of an alert, which are one row. */
+  readonly key: string | null;
+}
+
+export async function findOtherProblems(sql: Sql, nowMs: number): Promise<readonly OtherProblem[]> {
+  const { rows } = await sql.query<OtherProblem>(
+    `SELECT DISTINCT "incidentId", CASE WHEN kind = 'external' THEN key END AS key
+     FROM ${OPEN_PROBLEMS} problem WHERE kind = 'external' OR kind = 'check' AND handling IS NULL
+       AND "nodeId" IN (SELECT id FROM "Node" WHERE NOT ${isLiveSql({ staleBefore: '$1' })})`,
+    [new Date(nowMs - STALE_AFTER_MS)],
+  );
+  return rows;
+}
+
+/** The open alerts of those problems whose key is not listed. */
 export async function findOtherAlerts(
   sql: Sql,
+  problems: readonly OtherProblem[],
   listed: readonly string[],
-  nowMs: number,
 ): Promise<IncidentRow[]> {
+  const omitted = new Set<string | null>(listed);
+  const ids = problems.filter(({ key }) => !omitted.has(key)).map(({ incidentId }) => incidentId);
+  if (ids.length === 0) return [];
   const { rows } = await sql.query<StoredRow>(
-    `SELECT ${INCIDENT_COLUMNS} FROM "AlertIncident" incident WHERE id IN (
-       SELECT "incidentId" FROM ${OPEN_PROBLEMS} problem
-       WHERE kind = 'external' AND key <> ALL($2::text[]) OR kind = 'check' AND handling IS NULL
-         AND "nodeId" IN (SELECT id FROM "Node" WHERE NOT ${isLiveSql({ staleBefore: '$1' })}))
+    `SELECT ${INCIDENT_COLUMNS} FROM "AlertIncident" incident
+     WHERE id = ANY($1::int8[]) AND "closedAt" IS NULL
      ORDER BY standing <> 'needs-you', rank, id DESC LIMIT ${ALERTS_MAX}`,
-    [new Date(nowMs - STALE_AFTER_MS), listed],
+    [[...new Set(ids)]],
   );
   return incidentRows(sql, rows);
 }
@@ -61,6 +76,7 @@ export async function findAlertedChannels(sql: Sql): Promise<string[]> {
 
 /** Omits the sentences that an open alert repeats. */
 export async function withoutAlerted(sql: Sql, texts: readonly string[]): Promise<string[]> {
+  if (texts.length === 0) return [];
   const { rows } = await sql.query<{ text: string }>(
     `SELECT text FROM unnest($1::text[]) AS text WHERE NOT EXISTS (
        SELECT FROM ${OPEN_PROBLEMS} problem WHERE condition ->> 'text' = text)`,

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { handlingOf } from '@/common/alerting/handling';
 import type { IncidentRow } from '@/common/alerting/incident';
 import { metricRuleState } from '@/common/alerting/metric-rule-state';
@@ -9,15 +10,19 @@ import type { Attention, Overview } from '@/common/fleet/node';
 import { attentionOfCheck, attentionOfNode, byAttention } from '@/common/monitoring/attention';
 import type { NodeProblems } from '@/common/monitoring/node-problem';
 import { findDeliveryProblems } from '@/server/alerting/channels/delivery-health';
+import { FingerprintedRead } from '@/server/db/fingerprinted-read';
+import { SharedRead } from '@/server/db/shared-read';
+import { findFleetRows } from '@/server/fleet/nodes/fleet-queries';
+import type { HealthMoment } from '@/server/fleet/nodes/node-health-queries';
 import type { NodeService } from '@/server/fleet/nodes/node-service';
 import { firingAlerts, problemKeys } from '@/server/metric-rules/rule-alerts';
 import type { QueryRuleService } from '@/server/metric-rules/rules-module';
-import { countHandledChecks, findProblems } from '@/server/monitoring/checks/check-list-queries';
-import type { createCheckService } from '@/server/monitoring/checks/check-service';
+import { findOutputs } from '@/server/monitoring/checks/check-list-queries';
 import type { DeployedMonitors } from '@/server/monitors/deployed-monitors';
 import { withStates } from '@/server/monitors/monitor-reader';
 import { findMonitors } from '@/server/monitors/monitor-store';
 import type { HealthService } from '../health/health-service';
+import { type FleetSummary, fleetSummaryAt } from './fleet-summary';
 import { type Alerted, alertOf, findAlerted } from './node-problem-queries';
 import { type NodeProblemDeps, problemsOfNode } from './node-problems';
 import {
@@ -28,8 +33,7 @@ import {
 } from './summary-queries';
 
 interface SummaryServiceDeps extends NodeProblemDeps {
-  readonly nodes: Pick<NodeService, 'fleet' | 'byHealth' | 'find'>;
-  readonly checks: Pick<ReturnType<typeof createCheckService>, 'counts' | 'problems'>;
+  readonly nodes: Pick<NodeService, 'moment' | 'find'>;
   readonly deployedMonitors: Pick<DeployedMonitors, 'list'>;
   readonly queryRules: Pick<QueryRuleService, 'list'>;
   readonly health: Pick<HealthService, 'server'>;
@@ -41,34 +45,54 @@ export interface SummaryService {
   ofNode(nodeId: string): Promise<NodeProblems>;
 }
 
+/** What the counters and the overview have in common. */
+interface Sources {
+  readonly moment: HealthMoment;
+  readonly fleet: FleetSummary;
+  readonly monitors: Awaited<ReturnType<typeof monitorsOf>>;
+  readonly rules: Awaited<ReturnType<typeof rulesOf>>;
+}
+
 export function createSummaryService(deps: SummaryServiceDeps): SummaryService {
+  const { database, clock } = deps;
+  const kept = new FingerprintedRead<FleetSummary>();
+  const sources = new SharedRead<Sources>({
+    clock,
+    restMsAfter: () => 0,
+    // A page and its layout request them in the same turn of the event loop.
+    gather: () => setImmediate(),
+    async read() {
+      const moment = await deps.nodes.moment();
+      const fleet = await kept.get(fleetSummaryAt(database, moment));
+      return { moment, fleet, monitors: await monitorsOf(deps), rules: await rulesOf(deps) };
+    },
+  });
   return {
-    get: () => summaryOf(deps),
-    overview: () => overviewOf(deps),
+    get: async () => summaryOf(deps, await sources.since(clock.nowMs())),
+    overview: async () => overviewOf(deps, await sources.since(clock.nowMs())),
     ofNode: (nodeId) => problemsOfNode(deps, nodeId),
   };
 }
 
-async function summaryOf(deps: SummaryServiceDeps): Promise<ProblemSummary> {
-  const { database, clock } = deps;
+async function summaryOf(
+  { database }: SummaryServiceDeps,
+  { fleet, monitors, rules }: Sources,
+): Promise<ProblemSummary> {
   const alerts = (await countOpenAlerts(database)).map(({ isAcknowledged, hold, ...one }) => ({
     ...one,
     handling: handlingOf(isAcknowledged, hold),
   }));
-  const { counts } = await deps.checks.counts();
-  const handled = await countHandledChecks(database, clock.wallMs());
+  const { checks: counts, handledChecks: handled } = fleet;
   const handledCounts = byState(handled);
   const unhandled = CHECK_STATES_BY_RANK.map((state) => ({
     state,
     handling: null,
     count: counts[state] - handledCounts[state],
   }));
-  const nodes = (await deps.nodes.byHealth()).map((one) => ({ ...one, count: one.ids.length }));
-  const [monitors, rules] = [await monitorsOf(deps), await rulesOf(deps)];
   return {
     sections: {
       alerts: byHealth(alerts),
-      nodes: byHealth(nodes),
+      nodes: byHealth(fleet.nodes.byHealth),
       checks: byHealth([...unhandled, ...handled]),
       monitors: byHealth(monitors.map(asDown)),
       metricRules: byHealth(rules),
@@ -113,24 +137,25 @@ function attentionOfAlert({
   };
 }
 
-async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
-  const { database, clock } = deps;
-  const fleet = await deps.nodes.fleet();
-  const nowMs = clock.wallMs();
+async function overviewOf(deps: SummaryServiceDeps, sources: Sources): Promise<Overview> {
+  const { database } = deps;
+  const { fleet, moment } = sources;
+  const nodes = await findFleetRows(database, fleet.nodes, moment);
+  const withOutput = await findOutputs(database, [...fleet.problems, ...fleet.problemsByHandling]);
   const isFailing = (one: Health): boolean => one.handling !== null || needsAttention(one);
-  const monitors = (await monitorsOf(deps)).filter(isFailing).map(asDown);
-  const rules = (await rulesOf(deps)).filter(isFailing);
+  const monitors = sources.monitors.filter(isFailing).map(asDown);
+  const rules = sources.rules.filter(isFailing);
   const names = monitors.map(({ name }) => name);
   const stored = await findMonitors(database, names);
   const listed = [...monitors, ...rules].flatMap(({ keys }) => keys);
-  const alerts = await findOtherAlerts(database, listed, nowMs);
+  const alerts = await findOtherAlerts(database, fleet.otherProblems, listed);
   const server = [
     ...(await withoutAlerted(database, deps.health.server().problems)),
     ...(await findDeliveryProblems(database, await findAlertedChannels(database))),
   ];
   const ofNodes = [
-    ...fleet.nodes.flatMap((node) => attentionOfNode(node, nowMs)),
-    ...(await findProblems(database, nowMs, true)).map(attentionOfCheck),
+    ...nodes.flatMap((node) => attentionOfNode(node, moment.nowMs)),
+    ...fleet.problemsByHandling.map(withOutput).map(attentionOfCheck),
   ];
   const alerted = await findAlerted(
     database,
@@ -155,9 +180,10 @@ async function overviewOf(deps: SummaryServiceDeps): Promise<Overview> {
     ...alerts.map(attentionOfAlert),
     ...server.map((text): Attention => ({ ...SERVER, handling: null, text })),
   ].sort(byAttention);
+  const { leftOut, collectorsFailing, counts } = fleet.nodes;
   return {
-    ...fleet,
-    problems: await deps.checks.problems(),
+    ...{ nodes, leftOut, collectorsFailing, counts },
+    problems: fleet.problems.map(withOutput).map(({ handling: _, ...problem }) => problem),
     attention: all.filter(needsAttention),
     handled: all.filter(({ handling }) => handling !== null),
   };
@@ -175,7 +201,8 @@ function withAlert(item: Attention, alerted: readonly Alerted[]): Attention {
 
 /** The monitors that are not paused. */
 async function monitorsOf({ database, clock, deployedMonitors }: SummaryServiceDeps) {
-  const all = await withStates(database, await deployedMonitors.list(), clock.wallMs());
+  const deployed = await deployedMonitors.list();
+  const all = deployed.length === 0 ? [] : await withStates(database, deployed, clock.wallMs());
   return all.filter(({ definition }) => !definition?.paused).map((one) => ({ ...one, count: 1 }));
 }
 

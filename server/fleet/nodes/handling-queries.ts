@@ -18,6 +18,9 @@ export const OPEN_PROBLEMS = `(
   FROM "AlertIncident" incident JOIN "AlertMember" member ON member."incidentId" = incident.id
   WHERE incident."closedAt" IS NULL AND member.severity <> 'ok')`;
 
+/** A JSON path into a check's `items`. */
+export const FAILING_ITEMS = `'$[*] ? (@.state != "ok" && @.state != "pending")'`;
+
 /**
  * Failing checks that have a handled alert for each failing item, and have not worsened since.
  * Statistics lag behind an outage, so the join is written to allow only index lookups.
@@ -32,8 +35,7 @@ export const HANDLED_CHECKS = `(
   ) alerted, LATERAL (SELECT state, rank, applies, items FROM "NodeCheck"
     WHERE "nodeId" = alerted."nodeId" AND "check" = alerted."check" LIMIT 1) own
   WHERE own.applies AND own.rank BETWEEN alerted.rank AND ${rankOf('stale')}
-    AND alerted.items >= (SELECT count(*) FROM jsonb_path_query(own.items,
-      '$[*] ? (@.state != "ok" && @.state != "pending")')))`;
+    AND alerted.items >= (SELECT count(*) FROM jsonb_path_query(own.items, ${FAILING_ITEMS})))`;
 
 /** @param keys of the problems of one monitor or rule, which all have to be handled */
 type HandlingOf = (keys: readonly string[], state: CheckState) => Handling | null;

@@ -1,4 +1,8 @@
-import type { MaintainedNode, MaintenanceTest } from '@/common/alerting/engine/node-maintenance';
+import {
+  type MaintainedNode,
+  type MaintenanceTest,
+  NO_MAINTENANCE,
+} from '@/common/alerting/engine/node-maintenance';
 import { PROBLEM_STATES, rankOf } from '@/common/base/check-counts';
 import {
   HEALTH_ORDER,
@@ -34,23 +38,49 @@ const UNCONFIGURED = `(SELECT count(*)::int4 FROM "NodeCollector" collector
   WHERE collector."nodeId" = "Node".id AND collector.state = 'missing-configuration')`;
 const IS_SKEWED = `abs("clockSkewMs") > ${CLOCK_SKEW_MS_MAX}`;
 const SERVER_ALERTS = ['critical', 'warning', 'unknown'] as const;
+const LOOKUPS_MAX = 20;
+
+/** What other tables hold about some nodes. */
+export interface RowProblems {
+  readonly found: ReadonlyMap<string, StoredProblems>;
+  readonly unreachable: ReadonlyMap<string, string>;
+}
+
+interface StoredProblems {
+  readonly id: string;
+  /** Collectors that need set-up. */
+  readonly unset: number;
+  readonly problems: readonly NodeProblem[] | null;
+}
 
 /** @returns a function that completes any of these rows from other tables */
 export async function findRowDetails(
   sql: Sql,
   nodes: readonly Pick<NodeRow, 'id'>[],
-  { nowMs, maintenanceOf }: HealthMoment,
+  moment: HealthMoment,
 ) {
   const ids = nodes.map(({ id }) => id);
-  const { rows } = await sql.query<{ id: string; unset: number; problems: NodeProblem[] | null }>(
+  return rowCompleter(await findRowProblems(sql, ids), moment);
+}
+
+export async function findRowProblems(sql: Sql, ids: readonly string[]): Promise<RowProblems> {
+  // PostgreSQL would look each node up in each open alert. The expression makes it scan them once.
+  const nodeId = ids.length > LOOKUPS_MAX ? `"nodeId" || ''` : '"nodeId"';
+  const { rows } = await sql.query<StoredProblems>(
     `SELECT id, problems, CASE WHEN "collectorsFailing" > 0 THEN ${UNCONFIGURED} ELSE 0 END AS unset
      FROM "Node" LEFT JOIN (SELECT "nodeId" AS id, jsonb_agg(one) AS problems FROM ${NODE_PROBLEMS} one
-       WHERE "nodeId" = ANY($1::text[]) GROUP BY 1) found USING (id)
+       WHERE ${nodeId} = ANY($1::text[]) GROUP BY 1) found USING (id)
      WHERE id = ANY($1::text[])`,
     [ids],
   );
   const found = new Map(rows.map((row) => [row.id, row]));
-  const unreachable = await findUnreachable(sql);
+  return { found, unreachable: await findUnreachable(sql) };
+}
+
+export function rowCompleter(
+  { found, unreachable }: RowProblems,
+  { nowMs, maintenanceOf }: HealthMoment,
+) {
   return <Row extends Unmarked<NodeRow>>(row: Row) => {
     const problems = found.get(row.id)?.problems ?? [];
     const others = problems.flatMap(({ kind, state }) => (kind === 'external' ? state : []));
@@ -75,6 +105,23 @@ const rankSql = (state: string, handling: string): string =>
   `array_position('{${ORDER}}'::text[], concat(${state}, ' ', ${handling})) - 1`;
 const rank = (state: HealthState): number => healthRank({ state, handling: null });
 
+/** The IDs of the nodes whose health is affected by their maintenance, sorted. */
+export async function findMaintained(
+  sql: Sql,
+  { nowMs, maintenanceOf }: HealthMoment,
+): Promise<string[]> {
+  if (maintenanceOf === NO_MAINTENANCE) return [];
+  const { rows } = await sql.query<MaintainedNode>(
+    `SELECT id, "memberOf" FROM "Node"
+     WHERE NOT ${isLiveSql({ staleBefore: '$1' })} OR "collectorsFailing" > 0 OR ${IS_SKEWED}`,
+    [new Date(nowMs - STALE_AFTER_MS)],
+  );
+  return rows
+    .filter(maintenanceOf)
+    .map(({ id }) => id)
+    .sort();
+}
+
 /**
  * The SQL equivalent of `nodeHealth`: the table "Node" with the column `health`, a `healthRank`.
  * The full join and the offset rule out a nested loop, which outdated statistics would select.
@@ -83,15 +130,10 @@ const rank = (state: HealthState): number => healthRank({ state, handling: null 
 export async function rankedNodesSql(
   sql: Sql,
   values: SqlValue[],
-  { nowMs, maintenanceOf }: HealthMoment,
+  moment: HealthMoment,
 ): Promise<string> {
-  const cutoff = new Date(nowMs - STALE_AFTER_MS);
-  const { rows } = await sql.query<MaintainedNode>(
-    `SELECT id, "memberOf" FROM "Node"
-     WHERE NOT ${isLiveSql({ staleBefore: '$1' })} OR "collectorsFailing" > 0 OR ${IS_SKEWED}`,
-    [cutoff],
-  );
-  const maintained = rows.filter(maintenanceOf).map(({ id }) => id);
+  const cutoff = new Date(moment.nowMs - STALE_AFTER_MS);
+  const maintained = await findMaintained(sql, moment);
   const planned = `CASE WHEN id = ANY($${values.push(maintained)}::text[]) THEN 'maintenance' END`;
   const offline = (state: string) => rankSql(state, `coalesce(problem.handling, ${planned})`);
   const checks = PROBLEM_STATES.map(
@@ -123,7 +165,7 @@ export async function rankedNodesSql(
     WHERE coalesce(id, '') <> '' OFFSET 0) "Node"`;
 }
 
-/** The IDs of all nodes, by their health. */
+/** The IDs of all nodes, by their health: the worst first, and then by name. */
 export async function findNodesByHealth(
   sql: Sql,
   moment: HealthMoment,
@@ -131,7 +173,7 @@ export async function findNodesByHealth(
   const values: SqlValue[] = [];
   const nodes = await rankedNodesSql(sql, values, moment);
   const { rows } = await sql.query<{ health: number; ids: string[] }>(
-    `SELECT health, jsonb_agg(id) AS ids FROM ${nodes} GROUP BY 1`,
+    `SELECT health, jsonb_agg(id ORDER BY name, id) AS ids FROM ${nodes} GROUP BY 1 ORDER BY 1`,
     values,
   );
   return rows.map(({ health, ids }) => ({ ...healthOfRank(health), ids }));

@@ -44,20 +44,6 @@ export async function searchNodes(
   return { ids: rows.map(({ id }) => id), total: counted.rows[0]?.total ?? 0 };
 }
 
-/** The most urgent nodes, with a stable selection of healthy ones. */
-export async function findWorstNodes(
-  sql: Sql,
-  { count, ...moment }: HealthMoment & { readonly count: number },
-): Promise<string[]> {
-  const values: SqlValue[] = [count];
-  const nodes = await rankedNodesSql(sql, values, moment);
-  const { rows } = await sql.query<{ id: string }>(
-    `SELECT id FROM ${nodes} ORDER BY health, name, id LIMIT $1`,
-    values,
-  );
-  return rows.map(({ id }) => id);
-}
-
 const MATCHES = `
   ($1 = '' OR strpos(lower(name), lower($1)) > 0 OR strpos(lower(hostname), lower($1)) > 0
     OR strpos(lower(os), lower($1)) > 0

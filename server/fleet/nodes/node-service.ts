@@ -1,7 +1,7 @@
 import type { MaintenanceTest } from '@/common/alerting/engine/node-maintenance';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import type { NodeDetail, NodeEdit, NodePage, NodeRow, Overview } from '@/common/fleet/node';
+import type { NodeDetail, NodeEdit, NodePage, NodeRow } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -49,12 +49,7 @@ function nodeQueries(deps: NodeServiceDeps) {
       return { rows: rows.map(await findRowDetails(database, rows, moment)), total, counts };
     },
 
-    async fleet(): Promise<Omit<Overview, 'problems' | 'attention' | 'handled'>> {
-      const moment = await momentOf(deps);
-      const found = await nodes.fleet(moment);
-      const rows = found.nodes.map(await findRowDetails(database, found.nodes, moment));
-      return { ...found, nodes: rows, counts: await nodes.counts(moment.nowMs) };
-    },
+    moment: (): Promise<HealthMoment> => momentOf(deps),
 
     byHealth: async () => findNodesByHealth(database, await momentOf(deps)),
 

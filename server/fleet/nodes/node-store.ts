@@ -13,7 +13,7 @@ import type { Database, Sql } from '@/server/db/database';
 import type { NodeModel } from '@/server/db/generated/models';
 import { memberOfSql } from './node-group-store';
 import type { HealthMoment } from './node-health-queries';
-import { findWorstNodes, searchNodes } from './node-list-queries';
+import { searchNodes } from './node-list-queries';
 import {
   intervalsOf,
   nodeDetail,
@@ -33,10 +33,6 @@ export interface NewNode {
 }
 
 export type NodeStore = ReturnType<typeof createNodeStore>;
-
-/** Fleets up to this size are shown in full. Larger ones are cut to the subscription limit. */
-const WHOLE_FLEET_MAX = 500;
-const WORST_OF_FLEET = 200;
 
 /** Stores nodes. States are time-dependent, so each query takes the current time. */
 export function createNodeStore(database: Database) {
@@ -111,17 +107,7 @@ function nodeQueries(database: Database) {
 
     rows: rowsOf,
 
-    fleet: (moment: HealthMoment) => findFleet(database, moment),
-
-    async counts(nowMs: number): Promise<NodeCounts> {
-      const { rows } = await database.query<{ standing: NodeStatusName; nodes: number }>(
-        `SELECT ${statusSql({ staleBefore: '$1' })} AS standing, count(*)::int4 AS nodes FROM "Node" GROUP BY 1`,
-        [new Date(nowMs - STALE_AFTER_MS)],
-      );
-      const found = new Map(rows.map(({ standing, nodes }) => [standing, nodes]));
-      const counted = NODE_STATUSES.map((status) => [status, found.get(status) ?? 0]);
-      return Object.fromEntries(counted) as NodeCounts;
-    },
+    counts: (nowMs: number) => countNodes(database, nowMs),
 
     async desired(id: string): Promise<DesiredState | undefined> {
       const node = await prisma.node.findUnique({ where: { id }, select: DESIRED });
@@ -147,7 +133,7 @@ const DESIRED = {
  * Sorted by name. Avoids Prisma, which is slow for many rows: live pages fetch every reporting
  * node.
  */
-async function findRows(sql: Sql, ids: readonly string[]): Promise<Unmarked<NodeRow>[]> {
+export async function findRows(sql: Sql, ids: readonly string[]): Promise<Unmarked<NodeRow>[]> {
   const { rows } = await sql.query<StoredRow>(
     `SELECT ${ROW_SQL} FROM "Node" WHERE id = ANY($1::text[]) ORDER BY name, id`,
     [ids],
@@ -155,15 +141,14 @@ async function findRows(sql: Sql, ids: readonly string[]): Promise<Unmarked<Node
   return rows.map(nodeRow);
 }
 
-async function findFleet(sql: Sql, moment: HealthMoment) {
-  const { rows } = await sql.query<{ total: number; collectorsFailing: number }>(
-    `SELECT count(*)::int4 AS total, coalesce(sum("collectorsFailing"), 0)::int4 AS "collectorsFailing"
-     FROM "Node"`,
+export async function countNodes(sql: Sql, nowMs: number): Promise<NodeCounts> {
+  const { rows } = await sql.query<{ standing: NodeStatusName; nodes: number }>(
+    `SELECT ${statusSql({ staleBefore: '$1' })} AS standing, count(*)::int4 AS nodes FROM "Node" GROUP BY 1`,
+    [new Date(nowMs - STALE_AFTER_MS)],
   );
-  const { total = 0, collectorsFailing = 0 } = rows[0] ?? {};
-  const shown = total > WHOLE_FLEET_MAX ? WORST_OF_FLEET : WHOLE_FLEET_MAX;
-  const nodes = await findRows(sql, await findWorstNodes(sql, { count: shown, ...moment }));
-  return { nodes, leftOut: Math.max(0, total - shown), collectorsFailing };
+  const found = new Map(rows.map(({ standing, nodes }) => [standing, nodes]));
+  const counted = NODE_STATUSES.map((status) => [status, found.get(status) ?? 0]);
+  return Object.fromEntries(counted) as NodeCounts;
 }
 
 /** Omits nodes deleted between the two queries. */

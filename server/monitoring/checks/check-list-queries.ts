@@ -59,12 +59,14 @@ const PROBLEMS_MAX = 50;
 const IS_REPORTED = `"nodeId" NOT IN (
   SELECT n.id FROM "Node" n WHERE NOT ${isLiveSql({ node: 'n', staleBefore: '$1' })})`;
 
+export type FleetProblem = CheckProblem & Pick<CheckRow, 'handling'>;
+
 /**
  * Failing checks of reporting nodes, aggregated to one row per check.
  * @param byHandling one row for each handling of a check, unhandled ones first
  */
 export async function findProblems(sql: Sql, nowMs: number, byHandling = false) {
-  const { rows } = await sql.query<CheckProblem & Pick<CheckRow, 'handling'>>(
+  const { rows } = await sql.query<FleetProblem>(
     `WITH worst AS (
        SELECT DISTINCT ON ("check", handling) "check", handling, rank, since, "nodeId",
          (count(*) OVER (PARTITION BY "check", handling))::int4 AS nodes
@@ -80,6 +82,23 @@ export async function findProblems(sql: Sql, nowMs: number, byHandling = false) 
     [new Date(nowMs - STALE_AFTER_MS)],
   );
   return rows;
+}
+
+/** @returns a function that gives any of these problems its latest output in the same state */
+export async function findOutputs(sql: Sql, problems: readonly FleetProblem[]) {
+  type Output = Pick<CheckProblem, 'nodeId' | 'check' | 'state' | 'output'>;
+  const keyOf = ({ nodeId, check, state }: Output): string => `${nodeId} ${state} ${check}`;
+  const { rows } = await sql.query<Output>(
+    `SELECT "nodeId", "check", state, output
+     FROM unnest($1::text[], $2::text[]) AS wanted("nodeId", "check")
+     JOIN "NodeCheck" USING ("nodeId", "check")`,
+    [problems.map(({ nodeId }) => nodeId), problems.map(({ check }) => check)],
+  );
+  const outputs = new Map(rows.map((row) => [keyOf(row), row.output]));
+  return (problem: FleetProblem): FleetProblem => ({
+    ...problem,
+    output: outputs.get(keyOf(problem)) ?? problem.output,
+  });
 }
 
 export async function findFailingChecks(sql: Sql, nodeId: string): Promise<CheckRow[]> {

@@ -28,7 +28,7 @@ export interface CheckServiceDeps {
 /** The period shown in a status history bar. */
 const SPANS_MS = 24 * 3_600_000;
 
-const EVERYTHING: CheckFilter = { group: '', query: '', silent: 'any', all: false };
+export const EVERYTHING: CheckFilter = { group: '', query: '', silent: 'any', all: false };
 
 export function createCheckService(deps: CheckServiceDeps) {
   return { ...checkReads(deps), ...checkRequests(deps), watch: changedNodes(deps, 'checks') };

@@ -4,7 +4,7 @@ import { AppError } from '@/common/base/errors';
 import { FallbackConfigCache } from '@/server/alerting/fallback/fallback-config-cache';
 import { FallbackConfigFeed } from '@/server/alerting/fallback/fallback-config-feed';
 import { saveRoute } from '@/server/alerting/route-store';
-import { findWorstNodes } from '@/server/fleet/nodes/node-list-queries';
+import { findFleetHealth } from '@/server/fleet/nodes/fleet-queries';
 import { createBus } from '@/server/platform/live/bus';
 import { FakeClock } from '../../../support/fake-clock';
 import { QuietLog } from '../../../support/quiet-log';
@@ -49,8 +49,9 @@ test('the overview of a large fleet counts all nodes and shows problems regardle
 test('nodes in maintenance do not displace nodes that need attention', async () => {
   const maintenance = { untilMs: Number.MAX_SAFE_INTEGER, by: 'Ada', reason: 'kernel' };
   const maintenanceOf = ({ id }) => (id === 'z' ? maintenance : null);
-  const wanted = { count: 2, nowMs: clock.wallMs(), maintenanceOf };
-  expect(await findWorstNodes(server.database, wanted)).toEqual(['x', 'y']);
+  const moment = { nowMs: clock.wallMs(), maintenanceOf };
+  const { shownIds } = await findFleetHealth(server.database, moment);
+  expect(shownIds.slice(0, 2)).toEqual(['x', 'y']);
 });
 
 test('nodes that connect in sequence share one read of the fallback configuration', async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rankOf } from '@/common/base/check-counts';
 import type { Overview } from '@/common/fleet/node';
-import { findWorstNodes } from '@/server/fleet/nodes/node-list-queries';
+import { findFleetHealth } from '@/server/fleet/nodes/fleet-queries';
 import { refreshCheckCounts } from '@/server/monitoring/checks/check-status-store';
 import { FakeClock } from '../../../support/fake-clock';
 import { admin, startTestServer, type TestServer } from '../../../support/test-server';
@@ -179,8 +179,9 @@ test('the list sorts by health', async () => {
 
 test('a large overview selects its nodes in the same order', async () => {
   const maintenanceOf = ({ memberOf }) => (memberOf.includes('planned') ? silence : null);
-  const wanted = { count: 100, nowMs: clock.wallMs(), maintenanceOf };
-  expect(await findWorstNodes(server.database, wanted)).toEqual(CASES.map((_, at) => idOf(at)));
+  const moment = { nowMs: clock.wallMs(), maintenanceOf };
+  const { shownIds } = await findFleetHealth(server.database, moment);
+  expect(shownIds).toEqual(CASES.map((_, at) => idOf(at)));
 });
 
 test('the summary counts the nodes by their health', async () => {
