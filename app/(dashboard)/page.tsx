@@ -5,11 +5,8 @@ import { serverApi } from '../_lib/server-api';
 import { serverNowMs } from '../_lib/server-now';
 import { CHECKLIST_COOKIE } from './_components/checklist-cookie';
 import { HistoryOverview } from './_components/history/history-overview';
+import { EVENTS_SHOWN, loadOverview } from './_components/load-overview';
 import { OverviewLive } from './_components/overview-live';
-import { OVERVIEW_TOPICS } from './_components/overview-topics';
-import { channelProgress } from './_components/setup-steps';
-
-const EVENTS_SHOWN = 20;
 
 export const metadata = { title: 'Overview' };
 
@@ -23,24 +20,16 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
     const past = await api.timeline.list({ untilMs: atMs, limit: EVENTS_SHOWN });
     return <HistoryOverview fleet={fleet} compliance={compliance} events={past} />;
   }
-  const [overview, events, compliance, channels] = await Promise.all([
-    api.nodes.overview(),
-    api.timeline.list({ limit: EVENTS_SHOWN, topics: OVERVIEW_TOPICS }),
-
-    api.compliance.overview(),
-    api.channels.list(),
-  ]);
+  const mayAdd = user.role === 'admin';
+  const isDismissed = (await cookies()).has(CHECKLIST_COOKIE);
+  const { overview, events, compliance, channel } = await loadOverview(api, mayAdd && !isDismissed);
   return (
     <OverviewLive
-      first={overview}
+      firstJson={JSON.stringify(overview)}
       firstEvents={events}
       firstCompliance={compliance}
-      progress={{
-        channel: channelProgress(channels),
-
-        isDismissed: (await cookies()).has(CHECKLIST_COOKIE),
-      }}
-      mayAdd={user.role === 'admin'}
+      progress={{ channel, isDismissed }}
+      mayAdd={mayAdd}
     />
   );
 }

@@ -3,13 +3,14 @@
 import Link from 'next/link';
 import { parseAsStringLiteral, useQueryState } from 'nuqs';
 import type { ReactElement } from 'react';
-import { memo, useState } from 'react';
+import { memo, useRef, useState } from 'react';
 import { NodeHealth } from '@/app/_components/ui/node-health';
 import { Sparkline } from '@/app/_components/ui/sparkline';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { VitalMeter, VitalText } from '@/app/_components/vital-meter';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
+import { useIsVisible } from '@/app/_lib/use-is-visible';
 import { formatCount, formatLoad } from '@/common/base/format';
 import type { NodeRow } from '@/common/fleet/node';
 import { nodeStatus } from '@/common/fleet/node';
@@ -21,6 +22,7 @@ import { CPU_SERIES } from './vitals-history';
 
 const ROWS_MAX = 20;
 const TREND_REFRESH_MS = 30_000;
+const NAMES = new Intl.Collator('en', { numeric: true });
 const SORTS = ['name', 'health', 'cpu', 'memory', 'disk', 'load'] as const;
 type Sort = (typeof SORTS)[number];
 
@@ -37,7 +39,7 @@ export function FleetTable({ nodes, total }: FleetTableProps) {
   const rows =
     heldIds?.flatMap((id) => nodes.find((node) => node.id === id) ?? []) ??
     nodes
-      .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
+      .toSorted((a, b) => NAMES.compare(a.name, b.name))
       .sort(sort === 'name' ? () => 0 : byColumn({ sort, dir: null }, nowMs))
       .slice(0, ROWS_MAX);
   const head = (key: Sort, label: string, className = '') => (
@@ -136,14 +138,18 @@ const FleetRow = memo(function FleetRow({ node }: { node: NodeRow }) {
   );
 });
 
+/** Loads and refreshes only while it is visible. A narrow screen hides the whole column. */
 function CpuTrend({ nodeId }: { nodeId: string }): ReactElement {
-  const history = useVitalsHistory(nodeId, [CPU_SERIES], TREND_REFRESH_MS);
+  const frame = useRef<HTMLDivElement>(null);
+  const history = useVitalsHistory(nodeId, [CPU_SERIES], TREND_REFRESH_MS, useIsVisible(frame));
   return (
-    <Sparkline
-      values={history?.cpu ?? []}
-      valueMax={100}
-      label="CPU, last few minutes"
-      className="max-h-5 overflow-visible"
-    />
+    <div ref={frame}>
+      <Sparkline
+        values={history?.cpu ?? []}
+        valueMax={100}
+        label="CPU, last few minutes"
+        className="max-h-5 overflow-visible"
+      />
+    </div>
   );
 }

@@ -2,6 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { Activity } from 'lucide-react';
 import { parseAsStringLiteral, useQueryState } from 'nuqs';
+import { useMemo } from 'react';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Segmented } from '@/app/_components/ui/segmented';
@@ -44,7 +45,8 @@ const DISPLAYS = [
 ] as const;
 
 interface OverviewLiveProps {
-  readonly first: Overview;
+  /** An `Overview`. React serialises one string far faster than the fields of 500 nodes. */
+  readonly firstJson: string;
   readonly firstCompliance: ComplianceOverview;
   readonly progress: SetUpProgress;
   readonly firstEvents: readonly TimelineEntry[];
@@ -54,13 +56,13 @@ interface OverviewLiveProps {
 
 /** The on-call overview: problems first, then the fleet, then recent events. */
 export function OverviewLive({
-  first,
+  firstJson,
   firstEvents,
   firstCompliance,
   progress,
   mayAdd,
 }: OverviewLiveProps) {
-  const fleet = useFleet(first);
+  const fleet = useFleet(useMemo(() => JSON.parse(firstJson) as Overview, [firstJson]));
   const { nodes, leftOut } = fleet;
   useCopyCall({ title: 'Fleet overview', path: 'nodes.overview', type: 'query' });
   useCopyCall({

@@ -16,6 +16,7 @@ export function useVitalsHistory(
   nodeId: string,
   select: readonly SeriesSelector[],
   refreshMs: number,
+  isWanted = true,
 ): VitalsHistory | undefined {
   const api = useTRPCClient();
   const paused = usePausedAtMs() !== null;
@@ -28,6 +29,7 @@ export function useVitalsHistory(
         await api.metrics.range.query({ nodeId, ...span, select: [...select] }, { signal }),
       );
     },
+    enabled: isWanted,
     refetchInterval: paused ? false : refreshMs,
   });
   return data;
