@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { loadOverview } from '@/app/(dashboard)/_components/load-overview';
 import { AppError } from '@/common/base/errors';
@@ -54,6 +55,10 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 /** a is healthy, b fails, c is acknowledged, d is silenced and offline, and e needs set-up. */
 beforeEach(async () => {
+  // The server's own problems depend on the host.
+  const { health } = server.services;
+  const degraded = { ...health.server(), problems: ['The disk is nearly full.'] };
+  vi.spyOn(health, 'server').mockReturnValue(degraded);
   for (const table of ['Node', 'AlertMember', 'AlertIncident', 'AlertSilence'])
     await run(`DELETE FROM "${table}"`);
   const nodes = nodeIds.map((id) => ({
@@ -199,15 +204,22 @@ test('every role gets the same summary, and a kept one still needs a sign-in', a
 /** Loads the page and its layout for an admin who has not dismissed the checklist. */
 async function statementsOfOverview(): Promise<number> {
   const api = server.as(admin);
-  const query = vi.spyOn(server.database, 'query');
-  await Promise.all([loadOverview(api, true), api.demo.show(), api.alerts.summary()]);
-  const { length } = query.mock.calls;
-  query.mockRestore();
-  return length;
+  const page = new AsyncLocalStorage<string[]>();
+  const statements: string[] = [];
+  const { query } = server.database;
+  const spy = vi.spyOn(server.database, 'query').mockImplementation((text, values) => {
+    page.getStore()?.push(text);
+    return query(text, values);
+  });
+  await page.run(statements, () =>
+    Promise.all([loadOverview(api, true), api.demo.show(), api.alerts.summary()]),
+  );
+  spy.mockRestore();
+  return statements.length;
 }
 
 test('budget: SQL statements per Overview, after a change of state and after a mere report', async () => {
-  const budget = { changed: 33, unchanged: 22 };
+  const budget = { changed: 34, unchanged: 23 };
   const measure = async () => {
     const changed = await statementsOfOverview();
     await write(
