@@ -22,7 +22,7 @@ import type { DeployedMonitors } from '@/server/monitors/deployed-monitors';
 import { withStates } from '@/server/monitors/monitor-reader';
 import { findMonitors } from '@/server/monitors/monitor-store';
 import type { HealthService } from '../health/health-service';
-import { type FleetSummary, fleetSummaryAt } from './fleet-summary';
+import { type FleetSummary, fleetSummaryAt } from './fleet-summary-queries';
 import { type Alerted, alertOf, findAlerted } from './node-problem-queries';
 import { type NodeProblemDeps, problemsOfNode } from './node-problems';
 import {
