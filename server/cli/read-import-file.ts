@@ -13,7 +13,10 @@ export async function readImportFile(file: string): Promise<string> {
   const fail = (error: unknown): never => {
     throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}.`);
   };
-  requireImportSize((await stat(file).catch(fail)).size, file);
+  const stats = await stat(file).catch(fail);
+  if (stats.isDirectory())
+    throw new AppError('INVALID', `${file} is a directory. Give a file in it, such as kuma.db.`);
+  requireImportSize(stats.size, file);
   const log = await stat(`${await realpath(file).catch(() => file)}-wal`).catch(() => undefined);
   if (log !== undefined && log.size > 0)
     throw new AppError(

@@ -50,6 +50,8 @@ export const MONITOR_COMMANDS: readonly Command[] = [
       else printImport(out, result);
       if (length > 0)
         throw new AppError('INVALID', `${formatPlural(length, 'invalid line')} in ${file}.`);
+      if (result.tool && result.lines.every(({ outcome }) => outcome === 'unsupported'))
+        throw new AppError('INVALID', `None of the monitors in ${file} can be imported.`);
       if (!options.json) out.line(importSummary(result, dryRun));
     },
   }),

@@ -1,24 +1,17 @@
-import { isEverything } from '@/common/alerting/alert-matcher';
-import {
-  type AlertRoute,
-  alertRoute,
-  channelTerms,
-  routesOrDefault,
-} from '@/common/alerting/alert-route';
+import { type AlertRoute, channelTerms } from '@/common/alerting/alert-route';
 import { type ChannelSettings, describeChannel } from '@/common/alerting/channels/channel-settings';
-import { chunked } from '@/common/base/chunked';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { ImportedChannel } from '@/common/monitoring/monitor-view';
 import {
   type ChannelServiceDeps,
   createChannelService,
 } from '@/server/alerting/channels/channel-service';
-import { listChannels } from '@/server/alerting/channels/channel-store';
 import { createRouteService } from '@/server/alerting/route-service';
 import { listRoutes, lockRoutes } from '@/server/alerting/route-store';
 import type { Actor } from '@/server/platform/actor';
 import { authorise } from '@/server/platform/policy';
 import { type Rehearsal, rehearsable } from '@/server/platform/rehearsable';
+import { currentRoutes, planRoutes } from './import-routes';
 import type { PlannedMonitor } from './plan-export';
 import type { ExportedChannel, ToolExport } from './tool-export';
 
@@ -28,21 +21,30 @@ interface ChannelImport extends Rehearsal {
   readonly by: Actor;
 }
 
-/** The limits of a name and of a route's matcher. */
-const NAME_LENGTH_MAX = 64;
-const CHECKS_MAX = 100;
-const ALL_MONITORS = 'monitors.*';
+export interface ChannelResult {
+  readonly channels: readonly ImportedChannel[];
+  /** All routes after the import, or the default ones. */
+  readonly routes: readonly AlertRoute[];
+}
+
+const FOR_ALL =
+  'It receives all alerts, also of nodes and other monitors, because there was no channel yet. Change this under Alerts → Routing.';
+/** Leaves room for a suffix within the limit of 64. */
+const NAME_LENGTH_MAX = 48;
 
 /** Adds channels, and routes that send each monitor to the channels that it had. All or nothing. */
 export async function importChannels(
   deps: ChannelServiceDeps,
   request: ChannelImport,
-): Promise<ImportedChannel[]> {
+): Promise<ChannelResult> {
   const { channels } = request.source;
-  if (channels.length === 0) return [];
   const refusal = refusalOf(request.by, deps.clock.wallMs());
-  if (refusal !== undefined) return channels.map(({ name }) => unsupported(name, refusal));
-  return rehearsable(deps, request, (within) => addAll({ ...deps, ...within }, request));
+  if (refusal === undefined && channels.length > 0)
+    return rehearsable(deps, request, (within) => addAll({ ...deps, ...within }, request));
+  return {
+    channels: channels.map(({ name }) => unsupported(name, refusal ?? '')),
+    routes: await currentRoutes(deps.database),
+  };
 }
 
 function refusalOf(by: Actor, nowMs: number): string | undefined {
@@ -60,41 +62,40 @@ function unsupported(name: string, error: string): ImportedChannel {
   return { name, outcome: 'unsupported', target: '', routed: 0, notes: [], error };
 }
 
-async function addAll(
-  deps: ChannelServiceDeps,
-  request: ChannelImport,
-): Promise<ImportedChannel[]> {
-  const { database } = deps;
-  const { source, by } = request;
-  await lockRoutes(database);
-  const stored = await listRoutes(database);
-  const storedIds = (await listChannels(database)).map(({ id }) => id);
-  const current = routesOrDefault(
-    stored.map(({ route }) => route),
-    storedIds,
+async function addAll(deps: ChannelServiceDeps, request: ChannelImport): Promise<ChannelResult> {
+  const { source, monitors, by } = request;
+  await lockRoutes(deps.database);
+  const hasRoutes = (await listRoutes(deps.database)).length > 0;
+  const current = await currentRoutes(deps.database);
+  const names = new Set<string>();
+  const added = [];
+  for (const channel of source.channels)
+    added.push({ channel, ...(await addChannel(deps, distinct(channel, names), request)) });
+  const plans = planRoutes(
+    added.flatMap(({ channel, id, result }) =>
+      id === undefined ? [] : { ...channel, channelId: id, name: `${source.tool}: ${result.name}` },
+    ),
+    monitors,
+    current,
   );
-  const [results, added, names] = [[] as ImportedChannel[], [] as AlertRoute[], new Set<string>()];
-  for (const channel of source.channels) {
-    const { id, result } = await addChannel(deps, distinct(channel, names), request);
-    if (id === undefined) {
-      results.push(result);
-      continue;
-    }
-    const monitors = monitorsOf(channel, request).filter((check) => !isRouted(current, id, check));
-    const isForAll = channel.isDefault && monitors.length === monitorsOf(null, request).length;
-    const checks = isForAll && monitors.length > 0 ? [ALL_MONITORS] : monitors;
-    added.push(...routesOf(`${source.tool}: ${result.name}`, id, checks));
-    results.push({ ...result, routed: monitors.length });
-  }
+  const routes = [...plans.values()]
+    .sort((one, other) => Number(one.isForAll) - Number(other.isForAll))
+    .flatMap((plan) => plan.routes);
   // The first route ends the default, by which the existing channels receive every alert.
-  const isChanged = added.length > 0 || results.some(({ outcome }) => outcome === 'add');
-  if (isChanged) await prepend(deps, [...added, ...(stored.length === 0 ? current : [])], by);
-  return results;
+  const isChanged = routes.length > 0 || added.some(({ result }) => result.outcome === 'add');
+  if (isChanged) await prepend(deps, [...routes, ...(hasRoutes ? [] : current)], by);
+  return {
+    channels: added.map(({ channel, result }) => {
+      const { routed = 0, isForAll = false } = plans.get(channel.id) ?? {};
+      return { ...result, routed, notes: [...(isForAll ? [FOR_ALL] : []), ...result.notes] };
+    }),
+    routes: await currentRoutes(deps.database),
+  };
 }
 
-/** Names are unique here, and at most 64 characters. */
+/** Names are unique here. */
 function distinct(channel: ExportedChannel, names: Set<string>): ExportedChannel {
-  const short = channel.name.slice(0, NAME_LENGTH_MAX - 16).trim();
+  const short = channel.name.slice(0, NAME_LENGTH_MAX).trim();
   const name = names.has(short) ? `${short} (${channel.id})` : short;
   names.add(name);
   return { ...channel, name };
@@ -125,41 +126,6 @@ async function addChannel(
   }
   const edit = { name, ...settings, terms: channelTerms.parse({}), isOn: true };
   return { id: (await service.save(edit, by)).id, result: { ...result, outcome: 'add', notes } };
-}
-
-/** The imported monitors as routes name them: those of a channel, or all. */
-function monitorsOf(channel: ExportedChannel | null, { monitors }: ChannelImport): string[] {
-  return monitors
-    .filter(({ channelIds }) => channel === null || channelIds.includes(channel.id))
-    .flatMap(({ line }) => (line.definition === null ? [] : `monitors.${line.name}`));
-}
-
-/** Whether a route always notifies the channel, and no earlier route can end the matching. */
-function isRouted(routes: readonly AlertRoute[], channelId: string, check: string): boolean {
-  for (const { matcher, hours, steps, goesOn } of routes) {
-    const { checks } = matcher;
-    if (checks.length > 0 && !checks.includes(check) && !checks.includes(ALL_MONITORS)) continue;
-    const isCertain = hours === null && isEverything({ ...matcher, checks: [] });
-    const isNotified = steps.some(
-      ({ afterMs, channelIds, rota }) => afterMs === 0 && !rota && channelIds.includes(channelId),
-    );
-    if (isCertain && isNotified) return true;
-    if (!goesOn) return false;
-  }
-  return false;
-}
-
-function routesOf(name: string, channelId: string, checks: readonly string[]): AlertRoute[] {
-  // A route without checks would match every alert.
-  if (checks.length === 0) return [];
-  return chunked(checks, CHECKS_MAX).map((part) =>
-    alertRoute.parse({
-      name: name.slice(0, NAME_LENGTH_MAX),
-      matcher: { checks: part },
-      goesOn: true,
-      steps: [{ afterMs: 0, channelIds: [channelId] }],
-    }),
-  );
 }
 
 /** They continue to the existing routes, so nobody is notified less than before. */

@@ -1,15 +1,14 @@
 import { AppError, messageOf } from '@/common/base/errors';
+import { formatPlural } from '@/common/base/format';
 import { KUMA_COPY_ADVICE } from '@/common/monitoring/import-limits';
-import type {
-  ImportedChannel,
-  ImportedLine,
-  MonitorImport,
-} from '@/common/monitoring/monitor-view';
+import type { ImportedLine, MonitorImport } from '@/common/monitoring/monitor-view';
 import type { ChannelServiceDeps } from '@/server/alerting/channels/channel-service';
 import type { Actor } from '@/server/platform/actor';
 import type { DeployedMonitors } from '../deployed-monitors';
 import type { MonitorSecrets, NamedMonitor } from '../monitor-secrets';
-import { importChannels } from './import-channels';
+import { findProbingNodes } from '../probing-node-queries';
+import { type ChannelResult, importChannels } from './import-channels';
+import { notifiesAnyone } from './import-routes';
 import { type PlannedMonitor, planExport } from './plan-export';
 import { planImport } from './plan-import';
 import { readExport } from './read-export';
@@ -73,10 +72,10 @@ async function importExport(
         ? 'The export has no checks. Use an API key of the project that has them.'
         : `The export has no monitors. ${KUMA_COPY_ADVICE}`,
     );
-  const monitors = planExport(source.monitors, await deployed.list());
+  const monitors = planExport(source.monitors, await deployed.list(), await onlyNode(channelDeps));
   // Whatever could refuse the channels does so before a monitor is added.
-  const channels = await importChannels(channelDeps, { source, monitors, by, isDryRun: true });
-  const result = resultOf(source, monitors, channels);
+  const alerting = await importChannels(channelDeps, { source, monitors, by, isDryRun: true });
+  const result = resultOf(source, monitors, alerting);
   if (isDryRun) return result;
   // Secrets have no effect without their monitor, whose first probe starts at once.
   for (const { line, secrets } of monitors)
@@ -94,18 +93,31 @@ async function importExport(
 function resultOf(
   source: ToolExport,
   monitors: readonly PlannedMonitor[],
-  channels: readonly ImportedChannel[],
+  { channels, routes }: ChannelResult,
 ): MonitorImport {
   const lines = monitors.map(({ line, channelIds }): ImportedLine => {
     const own = channels.filter((_, at) => channelIds.includes(source.channels[at]?.id ?? -1));
     const isLost = own.length > 0 && own.every(({ outcome }) => outcome === 'unsupported');
-    const note = 'None of its notifications is carried over. Check that a route covers it.';
+    const note = 'None of its notifications is carried over.';
     return isLost && line.outcome === 'add'
       ? { ...line, notes: [...(line.notes ?? []), note] }
       : line;
   });
-  const routing = channels.some(({ outcome, routed }) => outcome === 'add' && routed > 0)
-    ? ['The new channels are routed only for monitors. For alerts of nodes, add a route.']
-    : [];
-  return { lines, pending: '', tool: source.tool, channels, notes: [...source.notes, ...routing] };
+  const silent = lines.filter(({ name }) => name !== '' && !notifiesAnyone(routes, name));
+  const { length } = silent;
+  const names = silent.slice(0, ERRORS_SHOWN).map(({ title }) => `"${title}"`);
+  const routing = `Nobody would be notified about ${formatPlural(length, 'monitor')}: ${names.join(', ')}${length > names.length ? ' and more' : ''}. Add a channel or a route under Alerts.`;
+  const notes = [...(length > 0 ? [routing] : []), ...source.notes];
+  return { lines, pending: '', tool: source.tool, channels, notes };
+}
+
+/** The name of the node that can probe, if there is exactly one. */
+async function onlyNode({ database, clock }: ChannelServiceDeps): Promise<string | undefined> {
+  const [only, other] = await findProbingNodes(
+    database,
+    { nodes: [], group: '', probes: 2 },
+    { capability: 'monitors', preferred: [], avoided: [] },
+    clock.wallMs(),
+  );
+  return other === undefined ? only?.name : undefined;
 }

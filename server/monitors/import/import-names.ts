@@ -12,6 +12,8 @@ interface KnownMonitor extends NamedDefinition {
   readonly definition: MonitorDefinition;
 }
 
+const WITHOUT_TOKEN = 'without token ';
+
 /** Recognises the monitors that exist, and names new ones. */
 export class ImportNames {
   readonly #names: Set<string>;
@@ -27,9 +29,14 @@ export class ImportNames {
     return this.#names.size;
   }
 
-  /** An imported heartbeat is known by its URL, and any other monitor by its title and target. */
+  /**
+   * A monitor is known by its title and target, and an imported heartbeat by its URL. One without
+   * a former URL matches too, so that an import does not restore a revoked URL.
+   */
   find(definition: MonitorDefinition): KnownMonitor | undefined {
-    return this.#known.get(tokenOf(definition) ?? identityOf(definition));
+    const [token, identity] = [tokenOf(definition), identityOf(definition)];
+    if (token === undefined) return this.#known.get(identity);
+    return this.#known.get(token) ?? this.#known.get(WITHOUT_TOKEN + identity);
   }
 
   /** @returns its name */
@@ -44,7 +51,8 @@ export class ImportNames {
 
   #remember(monitor: KnownMonitor): void {
     const identity = identityOf(monitor.definition);
-    this.#known.set(identity, monitor).set(tokenOf(monitor.definition) ?? identity, monitor);
+    this.#known.set(identity, monitor);
+    this.#known.set(tokenOf(monitor.definition) ?? WITHOUT_TOKEN + identity, monitor);
   }
 }
 

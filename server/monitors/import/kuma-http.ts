@@ -31,6 +31,8 @@ export function kumaHttp(row: ExportRow, context: KumaContext, draft: MonitorDra
   const { target, login } = splitLogin(row.text('url').trim());
   if (CREDENTIAL.test(target.replace(/^[^?]*/, '')))
     draft.notes.push('Its URL seems to contain a credential, which all users can see.');
+  if (/^[^/]*\/\/[^/]*%[^/]*@/.test(row.text('url')))
+    draft.notes.push('The login in its URL is now percent-decoded, as in curl.');
   const headers = headersOf(row, draft);
   const redirects = row.number('maxredirects', 10);
   if (redirects > REDIRECTS_MAX) draft.notes.push(`It follows at most ${REDIRECTS_MAX} redirects.`);
@@ -157,7 +159,7 @@ function contentOf(row: ExportRow, { notes }: MonitorDraft): Fields {
   if (type === 'json-query') {
     if (row.isOn('retry_only_on_status_code_failure'))
       notes.push('A failed JSON query is now retried like any other failure.');
-    return { json: kumaAssertions(row) };
+    return { json: kumaAssertions(row, notes) };
   }
   if (type !== 'keyword') return {};
   if (row.isOn('invert_keyword')) throw new Error('an inverted keyword is not supported');

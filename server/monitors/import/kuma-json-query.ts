@@ -15,7 +15,7 @@ const COMPARISON = new RegExp(String.raw`^(.*?)\s*(!=|[<>]=?|=)\s*(${LITERAL})$`
  * comparison of either that is expected to be true.
  * @throws {Error} for any other query
  */
-export function kumaAssertions(row: ExportRow): string[] {
+export function kumaAssertions(row: ExportRow, notes: string[]): string[] {
   const query = row.text('json_path').trim();
   const operator = row.text('json_path_operator') || '==';
   const expected = row.text('expected_value');
@@ -24,6 +24,8 @@ export function kumaAssertions(row: ExportRow): string[] {
     left !== undefined && operator === '==' && expected === 'true'
       ? assertionsOf(left, compared ?? '', literal ?? '')
       : assertionsOf(query, operator.replace('==', '='), writtenValue(expected, operator));
+  if (/^[^"']/.test(literal ?? '')) notes.push('The compared value may now also be in quotes.');
+  if (query.startsWith('$count(')) notes.push('It is down unless the counted value is a list.');
   if (assertions !== undefined) return assertions;
   throw new Error(
     `its JSON query has no equivalent (${query.slice(0, 100)} ${operator}). Add an HTTP monitor with a JSON assertion`,

@@ -43,9 +43,7 @@ export function kumaMonitor(row: ExportRow, context: KumaContext, draft: Monitor
   if (row.number('resend_interval') > 0)
     draft.notes.push('Reminders follow the route’s repeat interval, by default 4 hours.');
   if (probe === undefined) return heartbeatOf(row, draft);
-  const fields = probe(row, context, draft);
-  draft.notes.push(...probeNotes(row, String(fields.target)));
-  return { ...fields, ...retriesOf(row, draft) };
+  return { ...probe(row, context, draft), ...retriesOf(row, draft) };
 }
 
 function retrySeconds(row: ExportRow): number {
@@ -67,14 +65,6 @@ function retriesOf(row: ExportRow, draft: MonitorDraft): Fields {
     attempts,
     retry_interval: durationOf('retry interval', seconds, limits, draft),
   };
-}
-
-function probeNotes(row: ExportRow, target: string): string[] {
-  const host = target.replace(/^\w+:\/\//, '').replace(/(?::\d+)?(?:[/?#].*)?$/, '');
-  const isLocal = /^(?:[\w-]+|127\.[\d.]+|\[?::1\]?|.+\.docker\.internal)$/.test(host);
-  return isLocal && row.text('type') !== 'dns'
-    ? [`The meaning of ${host} depends on the probing node. Select one, or enter a full address.`]
-    : [];
 }
 
 function heartbeatOf(row: ExportRow, draft: MonitorDraft): Fields {

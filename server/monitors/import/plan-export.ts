@@ -6,6 +6,7 @@ import type { ImportedLine } from '@/common/monitoring/monitor-view';
 import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
 import { hashOfImportedToken } from '../imported-token';
 import { differingKey, enteredDefinition, ImportNames, type NamedDefinition } from './import-names';
+import { withProbingNode } from './local-targets';
 import type { ExportedMonitor, MonitorDraft } from './tool-export';
 
 export interface PlannedMonitor {
@@ -15,15 +16,19 @@ export interface PlannedMonitor {
 }
 
 const TITLE_LENGTH_MAX = 190;
+const WITHOUT_URL =
+  'The heartbeat of this name does not accept the former URL. To import that URL, rename or remove the heartbeat.';
 
 /**
  * Validates and names the monitors of another tool. Those that cannot be carried over do not block
  * the others, and existing ones are never changed.
+ * @param onlyNode the node that can probe, if there is exactly one
  * @throws {AppError} INVALID if they would exceed the limit
  */
 export function planExport(
   monitors: readonly ExportedMonitor[],
   existing: readonly NamedDefinition[],
+  onlyNode?: string,
 ): PlannedMonitor[] {
   const tooMany = new AppError(
     'INVALID',
@@ -35,7 +40,7 @@ export function planExport(
     const draft: MonitorDraft = { notes: [], secrets: {} };
     const { line, title, channelIds } = monitor;
     try {
-      const definition = distinctDefinition(monitor, draft, exported);
+      const definition = distinctDefinition(monitor, draft, exported, onlyNode);
       const outcome = outcomeOf(definition, draft, names);
       return { line: { line, title, error: '', ...outcome }, secrets: draft.secrets, channelIds };
     } catch (error) {
@@ -56,8 +61,9 @@ function distinctDefinition(
   { line, title, convert }: ExportedMonitor,
   draft: MonitorDraft,
   exported: ImportNames,
+  onlyNode: string | undefined,
 ): MonitorDefinition {
-  const fields = convert(draft);
+  const fields = withProbingNode(convert(draft), draft, onlyNode);
   if (!secretValues.safeParse(draft.secrets).success)
     throw new Error('one of its credentials has a control character, or is too long');
   const first = enteredDefinition({
@@ -85,5 +91,7 @@ function outcomeOf(
   if (same === undefined) return { outcome: 'add', name: names.add(definition), definition, notes };
   const key = differingKey(Object.keys(definition), definition, same.definition);
   const differences = key === undefined ? [] : [`Its ${key} differs, and stays as it is here.`];
+  if (differingKey(['imported_token'], definition, same.definition) !== undefined)
+    return { outcome: 'exists', ...same, notes: [WITHOUT_URL] };
   return { outcome: 'exists', ...same, notes: differences };
 }

@@ -105,7 +105,7 @@ function requests(delivery: Delivery): HttpRequest[] {
   const priority = PRIORITIES[values.priority || 'emergency'] ?? 0;
   // A test shows how a critical alert sounds.
   if (message.kind === 'test') return [post(delivery, message, priority, TEST_RINGING)];
-  const urgent = message.incidents.filter(isUrgent);
+  const urgent = message.incidents.filter((incident) => isUrgent(incident, message));
   const ringing = priority === 2 ? urgent.slice(0, EMERGENCIES_MAX) : [];
   const rest = message.incidents.filter((incident) => !ringing.includes(incident));
   const restPriority = urgent.length > ringing.length ? Math.min(priority, 1) : 0;
@@ -127,10 +127,15 @@ function requests(delivery: Delivery): HttpRequest[] {
 }
 
 /** A new or worsened critical problem, a reminder of one, or the end of its acknowledgement. */
-function isUrgent(incident: MessageIncident): boolean {
+function isUrgent(incident: MessageIncident, { kind }: AlertMessage): boolean {
   const { severity, ackedBy, closedMs, isReleased, changes } = incident;
   if (severity !== 'critical' || ackedBy !== '' || closedMs !== null) return false;
-  return isReleased === true || changes.length === 0 || changes.some(({ to }) => to === 'critical');
+  if (isReleased === true || changes.length === 0) return true;
+  // A flapping alert stays critical while its target is up, and has rung already.
+  const hasRung = kind === 'update' || kind === 'reminder';
+  return changes.some(
+    ({ from, to, isFlapping }) => to === 'critical' && !(hasRung && isFlapping && from === to),
+  );
 }
 
 function isAcknowledgement({ ackedBy, closedMs, changes, leftOut }: MessageIncident): boolean {
@@ -160,7 +165,8 @@ function post(
   const { token = '', user = '', devices, sound } = values;
   const [texts, url = ''] = [textsOf(message), linkOf(message)];
   const title = texts.subject(250);
-  const isCritical = message.kind === 'test' || message.incidents.some(isUrgent);
+  const isCritical =
+    message.kind === 'test' || message.incidents.some((one) => isUrgent(one, message));
   const body = {
     token,
     user,

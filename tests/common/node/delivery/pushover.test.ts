@@ -76,3 +76,21 @@ test('a rejected cancellation does not hold back the recovery', async () => {
     'messages.json',
   ]);
 });
+
+test.each([
+  ['update', 'critical', true, 0],
+  ['reminder', 'critical', true, 0],
+  ['problem', 'critical', true, 2],
+  ['update', 'warning', true, 2],
+  ['update', 'critical', false, 2],
+] as const)(
+  'an %s from %s, flapping: %s, has priority %i',
+  async (kind, from, isFlapping, priority) => {
+    await using phone = await startPushover();
+    const incident = sample.anIncident();
+    const changes = incident.changes.map((change) => ({ ...change, from, isFlapping }));
+    const message = aMessage({ kind, incidents: [{ ...incident, changes }] });
+    await deliver(parseChannelUrl(PUSHOVER_URL), message, { clock, fetch: phone.fetch });
+    expect(phone.messages).toMatchObject([{ priority }]);
+  },
+);

@@ -61,3 +61,12 @@ test.each([
 test('a list of targets that starts with an IPv6 address is not JSON', () => {
   expect(readExport('[2001:db8::1]:443')).toBeUndefined();
 });
+
+test('an import does not restore a revoked URL', () => {
+  const check = { ...CHECK, timeout: 60 };
+  const [{ name, definition }] = plan(check);
+  const { imported_token: _, ...revoked } = definition;
+  expect(plan(check, [{ name, definition: revoked }])).toMatchObject([
+    { outcome: 'exists', notes: [expect.stringMatching(/does not accept the former URL/)] },
+  ]);
+});

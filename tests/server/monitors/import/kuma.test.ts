@@ -139,13 +139,33 @@ test.each([
   [{ description: 'Front page' }, /description/],
   [{ timeout: 240 }, /timeout is 1m instead of 4m/],
   [{ resend_interval: 5 }, /Reminders/],
-  [{ url: 'http://localhost:8080' }, /localhost depends on the probing node/],
+  [{ url: 'http://grafana:3000' }, /may not resolve grafana/],
   [{ url: 'https://shop.example/?apikey=1' }, /all users can see/],
+  [{ url: 'https://ops:a%40@shop.example/' }, /percent-decoded/],
+  [{ type: 'json-query', json_path: 's = 5', expected_value: 'true' }, /in quotes/],
+  [{ type: 'json-query', json_path: '$count(a)', expected_value: '1' }, /is a list/],
   [{ cache_bust: 1 }, /no-cache/],
   [{ type: 'ping', hostname: 'gw.example', packet_size: 1_472 }, /packet size/],
   [{ ...dns, dns_resolve_server: '192.0.2.53, 192.0.2.54' }, /only 192.0.2.53/],
 ])('the preview names what differs for %o', async (row, note) => {
   expect((await planned(row)).notes).toEqual([expect.stringMatching(note)]);
+});
+
+test.each([
+  { url: 'http://localhost:8080/' },
+  { url: 'https://[::1]/health' },
+  { type: 'port', hostname: '127.0.0.1', port: 22 },
+  { type: 'ping', hostname: '::1' },
+  { ...dns, dns_resolve_server: '127.0.0.53', port: 5353 },
+  { proxy_id: 1 },
+])('%o never moves between nodes', async (row) => {
+  const proxies = [{ protocol: 'http', host: '127.0.0.1', port: 3128 }];
+  const { monitors } = await exported({ monitor: [{ ...SHOP, ...row }], proxy: proxies });
+  expect(planExport(monitors, [], 'web-1')[0].line.definition).toMatchObject({
+    nodes: ['web-1'],
+    paused: false,
+  });
+  expect(planExport(monitors, [])[0].line.definition).toMatchObject({ nodes: [], paused: true });
 });
 
 const RESPONSE = JSON.stringify({
