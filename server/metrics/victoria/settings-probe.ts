@@ -21,7 +21,9 @@ export async function findSettingsProblem({
   retentionMs,
 }: SettingsProbeDeps): Promise<string | undefined> {
   const atMs = (Math.floor((clock.wallMs() - retentionMs) / HOUR_MS) + 2) * HOUR_MS;
-  const times = (await client.export([NAME], atMs - HOUR_MS, atMs + 1)).get(NAME)?.times ?? [];
+  // A range that ends exactly at midnight does not search the index of that day.
+  const found = await client.export([NAME], atMs - HOUR_MS, atMs + HOUR_MS);
+  const times = found.get(NAME)?.times ?? [];
   if (!times.includes(atMs)) {
     await client.write([[NAME, { times: [atMs, atMs], values: [1, 1] }]]);
   }

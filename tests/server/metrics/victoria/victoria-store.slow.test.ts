@@ -227,6 +227,14 @@ test.each([
   });
 });
 
+test.each([21, 22, 23])('the settings are verified at %i:30 UTC', async (hour) => {
+  clock = new FakeClock(Math.floor(START_MS / DAY_MS) * DAY_MS + (hour + 0.5) * HOUR_MS);
+  store = newStore();
+  await store.check();
+  await engine.flush();
+  expect(await store.copyHistory(false)).toMatchObject({ waitingFor: null });
+});
+
 test('a resumed copy yields the same rollups, sealed and open samples as the embedded store', async () => {
   const embedded = await openStore(database, { clock });
   const ids = await embedded.resolve(database, NODE, cores(450));
