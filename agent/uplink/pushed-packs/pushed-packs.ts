@@ -24,6 +24,7 @@ import {
 } from '@/common/protocol/pack-deployments';
 import type { PackFollower, PackServer } from '../pack-follower';
 import { RejectedDeployments } from './rejected-deployments';
+import { noticingReplaced, ReplacedRevision } from './replaced-revision';
 import { RevisionFolder } from './revision-folder';
 import type { RolledBackRevision } from './rolled-back-revision';
 import { type ActiveDeployment, hasSameFiles, verifiedDeployment } from './verify-deployment';
@@ -70,6 +71,8 @@ export class PushedPacks implements PackFollower {
   readonly #applied = new Map<PushedLevel, ScopeApplied>();
   readonly #refused: RejectedDeployments;
   #next: Received | undefined;
+  /** Per level, the last revision whose files the server no longer offered. */
+  readonly #missed = new Map<PushedLevel, number>();
   /** Aborts a transfer from a peer. */
   #offer: AbortController | undefined;
   #working = false;
@@ -182,7 +185,8 @@ export class PushedPacks implements PackFollower {
     if (status?.reason === '')
       this.#applied.set('global', { ...status, reason: reason.slice(0, 1_024) });
     this.#listener?.({ scopes: [...this.#applied.values()] });
-    if (isDone.every(Boolean) && reason === '') return;
+    // A retry would bring back a deployment that has been replaced meanwhile.
+    if ((isDone.every(Boolean) && reason === '') || this.#next !== undefined) return;
     this.#retry = this.#deps.clock.after(RETRY_MS, () => {
       if (this.#listener !== undefined) this.take(said, server);
     });
@@ -225,19 +229,33 @@ export class PushedPacks implements PackFollower {
       }
       if (signed !== null) {
         wanted = claimedRevision(signed);
-        await this.#install(folder, { scope, level, signed, isHandedOn: false }, server);
+        await this.#install(
+          folder,
+          { scope, level, signed, isHandedOn: false },
+          noticingReplaced(server),
+        );
         await this.#undo(folder);
       }
     } catch (error) {
-      reason = messageOf(error).slice(0, 1_024);
-      isDone = AppError.is(error) && error.code !== 'UNREACHABLE' && error.code !== 'BUSY';
-      this.#deps.log.warn('server packs rejected', { scope, revision: wanted, reason });
+      ({ reason, isDone } = this.#failureOf(error, scope, wanted));
     }
     const revision = folder.running()?.order.revision ?? 0;
     // A retry is not a rejection, which would roll back all nodes.
     const refused = isDone && reason !== '' ? Math.max(1, wanted) : 0;
     this.#applied.set(level, { scope, revision, refused, reason });
     return isDone;
+  }
+
+  #failureOf(error: unknown, scope: string, revision: number): { reason: string; isDone: boolean } {
+    const level = levelOfScope(scope);
+    // The newer deployment is on its way.
+    if (error instanceof ReplacedRevision && this.#missed.get(level) !== revision) {
+      this.#missed.set(level, revision);
+      return { reason: '', isDone: false };
+    }
+    const reason = messageOf(error).slice(0, 1_024);
+    this.#deps.log.warn('server packs rejected', { scope, revision, reason });
+    return { reason, isDone: AppError.is(error) && !['UNREACHABLE', 'BUSY'].includes(error.code) };
   }
 
   async #install(

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { availablePacks } from '@/agent/uplink/pushed-packs/pack-peer-protocol';
 import { PackPeerServer } from '@/agent/uplink/pushed-packs/pack-peer-server';
+import { AppError } from '@/common/base/errors';
 import { fingerprintOf } from '@/common/node/ed25519';
 import { hashOfText } from '@/common/node/text-hash';
 import { DEPLOYMENT_VALID_MS, type SignedPackDeployment } from '@/common/protocol/pack-deployments';
@@ -253,6 +254,46 @@ test('an agent killed during a deployment keeps the previous revision and accept
   expect(rig.limit).toBe(2);
   await rig.told(rig.sign(rig.order(NEXT, limit(3))));
   expect([rig.limit, readdirSync(pushed).length]).toEqual([3, 2]);
+});
+
+test.each([
+  ['is replaced at once', 'FORBIDDEN', 0],
+  ['is replaced soon', 'FORBIDDEN', 1_000],
+  ['is replaced during a broken transfer', 'UNREACHABLE', 0],
+] as const)('a revision that %s is not rejected', async (_, code, afterMs) => {
+  await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
+  const [old, latest] = [NEXT, NEXT + 1].map((number) => ({
+    zone: 'lyon',
+    global: rig.sign(rig.order(number, limit(number))),
+    own: null,
+  }));
+  const reported: { refused: number; revision: number; reason: string }[] = [];
+  rig.pushed.onApplied(({ scopes }) => reported.push(scopes[0]));
+  const texts = async () => {
+    if (afterMs === 0) rig.pushed.take(latest, rig.source);
+    else rig.clock.after(afterMs, () => rig.pushed.take(latest, rig.source));
+    throw new AppError(code, 'File not found.');
+  };
+  rig.pushed.take(old, { ...rig.source, texts });
+  for (const stepMs of [1_000, 30_000, 0]) {
+    await expect.poll(() => rig.pushed.isWorking).toBe(false);
+    await rig.clock.advance(stepMs);
+  }
+  expect(reported.at(-1)).toMatchObject({ revision: NEXT + 1, reason: '' });
+  expect(reported.filter(({ refused }) => refused > 0)).toEqual([]);
+  if (code === 'FORBIDDEN') expect(reported.filter(({ reason }) => reason !== '')).toEqual([]);
+});
+
+test('files that the server keeps withholding are reported', async () => {
+  await rig.told(rig.sign(rig.order(IN_FORCE, limit(2))));
+  const texts = () => Promise.reject(new AppError('FORBIDDEN', 'File not found.'));
+  const reasons: string[] = [];
+  rig.pushed.onApplied(({ scopes }) => reasons.push(scopes[0].reason));
+  const global = rig.sign(rig.order(NEXT, limit(3)));
+  rig.pushed.take({ zone: 'lyon', global, own: null }, { ...rig.source, texts });
+  await expect.poll(() => reasons).toEqual(['']);
+  await rig.clock.advance(30_000);
+  await expect.poll(() => reasons).toEqual(['', 'File not found.']);
 });
 
 test('a write failure keeps the active packs and is retried', async () => {
