@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 
 export const ZABBIX_PROGRAM = '/usr/sbin/zabbix_agent2';
-export const ZABBIX_PORT = 29_050;
+const ZABBIX_PORT = 29_050;
 
 const PSQL = 'setpriv --reuid postgres /usr/lib/postgresql/15/bin/psql -qtAX -c';
 
