@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { Detection } from '@/agent/monitoring/detection/detection';
 import { openNodeGroups } from '@/agent/monitoring/detection/open-node-groups';
 import { createEvaluator } from '@/agent/monitoring/expression/evaluator';
+import { grouped } from '@/common/base/grouped';
 import { seededRandom } from '@/common/base/random';
 import { QuietLog } from '@/tests/support/quiet-log';
 import { checkFile, checkPack } from './check-file';
@@ -65,7 +66,9 @@ test.each([1, 2, 3])('skipping changes no report, whatever happens (seed %i)', a
     const reports = [];
     for (const agent of agents) {
       change(agent);
-      reports.push([await agent.collect(runs), agent.runner.reports()]);
+      // Checks run concurrently and a cached one ends first, so only each check's own order counts.
+      const changes = grouped(await agent.collect(runs), (line) => line.split(' ')[0]);
+      reports.push([changes, agent.runner.reports()]);
     }
     expect(reports[0], `step ${step}`).toEqual(reports[1]);
     for (const { state } of agents[0].runner.reports()) states.add(state);
