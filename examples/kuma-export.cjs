@@ -6,7 +6,11 @@ const { createConnection } = require('mysql2/promise');
 const data = process.env.DATA_DIR ?? 'data';
 const config = JSON.parse(readFileSync(`${data}/db-config.json`, 'utf8'));
 const { hostname: host, port, username: user, password, dbName: database, socketPath } = config;
-const embedded = { socketPath: `${data}/run/mariadb.sock`, user: userInfo().username, database: 'kuma' };
+const embedded = {
+  socketPath: `${data}/run/mariadb.sock`,
+  user: userInfo().username,
+  database: 'kuma',
+};
 const external = { host, port, user, password, database, socketPath };
 const TABLES = `monitor tag monitor_tag notification monitor_notification
   proxy maintenance status_page setting`;
@@ -21,4 +25,4 @@ async function main() {
   console.log(JSON.stringify({ uptimeKuma }, (_, value) => value ?? undefined));
   await db.end();
 }
-main();
+void main();

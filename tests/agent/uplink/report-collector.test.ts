@@ -213,13 +213,16 @@ test.each([
   ['exceed the count with the others', [200, 100], 1, [200, 100]],
   ['exceed the length with the others', [100, 100], 2_000, [100, 100]],
   ['exceed any report', [100, 300], 1, [256, 144]],
-])('documents that %s are split only if they must be', (_, [first = 0, second = 0], length, sizes) => {
-  const collector = collectorOf();
-  const json = 'x'.repeat(length);
-  const documents = (kind: 'check' | 'pack', count: number) =>
-    upTo(count).map((number) => ({ kind, key: `k${number}`, json }));
-  collector.add('documents', ...documents('check', first));
-  collector.add('documents', ...documents('pack', second));
-  collector.stop();
-  expect(reports.map((report) => report.documents.length)).toEqual(sizes);
-});
+])(
+  'documents that %s are split only if they must be',
+  (_, [first = 0, second = 0], length, sizes) => {
+    const collector = collectorOf();
+    const json = 'x'.repeat(length);
+    const documents = (kind: 'check' | 'pack', count: number) =>
+      upTo(count).map((number) => ({ kind, key: `k${number}`, json }));
+    collector.add('documents', ...documents('check', first));
+    collector.add('documents', ...documents('pack', second));
+    collector.stop();
+    expect(reports.map((report) => report.documents.length)).toEqual(sizes);
+  },
+);
