@@ -1,5 +1,4 @@
-// Listing backup volumes needs VM.Backup and Datastore.AllocateSpace, which also allow deleting and
-// restoring them. Task logs need only Sys.Audit, and never describe another cluster's guests.
+// Unlike a storage's listing, task logs name failures, and never describe another cluster's guests.
 import { z } from 'zod';
 import { ServiceError } from '@/agent/collectors/network/service-error';
 import { AccessDeniedError, type Api, getAll, textual } from './api';
@@ -13,8 +12,16 @@ const problem = z.object({
   atSeconds: z.number(),
 });
 
+const archive = z.object({
+  atSeconds: z.number(),
+  stamp: z.string(),
+  isFromPeer: z.boolean().optional(),
+});
+
 const targetRecord = z.object({
   successSeconds: z.number().optional(),
+  /** The latest successes, newest first. */
+  archives: z.array(archive).optional(),
   /** The latest problem, which a later success ends. */
   problem: problem.optional(),
   /** Since when a job has included the guest. */
@@ -45,10 +52,12 @@ export const historyForm = z.object({
 
 export type History = z.output<typeof historyForm>;
 export type TargetRecord = z.output<typeof targetRecord>;
+export type Archive = z.output<typeof archive>;
 export type JobProblem = z.output<typeof jobProblem>;
 
 const WINDOW_SECONDS = 35 * 86_400;
 const JOB_PROBLEMS_MAX = 100;
+const ARCHIVES_MAX = 5;
 
 /** Adds unread task logs to a history, for as long as `hasBudget` allows. */
 export class HistoryReader {
@@ -129,8 +138,9 @@ export class HistoryReader {
   #add(run: BackupRun, atSeconds: number, isLocal: boolean): void {
     for (const [vmid, found] of run.guests) {
       const record = recordOf(this.#history, vmid, run.target ?? '');
+      const stamp = run.stamps.get(vmid) ?? '';
       if (found?.state !== 'critical')
-        record.successSeconds = Math.max(record.successSeconds ?? 0, atSeconds);
+        addSuccess(record, { atSeconds, stamp, isFromPeer: !isLocal || undefined });
       if (found !== undefined && atSeconds >= (record.problem?.atSeconds ?? 0))
         record.problem = { ...found, atSeconds };
     }
@@ -145,6 +155,13 @@ export class HistoryReader {
       .filter((_, index) => keys.indexOf(keys[index] ?? '') === index)
       .slice(0, JOB_PROBLEMS_MAX);
   }
+}
+
+function addSuccess(record: TargetRecord, added: Archive): void {
+  record.successSeconds = Math.max(record.successSeconds ?? 0, added.atSeconds);
+  record.archives = [added, ...(record.archives ?? [])]
+    .sort((a, b) => b.atSeconds - a.atSeconds)
+    .slice(0, ARCHIVES_MAX);
 }
 
 export function recordOf({ guests }: History, vmid: number, target: string): TargetRecord {

@@ -14,18 +14,23 @@ export interface BackupRun {
   readonly requested: readonly number[];
   /** Each guest that it reached, with its problem if it had one. */
   readonly guests: ReadonlyMap<number, BackupProblem | undefined>;
+  /** By guest, the part of its archive's name that distinguishes it from the guest's others. */
+  readonly stamps: ReadonlyMap<number, string>;
   /** A problem that is not one guest's. */
   readonly problem: BackupProblem | undefined;
 }
+
+const STARTED = /^INFO: Starting Backup of VM (\d+)/;
 
 /** A task has one status for all of its guests, so only the log shows which of them failed. */
 export function parseBackupLog(task: Task, lines: readonly string[]): BackupRun {
   const command = lines.find((line) => line.startsWith('INFO: starting new backup job: '));
   const guests = guestResults(lines, task.status);
   const problem = jobProblem(task, [...guests.values()], lines);
+  const found = { guests, stamps: archiveStamps(lines), problem };
   if (command === undefined) {
     const target = /could not activate storage '([^']+)'/.exec(task.status)?.[1];
-    return { target, requested: task.vmid === undefined ? [] : [task.vmid], guests, problem };
+    return { target, requested: task.vmid === undefined ? [] : [task.vmid], ...found };
   }
   // Quoted values, such as the notes template, may contain anything.
   const words: string[] = command.match(/(?:'[^']*'|[^\s'])+/g) ?? [];
@@ -33,7 +38,20 @@ export function parseBackupLog(task: Task, lines: readonly string[]): BackupRun 
     words.includes(name) ? words[words.indexOf(name) + 1]?.replaceAll("'", '') : undefined;
   const ids = /: vzdump((?: \d+)*)/.exec(command)?.[1]?.match(/\d+/g) ?? [];
   const target = option('--storage') ?? option('--dumpdir') ?? '';
-  return { target, requested: ids.map(Number), guests, problem };
+  return { target, requested: ids.map(Number), ...found };
+}
+
+/** The time in the name, if it has one: users may rename an archive around it. */
+function archiveStamps(lines: readonly string[]): Map<number, string> {
+  const stamps = new Map<number, string>();
+  let vmid = 0;
+  for (const line of lines) {
+    vmid = Number(STARTED.exec(line)?.[1] ?? vmid);
+    const name = /^INFO: creating (?:.+ )?archive '(?:.*\/)?(.+)'/.exec(line)?.[1];
+    if (name !== undefined)
+      stamps.set(vmid, /\d{4}(?:[-_T:]\d\d){5}(?!\d)/.exec(name)?.[0] ?? name);
+  }
+  return stamps;
 }
 
 function guestResults(
@@ -43,7 +61,7 @@ function guestResults(
   const guests = new Map<number, BackupProblem | undefined>();
   let warning: BackupProblem | undefined;
   for (const line of lines) {
-    const [, started] = /^INFO: Starting Backup of VM (\d+)/.exec(line) ?? [];
+    const [, started] = STARTED.exec(line) ?? [];
     const [, finished] = /^INFO: Finished Backup of VM (\d+)/.exec(line) ?? [];
     const [, failed, reason = ''] = /^ERROR: Backup of VM (\d+) failed - (.*)/.exec(line) ?? [];
     if (started !== undefined) {

@@ -4,6 +4,8 @@ import { ageItems } from './backup-age';
 import { type Backups, failureItems } from './backup-failures';
 import { type History, HistoryReader, historyForm, recordOf } from './backup-history';
 import { type BackupJob, includes, readBackupJobs, type Schedules, targetOf } from './backup-jobs';
+import type { BackupListings } from './backup-listings';
+import { BackupPresence } from './backup-presence';
 import { type Cluster, guestId, guestTitle, hasTag } from './cluster';
 import { destroyedGuests } from './guest-tracker';
 import { type Item, unreadable } from './item';
@@ -28,10 +30,12 @@ export async function readBackups(
   api: Api,
   cluster: Cluster,
   context: Context,
-  schedules: Schedules,
+  { schedules, listings }: { readonly schedules: Schedules; readonly listings: BackupListings },
 ): Promise<BackupReading> {
   const { host, memory, parameters } = context;
   schedules.prune();
+  // Before the tasks, which then include every backup that pruned what a listing lacks.
+  const results = listings.results(host.nowMs());
   const jobs = await readBackupJobs(api, schedules, cluster.nowSeconds);
   const empty = { guests: {}, jobProblems: [], read: {}, arrivals: {} };
   const history = memory.get(MEMORY_KEY, historyForm) ?? empty;
@@ -49,7 +53,10 @@ export async function readBackups(
       return { jobs, failures: waiting, ages: waiting, isPartial: true };
     }
     prune(history, cluster, destroyedGuests(context));
+    const presence = new BackupPresence(backups, results, parameters.texts('unlisted_storage'));
+    for (const [place, seconds] of presence.wanted()) listings.refresh(host, place, seconds);
     const ages = await ageItems(backups, {
+      presence,
       deadlineSeconds: cluster.nowSeconds - 3_600 * parameters.number('backup_late_hours'),
       isRunning: cluster.nowSeconds - runningSeconds < RUNNING_SECONDS_MAX,
       nextRun: (job, afterSeconds) => schedules.nextRun(api, job, afterSeconds),
@@ -104,6 +111,7 @@ function prune(
   for (const [id, seconds] of Object.entries(destroyed)) {
     for (const record of Object.values(history.guests[id] ?? {})) {
       if ((record.successSeconds ?? 0) <= seconds) record.successSeconds = undefined;
+      record.archives = record.archives?.filter(({ atSeconds }) => atSeconds > seconds);
       if ((record.problem?.atSeconds ?? 0) <= seconds) record.problem = undefined;
       record.scheduledSeconds &&= Math.max(record.scheduledSeconds, seconds);
     }

@@ -15,6 +15,8 @@ export interface Configured {
   /** The enabled storage of this node. */
   readonly storage: readonly string[];
   readonly isCluster: boolean;
+  /** The storage or directory of backup jobs that name none. */
+  readonly backupDefault: string;
 }
 
 /** Trusts the cluster's CA and this host's own certificates, which may be for any name. */
@@ -43,7 +45,13 @@ export async function readConfigured(host: Host, node: string): Promise<Configur
     guests: new Map(Object.entries(list.data.ids).map(([id, guest]) => [Number(id), guest.node])),
     storage: enabledStorage((await readFile(host, '/etc/pve/storage.cfg')) ?? '', node),
     isCluster: (await readFile(host, '/etc/pve/corosync.conf')) !== undefined,
+    backupDefault: backupDefault((await readFile(host, '/etc/vzdump.conf')) ?? ''),
   };
+}
+
+function backupDefault(config: string): string {
+  const last = [...config.matchAll(/^(?:storage|dumpdir):[ \t]*(.*\S)/gm)].at(-1);
+  return last?.[1] ?? 'local';
 }
 
 function enabledStorage(config: string, node: string): string[] {

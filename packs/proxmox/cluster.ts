@@ -37,6 +37,7 @@ const storageForm = z.object({
   node: textual,
   status: z.string().catch('unknown'),
   plugintype: z.string().nullish(),
+  shared: optionalNumber,
   disk: optionalNumber,
   maxdisk: optionalNumber,
 });

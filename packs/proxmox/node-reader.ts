@@ -3,6 +3,7 @@ import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { messageOf } from '@/common/base/errors';
 import type { Api } from './api';
 import { Schedules } from './backup-jobs';
+import { BackupListings } from './backup-listings';
 import { type BackupReading, readBackups } from './backups';
 import { type Cluster, readCluster } from './cluster';
 import { trackGuests } from './guest-tracker';
@@ -57,7 +58,7 @@ export class NodeReader {
   readonly #thinPools = new SlowPart<readonly ThinPool[]>(120_000);
   readonly #replication = new SlowPart<readonly Item[]>(120_000);
   readonly #backups = new SlowPart<BackupReading>(300_000);
-  readonly #schedules = new Schedules();
+  readonly #kept = { schedules: new Schedules(), listings: new BackupListings() };
 
   async read(api: Api, context: Context): Promise<NodeReading> {
     const { host, parameters, signal } = context;
@@ -70,10 +71,11 @@ export class NodeReader {
     });
     const guests = await attempt(() => trackGuests(limited(6_000), cluster, context));
     const lateSeconds = 60 * parameters.whole('replication_late_minutes');
+    if (this.#kept.listings.hasNews) this.#backups.expire();
     const [thinPools, replication, backups] = await Promise.all([
       this.#thinPools.get(begunMs, () => readThinPools(limited(), cluster)),
       this.#replication.get(begunMs, () => readReplication(limited(), cluster, lateSeconds)),
-      this.#backups.get(begunMs, () => readBackups(limited(), cluster, context, this.#schedules)),
+      this.#backups.get(begunMs, () => readBackups(limited(), cluster, context, this.#kept)),
     ]);
     if ('value' in backups && backups.value.isPartial) this.#backups.expire();
     return { cluster, latencyMs, guests, thinPools, replication, backups };

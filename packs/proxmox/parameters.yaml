@@ -38,6 +38,10 @@ backup_late_hours:
   min: 0
   max: 8760
   help: How long after its scheduled time a backup may be missing.
+unlisted_storage:
+  type: strings
+  default: []
+  help: Storage or dump directories whose backups are not listed, such as disks that should sleep. A deleted backup is not noticed there.
 replication_late_minutes:
   type: int
   default: 60

@@ -22,9 +22,10 @@ export async function programOutput(
   words: readonly string[],
   limits: RunLimits,
 ): Promise<string> {
-  const exit = await host.run(words, { ...limits, outputBytesMax: LISTING_BYTES_MAX });
+  const { outputBytesMax = LISTING_BYTES_MAX } = limits;
+  const exit = await host.run(words, { ...limits, outputBytesMax });
   if (exit.is === 'failed') throw new Error(`${words[0]} failed: ${exit.reason}`);
-  const truncation = truncationOf(exit.stdout, LISTING_BYTES_MAX);
+  const truncation = truncationOf(exit.stdout, outputBytesMax);
   if (truncation !== undefined) throw new Error(`${words[0]} failed: ${truncation}`);
   if (exit.code === 0) return exit.stdout;
   const reason = (exit.stderr || exit.stdout).trim().slice(-300) || `exit code ${exit.code}`;

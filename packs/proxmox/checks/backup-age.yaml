@@ -1,4 +1,4 @@
-summary: Guests whose scheduled backup is missing
+summary: Guests whose scheduled backup is late, deleted or damaged
 if_group: proxmox
 if: "{{collector.proxmox.available}} == 1"
 interval: 30s

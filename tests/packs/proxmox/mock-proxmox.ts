@@ -37,6 +37,11 @@ export class MockProxmox {
   replication: Entry[] = [];
   jobs: Entry[] = [];
   tasks: Entry[] = [];
+  /** The backups that exist, as `pvesh` lists them. */
+  volumes: Entry[] = [];
+  /** Replaces the result of programs. */
+  exit: Entry | Promise<Entry> | undefined;
+  commands: string[] = [];
   deniedPaths: string[] = [];
   /** Replaces the response to paths that contain the key: an HTTP status, or the data. */
   responses: Record<string, unknown> = {};
@@ -107,8 +112,18 @@ export class MockProxmox {
   /** @param results by guest: `ok`, or the reason of its failure */
   backup(results: Record<number, string>, { to = 'pbs', ...fields }: Entry = {}): Entry {
     const ids = Object.keys(results);
+    const time = new Date(1_000 * Number(fields.starttime ?? this.now)).toISOString().slice(0, 19);
+    const archiveOf = (id) =>
+      to === 'pbs'
+        ? `vm/${id}/${time}Z`
+        : `vzdump-qemu-${id}-${time.replaceAll(/[-:]/g, '_').replace('T', '-')}.vma.zst`;
+    for (const id of ids.filter((one) => results[one] === 'ok'))
+      this.volumes.push({ volid: `${to}:backup/${archiveOf(id)}`, vmid: Number(id) });
     const log = Object.entries(results).flatMap(([id, result]) => [
       `INFO: Starting Backup of VM ${id} (qemu)`,
+      to === 'pbs'
+        ? `INFO: creating Proxmox Backup Server archive '${archiveOf(id)}'`
+        : `INFO: creating vzdump archive '/mnt/dump/${archiveOf(id)}'`,
       result === 'ok'
         ? `INFO: Finished Backup of VM ${id} (00:00:09)`
         : `ERROR: Backup of VM ${id} failed - ${result}`,
@@ -146,6 +161,7 @@ export class MockProxmox {
   async collect(): Promise<Entry> {
     const host = hostWith(this.#files());
     host.wallMs = host.nowMs = () => 1_000 * this.now;
+    host.run = async (words) => this.#run(words);
     const { signal } = new AbortController();
     const context = { host, parameters: this.#parameters, memory: this.#memory, signal };
     this.outcome = await proxmox.collect(context);
@@ -157,6 +173,15 @@ export class MockProxmox {
     return this.checks.states(`proxmox.${check}`);
   }
 
+  #run(words: string[]) {
+    this.commands.push(words.join(' '));
+    const target = words[0] === 'pvesh' ? words[2].split('/')[4] : words.at(-1);
+    const found = this.volumes.filter(({ volid }) => volid.startsWith(`${target}:`));
+    const files = found.map(({ volid }) => `${volid.split('/').at(-1)}\n`).join('');
+    const stdout = words[0] === 'pvesh' ? `${JSON.stringify(found)}\n` : files;
+    return this.exit ?? { is: 'ended', code: 0, stdout, stderr: '' };
+  }
+
   #files() {
     const ids = Object.fromEntries(this.guests.map(({ vmid, node }) => [vmid, { node }]));
     const files = {
@@ -164,6 +189,7 @@ export class MockProxmox {
       '/proc/7/comm': 'pveproxy\n',
       '/etc/pve/pve-root-ca.pem': CLUSTER_CA.cert,
       '/etc/pve/local/pve-ssl.pem': NODE_CERTIFICATE.cert,
+      '/etc/pve/storage.cfg': this.storage.map(({ storage }) => `dir: ${storage}\n`).join(''),
       '/etc/pve/.vmlist': JSON.stringify(this.guests.length > 0 ? { ids } : { version: 1 }),
       ...this.files,
     };
