@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Detection } from '@/agent/monitoring/detection/detection';
@@ -100,19 +100,24 @@ test('a cached OK becomes unknown when its collector stops delivering', async ()
 
 test('steady checks are saved every 15 minutes, and attempts within a minute', async () => {
   const agent = start(['duration']);
-  const savedAt = () => statSync(join(agent.directory, 'checks.json'), { bigint: true }).ctimeNs;
+  const path = join(agent.directory, 'checks.json');
+  // File times are too coarse to distinguish writes under a simulated clock.
+  const wasSaved = () => {
+    const exists = existsSync(path);
+    rmSync(path, { force: true });
+    return exists;
+  };
   agent.data = { shop: { jobs: 0 } };
   await agent.collect(2);
-  const first = savedAt();
+  expect(wasSaved()).toBe(true);
   await agent.collect(25);
-  expect(savedAt()).toBe(first);
+  expect(wasSaved()).toBe(false);
   await agent.collect(6);
-  const second = savedAt();
-  expect(second).not.toBe(first);
+  expect(wasSaved()).toBe(true);
   agent.data = { shop: { jobs: 9 } };
   await agent.collect(3);
   expect(agent.runner.report('duration').soft).not.toBeNull();
-  expect(savedAt()).not.toBe(second);
+  expect(wasSaved()).toBe(true);
 });
 
 test('a detector that was skipped for hours keeps its group for an hour after a failure', async () => {
