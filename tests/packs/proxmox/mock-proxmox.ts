@@ -189,7 +189,9 @@ export class MockProxmox {
       '/proc/7/comm': 'pveproxy\n',
       '/etc/pve/pve-root-ca.pem': CLUSTER_CA.cert,
       '/etc/pve/local/pve-ssl.pem': NODE_CERTIFICATE.cert,
-      '/etc/pve/storage.cfg': this.storage.map(({ storage }) => `dir: ${storage}\n`).join(''),
+      '/etc/pve/storage.cfg': this.storage
+        .map(({ storage, node = 'pve1' }) => `dir: ${storage}\n\tnodes ${node}\n`)
+        .join(''),
       '/etc/pve/.vmlist': JSON.stringify(this.guests.length > 0 ? { ids } : { version: 1 }),
       ...this.files,
     };
