@@ -43,6 +43,8 @@ export type ItemOutcome =
   | { readonly is: 'absent'; readonly name: string; readonly result: CheckResult }
   /** Absent or skipped, and its problem stays open. */
   | { readonly is: 'unmeasured'; readonly name: string }
+  /** Skipped without a problem. Its last output may no longer be true. */
+  | { readonly is: 'skipped'; readonly name: string }
   | { readonly is: 'ended'; readonly name: string; readonly reason: string };
 
 /** A forgotten item is not listed for this long, so that its return is not seen as a recovery. */
@@ -110,6 +112,7 @@ export class ItemRegistry {
       if (outcome.is === 'present')
         return measured(this.#seen(outcome, passedMs, whole, at), outcome.result);
       if (known === undefined) return [];
+      if (outcome.is === 'skipped') return this.#step(known, skippedStep(known));
       return outcome.is === 'absent'
         ? measured({ ...known, isMissing: outcome.result.state !== 'ok' }, outcome.result)
         : this.#step({ ...known, isMissing: true }, { life: known.life, events: [] });
@@ -212,4 +215,9 @@ export class ItemRegistry {
 
 function named(item: ListedItem, result: CheckResult): CheckResult {
   return { ...result, perfdata: [], output: itemOutput(item, result.output) };
+}
+
+function skippedStep({ name, life }: TrackedItem): CheckStep {
+  const output = `${name} is not checked at present`;
+  return { life: { ...life, last: life.last && { ...life.last, output } }, events: [] };
 }

@@ -125,8 +125,9 @@ function cachedItem({ results, items }: CheckEntry, item: ListedItem) {
 /** A skipped item keeps its problem and what was learned. Otherwise it is not shown as OK. */
 function whileSkipped({ name, life }: TrackedItem, rules: CompiledItems): ItemOutcome[] {
   if (isProblem(life.state)) return [{ is: 'unmeasured', name }];
-  const isKept = life.soft !== null || rules.alertsOnAbsence || rules.usesMemory;
-  return isKept ? [] : [{ is: 'ended', name, reason: 'skip_if is true' }];
+  if (life.soft !== null) return [];
+  const isKept = rules.alertsOnAbsence || rules.usesMemory;
+  return [isKept ? { is: 'skipped', name } : { is: 'ended', name, reason: 'skip_if is true' }];
 }
 
 /** Known items keep their places. */

@@ -211,3 +211,24 @@ test.each([
   await pve.run(3);
   expect(pve.states('guests')).toEqual({ 'VM 100': 'critical' });
 });
+
+test.each([
+  ['the grace period', stopped, []],
+  ['a stop-mode backup', { ...stopped, lock: 'backup' }, [['vzdump', running]]],
+  ['a migration', stopped, [['qmigrate', running]]],
+  ['a rollback', stopped, [['qmrollback', running]]],
+  ['a relocation by HA', { ...stopped, hastate: 'relocate' }, []],
+])('during %s, a stopped guest is not shown as running', async (_, fields, tasks) => {
+  const { pve, guest } = await withGuest();
+  const outputs = () => {
+    const { output, items } = pve.checks.runner.report('proxmox.guests');
+    return [output, items[0].output];
+  };
+  Object.assign(guest, fields);
+  for (const [type, more] of tasks) pve.task(type, 100, more);
+  expect(await pve.run()).toEqual([]);
+  expect(outputs()).toEqual(Array(2).fill('VM 100 is not checked at present'));
+  Object.assign(guest, { status: 'running', lock: undefined, hastate: undefined });
+  await pve.run();
+  expect(outputs()).toEqual(Array(2).fill('VM 100 (web) is running'));
+});
