@@ -169,7 +169,9 @@ export class AlertDispatcher {
     if (settings === undefined) return { is: 'refused', response: 'the channel was removed' };
     try {
       const threads = this.#threads.get(channelId) ?? {};
-      const outcome = await this.#deps.courier({ id: channelId, settings, threads }, message);
+      const { mutesRecovery } = this.#settings.channels[channelId] ?? {};
+      const channel = { id: channelId, settings, threads, mutesRecovery };
+      const outcome = await this.#deps.courier(channel, message);
       this.#threads.set(channelId, this.#current({ ...threads, ...outcome.threads }));
       return outcome;
     } catch (error) {

@@ -67,6 +67,8 @@ export interface ChannelKind {
   readonly receivesAllIncidents?: true;
   /** The receiver supports acknowledgements, so they are forwarded. */
   readonly receivesAcknowledgements?: true;
+  /** It must process recoveries. Without resolved notifications, it does so silently. */
+  readonly needsRecoveries?: true;
   /** The message texts that this type sends. Other templates have no effect. */
   readonly texts: readonly (keyof TextTemplates)[];
   /** Validation beyond individual fields. */

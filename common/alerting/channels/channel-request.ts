@@ -77,6 +77,8 @@ export interface Delivery {
   /** For a type that sends a message in several parts. */
   readonly textsOf: (part: AlertMessage) => MessageTexts;
   readonly threads: Threads;
+  /** See `DeliveryTerms`. */
+  readonly mutesRecovery?: boolean | undefined;
 }
 
 export function postJson(

@@ -9,7 +9,12 @@ import { CHANNEL_KINDS } from './channel-kinds';
  */
 export function deliveryTerms(kind: string, terms: ChannelTerms): DeliveryTerms {
   const name = CHANNEL_KIND_NAMES.find((one) => one === kind);
-  const { receivesAllIncidents = false, receivesAcknowledgements = false } =
-    name === undefined ? {} : CHANNEL_KINDS[name];
-  return { ...terms, receivesAllIncidents, receivesAcknowledgements };
+  const {
+    receivesAllIncidents = false,
+    receivesAcknowledgements = false,
+    needsRecoveries = false,
+  } = name === undefined ? {} : CHANNEL_KINDS[name];
+  const muted = needsRecoveries &&
+    !terms.tellsRecovery && { tellsRecovery: true, mutesRecovery: true };
+  return { ...terms, receivesAllIncidents, receivesAcknowledgements, ...muted };
 }

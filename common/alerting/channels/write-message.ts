@@ -10,6 +10,8 @@ import { messageTexts, textProblems } from './text/message-texts';
 export interface WriteOptions {
   /** Threads started by this channel's earlier messages; see `ResponseVerdict`. */
   readonly threads?: Threads;
+  /** See `DeliveryTerms`. */
+  readonly mutesRecovery?: boolean | undefined;
   /** IANA name for formatting times. Default: UTC. */
   readonly timeZone?: string | undefined;
 }
@@ -18,12 +20,19 @@ export interface WriteOptions {
 export function writeMessage(
   { kind, values }: ChannelSettings,
   message: AlertMessage,
-  { threads = {}, timeZone }: WriteOptions = {},
+  { threads = {}, timeZone, mutesRecovery }: WriteOptions = {},
 ): readonly ChannelRequest[] {
   const worst = ofTheWorst(message);
   const textsOf = (part: AlertMessage) => messageTexts(part, { templates: values, timeZone });
   const texts = textsOf(worst);
-  return CHANNEL_KINDS[kind].requests({ message: worst, values, texts, textsOf, threads });
+  return CHANNEL_KINDS[kind].requests({
+    message: worst,
+    values,
+    texts,
+    textsOf,
+    threads,
+    mutesRecovery,
+  });
 }
 
 /** Channels that receive every incident get split messages, which stay below this limit. */

@@ -8,6 +8,8 @@ export interface DeliveryTerms extends ChannelTerms {
   readonly receivesAllIncidents?: boolean;
   /** Also receives acknowledgements and their removal. */
   readonly receivesAcknowledgements?: boolean;
+  /** Receives recoveries, but must not notify people of them. */
+  readonly mutesRecovery?: boolean;
 }
 
 /** Alert configuration and the fleet data that the engine needs. */

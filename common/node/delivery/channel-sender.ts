@@ -12,6 +12,8 @@ export interface OpenChannel {
   readonly settings: ChannelSettings;
   /** Threads started by earlier messages. */
   readonly threads?: Threads;
+  /** See `DeliveryTerms`. */
+  readonly mutesRecovery?: boolean | undefined;
 }
 
 /** Delivers a message with a timeout of seconds. Failures are returned, not thrown. */
@@ -21,8 +23,8 @@ export type ChannelSender = (
 ) => Promise<DeliveryOutcome>;
 
 export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): ChannelSender {
-  return async ({ settings, threads = {} }, message) => {
-    const outcome = await deliver(settings, message, { ...tools, threads });
+  return async ({ settings, threads = {}, mutesRecovery }, message) => {
+    const outcome = await deliver(settings, message, { ...tools, threads, mutesRecovery });
     if (outcome.is !== 'refused') return outcome;
     // A closed or deleted thread must not lose the message.
     const again =

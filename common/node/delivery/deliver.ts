@@ -13,6 +13,8 @@ export interface DeliveryTools {
   readonly clock: Pick<Clock, 'wallMs'>;
   /** Threads started by this channel's earlier messages. */
   readonly threads?: Threads;
+  /** See `DeliveryTerms`. */
+  readonly mutesRecovery?: boolean | undefined;
   /** IANA name for formatting times. Default: the process's time zone. */
   readonly timeZone?: string;
   /** Notification programs allowed by the local configuration. Default: none. */
@@ -33,8 +35,8 @@ export async function deliver(
   message: AlertMessage,
   tools: DeliveryTools,
 ): Promise<DeliveryOutcome> {
-  const { threads = {}, timeZone = ownTimeZone() } = tools;
-  const requests = writeMessage(channel, message, { threads, timeZone });
+  const { threads = {}, timeZone = ownTimeZone(), mutesRecovery } = tools;
+  const requests = writeMessage(channel, message, { threads, timeZone, mutesRecovery });
   let outcome: DeliveryOutcome = { is: 'refused', response: 'Nothing to send.' };
   for (const request of requests) {
     outcome = await send(request, message, tools);

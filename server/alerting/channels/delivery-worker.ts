@@ -193,11 +193,12 @@ export class DeliveryWorker {
   }
 
   /** Avoids reporting a resolved problem as open to a channel that got no recovery. */
-  async #current({ terms }: StoredChannel, message: AlertMessage): Promise<AlertMessage> {
+  async #current({ kind, terms }: StoredChannel, message: AlertMessage): Promise<AlertMessage> {
     const { database, clock } = this.#deps;
     if (!isLate(message, clock.wallMs())) return message;
     const ids = message.incidents.flatMap(({ id, closedMs }) => (closedMs === null ? [id] : []));
-    return withResolutions(message, await findEnded(database, ids, terms.tellsRecovery));
+    const { tellsRecovery } = deliveryTerms(kind, terms);
+    return withResolutions(message, await findEnded(database, ids, tellsRecovery));
   }
 
   async #send(channel: StoredChannel, message: AlertMessage): Promise<DeliveryOutcome> {
@@ -207,7 +208,8 @@ export class DeliveryWorker {
       const settings = decryptChannel(seal, channel);
       const incidentIds = message.incidents.map((incident) => incident.id);
       const threads = await findThreads(database, id, incidentIds);
-      return await courier({ id, settings, threads }, message);
+      const { mutesRecovery } = deliveryTerms(channel.kind, channel.terms);
+      return await courier({ id, settings, threads, mutesRecovery }, message);
     } catch (error) {
       // Retry: the key may be restored, and an internal error must not lose a message.
       return { is: 'failed', response: AppError.is(error) ? error.message : 'Internal error' };

@@ -87,10 +87,14 @@ export class AlertRig implements AsyncDisposable {
   }
 
   /** @param line the channel URL; defaults to the receiver */
-  async addChannel(id: string, line = `webhook+${this.receiver.url}`): Promise<void> {
+  async addChannel(
+    id: string,
+    line = `webhook+${this.receiver.url}`,
+    tellsRecovery = true,
+  ): Promise<void> {
     const settings = parseChannelUrl(line);
     const sealed = encryptChannel(this.seal, id, settings);
-    const terms = { severity: 'warning', tellsRecovery: true, hourlyMax: 1_000 } as const;
+    const terms = { severity: 'warning', tellsRecovery, hourlyMax: 1_000 } as const;
     const channel = { id, name: id, kind: settings.kind, sealed, terms, isOn: true };
     await saveChannel(this.database, channel, this.clock.wallMs());
   }

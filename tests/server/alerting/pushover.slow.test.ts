@@ -112,3 +112,20 @@ test('a storm rings five times, and all stop after an outage of Pushover', async
   await rig.pass(16 * MINUTE);
   expect(phone.ringing()).toEqual([]);
 });
+
+test.each([
+  ['recovers', ['ok'], [2, -2], 0],
+  ['drops to warning', ['warning'], [2, -2], 0],
+  ['loses its results, then recovers', ['unknown', 'ok'], [2, 0, -2], 0],
+  ['recovers in two steps', ['warning', 'ok'], [2, -2, -2], 0],
+  ['recovers and fails again', ['ok', 'critical'], [2, -2, 2], 1],
+] as const)(
+  'without resolved notifications, an alert that %s stops ringing silently',
+  async (_, states, sent, ringing) => {
+    await rig.addChannel('muted', PUSHOVER_URL, false);
+    await rig.route('muted');
+    await rig.restart();
+    for (const state of ['critical', ...states] as const) await set('db-1', 'linux.disks', state);
+    expect([priorities(), phone.ringing().length]).toEqual([sent, ringing]);
+  },
+);

@@ -1,4 +1,5 @@
 import type { Json } from '@/common/base/json';
+import { isWorse } from '../../alert';
 import type { AlertMessage, MessageIncident } from '../../alert-message';
 import type { ChannelKind, ChannelValues } from '../channel-kind';
 import { type Delivery, type HttpRequest, linkOf, postJson, textIn } from '../channel-request';
@@ -23,6 +24,7 @@ export const pushover: ChannelKind = {
   schemes: ['pushover', 'pover'],
   receivesAllIncidents: true,
   receivesAcknowledgements: true,
+  needsRecoveries: true,
   texts: ['subject', 'short'],
   fields: [
     {
@@ -112,7 +114,7 @@ function requests(delivery: Delivery): HttpRequest[] {
   const summary = post(
     delivery,
     partOf(message, rest),
-    rest.length > 0 && rest.every(isAcknowledgement) ? -1 : restPriority,
+    quietPriority(rest, delivery) ?? restPriority,
   );
   return [
     ...message.incidents.filter(stopsRinging).map((incident) => cancel(delivery, incident)),
@@ -135,6 +137,22 @@ function isUrgent(incident: MessageIncident, { kind }: AlertMessage): boolean {
   const hasRung = kind === 'update' || kind === 'reminder';
   return changes.some(
     ({ from, to, isFlapping }) => to === 'critical' && !(hasRung && isFlapping && from === to),
+  );
+}
+
+/** At -1 a message makes no sound, and at -2 it only appears in the app. */
+function quietPriority(
+  incidents: readonly MessageIncident[],
+  { mutesRecovery }: Delivery,
+): number | undefined {
+  const shown = incidents.filter((incident) => !(mutesRecovery && isImprovement(incident)));
+  if (incidents.length === 0 || !shown.every(isAcknowledgement)) return undefined;
+  return shown.length === 0 ? -2 : -1;
+}
+
+function isImprovement({ changes }: MessageIncident): boolean {
+  return (
+    changes.length > 0 && changes.every(({ from, to }) => to !== 'unknown' && isWorse(from, to))
   );
 }
 
