@@ -17,6 +17,10 @@
  * `--seal 3` sets the clocks so that an hour is due for sealing three minutes after the start, and
  * measures until it is sealed. With `--past 60`, each host first backfills that many minutes of the
  * hour, which the server holds in memory.
+ *
+ * `--limit 9` ends joining and measuring nine minutes after the start. The run then prints the
+ * figures so far, verifies the samples and exits with 1. By default, only joining and the backlog are
+ * limited, to 20 minutes each.
  */
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -53,6 +57,7 @@ const { values } = parseArgs({
     victoria: { type: 'boolean', default: false },
     servers: { type: 'string', default: '1' },
     seal: { type: 'string' },
+    limit: { type: 'string', default: 'Infinity' },
     past: { type: 'string', default: '0' },
     checkout: { type: 'string', default: '.' },
     recording: { type: 'string' },
@@ -63,7 +68,7 @@ const { values } = parseArgs({
 const LOOK_EVERY_MS = 10_000;
 /** Long runs are summarised in intervals to reveal a slowdown. */
 const SUMMARY_MINUTES = 30;
-const CONNECT_MS_MAX = 1_200_000;
+const CONNECT_MINUTES_MAX = 20;
 const MIB = 1024 * 1024;
 /** The server seals an hour this long after its end. */
 const SEAL_GRACE_MS = 2 * MINUTE_MS;
@@ -79,6 +84,7 @@ async function main(): Promise<void> {
   const victoria = values.victoria ? await TestVictoria.start() : undefined;
   const url = postgres?.url('source');
   const { flag, pastFromMs, sealMs } = await setClock();
+  const isAtLimit = lasting(Number(values.limit));
   const fleet = await startFleet(Number(values.agents), pastFromMs, file, flag);
   const servers = await startServers(work, flag, {
     ...(url && { DATABASE_URL: url }),
@@ -89,8 +95,10 @@ async function main(): Promise<void> {
     const acknowledged = join(work, 'acknowledged');
     const cookie = await firstAccount(servers[0]);
     await admitAll(servers[0], fleet);
-    await run({ servers, pids, fleet, cookie, sealMs });
-    await fleet.finish(acknowledged);
+    await run({ servers, pids, fleet, cookie, sealMs, isAtLimit });
+    if (await isAtLimit()) fail(`reached --limit ${values.limit}, so the figures are partial`);
+    const unacknowledged = await fleet.finish(acknowledged);
+    if (unacknowledged > 0) say(`${unacknowledged} reports were still queued on the agents`);
     say(`peak memory per server: ${servers.map(({ pid }) => Math.round(peakBytes(pid) / MIB))} MB`);
     const stoppingMs = performance.now();
     for (const server of servers) await server.stop();
@@ -129,7 +137,8 @@ async function setClock() {
   const dueInMs = Number(values.seal) * MINUTE_MS;
   const flag = await setTimeOfHour(HOUR_MS + SEAL_GRACE_MS - dueInMs);
   const endMs = Math.round((Date.now() + dueInMs - SEAL_GRACE_MS) / HOUR_MS) * HOUR_MS;
-  const pastFromMs = Math.min(Date.now() - START_UP_MS, endMs - Math.max(pastMs, MINUTE_MS));
+  // Agents that join after the hour's last minute backfill it, so that all series are sealed.
+  const pastFromMs = endMs - Math.max(pastMs, MINUTE_MS);
   return { flag, pastFromMs, sealMs: endMs + SEAL_GRACE_MS };
 }
 
@@ -171,6 +180,7 @@ interface Bench {
   readonly cookie: string;
   /** When the hour is due for sealing. */
   readonly sealMs: number | undefined;
+  readonly isAtLimit: IsOver;
 }
 
 async function admitAll(server: BenchServer, { publicKeys }: FleetProcess): Promise<void> {
@@ -186,13 +196,14 @@ async function admitAll(server: BenchServer, { publicKeys }: FleetProcess): Prom
 async function run(bench: Bench): Promise<void> {
   const { fleet, sealMs } = bench;
   const startedMs = performance.now();
-  await connectAll(bench);
+  if (!(await connectAll(bench))) return;
   if (sealMs === undefined && Number(values.minutes) === 0) return;
-  const hasPast = sealMs !== undefined || Number(values.past) > 0;
-  if (!hasPast) await watch(bench, lasting(START_UP_MS / MINUTE_MS));
+  const hasStarted = lasting(Number(values.past) > 0 ? 0 : START_UP_MS / MINUTE_MS);
   const hasBacklog = async () => (await fleet.look()).waiting > fleet.publicKeys.length / 4;
-  const isLate = lasting(CONNECT_MS_MAX / MINUTE_MS);
-  await watch(bench, async () => !(await hasBacklog()) || (await isLate()));
+  const isSettled = async () => (await hasStarted()) && !(await hasBacklog());
+  const isLate = lasting(CONNECT_MINUTES_MAX);
+  const isSealDue = () => sealMs !== undefined && Date.now() > sealMs - LOOK_EVERY_MS;
+  await watch(bench, async () => isSealDue() || (await isSettled()) || (await isLate()));
   say(`measuring after ${seconds(startedMs)} s`);
   if (sealMs !== undefined) return measureSealing(bench, sealMs);
   for (let left = Number(values.minutes); left > 0; left -= SUMMARY_MINUTES) {
@@ -200,36 +211,50 @@ async function run(bench: Bench): Promise<void> {
   }
 }
 
-/** An agent has joined once its definitions and first check results are acknowledged. */
-async function connectAll({ servers, fleet, pids }: Bench): Promise<void> {
+/**
+ * An agent has joined once its definitions and first check results are acknowledged.
+ * @returns whether all have joined
+ */
+async function connectAll({ servers, fleet, pids, isAtLimit }: Bench): Promise<boolean> {
   const agents = fleet.publicKeys.length;
   const startedMs = performance.now();
-  const cpuBefore = pids.map(cpuSeconds);
+  const cpuBefore = [fleet.pid, ...pids].map(cpuSeconds);
+  const isLate = lasting(CONNECT_MINUTES_MAX);
   const routineMs: number[] = [];
+  const lost: string[] = [];
+  let joined = 0;
   await fleet.connect(servers.map(({ url, serverKey }) => ({ url, serverKey })));
-  for (let looks = 1, wasConnected = false; ; looks += 1) {
-    const { connected, joined, troubles, routineTookMs } = await fleet.look();
+  for (let looks = 1, wasConnected = false; joined < agents; looks += 1) {
+    if ((await isAtLimit()) || (await isLate())) break;
+    await sleep(250);
+    const { connected, troubles, routineTookMs, ...look } = await fleet.look();
+    joined = look.joined;
     routineMs.push(...routineTookMs);
+    lost.push(...troubles);
     if (connected === agents && !wasConnected) say(`all connected after ${seconds(startedMs)} s`);
     wasConnected ||= connected === agents;
-    if (joined === agents) break;
-    const progress = `${connected} connected and ${joined} joined after ${seconds(startedMs)} s`;
-    if (looks % 40 === 0) say(`  ${progress}`);
-    if (performance.now() - startedMs > CONNECT_MS_MAX)
-      throw new Error(`${progress}: ${troubles.at(-1)}`);
-    await sleep(250);
+    if (looks % 40 === 0)
+      say(`  ${connected} connected and ${joined} joined after ${seconds(startedMs)} s`);
   }
-  const cpuMs = pids.map((pid, at) => ((cpuSeconds(pid) - cpuBefore[at]) * 1_000) / agents);
-  say(`all joined after ${seconds(startedMs)} s, ${cpuMs.map(Math.round).join(' / ')} CPU ms each`);
+  const [generatorMs, ...serverMs] = [fleet.pid, ...pids].map((pid, at) =>
+    Math.round(((cpuSeconds(pid) - cpuBefore[at]) * 1_000) / Math.max(1, joined)),
+  );
+  const cpu = `${serverMs.join(' / ')} CPU ms each, and ${generatorMs} in the load generator`;
+  (joined === agents ? say : fail)(
+    `${joined} of ${agents} joined after ${seconds(startedMs)} s, ${cpu}`,
+  );
+  if (lost.length > 0) say(`${lost.length} connections lost meanwhile, last: ${lost.at(-1)}`);
   sayLatency('reports of joined agents meanwhile', routineMs);
+  return joined === agents;
 }
 
 async function measureSealing(bench: Bench, sealMs: number): Promise<void> {
-  if (Date.now() > sealMs) say('the hour was due before the backlog was sent; raise --seal');
+  if (Date.now() > sealMs) say('the hour was due before the fleet had joined; raise --seal');
   const token = await tokenOf(bench.servers[0], bench.cookie);
-  const isSealed = await watchSealing(bench.servers.map(({ url }) => createClient({ url, token })));
+  const isSealed = watchSealing(bench.servers.map(({ url }) => createClient({ url, token })));
   // The server looks for a finished hour once a minute.
-  await measure(bench, async () => (await isSealed()) && Date.now() > sealMs + MINUTE_MS);
+  const endMs = Math.max(sealMs, Date.now()) + MINUTE_MS;
+  await measure(bench, async () => (await isSealed()) && Date.now() > endMs);
 }
 
 type IsOver = () => Promise<boolean>;
@@ -249,20 +274,21 @@ function sayLatency(what: string, tookMs: readonly number[]): void {
 async function measure(bench: Bench, isOver: IsOver) {
   const pages = openPages(bench.servers[0].url, bench.cookie);
   const tookMs = await watch(bench, isOver);
-  const pageMs = await pages.stop();
   sayLatency('reports', tookMs);
-  console.table(pageMs);
+  const { times, failures } = await pages.stop();
+  console.table(times);
+  if (failures.length > 0) fail(`${failures.length} pages failed, last: ${failures.at(-1)}`);
 }
 
 /**
  * Prints a line per poll, since leaks show as memory growth.
  * @returns report latencies
  */
-async function watch({ pids, fleet }: Bench, isOver: IsOver): Promise<number[]> {
+async function watch({ pids, fleet, isAtLimit }: Bench, isOver: IsOver): Promise<number[]> {
   const all: number[] = [];
   const startedMs = performance.now();
   let cpuBefore = pids.map(cpuSeconds);
-  while (!(await isOver())) {
+  while (!(await isAtLimit()) && !(await isOver())) {
     const fromMs = performance.now();
     await sleep(LOOK_EVERY_MS);
     const { connected, waiting, tookMs, troubles } = await fleet.look();
@@ -294,6 +320,11 @@ function report({ acknowledged, missing, wrong }: ReadBack): void {
 
 function seconds(sinceMs: number): string {
   return ((performance.now() - sinceMs) / 1_000).toFixed(1);
+}
+
+function fail(line: string): void {
+  say(line);
+  process.exitCode = 1;
 }
 
 function say(line: string): void {

@@ -38,7 +38,8 @@ export interface FleetProcess {
   /** Divides the agents evenly between the servers. */
   connect(servers: readonly FleetServer[]): Promise<void>;
   look(): Promise<FleetLook>;
-  finish(file: string): Promise<void>;
+  /** @returns the number of reports that remain unacknowledged */
+  finish(file: string): Promise<number>;
   kill(): void;
 }
 
@@ -77,7 +78,7 @@ export async function startFleet(
     publicKeys,
     connect: (servers) => ask({ kind: 'connect', servers }),
     look: () => ask({ kind: 'look' }),
-    finish: (file) => ask({ kind: 'finish', file }),
+    finish: async (file) => (await ask<FleetLook>({ kind: 'finish', file })).waiting,
     kill: () => void child.kill('SIGKILL'),
   };
 }

@@ -47,7 +47,7 @@ function connect(servers: readonly FleetServer[]): void {
 async function keepReporting(agent: SimulatedAgent, number: number): Promise<void> {
   while (!agent.isConnected) await sleep(Math.random() * 2_000);
   const joinedMs = Date.now();
-  const pastMs = pastFromMs === 0 ? 0 : joinedMs - pastFromMs;
+  const pastMs = pastFromMs === 0 ? 0 : Math.max(0, joinedMs - pastFromMs);
   agent.startMs = joinedMs - Math.floor(pastMs / REPORT_EVERY_MS) * REPORT_EVERY_MS;
   const frames = [];
   for (const report of replay(recording, number, agent.startMs)) {
@@ -94,7 +94,7 @@ async function finish(path: string): Promise<void> {
 process.on('message', async (request: FleetRequest) => {
   if (request.kind === 'connect') connect(request.servers);
   if (request.kind === 'finish') await finish(request.file);
-  process.send?.(request.kind === 'look' ? look() : 'done');
+  process.send?.(request.kind === 'connect' ? 'done' : look());
 });
 process.once('disconnect', () => process.exit(0));
 process.send?.(agents.map(({ link }) => Buffer.from(link.publicKey).toString('base64')));

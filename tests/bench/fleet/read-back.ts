@@ -16,6 +16,8 @@ export interface ReadBack {
   wrong: number;
 }
 
+const PROGRESS_AGENTS = 250;
+
 /** Reads every acknowledged sample of a fleet after its servers have stopped. */
 export async function readBack(
   database: Database,
@@ -25,7 +27,10 @@ export async function readBack(
 ): Promise<ReadBack> {
   const found: ReadBack = { acknowledged: 0, missing: 0, wrong: 0 };
   for await (const line of createInterface({ input: createReadStream(file) })) {
-    await compare(database, store, JSON.parse(line) as Acknowledged, { found, recording });
+    const sent = JSON.parse(line) as Acknowledged;
+    if (sent.agent > 0 && sent.agent % PROGRESS_AGENTS === 0)
+      console.info(`  ${sent.agent} agents verified, ${found.missing + found.wrong} samples lost`);
+    await compare(database, store, sent, { found, recording });
   }
   return found;
 }

@@ -1,17 +1,16 @@
 import type { Client } from '@/server/api/client/create-client';
 
-/** @returns a function that reports whether a sealing has begun since, and ended before the last call */
-export async function watchSealing(clients: readonly Client[]): Promise<() => Promise<boolean>> {
+/** @returns a function that reports whether the servers' first sealing ended before the last call */
+export function watchSealing(clients: readonly Client[]): () => Promise<boolean> {
   async function sealedChunks(): Promise<number> {
     const all = await Promise.all(clients.map((client) => client.health.server.query()));
     return all.reduce((sum, { store }) => sum + store.sealedChunks, 0);
   }
-  const first = await sealedChunks();
-  let last = first;
+  let last = 0;
   return async () => {
     const before = last;
     last = await sealedChunks();
-    if (last > before) console.info(`  ${last - first} chunks sealed`);
-    return last > first && last === before;
+    if (last > before) console.info(`  ${last} chunks sealed`);
+    return last > 0 && last === before;
   };
 }
