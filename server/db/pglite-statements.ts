@@ -17,6 +17,14 @@ const RETAINED_MAX = 200;
 /** Commands that can change a prepared statement's columns or parameters. */
 const REDEFINES = /^(ALTER|CREATE|DEALLOCATE|DISCARD|DO|DROP)\b/;
 
+const WRITES = /\b(INSERT|UPDATE|DELETE)\b/;
+/** The length that PostgreSQL assumes for a list in a reusable plan. */
+const SHORT_LIST_MAX = 10;
+
+const JSONB = 3802;
+/** Binary jsonb is this byte and the text. PGlite measures a text parameter twice, in JavaScript. */
+const JSONB_VERSION = '\x01';
+
 /**
  * Runs prepared statements in one exchange (PostgreSQL manual, "Extended Query" and "Pipelining").
  * PGlite's `query` needs six and replans each time: 0.9 ms instead of 0.1 for a key lookup.
@@ -39,8 +47,7 @@ export class PgliteStatements {
   async query(text: string, values: readonly unknown[]): Promise<StatementResult | undefined> {
     const { name, types } = await this.#describe(text);
     const written = values.map((value, place) => this.#write(value, types[place]));
-    // A plan that is good for a list of three may take minutes for ten thousand.
-    const bound = values.some(Array.isArray)
+    const bound = needsOwnPlan(text, values)
       ? [serialize.parse({ text }), serialize.bind({ values: written })]
       : [serialize.bind({ statement: name, values: written })];
     return this.#run([...bound, serialize.describe({ type: 'P' }), serialize.execute({})]);
@@ -83,8 +90,9 @@ export class PgliteStatements {
     }
   }
 
-  #write(value: unknown, type = 0): string | null {
+  #write(value: unknown, type = 0): string | Uint8Array | null {
     if (value === null || value === undefined) return null;
+    if (type === JSONB && typeof value === 'string') return Buffer.from(JSONB_VERSION + value);
     return this.#pglite.serializers[type]?.(value) ?? String(value);
   }
 
@@ -93,6 +101,16 @@ export class PgliteStatements {
     const bytes = Buffer.concat([...requests, serialize.sync()]);
     return this.#pglite.execProtocolStream(bytes, { syncToFs: false });
   }
+}
+
+/**
+ * A plan that is good for a list of three may take minutes for ten thousand. Writes find their rows
+ * by key, so a plan for a few keys is reusable. The plan of a read also depends on its other filters.
+ */
+function needsOwnPlan(text: string, values: readonly unknown[]): boolean {
+  const lists = values.filter(Array.isArray);
+  if (lists.length === 0) return false;
+  return lists.some(({ length }) => length > SHORT_LIST_MAX) || !WRITES.test(text);
 }
 
 /** One result per completed statement. */

@@ -18,6 +18,20 @@ async function runsOf(text: string): Promise<readonly unknown[]> {
   return rows.map(({ runs }) => runs);
 }
 
+test.each([null, '', 'é 日本 😀 \x01', { a: [1.5, '"\\'] }])(
+  'jsonb text keeps %j',
+  async (value) => {
+    const { rows } = await database.query('SELECT $1::jsonb AS value', [JSON.stringify(value)]);
+    expect(rows).toEqual([{ value }]);
+  },
+);
+
+test.each(['', '{', '"\\u0000"'])('jsonb text %j is a data exception', async (text) => {
+  await expect(database.query('SELECT $1::jsonb', [text])).rejects.toMatchObject({
+    code: expect.stringMatching(/^22/),
+  });
+});
+
 describe.skipIf(onPostgres)('statements of the embedded database', () => {
   test('are prepared once and remain usable after an error', async () => {
     const text = 'SELECT 6 / $1::int4 AS part';
@@ -30,10 +44,17 @@ describe.skipIf(onPostgres)('statements of the embedded database', () => {
     expect((await database.query(text, [3])).rows).toEqual([{ part: 2 }]);
   });
 
-  test('are replanned when they have an array parameter', async () => {
+  test('are replanned when they read with an array parameter', async () => {
     const text = 'SELECT cardinality($1::int4[]) AS length';
     expect((await database.query(text, [[1, 2]])).rows).toEqual([{ length: 2 }]);
     expect(await runsOf(text)).toEqual([0]);
+  });
+
+  test('are replanned when they write with a long array, but not with a short one', async () => {
+    const text = 'DELETE FROM "Series" WHERE id = ANY($1::int4[])';
+    await database.query(text, [new Array(10).fill(1)]);
+    await database.query(text, [new Array(11).fill(1)]);
+    expect(await runsOf(text)).toEqual([1]);
   });
 
   test('see a table as it is after a migration', async () => {
