@@ -44,8 +44,10 @@ function configSubscription(
 }
 
 /** Omits `parseAsync`, which tRPC would prefer but zod does not compile. */
-const synchronousReport = { parse: report.parse, safeParse: report.safeParse };
-const synchronousAnnouncement = { parse: announcement.parse, safeParse: announcement.safeParse };
+function compiled<Schema extends z.ZodType>(schema: Schema): Pick<Schema, 'parse' | 'safeParse'> {
+  const { parse, safeParse } = z.compile(schema);
+  return { parse, safeParse };
+}
 
 /** tRPC's types allow for a subscription without a signal; one on a socket always has its own. */
 const NEVER = new AbortController().signal;
@@ -95,11 +97,11 @@ export const agentRouter = agentRouterOf({
   retire: agentProcedure.mutation(({ ctx }) => ctx.connection.retire()),
 
   announce: agentProcedure
-    .input(synchronousAnnouncement)
+    .input(compiled(announcement))
     .mutation(({ ctx, input }) => ctx.connection.announce(input)),
 
   report: agentProcedure
-    .input(synchronousReport)
+    .input(compiled(report))
     .mutation(({ ctx, input }) => ctx.connection.report(input)),
 
   orders: agentProcedure
