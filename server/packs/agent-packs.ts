@@ -119,7 +119,7 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
     },
 
     async recordApplied(nodeId, { scopes }) {
-      await database.transaction((sql) => saveApplied(sql, nodeId, scopes, clock.wallMs()));
+      await saveApplied(database, nodeId, scopes, clock.wallMs());
       bus.publish({ kind: 'alerts', what: 'outside', id: '' });
     },
   };

@@ -21,22 +21,30 @@ export async function saveApplied(
   scopes: readonly ScopeApplied[],
   nowMs: number,
 ): Promise<void> {
-  await sql.query('DELETE FROM "NodePacks" WHERE "nodeId" = $1 AND scope <> ALL($2::text[])', [
-    nodeId,
-    scopes.map(({ scope }) => scope),
-  ]);
-  for (const { scope, revision, refused, reason } of scopes) {
-    await sql.query(
-      `INSERT INTO "NodePacks" ("nodeId", scope, revision, refused, reason, at, "alertAt")
-       SELECT id, $2, $3, $4, $5, $6, CASE WHEN $4::int4 = 0 AND $5::text = '' THEN NULL
-         WHEN $4 = 0 OR EXISTS (SELECT FROM "PackRollout"
-           WHERE scope = $2 AND revision = $4 AND state <> 'done') THEN $7::timestamptz
-         ELSE $6::timestamptz END
-       FROM "Node" WHERE id = $1
-       ON CONFLICT ("nodeId", scope) DO UPDATE
-       SET revision = $3, refused = $4, reason = $5, at = $6, "alertAt" = CASE
+  const byScope = new Map(scopes.map((one) => [one.scope, one]));
+  await sql.query(
+    `WITH applied AS (
+       SELECT * FROM jsonb_to_recordset($2::jsonb)
+         AS applied(scope text, revision int4, refused int4, reason text)
+     ), others AS (
+       DELETE FROM "NodePacks" WHERE "nodeId" = $1 AND scope NOT IN (SELECT scope FROM applied)
+     )
+     INSERT INTO "NodePacks" ("nodeId", scope, revision, refused, reason, at, "alertAt")
+     SELECT id, scope, revision, refused, reason, $3, CASE WHEN refused = 0 AND reason = '' THEN NULL
+       WHEN refused = 0 OR EXISTS (SELECT FROM "PackRollout" rollout
+         WHERE rollout.scope = applied.scope AND rollout.revision = applied.refused
+           AND rollout.state <> 'done') THEN $4::timestamptz
+       ELSE $3::timestamptz END
+     FROM "Node", applied WHERE id = $1
+     ON CONFLICT ("nodeId", scope) DO UPDATE
+     SET revision = excluded.revision, refused = excluded.refused, reason = excluded.reason,
+       at = excluded.at, "alertAt" = CASE
          WHEN excluded."alertAt" IS NOT NULL THEN LEAST(excluded."alertAt", "NodePacks"."alertAt") END`,
-      [nodeId, scope, revision, refused, reason, new Date(nowMs), new Date(nowMs + ALERT_DELAY_MS)],
-    );
-  }
+    [
+      nodeId,
+      JSON.stringify([...byScope.values()]),
+      new Date(nowMs),
+      new Date(nowMs + ALERT_DELAY_MS),
+    ],
+  );
 }

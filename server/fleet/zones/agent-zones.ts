@@ -83,7 +83,7 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
       }
       const applied = { nodeId, held, self, nowMs: clock.wallMs() };
       if (await saveApplied(database, applied)) bus.publish({ kind: 'zones', nodeId: '' });
-      await progress.look();
+      if (held.length > 0) await progress.look();
     },
   };
 }

@@ -30,7 +30,7 @@ import { seriesOf, statusOf } from './test-agent';
 
 // Raise a budget only with a reason: each statement is a round trip for every node of a fleet.
 /** Includes the alert configuration, which nodes that join together read once. */
-const SESSION_STATEMENTS_MAX = 44;
+const SESSION_STATEMENTS_MAX = 41;
 const FIRST_REPORT_STATEMENTS_MAX = 19;
 
 const clock = new FakeClock(Date.now());

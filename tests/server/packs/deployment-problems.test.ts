@@ -39,3 +39,23 @@ test('retries alert five minutes after the first failure', async () => {
   expect(await conditions(4)).toEqual([]);
   expect(await conditions(5)).toHaveLength(1);
 });
+
+test('a report replaces all scopes of its node, and the last entry of a scope counts', async () => {
+  const save = (...scopes: [string, number][]) => {
+    const applied = scopes.map(([scope, revision]) => ({
+      scope,
+      revision,
+      refused: 0,
+      reason: '',
+    }));
+    return saveApplied(server.database, 'web-1', applied, startMs);
+  };
+  const stored = () =>
+    server.database.prisma.nodePacks.findMany({ select: { scope: true, revision: true } });
+  await save(['global', 1], ['zone:lan', 2]);
+  expect(await stored()).toHaveLength(2);
+  await save(['zone:lan', 3], ['zone:lan', 4]);
+  expect(await stored()).toEqual([{ scope: 'zone:lan', revision: 4 }]);
+  await save();
+  expect(await stored()).toEqual([]);
+});
