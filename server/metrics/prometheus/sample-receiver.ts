@@ -3,6 +3,7 @@ import type { TakenSamples } from '@/common/metrics/sent-samples';
 import { toStoredValue } from '@/common/metrics/series/stale-marker';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
+import { commitSamples } from '../storage/commit-samples';
 import { noReceivedCounts } from '../storage/received-counts';
 import { addRejectionCounts } from '../storage/sample-intake';
 import type { PreparedAppend, SampleStore, SeriesFrame } from '../storage/sample-store';
@@ -43,8 +44,7 @@ export function createSampleReceiver({ database, store }: SampleReceiverDeps) {
     const { ids, misnamed, problems } = await identifySeries(batch, source, { database, store });
     const { frames, conflicts } = framesOf(batch, ids, guard);
     const append = store.prepare(frames);
-    await database.transaction((sql) => store.journal(sql, append));
-    store.apply(append);
+    await commitSamples(database, store, append);
     counts.samples += append.samples;
     addRejectionCounts(counts.refused, {
       ...append.refused,

@@ -2,6 +2,7 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Database } from '@/server/db/database';
+import { commitSamples } from '../../storage/commit-samples';
 import type { ReceivedCounts } from '../../storage/received-counts';
 import { addRejectionCounts } from '../../storage/sample-intake';
 import type { SampleStore } from '../../storage/sample-store';
@@ -112,8 +113,7 @@ export class LineIntake implements LineListener {
       try {
         addRejectionCounts(counts.refused, await resolveLines(batch, this.#deps));
         const append = store.prepare(batch.frames());
-        await database.transaction((sql) => store.journal(sql, append));
-        store.apply(append);
+        await commitSamples(database, store, append);
         counts.samples += append.samples;
         addRejectionCounts(counts.refused, append.refused);
         return;
