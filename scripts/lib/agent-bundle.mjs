@@ -125,9 +125,34 @@ function shakenZod() {
   };
 }
 
+/**
+ * Importing one of Node's modules evaluates all of its lazy exports. For these two, that loads
+ * the root certificates and, from Node.js 22, all of `fetch`. `require` leaves them lazy.
+ */
+function lazyNodeExports() {
+  return {
+    name: 'lazy-node-exports',
+    /** @param {import('esbuild').PluginBuild} build */
+    setup({ onResolve, onLoad }) {
+      onResolve({ filter: /^node:(?:http|tls)$/ }, ({ path, kind }) =>
+        kind === 'import-statement' ? { path, namespace: 'required' } : undefined,
+      );
+      onLoad({ filter: /./, namespace: 'required' }, ({ path }) => ({
+        contents: `module.exports = require('${path}')`,
+      }));
+    },
+  };
+}
+
 /** Size-reduction plugins for both builds. */
 export function sizePlugins() {
-  return [withoutLocales(), withoutUnusedTables(), withoutAccelerators(), shakenZod()];
+  return [
+    withoutLocales(),
+    withoutUnusedTables(),
+    withoutAccelerators(),
+    shakenZod(),
+    lazyNodeExports(),
+  ];
 }
 
 /** @returns {Promise<string[]>} the names of the packs of this project */
