@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { type FileHandle, open, statfs } from 'node:fs/promises';
 import os from 'node:os';
+import { StringDecoder } from 'node:string_decoder';
 import { findAgentService } from '@/agent/platform/agent-service';
 import { isContainerAgent } from '@/agent/platform/container';
 import { runSandboxed, sandboxHint } from '@/agent/platform/plugin-sandbox';
@@ -95,27 +96,39 @@ function hostPath(path: string): string {
   return path.replace(/^\/proc\/(?:self\/)?(?=mount(?:s|info)$)/, '/proc/1/');
 }
 
+const PIECE_BYTES = 64 * 1024;
 const TEXT_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Non-blocking, in case the path is a FIFO. */
 const OPEN_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 
 /**
- * Files in `/proc` report a size of zero, so all reads share one buffer. A larger file gets
- * its own, which doubles when it fills and is not kept.
+ * Files in `/proc` report a size of zero, so all reads share one buffer. A larger file is decoded
+ * in pieces: once glibc has freed a large block, it keeps twice that much unused memory.
  */
 function createTextReader(): (path: string) => string {
-  const shared: Buffer = Buffer.allocUnsafeSlow(256 * 1024);
+  const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES);
 
-  function readAll(file: number): string {
-    let buffer = shared;
+  /** @returns less than the buffer's length only at the end of the file */
+  function fill(file: number): number {
     let length = 0;
     for (;;) {
-      const read = readSync(file, buffer, length, buffer.length - length, null);
+      const read = readSync(file, buffer, length, PIECE_BYTES - length, null);
       length += read;
-      if (read === 0 || length === TEXT_BYTES_MAX) return buffer.toString('utf8', 0, length);
-      if (length === buffer.length) buffer = doubled(buffer);
+      if (read === 0 || length === PIECE_BYTES) return length;
     }
+  }
+
+  function readAll(file: number): string {
+    let length = fill(file);
+    if (length < PIECE_BYTES) return buffer.toString('utf8', 0, length);
+    const decoder = new StringDecoder();
+    let text = '';
+    for (let total = length; length === PIECE_BYTES && total < TEXT_BYTES_MAX; total += length) {
+      text += decoder.write(buffer);
+      length = fill(file);
+    }
+    return text + decoder.end(buffer.subarray(0, length));
   }
 
   return (path) => {
@@ -177,7 +190,8 @@ function setuidRootFiles(directory: string): string[] {
   return paths;
 }
 
-const PIECE_BYTES = 64 * 1024;
+/** Files in `/proc` return at most a page per read, and a scan streams hundreds of them. */
+const FIRST_PIECE_BYTES = 6 * 1024;
 
 /**
  * Reuses one buffer: a package list has hundreds of chunks, and freed memory is not returned to the
@@ -187,23 +201,19 @@ async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
   let file: FileHandle | undefined;
   try {
     file = await open(path, OPEN_FLAGS);
-    const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES);
+    let buffer = Buffer.allocUnsafeSlow(FIRST_PIECE_BYTES);
     for (;;) {
-      const { bytesRead } = await file.read(buffer, 0, PIECE_BYTES, null);
+      const { bytesRead } = await file.read(buffer, 0, buffer.length, null);
       if (bytesRead === 0) return;
       yield buffer.subarray(0, bytesRead);
+      if (bytesRead === buffer.length && bytesRead < PIECE_BYTES)
+        buffer = Buffer.allocUnsafeSlow(PIECE_BYTES);
     }
   } catch (cause) {
     throw new HostFileError(path, { cause });
   } finally {
     await file?.close();
   }
-}
-
-function doubled(buffer: Buffer): Buffer {
-  const larger = Buffer.allocUnsafeSlow(buffer.length * 2);
-  buffer.copy(larger);
-  return larger;
 }
 
 function orElse<Value>(otherwise: Value, read: () => Value): Value {
@@ -234,6 +244,9 @@ function interfaceAddresses(): readonly InterfaceAddress[] {
   );
 }
 
+/** Each chunk of a pipe is a new allocation, and malloc keeps the peak of those not yet collected. */
+const GARBAGE_BYTES_MAX = 512 * 1024;
+
 /** Implements `Host.streamOutput`. */
 async function* streamOutput(
   [program = '', ...args]: readonly string[],
@@ -249,7 +262,14 @@ async function* streamOutput(
   child.stderr.on('data', append);
   const exitCode = new Promise<number | null>((resolve) => child.once('close', resolve));
   try {
-    yield* child.stdout;
+    let bytes = 0;
+    for await (const piece of child.stdout) {
+      yield piece;
+      bytes += piece.length;
+      if (bytes < GARBAGE_BYTES_MAX) continue;
+      bytes = 0;
+      globalThis.gc?.({ type: 'minor' });
+    }
     if ((await exitCode) !== 0) throw new Error(`${program} failed: ${message.trim()}`);
   } finally {
     child.kill();

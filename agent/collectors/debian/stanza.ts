@@ -1,6 +1,7 @@
 /** Maximum stanza size. Anything longer is not a control file. */
 const STANZA_BYTES_MAX = 1_048_576;
-const BUFFER_BYTES = 192 * 1024;
+/** A chunk and the end of a usual stanza. */
+const BUFFER_BYTES = 80 * 1024;
 
 const END = Buffer.from('\n\n');
 const NAME = Buffer.from('Package: ');

@@ -37,6 +37,7 @@ export interface FileReader {
 /** Non-blocking, in case the path is a FIFO. */
 const OPEN_FILE = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 const TEXT_BYTES_MAX = 4 * 1_024 * 1_024;
+const SHORT_BYTES = 2_048;
 
 /**
  * @param root the file system root; a temporary directory in tests
@@ -121,12 +122,27 @@ export async function readWhole(file: FileHandle, path: string): Promise<string>
   const stats = await file.stat();
   if (!stats.isFile()) throw new AppError('INVALID', `${path} is not a regular file`);
   if (stats.size > TEXT_BYTES_MAX) throw new AppError('INVALID', `${path} is larger than 4 MiB`);
-  const bytes = await file.readFile();
+  const short = stats.size === 0 ? await readShort(file).catch(() => undefined) : undefined;
+  const bytes = short ?? (await file.readFile());
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch (cause) {
     throw new AppError('INVALID', `${path} is not valid UTF-8`, { cause });
   }
+}
+
+/**
+ * For a file without a size, such as a kernel setting, `readFile` would allocate 128 KiB.
+ * @returns `undefined` if it is too long; the file's position is unchanged
+ */
+async function readShort(file: FileHandle): Promise<Buffer | undefined> {
+  const buffer = Buffer.allocUnsafeSlow(SHORT_BYTES);
+  for (let length = 0; length < SHORT_BYTES; ) {
+    const { bytesRead } = await file.read(buffer, length, SHORT_BYTES - length, length);
+    if (bytesRead === 0) return buffer.subarray(0, length);
+    length += bytesRead;
+  }
+  return undefined;
 }
 
 async function orNothing<Found>(path: string, read: () => Promise<Found>) {

@@ -74,15 +74,20 @@ function listReader(
   path: string,
   read: (path: string) => Promise<Versions>,
 ): () => Promise<Versions | undefined> {
-  let known: { readonly version: string; readonly versions: Versions } | undefined;
+  let known: { readonly version: string; readonly versions: Promise<Versions> } | undefined;
   return async () => {
     const found = await stat(path).catch(() => undefined);
     if (found === undefined) return undefined;
     const version = `${found.mtimeMs} ${found.size}`;
+    // Many rules ask at the same time, and share one read.
+    if (known?.version === version) return known.versions;
     // V8 substrings retain their parent. The clone releases the megabytes of the database text.
-    if (known?.version !== version)
-      known = { version, versions: structuredClone(await read(path)) };
-    return known.versions;
+    const versions = read(path).then((all) => structuredClone(all));
+    known = { version, versions };
+    versions.catch(() => {
+      if (known?.versions === versions) known = undefined;
+    });
+    return versions;
   };
 }
 

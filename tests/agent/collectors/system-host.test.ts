@@ -42,6 +42,19 @@ test('a text longer than the buffer is read whole, and a shorter one after it as
   expect(host.readText(file('empty', ''))).toBe('');
 });
 
+test.each([6_143, 6_144, 6_145, 65_534, 65_535, 65_536, 131_070, 131_072])(
+  'a character after %i bytes is read and streamed intact',
+  async (bytes) => {
+    for (const text of ['a'.repeat(bytes), `${'a'.repeat(bytes)}🦊z`]) {
+      const path = file('boundary', text);
+      expect(host.readText(path)).toBe(text);
+      const pieces: Buffer[] = [];
+      for await (const piece of host.stream(path)) pieces.push(Buffer.from(piece));
+      expect(Buffer.concat(pieces).toString()).toBe(text);
+    }
+  },
+);
+
 test('at most four mebibytes of a text are read', () => {
   const huge = file('huge', new Uint8Array(5 * 1024 * 1024).fill(97));
   expect(host.readText(huge)).toHaveLength(4 * 1024 * 1024);

@@ -1,0 +1,30 @@
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { createPackagesReader } from '@/agent/monitoring/expression/installed-packages';
+
+vi.mock('node:fs', async (original) => {
+  const real = await original<typeof fs>();
+  return { ...real, createReadStream: vi.fn(real.createReadStream) };
+});
+
+test('concurrent queries share one read, until the database changes or a read fails', async () => {
+  const directory = fs.mkdtempSync(join(tmpdir(), 'opsbro-packages-'));
+  onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+  const status = join(directory, 'status');
+  const install = (version: string) =>
+    fs.writeFileSync(status, `Package: curl\nStatus: install ok installed\nVersion: ${version}\n`);
+  const packages = createPackagesReader(() => status);
+  const version = async () => (await packages())('curl');
+
+  install('1');
+  expect(await Promise.all([version(), version(), version()])).toEqual(['1', '1', '1']);
+  expect(fs.createReadStream).toHaveBeenCalledTimes(1);
+  install('1.1');
+  vi.mocked(fs.createReadStream).mockImplementationOnce(() => {
+    throw new Error('EMFILE');
+  });
+  await expect(version()).rejects.toThrow('EMFILE');
+  expect(await version()).toBe('1.1');
+});
