@@ -20,7 +20,7 @@ import { type Applicability, applicability, readsUnavailableService } from './ap
 import { type CheckContextDeps, CheckContexts } from './check-contexts';
 import type { CheckEntry } from './check-entry';
 import { CheckHistory } from './check-history';
-import type { CheckStore } from './check-store';
+import type { CheckStore, StoredChecks } from './check-store';
 import type { CompiledCheck } from './compiled-check';
 import { explainCheck } from './explain-check';
 import type { ItemRegistry } from './item-registry';
@@ -73,6 +73,9 @@ export class CheckRunner {
   readonly #retainedItems: Map<string, ItemRegistry>;
   readonly #contexts: CheckContexts;
   readonly #stateWriter: StateWriter;
+  /** Checks that were not steady at some time since the last complete write. */
+  readonly #unsteady = new Set<string>();
+  readonly #unsteadyWriter: StateWriter;
   readonly #watch: StalenessWatch;
   readonly #warmUp: WarmUp;
   #cancelLook: Cancel | undefined;
@@ -87,6 +90,7 @@ export class CheckRunner {
     this.#history.add(kept.history);
     this.#stateWriter = new StateWriter({ clock: deps.clock, write: () => this.#write() });
     const { clock, searchPath, privileged } = deps;
+    this.#unsteadyWriter = new StateWriter({ clock, write: () => this.#writeUnsteady() });
     this.#watch = new StalenessWatch({ clock, look: (lostMs) => this.#lookAll(lostMs) });
     this.#runCheck = createCheckRun({ clock, searchPath, privileged, signal: this.#stop.signal });
     const run = (id: string): void => {
@@ -136,6 +140,7 @@ export class CheckRunner {
     this.#watch.stop();
     this.#cancelLook?.();
     this.#stateWriter.stop();
+    this.#unsteadyWriter.stop();
   }
 
   /** Call when a collector's data is updated or removed. */
@@ -356,8 +361,9 @@ export class CheckRunner {
     const changes = entries.filter(({ kind }) => kind !== 'attempt');
     this.#remember(changes);
     if (entry.items.hasLearned) this.#stateWriter.remember(true);
-    else if (entry.isSteady) this.#stateWriter.rememberLazily();
-    else this.#stateWriter.remember(false);
+    else this.#stateWriter.rememberLazily();
+    if (!entry.isSteady) this.#unsteady.add(check.id);
+    if (this.#unsteady.has(check.id)) this.#unsteadyWriter.remember(false);
     entry.items.hasLearned = false;
     this.#deps.onChange?.(entry.report, changes);
   }
@@ -378,10 +384,19 @@ export class CheckRunner {
   }
 
   #write(): void {
+    this.#unsteady.clear();
+    this.#deps.store.write(this.#stored(), this.#deps.clock.nowMs());
+  }
+
+  #writeUnsteady(): void {
     const { clock, store } = this.#deps;
+    if (this.#unsteady.size > 0) store.writePartial(this.#stored(), this.#unsteady, clock.nowMs());
+  }
+
+  #stored(): StoredChecks {
     const lives = new Map([...this.#entries].map(([id, { life }]) => [id, life]));
     const items = new Map([...this.#entries].map(([id, entry]) => [id, entry.items]));
-    store.write({ lives, items, history: this.#history.entries }, clock.nowMs());
+    return { lives, items, history: this.#history.entries };
   }
 
   #at(): Instant {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { CHECK_STATES, RESULT_STATES } from '@/common/base/check-state';
@@ -57,7 +58,11 @@ const file = z.object({
     .record(z.string(), z.object({ isOutdated: z.boolean(), list: z.array(z.unknown()) }))
     .default({}),
   history: z.array(z.unknown()),
+  /** Identifies a complete write. A partial file has the ID of the one that it updates. */
+  id: z.string().optional(),
 });
+
+type StoredFile = z.output<typeof file>;
 
 /** All persisted check state. */
 export interface StoredChecks {
@@ -70,20 +75,27 @@ export interface StoredChecks {
 
 const NOTHING: StoredChecks = { lives: new Map(), items: new Map(), history: [] };
 
-/** Persists check states in one atomically replaced file. */
+/**
+ * Persists check states in an atomically replaced file. Between its writes, a small second file
+ * holds the checks that change often.
+ */
 export class CheckStore {
   readonly #path: string;
+  readonly #partialPath: string;
   readonly #log: Log;
+  /** The ID of the last complete write, if this process made it and it succeeded. */
+  #id: string | undefined;
 
   constructor(path: string, log: Log) {
     this.#path = path;
+    this.#partialPath = `${path}.partial`;
     this.#log = log;
   }
 
   /** Skips damaged entries and keeps the rest. */
   read(nowMs: number): StoredChecks {
     try {
-      const { checks, items, history } = file.parse(JSON.parse(readFileSync(this.#path, 'utf8')));
+      const { checks, items, history } = this.#withPartial(readStored(this.#path));
       const lives = new Map<string, CheckLifecycle>();
       for (const [id, stored] of Object.entries(checks)) {
         const read = storedLife.safeParse(stored);
@@ -106,6 +118,25 @@ export class CheckStore {
     }
   }
 
+  #withPartial(complete: StoredFile): StoredFile {
+    try {
+      const { id, checks, items } = readStored(this.#partialPath);
+      if (id === undefined || id !== complete.id) return complete;
+      for (const check of Object.keys(checks)) delete complete.items[check];
+      return {
+        ...complete,
+        checks: { ...complete.checks, ...checks },
+        items: { ...complete.items, ...items },
+      };
+    } catch (error) {
+      if (!hasErrno(error, 'ENOENT')) {
+        const fields = { path: this.#partialPath, reason: messageOf(error) };
+        this.#log.warn('invalid recent check states, using older ones', fields);
+      }
+      return complete;
+    }
+  }
+
   #readItems(check: string, list: readonly unknown[], nowMs: number): ItemRegistry {
     const valid = list.flatMap((item) => storedItem.safeParse(item).data ?? []);
     if (valid.length < list.length) this.#log.warn('invalid stored items', { check });
@@ -119,17 +150,44 @@ export class CheckStore {
   }
 
   /** A failed write logs a warning and does not affect checks. */
-  write({ lives, items: registries, history }: StoredChecks, nowMs: number): void {
-    const checks = Object.fromEntries([...lives].map(([id, life]) => [id, saved(life, nowMs)]));
+  write(stored: StoredChecks, nowMs: number): void {
+    const id = randomUUID();
+    this.#id = this.#save(this.#path, id, stored, nowMs) ? id : undefined;
+  }
+
+  /** @param checks all that must be saved, including those of earlier calls since the last `write` */
+  writePartial(stored: StoredChecks, checks: ReadonlySet<string>, nowMs: number): void {
+    if (this.#id === undefined) {
+      this.write(stored, nowMs);
+      return;
+    }
+    const only = <Entry>(all: ReadonlyMap<string, Entry>) =>
+      new Map([...all].filter(([check]) => checks.has(check)));
+    const partial = { lives: only(stored.lives), items: only(stored.items), history: [] };
+    this.#save(this.#partialPath, this.#id, partial, nowMs);
+  }
+
+  /** @returns whether it succeeded */
+  #save(path: string, id: string, stored: StoredChecks, nowMs: number): boolean {
+    const { lives, history } = stored;
+    const checks = Object.fromEntries([...lives].map(([key, life]) => [key, saved(life, nowMs)]));
     const items = Object.fromEntries(
-      [...registries].flatMap(([id, one]) => (one.hasListed ? [[id, savedItems(one, nowMs)]] : [])),
+      [...stored.items].flatMap(([key, one]) =>
+        one.hasListed ? [[key, savedItems(one, nowMs)]] : [],
+      ),
     );
     try {
-      writeFileAtomic(this.#path, `${JSON.stringify({ version: 1, checks, items, history })}\n`);
+      writeFileAtomic(path, `${JSON.stringify({ version: 1, id, checks, items, history })}\n`);
+      return true;
     } catch (error) {
-      this.#log.warn('failed to save check states', { path: this.#path, reason: messageOf(error) });
+      this.#log.warn('failed to save check states', { path, reason: messageOf(error) });
+      return false;
     }
   }
+}
+
+function readStored(path: string): StoredFile {
+  return file.parse(JSON.parse(readFileSync(path, 'utf8')));
 }
 
 function savedItems(registry: ItemRegistry, nowMs: number): object {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
@@ -46,6 +46,16 @@ export class RunningChecks {
 
   restart() {
     this.runner.stop();
+    this.runner = this.#start();
+  }
+
+  /** Restarts without the final write. */
+  crash() {
+    const copy = `${this.directory}.copy`;
+    cpSync(this.directory, copy, { recursive: true });
+    this.runner.stop();
+    rmSync(this.directory, { recursive: true });
+    renameSync(copy, this.directory);
     this.runner = this.#start();
   }
 

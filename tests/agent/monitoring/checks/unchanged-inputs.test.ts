@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Detection } from '@/agent/monitoring/detection/detection';
@@ -112,7 +112,51 @@ test('steady checks are saved every 15 minutes, and attempts within a minute', a
   agent.data = { shop: { jobs: 9 } };
   await agent.collect(3);
   expect(agent.runner.report('duration').soft).not.toBeNull();
-  expect(savedAt()).not.toBe(second);
+  expect(savedAt()).toBe(second);
+  agent.crash();
+  expect(agent.runner.report('duration').soft).not.toBeNull();
+});
+
+async function duringAttempts(): Promise<{ agent: RunningChecks; partial: string }> {
+  const agent = start(['duration', 'item-limit']);
+  agent.data = { shop: { jobs: 0, queues: { mail: 0 } }, db: { jobs: 1 } };
+  await agent.collect(2);
+  agent.data.shop = { jobs: 9, queues: { mail: 0 } };
+  await agent.collect(3);
+  return { agent, partial: join(agent.directory, 'checks.json.partial') };
+}
+
+test('only the check with attempts is written, and crashes lose neither kind', async () => {
+  const { agent, partial } = await duringAttempts();
+  expect(Object.keys(JSON.parse(readFileSync(partial, 'utf8')).checks)).toEqual(['test.duration']);
+  for (let crash = 0; crash < 2; crash++) {
+    agent.crash();
+    expect(agent.runner.report('duration').soft?.state).toBe('critical');
+    expect(agent.states('item-limit')).toEqual({ mail: 'ok' });
+  }
+});
+
+test('earlier attempts never replace a later state', async () => {
+  const { agent } = await duringAttempts();
+  await agent.collect(2);
+  agent.crash();
+  expect(agent.runner.report('duration')).toMatchObject({ state: 'critical', soft: null });
+});
+
+test('the end of attempts is saved within a minute', async () => {
+  const { agent } = await duringAttempts();
+  agent.data.shop = { jobs: 0, queues: { mail: 0 } };
+  await agent.collect(3);
+  agent.crash();
+  expect(agent.runner.report('duration')).toMatchObject({ state: 'ok', soft: null });
+});
+
+test.each(['', '{"version":1,', '[]'])('a partial file with "%s" loses no state', async (text) => {
+  const { agent, partial } = await duringAttempts();
+  writeFileSync(partial, text);
+  agent.crash();
+  expect(agent.runner.report('duration').state).toBe('ok');
+  expect(agent.states('item-limit')).toEqual({ mail: 'ok' });
 });
 
 test('a detector that was skipped for hours keeps its group for an hour after a failure', async () => {
