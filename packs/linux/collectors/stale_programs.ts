@@ -8,7 +8,7 @@ import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge } from '@/agent/collectors/shape';
 import { perHost } from '../per-host';
-import { isStillStale, scanProcesses } from '../processes/stale-processes';
+import { isStillStale, type ScanProgress, scanProcesses } from '../processes/stale-processes';
 import { type StaleProgram, staleProgramsOf } from '../systemd/restart-policy';
 
 const RPM_FILES = ['rpmdb.sqlite', 'rpmdb.sqlite-wal', 'Packages', 'Packages.db'];
@@ -28,11 +28,16 @@ interface Scan {
   readonly unreadable: number;
 }
 
-const memory = perHost<{ last?: Scan }>(() => ({}));
+interface UnfinishedScan extends Pick<Scan, 'fingerprint' | 'atMs'> {
+  readonly progress: ScanProgress;
+}
+
+const memory = perHost<{ last?: Scan; unfinished?: UnfinishedScan | undefined }>(() => ({}));
 
 /**
  * Sources: `/proc/PID/maps`, open Java archives, and the source files of interpreters. Between
- * package changes, it reads one process of each stale program.
+ * package changes, it reads one process of each stale program. A scan that times out continues in
+ * the next run.
  */
 export default defineCollector({
   name: 'stale_programs',
@@ -52,9 +57,13 @@ export default defineCollector({
     const fingerprint = [...databases.map((path) => host.modifiedMs(path)), ...excluded].join(' ');
     const known = memory(host);
     if (known.last?.fingerprint !== fingerprint || !(await isCurrent(host, known.last))) {
-      const { stale, unreadable } = await scanProcesses(host, signal);
+      if (known.unfinished?.fingerprint !== fingerprint || isOld(host, known.unfinished))
+        known.unfinished = { fingerprint, atMs: host.nowMs(), progress: new Map() };
+      const { atMs, progress } = known.unfinished;
+      const { stale, unreadable } = await scanProcesses(host, signal, progress);
+      known.unfinished = undefined;
       const programs = await staleProgramsOf(host, stale, { excluded, signal });
-      known.last = { fingerprint, atMs: host.nowMs(), programs, unreadable };
+      known.last = { fingerprint, atMs, programs, unreadable };
     }
     const { programs, unreadable } = known.last;
     if (programs.length === 0 && unreadable > 0) {
@@ -68,8 +77,12 @@ export default defineCollector({
   },
 });
 
-async function isCurrent(host: Host, { atMs, programs }: Scan): Promise<boolean> {
-  if (host.nowMs() - atMs >= RESCAN_MS) return false;
-  for (const { process } of programs) if (!(await isStillStale(host, process))) return false;
+function isOld(host: Host, { atMs }: Pick<Scan, 'atMs'>): boolean {
+  return host.nowMs() - atMs >= RESCAN_MS;
+}
+
+async function isCurrent(host: Host, scan: Scan): Promise<boolean> {
+  if (isOld(host, scan)) return false;
+  for (const { process } of scan.programs) if (!(await isStillStale(host, process))) return false;
   return true;
 }

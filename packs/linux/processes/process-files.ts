@@ -20,9 +20,12 @@ export class ProcessFiles {
   /** The path of the process's executable. */
   readonly program: string;
   readonly workingDirectory: string;
+  /** The same for processes that see the same files. */
+  readonly view: string;
   /** Whether a path led to a mount whose code cannot be read safely. */
   hasHiddenCode = false;
   readonly #host: Host;
+  readonly #pid: string;
   readonly #root: string;
   /** By mount point, whether it can hold code. */
   readonly #unsafe = new Map<string, boolean>();
@@ -37,7 +40,9 @@ export class ProcessFiles {
     const inside = (path: string) => (isInside ? path.slice(root.length) || '/' : path);
     this.program = inside(program);
     this.workingDirectory = inside(host.readLink(`/proc/${pid}/cwd`) ?? '/');
+    this.view = JSON.stringify([host.readLink(`/proc/${pid}/ns/mnt`), root, isInside]);
     this.#host = host;
+    this.#pid = pid;
     this.#root = isInside ? `/proc/${pid}/root` : '';
     const mounts = parseMountinfo(host.readText(`/proc/${isInside ? pid : 'self'}/mountinfo`));
     const visible = [...new Map(mounts.map((mount) => [mount.point, mount])).values()];
@@ -45,6 +50,14 @@ export class ProcessFiles {
       if (isNetwork(mount) || BLOCKING_MOUNT.test(mount.type)) this.#unsafe.set(mount.point, true);
       else if (KERNEL_MOUNT.test(mount.type)) this.#unsafe.set(mount.point, false);
     }
+  }
+
+  hasEnded(): boolean {
+    return this.#host.readLink(`/proc/${this.#pid}/exe`) === undefined;
+  }
+
+  wallMs(): number {
+    return this.#host.wallMs();
   }
 
   absolute(path: string): string {

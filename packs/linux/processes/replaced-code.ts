@@ -4,6 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import type { Host } from '@/agent/collectors/host';
 import { type Invocation, locateCode } from './code-locations';
 import { LANGUAGES } from './languages';
+import { type Change, LatestChanges } from './latest-changes';
+import { LibrarySummaries } from './library-summaries';
 import { ProcessFiles } from './process-files';
 import { afterStartOf } from './process-start';
 import { isInstalled, JAVA_ARCHIVE, openArchives } from './replaced-files';
@@ -17,12 +19,14 @@ const FILES_PER_PAUSE = 100;
 /**
  * Finds interpreted code that was replaced after a process loaded it. Interpreters close their
  * source files, so these are inferred from the imports. Nothing is executed.
- * An instance serves one scan, in which the workers of a service share a result.
+ * An instance serves one scan, in which the workers of a service share a result, and services
+ * share their libraries.
  */
 export class ReplacedCode {
   readonly #host: Host;
   readonly #signal: AbortSignal;
   readonly #known = new Map<string, Change[]>();
+  readonly #summaries = new LibrarySummaries();
 
   constructor(host: Host, signal: AbortSignal) {
     this.#host = host;
@@ -42,7 +46,7 @@ export class ReplacedCode {
       const invocation = await readInvocation(host, pid, name, unit);
       if (invocation === undefined) return undefined;
       const isAfterStart = afterStartOf(host, pid);
-      const changes = await this.#changes(pid, new ProcessFiles(host, pid, program), invocation);
+      const changes = await this.#changes(new ProcessFiles(host, pid, program), invocation);
       return changes.find(({ atMs }) => atMs === undefined || isAfterStart(atMs))?.file;
     } catch (error) {
       if (host.readLink(`/proc/${pid}/exe`) === undefined) return undefined;
@@ -50,42 +54,34 @@ export class ReplacedCode {
     }
   }
 
-  async #changes(pid: string, files: ProcessFiles, invocation: Invocation): Promise<Change[]> {
+  async #changes(files: ProcessFiles, invocation: Invocation): Promise<Change[]> {
     const locations = locateCode(files, invocation);
     const removed = locations.scripts.find(
       (path) => isInstalled(path) && files.kindOf(path) === 'missing',
     );
     if (removed !== undefined) return [{ file: removed, atMs: undefined }];
-    const view = ['ns/mnt', 'root'].map((name) => this.#host.readLink(`/proc/${pid}/${name}`));
     const key = createHash('sha256')
-      .update(JSON.stringify([view, files.program, files.hasHiddenCode, locations]))
+      .update(JSON.stringify([files.view, files.program, files.hasHiddenCode, locations]))
       .digest('hex');
     const changes =
       this.#known.get(key) ??
-      (await this.#latest(files, new SourceFiles(files, invocation.language, locations)));
-    this.#known.set(key, changes);
+      (await this.#latest(
+        files,
+        new SourceFiles(files, invocation.language, locations, this.#summaries),
+      ));
+    if (!files.hasEnded()) this.#known.set(key, changes);
     return changes;
   }
 
-  /** The latest change, and the latest one that a clock step has left in the future. */
   async #latest(files: ProcessFiles, sources: SourceFiles): Promise<Change[]> {
-    const latest = new Map<boolean, Change>();
+    const latest = new LatestChanges(files);
     let count = 0;
     for (const file of sources) {
       if (++count % FILES_PER_PAUSE === 0) await setImmediate(undefined, { signal: this.#signal });
-      if (file === undefined) continue;
-      const atMs = files.changedMs(file) ?? 0;
-      const isFuture = atMs > this.#host.wallMs();
-      if (atMs > (latest.get(isFuture)?.atMs ?? 0)) latest.set(isFuture, { file, atMs });
+      if (file !== undefined) latest.add(file);
     }
-    return [...latest.values()];
+    return latest.list();
   }
-}
-
-interface Change {
-  readonly file: string;
-  /** `undefined` if the file was removed. */
-  readonly atMs: number | undefined;
 }
 
 /** Application servers close archives that they have loaded, so those beside an open one count too. */

@@ -26,23 +26,33 @@ const CONTAINER =
 const IGNORED_UNIT =
   /^(?:user@|session-|sshd?@\d|opsbro-(?:update|run)-|unattended-upgrades\.service$)/;
 
-/** Scans the host's processes, except for this one and its children, containers and login sessions. */
-export async function scanProcesses(host: Host, signal: AbortSignal): Promise<ProcessScan> {
+/** The results of a scan so far, by process ID. */
+export type ScanProgress = Map<string, StaleProcess | 'current' | 'unreadable'>;
+
+/**
+ * Scans the host's processes, except for this one and its children, containers and login sessions.
+ * @param progress that of an aborted scan, to continue it
+ */
+export async function scanProcesses(
+  host: Host,
+  signal: AbortSignal,
+  progress: ScanProgress = new Map(),
+): Promise<ProcessScan> {
   const pids = host.list('/proc').filter((name) => /^\d+$/.test(name));
   const stale: StaleProcess[] = [];
   const code = new ReplacedCode(host, signal);
   // With hidepid, other users' processes are not even listed.
   let unreadable = pids.includes('1') ? 0 : 1;
   for (const pid of pids) {
+    const result =
+      progress.get(pid) ??
+      (await inspect(host, pid, code).catch(() => 'unreadable' as const)) ??
+      'current';
     signal.throwIfAborted();
-    try {
-      const found = await inspect(host, pid, code);
-      if (found !== undefined) stale.push(found);
-    } catch {
-      unreadable += 1;
-    }
+    progress.set(pid, result);
+    if (result === 'unreadable') unreadable += 1;
+    else if (result !== 'current') stale.push(result);
   }
-  signal.throwIfAborted();
   return { stale, unreadable };
 }
 

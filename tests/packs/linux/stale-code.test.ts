@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Host } from '@/agent/collectors/host';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { systemClock } from '@/common/node/system-clock';
+import { ReplacedCode } from '@/packs/linux/processes/replaced-code';
 import { isStillStale, scanProcesses } from '@/packs/linux/processes/stale-processes';
 
 const system = createSystemHost(systemClock);
@@ -170,6 +171,66 @@ describe.runIf(process.platform === 'linux')('replaced interpreted code', () => 
       expect((await scan(host))?.file).toBe(isStale ? `/${path}` : undefined);
     },
   );
+
+  /** Inspects one process with several command lines in one scan. */
+  async function sharedScan(host: Host, scripts: readonly string[]) {
+    const code = new ReplacedCode(host, new AbortController().signal);
+    const files: (string | undefined)[] = [];
+    for (const script of scripts) {
+      install('proc/cmdline', `python3\0${script}`);
+      files.push(await code.find(String(child?.pid), undefined));
+    }
+    return files;
+  }
+
+  test.each([
+    WIRE,
+    `usr/${SITE}/other.py`,
+    `usr/${SITE}/web/client.py`,
+    'usr/lib/python3.11/os.py',
+  ])('services that share libraries get their own result after an update of %s', async (path) => {
+    const host = await start('python3.11', 'python3');
+    install(path);
+    const scripts = ['app.py', 'plain.py', 'settings.py', 'named.py', 'plugins.py', 'odd.py'];
+    const alone: unknown[] = [];
+    for (const script of scripts) alone.push(...(await sharedScan(host, [script])));
+    expect(alone).toContain(`/${path}`);
+    expect(await sharedScan(host, scripts)).toEqual(alone);
+    expect(await sharedScan(host, scripts.toReversed())).toEqual(alone.toReversed());
+  });
+
+  test.each([
+    ['a computed import', 'importlib.import_module(name)', ''],
+    ['a network mount', '', `30 1 0:40 / /usr/${SITE}/web/client.py rw - nfs4 files:/web rw\n`],
+  ])('%s in a shared library counts for each service', async (_, text, mountinfo) => {
+    install(`usr/${SITE}/web/client.py`, text);
+    const host = await start('python3.11', 'python3', { mountinfo });
+    install(WIRE);
+    expect(await sharedScan(host, ['app.py', 'settings.py'])).toEqual([`/${WIRE}`, `/${WIRE}`]);
+  });
+
+  test('a scan reads a library once, unless the process ended meanwhile', async () => {
+    const host = await start('python3.11', 'python3');
+    install(WIRE);
+    let [reads, hasEnded, endsAt] = [0, false, 0];
+    const counting: Host = {
+      ...host,
+      tryUntrustedText(path) {
+        if (path.endsWith('/web/client.py') && ++reads === endsAt) hasEnded = true;
+        return hasEnded ? undefined : host.tryUntrustedText?.(path);
+      },
+      readLink: (path) => (hasEnded ? undefined : host.readLink(path)),
+    };
+    await sharedScan(counting, ['app.py', 'settings.py', 'odd.py']);
+    expect(reads).toBe(1);
+
+    endsAt = 2;
+    install('proc/cmdline', 'python3\0app.py');
+    const code = new ReplacedCode(counting, new AbortController().signal);
+    expect(await code.find(String(child?.pid), undefined)).toBeUndefined();
+    hasEnded = false;
+    expect(await code.find(String(child?.pid), undefined)).toBe(`/${WIRE}`);
+  });
 
   test('a removed script is reported', async () => {
     const host = await start('python3.11', 'python3 /opt/tool/main.py');

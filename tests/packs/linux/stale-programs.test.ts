@@ -136,6 +136,28 @@ test('processes are scanned again only after a package change or a restart', asy
   expect(await found(host)).toBe('');
 });
 
+test.each([
+  [1, 1],
+  [2, 2],
+])('a scan that timed out continues unless packages changed: %i', async (changedMs, reads) => {
+  const timeout = new AbortController();
+  const streamed: string[] = [];
+  const watched = (base: Host): Host => ({
+    ...base,
+    stream(path) {
+      streamed.push(path);
+      if (path === '/proc/7/maps') timeout.abort();
+      return base.stream(path);
+    },
+  });
+  const { host, moveTo } = movingHost(watched(hostRunning()));
+  const context = { host, parameters: packParameters('linux'), signal: timeout.signal };
+  await expect(stalePrograms.collect(Object(context))).rejects.toThrow('aborted');
+  moveTo(watched(hostRunning({ changedMs })));
+  expect(await found(host)).toBe('app.service restart');
+  expect(streamed.filter((path) => path === '/proc/1/maps')).toHaveLength(reads);
+});
+
 test('unreadable processes are never taken for current ones', async () => {
   const host = hostRunning({ maps: { denied: true } });
   expect(await collectWith(packParameters('linux'), stalePrograms, host)).toMatchObject({
