@@ -4,7 +4,7 @@ import type { CollectorRunner } from './runner';
 
 export interface CollectorOutagesDeps {
   readonly memory: CollectorMemory;
-  readonly runner: Pick<CollectorRunner, 'has' | 'hasCredentials' | 'report' | 'tree'>;
+  readonly runner: Pick<CollectorRunner, 'has' | 'hasCredentials' | 'report' | 'status' | 'tree'>;
 }
 
 const MEMORY_KEY = 'outages';
@@ -43,18 +43,20 @@ export class CollectorOutages {
   list(): { name: string; problem: string }[] {
     return [...this.#problems].flatMap(([name, problem]) => {
       if (problem === null || !this.#runner.has(name)) return [];
-      return this.#runner.report(name).state === 'not-eligible' ? [] : [{ name, problem }];
+      return this.#runner.status(name)?.state === 'not-eligible' ? [] : [{ name, problem }];
     });
   }
 
   #problemAfterRun(name: string, before: Problem | undefined): Problem | undefined {
-    const { state, reason, fix, hanging } = this.#runner.report(name);
+    // A report is built on every call, whereas the status is cached.
+    const state = this.#runner.status(name)?.state;
     const isRepeated = this.#failed.delete(name);
     if (state === 'ok') return this.#problemAfterData(name, before);
     const isExpected = before !== undefined || this.#runner.hasCredentials(name);
     if (!isExpected || state === 'pending') return before;
     if (state === 'not-eligible') return before === undefined ? undefined : null;
     this.#failed.add(name);
+    const { reason, fix, hanging } = this.#runner.report(name);
     // One failed run of an hourly collector is not an outage.
     return isRepeated || hanging ? `${reason}\n${fix}`.trim() || state : before;
   }

@@ -39,8 +39,17 @@ export const DEFAULT_TIMEOUT_MS = 5_000;
 export function startRun(collector: Collector, deps: CollectorRunDeps): CollectorRun {
   const { clock, flatten, ...context } = deps;
   const controller = new AbortController();
-  const { signal } = controller;
-  const outcome = collect(collector, { ...context, signal }, flatten);
+  const outcome = collect(
+    collector,
+    {
+      ...context,
+      // Most runs need none, and on Node.js 20 a signal lives until a full garbage collection.
+      get signal() {
+        return controller.signal;
+      },
+    },
+    flatten,
+  );
   const result = new Promise<RunResult>((resolve) => {
     const cancel = clock.after(collector.timeoutMs ?? DEFAULT_TIMEOUT_MS, () => {
       controller.abort();

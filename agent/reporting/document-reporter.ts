@@ -67,6 +67,7 @@ export class DocumentReporter {
 
   #changeOf(kind: DocumentKind, key: string, content: object): NodeDocument[] {
     const json = fitting(content);
+    if (this.#reported.get(`${kind} ${key}`) === json) return [];
     if (json.length <= DOCUMENT_LENGTH_MAX && readDocument(kind, json) !== undefined)
       return this.#ifChanged(kind, key, json);
     this.#deps.log.warn('failed to report a document', { kind, key, length: json.length });

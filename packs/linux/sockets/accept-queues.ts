@@ -4,7 +4,7 @@ import { perHost } from '../per-host';
 import { isBigEndian } from './socket-address';
 import { socketLines } from './socket-lines';
 import { LISTENING, parseSocketLine, stateOf } from './socket-table';
-import { readSocketTotals } from './socket-totals';
+import { readSocketTotals, type SocketTotals } from './socket-totals';
 
 /** A listening socket with connections that its program has not accepted. */
 export interface AcceptQueue {
@@ -33,11 +33,17 @@ export async function acceptQueues(host: Host): Promise<AcceptQueue[]> {
   if (counts !== undefined && totals === last.totals && host.nowMs() < last.untilMs) return [];
   const queues = [
     ...(await tcpQueues(host, '/proc/net/tcp')),
-    ...(await tcpQueues(host, '/proc/net/tcp6')),
+    ...(hasNoTcp6(host, counts) ? [] : await tcpQueues(host, '/proc/net/tcp6')),
     ...unixQueues(host.tryText('/proc/net/unix') ?? ''),
   ];
   Object.assign(last, { totals, untilMs: queues.length > 0 ? 0 : host.nowMs() + UNREAD_MS_MAX });
   return queues;
+}
+
+/** An empty table is the most expensive to read. Emulated kernels report zero for every total. */
+function hasNoTcp6(host: Host, counts: SocketTotals | undefined): boolean {
+  const text = host.tryText('/proc/net/sockstat6') ?? '';
+  return counts !== undefined && counts.used > 0 && /^TCP6: inuse 0$/m.test(text);
 }
 
 /** A listener's `rx_queue` is the length of its queue. A connection has no inode until it is accepted. */

@@ -16,14 +16,16 @@ test.each([
 ])('after the runs "%s", the outages are %j', (runs, problems) => {
   const memory = new CollectorMemory();
   let run = '';
+  const status = () => ({
+    state: { down: 'ok', restart: 'pending' }[run] ?? run,
+    reason: 'denied',
+    fix: '',
+  });
   const runner = {
     has: () => true,
     hasCredentials: () => false,
-    report: () => ({
-      state: { down: 'ok', restart: 'pending' }[run] ?? run,
-      reason: 'denied',
-      fix: '',
-    }),
+    status,
+    report: status,
     tree: () => ({
       samples: [{ series: { path: 'redis.available' }, value: Number(run === 'ok') }],
     }),

@@ -116,6 +116,13 @@ describe('configuration document reporting', () => {
     expect(log.lines).toMatchObject([{ message: 'failed to report a document' }]);
   });
 
+  test('validates a reported document again when it changes', () => {
+    checksTold();
+    checks = [cardOf('linux.cpu', { attempts: 0 }), cardOf('linux.disk')];
+    expect(checksTold()).toEqual([]);
+    expect(log.lines.map(({ fields }) => fields.key)).toEqual(['linux.cpu']);
+  });
+
   test('skips and logs a document beyond the server limits', () => {
     checks = [cardOf('linux.bad', { attempts: 0 }), cardOf('linux.cpu')];
     expect(checksTold()).toEqual(['linux.cpu', 'all: ["linux.bad","linux.cpu"]']);

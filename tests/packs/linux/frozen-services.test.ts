@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import frozenServices from '@/packs/linux/collectors/frozen_services';
+import { acceptQueues } from '@/packs/linux/sockets/accept-queues';
 import { hostWith } from '../../support/recorded-host';
 import { watchedHost } from './watched-host';
 
@@ -71,4 +72,20 @@ test.each([
 test('a socket that has never accepted its connections is not reported', async () => {
   const unused = { tcp: range(1, 9) };
   expect((await run(() => unused, unused)).changes).toEqual([]);
+});
+
+test.each([
+  [3, 'TCP6: inuse 0\n', 0],
+  [3, 'TCP6: inuse 1\n', 1],
+  [3, 'TCP6: inuse 10\n', 1],
+  [3, '', 1],
+  [0, 'TCP6: inuse 0\n', 1],
+])('with %i sockets and %j, the IPv6 table yields %i queues', async (used, sockstat6, count) => {
+  const any = '0'.repeat(32);
+  const host = hostWith({
+    '/proc/net/tcp6': `sl\n   0: ${any}:2328 ${any}:0000 0A 00000000:00000005 00:00000000 00000000 0 0 500 1\n`,
+    '/proc/net/sockstat': `sockets: used ${used}\n`,
+    '/proc/net/sockstat6': sockstat6,
+  });
+  expect(await acceptQueues(host)).toHaveLength(count);
 });
