@@ -19,7 +19,7 @@ import { type Subject, startOpsbro, startPeers } from './subjects';
 const MINUTE_MS = 60_000;
 const MIB = 1024 * 1024;
 const DAY_MINUTES = 1_440;
-/** Memory is read after each part of the run, to show a trend. */
+/** Memory and writes are read after each part of the run, to show a trend. */
 const PARTS = 8;
 
 async function main(): Promise<void> {
@@ -54,19 +54,24 @@ async function measure(subjects: readonly Subject[], minutes: number): Promise<v
   const runs = subjects.map((subject) => ({
     ...subject,
     cpuBefore: cpuSeconds(subject.pid),
-    writtenBefore: writtenBytes(subject.pid),
+    written: [writtenBytes(subject.pid)],
     rssMb: [rssMbOf(subject)],
   }));
   for (let part = 0; part < PARTS; part++) {
     await sleep((minutes * MINUTE_MS) / PARTS);
-    for (const run of runs) run.rssMb.push(rssMbOf(run));
+    for (const run of runs) {
+      run.rssMb.push(rssMbOf(run));
+      run.written.push(writtenBytes(run.pid));
+    }
   }
-  const rows = runs.map(({ name, pid, cpuBefore, writtenBefore, rssMb }) => {
+  const rows = runs.map(({ name, pid, cpuBefore, written, rssMb }) => {
+    const partsMb = written.slice(1).map((bytes, at) => (bytes - (written[at] ?? 0)) / MIB);
+    const totalMb = partsMb.reduce((sum, mb) => sum + mb, 0);
     const row = {
       'CPU s/min': Number(((cpuSeconds(pid) - cpuBefore) / minutes).toFixed(3)),
-      'Written MB/day': Math.round(
-        ((writtenBytes(pid) - writtenBefore) / MIB / minutes) * DAY_MINUTES,
-      ),
+      'Written MB/day': Math.round((totalMb / minutes) * DAY_MINUTES),
+      // Shows rare work, which the daily figure multiplies.
+      'Most MB in a part': Number(Math.max(...partsMb).toFixed(1)),
       'RSS MB, start to end': rssMb.join(' '),
     };
     return [name, row];
