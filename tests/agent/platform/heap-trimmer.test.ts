@@ -57,11 +57,11 @@ test('nothing is collected after a stop', async () => {
   expect(heap.garbageMb).toBe(8);
 });
 
-test('a heap that regrows after each collection is collected every five minutes', async () => {
+test('the fluctuation of an idle heap is left to V8', async () => {
   const { clock, heap } = await settledHeap();
   for (let minute = 0; minute < 20; minute++) {
-    heap.garbageMb = 3;
+    heap.garbageMb = minute % 6;
     await clock.advance(MINUTE_MS);
   }
-  expect(heap.collections).toBe(2 + 4 * 2);
+  expect(heap.collections).toBe(2);
 });
