@@ -4,11 +4,6 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createPackagesReader } from '@/agent/monitoring/expression/installed-packages';
 
-vi.mock('node:fs', async (original) => {
-  const real = await original<typeof fs>();
-  return { ...real, createReadStream: vi.fn(real.createReadStream) };
-});
-
 test('concurrent queries share one read, until the database changes or a read fails', async () => {
   const directory = fs.mkdtempSync(join(tmpdir(), 'opsbro-packages-'));
   onTestFinished(() => fs.rmSync(directory, { recursive: true }));
@@ -18,11 +13,14 @@ test('concurrent queries share one read, until the database changes or a read fa
   const packages = createPackagesReader(() => status);
   const version = async () => (await packages())('curl');
 
+  // The last step of each read.
+  const clone = vi.spyOn(globalThis, 'structuredClone');
+  onTestFinished(() => clone.mockRestore());
   install('1');
   expect(await Promise.all([version(), version(), version()])).toEqual(['1', '1', '1']);
-  expect(fs.createReadStream).toHaveBeenCalledTimes(1);
+  expect(clone).toHaveBeenCalledTimes(1);
   install('1.1');
-  vi.mocked(fs.createReadStream).mockImplementationOnce(() => {
+  clone.mockImplementationOnce(() => {
     throw new Error('EMFILE');
   });
   await expect(version()).rejects.toThrow('EMFILE');
