@@ -26,14 +26,14 @@ import { recordedHost } from '../support/recorded-host';
  * Raise a budget only for work that every host needs.
  */
 const BUDGETS = {
-  filesOpened: 490,
-  filesExamined: 220,
+  filesOpened: 475,
+  filesExamined: 215,
   programsStarted: 2,
-  timersFired: 95,
-  checkRuns: 50,
+  timersFired: 92,
+  checkRuns: 48,
 };
 
-const RULES_INSPECTED_MAX = 35;
+const RULES_INSPECTED_MAX = 33;
 
 const WARM_UP_MINUTES = 2;
 const MINUTES = 2;
