@@ -57,11 +57,11 @@ test('nothing is collected after a stop', async () => {
   expect(heap.garbageMb).toBe(8);
 });
 
-test('the fluctuation of an idle heap is left to V8', async () => {
+test('a heap that regrows after each collection is collected every five minutes', async () => {
   const { clock, heap } = await settledHeap();
   for (let minute = 0; minute < 20; minute++) {
-    heap.garbageMb = minute % 6;
+    heap.garbageMb = 3;
     await clock.advance(MINUTE_MS);
   }
-  expect(heap.collections).toBe(2);
+  expect(heap.collections).toBe(2 + 4 * 2);
 });
