@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Detection } from '@/agent/monitoring/detection/detection';
@@ -100,24 +100,64 @@ test('a cached OK becomes unknown when its collector stops delivering', async ()
 
 test('steady checks are saved every 15 minutes, and attempts within a minute', async () => {
   const agent = start(['duration']);
-  const path = join(agent.directory, 'checks.json');
-  // File times are too coarse to distinguish writes under a simulated clock.
-  const wasSaved = () => {
-    const exists = existsSync(path);
-    rmSync(path, { force: true });
-    return exists;
-  };
+  // Each write has its own ID. File times are too coarse under a simulated clock.
+  const saved = () => readFileSync(join(agent.directory, 'checks.json'), 'utf8');
   agent.data = { shop: { jobs: 0 } };
   await agent.collect(2);
-  expect(wasSaved()).toBe(true);
+  const first = saved();
   await agent.collect(25);
-  expect(wasSaved()).toBe(false);
+  expect(saved()).toBe(first);
   await agent.collect(6);
-  expect(wasSaved()).toBe(true);
+  const second = saved();
+  expect(second).not.toBe(first);
   agent.data = { shop: { jobs: 9 } };
   await agent.collect(3);
   expect(agent.runner.report('duration').soft).not.toBeNull();
-  expect(wasSaved()).toBe(true);
+  expect(saved()).toBe(second);
+  agent.crash();
+  expect(agent.runner.report('duration').soft).not.toBeNull();
+});
+
+async function duringAttempts(): Promise<{ agent: RunningChecks; partial: string }> {
+  const agent = start(['duration', 'item-limit']);
+  agent.data = { shop: { jobs: 0, queues: { mail: 0 } }, db: { jobs: 1 } };
+  await agent.collect(2);
+  agent.data.shop = { jobs: 9, queues: { mail: 0 } };
+  await agent.collect(3);
+  return { agent, partial: join(agent.directory, 'checks.json.partial') };
+}
+
+test('only the check with attempts is written, and crashes lose neither kind', async () => {
+  const { agent, partial } = await duringAttempts();
+  expect(Object.keys(JSON.parse(readFileSync(partial, 'utf8')).checks)).toEqual(['test.duration']);
+  for (let crash = 0; crash < 2; crash++) {
+    agent.crash();
+    expect(agent.runner.report('duration').soft?.state).toBe('critical');
+    expect(agent.states('item-limit')).toEqual({ mail: 'ok' });
+  }
+});
+
+test('earlier attempts never replace a later state', async () => {
+  const { agent } = await duringAttempts();
+  await agent.collect(2);
+  agent.crash();
+  expect(agent.runner.report('duration')).toMatchObject({ state: 'critical', soft: null });
+});
+
+test('the end of attempts is saved within a minute', async () => {
+  const { agent } = await duringAttempts();
+  agent.data.shop = { jobs: 0, queues: { mail: 0 } };
+  await agent.collect(3);
+  agent.crash();
+  expect(agent.runner.report('duration')).toMatchObject({ state: 'ok', soft: null });
+});
+
+test.each(['', '{"version":1,', '[]'])('a partial file with "%s" loses no state', async (text) => {
+  const { agent, partial } = await duringAttempts();
+  writeFileSync(partial, text);
+  agent.crash();
+  expect(agent.runner.report('duration').state).toBe('ok');
+  expect(agent.states('item-limit')).toEqual({ mail: 'ok' });
 });
 
 test('a detector that was skipped for hours keeps its group for an hour after a failure', async () => {
