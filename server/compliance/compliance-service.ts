@@ -63,14 +63,18 @@ function complianceReads(deps: ComplianceServiceDeps) {
 
     async overview(): Promise<ComplianceOverview> {
       const nowMs = clock.wallMs();
-      const rows = await store.rules(nowMs);
-      const days = await findScores(database, 'all', nowMs);
+      const [rows, days, files, isInUse] = await Promise.all([
+        store.rules(nowMs),
+        findScores(database, 'all', nowMs),
+        store.heads(),
+        store.isInUse(),
+      ]);
       return {
         counts: sumOfRules(rows),
         days: days.get('') ?? [],
         rows: await withTitles(database, rows.toSorted(byLeastCompliant)),
-        files: await store.heads(),
-        isInUse: await store.isInUse(),
+        files,
+        isInUse,
       };
     },
 

@@ -36,8 +36,10 @@ export function openRulesModule(deps: RulesModuleDeps) {
     async list() {
       const groups = await deployed.groups();
       if (groups.length === 0) return [];
-      const statuses = await findGroupStatuses(database);
-      const handlingOf = await findHandling(database);
+      const [statuses, handlingOf] = await Promise.all([
+        findGroupStatuses(database),
+        findHandling(database),
+      ]);
       return groups.map((deployedGroup) => {
         const group = statuses.get(groupKey(deployedGroup)) ?? unevaluatedGroup(deployedGroup);
         const rules = group.rules.map((rule) => ({

@@ -113,7 +113,10 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
 
 /** Adds each monitor's current state and handling, and the key of its problem. */
 export async function withStates(sql: Sql, monitors: readonly DeployedMonitor[], nowMs: number) {
-  const [states, handlingOf] = [await findMonitorStates(sql, nowMs), await findHandling(sql)];
+  const [states, handlingOf] = await Promise.all([
+    findMonitorStates(sql, nowMs),
+    findHandling(sql),
+  ]);
   return monitors.map((monitor) => {
     const { name, definition } = monitor;
     const [state, keys] = [states.get(name) ?? 'pending', [monitorSubject(name).key]];
