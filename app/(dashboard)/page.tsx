@@ -1,4 +1,5 @@
 import { cookies } from 'next/headers';
+import { createLoader } from 'nuqs/server';
 import { requireUser } from '../_lib/current-user';
 import { pastMoment } from '../_lib/past-moment';
 import { serverApi } from '../_lib/server-api';
@@ -7,8 +8,11 @@ import { CHECKLIST_COOKIE } from './_components/checklist-cookie';
 import { HistoryOverview } from './_components/history/history-overview';
 import { EVENTS_SHOWN, loadOverview } from './_components/load-overview';
 import { OverviewLive } from './_components/overview-live';
+import { overviewParams, overviewQueryOf } from './_components/overview-params';
 
 export const metadata = { title: 'Overview' };
+
+const loadParams = createLoader(overviewParams);
 
 export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
   const user = await requireUser('/');
@@ -22,10 +26,15 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
   }
   const mayAdd = user.role === 'admin';
   const isDismissed = (await cookies()).has(CHECKLIST_COOKIE);
-  const { overview, events, compliance, channel } = await loadOverview(api, mayAdd && !isDismissed);
+  const query = overviewQueryOf(loadParams(await searchParams));
+  const { overview, events, compliance, channel } = await loadOverview(
+    api,
+    query,
+    mayAdd && !isDismissed,
+  );
   return (
     <OverviewLive
-      firstJson={JSON.stringify(overview)}
+      first={{ json: JSON.stringify(overview), query, readMs: serverNowMs() }}
       firstEvents={events}
       firstCompliance={compliance}
       progress={{ channel, isDismissed }}

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { HEALTH_LABELS } from '@/common/base/health';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
-import { NODE_SORTS, NODE_STATUSES } from './node';
+import { NODE_SORTS, NODE_STATUSES, OVERVIEW_SORTS } from './node';
 
 /** Node list filters and sort order, mirrored in the page URL. */
 export const nodeQuery = z.strictObject({
@@ -25,3 +25,13 @@ export const nodeQuery = z.strictObject({
 });
 
 export type NodeQuery = z.infer<typeof nodeQuery>;
+
+/** Selects the nodes that an overview lists. Its totals and problems do not depend on it. */
+export const overviewQuery = z.strictObject({
+  /** Default: all nodes up to 500, and 200 of a larger fleet. */
+  limit: z.number().int().min(1).max(200).optional(),
+  /** Selects the first by name, the least healthy or the highest values. Default: `health`. */
+  sort: z.enum(OVERVIEW_SORTS).optional(),
+});
+
+export type OverviewQuery = z.infer<typeof overviewQuery>;

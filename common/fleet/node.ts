@@ -245,6 +245,17 @@ export const NODE_SORTS = [
   'age',
 ] as const;
 
+export const OVERVIEW_SORTS = ['name', 'health', 'cpu', 'memory', 'disk', 'load'] as const;
+
+let names: Intl.Collator | undefined;
+
+/** Natural order: `web-2` precedes `web-10`. */
+export function byNodeName(one: Pick<NodeRow, 'name'>, other: Pick<NodeRow, 'name'>): number {
+  // Created on first use, because the agent imports this module and a collator costs memory.
+  names ??= new Intl.Collator('en', { numeric: true });
+  return names.compare(one.name, other.name);
+}
+
 export interface NodePage {
   readonly rows: readonly NodeRow[];
   /** Nodes that match, over all pages. */
@@ -255,13 +266,15 @@ export interface NodePage {
 
 /** The fleet overview. */
 export interface Overview {
-  /** Sorted by name. Above 500 nodes, only the 200 with the most severe status. */
+  /** Sorted by name. By default all nodes, or above 500 the 200 with the most severe status. */
   readonly nodes: readonly NodeRow[];
   /** Number of nodes not listed. */
   readonly leftOut: number;
   /** Fleet-wide counts. */
   readonly counts: NodeCounts;
   readonly collectorsFailing: number;
+  /** Approved agents that have reported at least once. */
+  readonly agents: number;
   /** Up to 50 failing checks of reporting nodes, most severe first. */
   readonly problems: readonly CheckProblem[];
   /** The problems of every source that need attention, most severe first. */

@@ -9,6 +9,7 @@ import { rulesDescriptor } from '@/common/compliance/reported-rules';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database, Sql } from '@/server/db/database';
 import { FingerprintedRead } from '@/server/db/fingerprinted-read';
+import { readSnapshot } from '@/server/db/snapshot';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { statusColumns } from '@/server/fleet/nodes/status-sql';
 import { countedDocuments } from '@/server/monitoring/document-count-queries';
@@ -35,11 +36,13 @@ export function createComplianceStore(database: Database) {
   return {
     /** Fleet-wide status of each rule, sorted by name. */
     rules: (nowMs: number): Promise<readonly RuleRow[]> =>
-      kept.get({
-        fingerprint: async () =>
-          JSON.stringify((await database.query(RULE_STATUS_FINGERPRINT_SQL, timesOf(nowMs))).rows),
-        read: () => countByRule(database, nowMs),
-      }),
+      readSnapshot(database, (snapshot) =>
+        kept.get(snapshot, {
+          fingerprint: async (sql) =>
+            JSON.stringify((await sql.query(RULE_STATUS_FINGERPRINT_SQL, timesOf(nowMs))).rows),
+          read: (sql) => countByRule(sql, nowMs),
+        }),
+      ),
 
     /** The descriptions of rule files. */
     async heads(): Promise<RulesHead[]> {

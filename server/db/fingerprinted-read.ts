@@ -1,3 +1,5 @@
+import type { Sql } from './database';
+
 /**
  * An aggregate that hashes these columns of all rows, in any order. The rows must be distinct.
  * A record's hash is linear in its columns, so it is hashed again to detect swapped values.
@@ -8,8 +10,8 @@ export function fingerprintSql(columns: string): string {
 
 export interface FingerprintedSource<Value> {
   /** A cheap read whose result changes with everything that `read` depends on. */
-  fingerprint(): Promise<string>;
-  read(): Promise<Value>;
+  fingerprint(sql: Sql): Promise<string>;
+  read(sql: Sql): Promise<Value>;
 }
 
 /**
@@ -19,12 +21,12 @@ export interface FingerprintedSource<Value> {
 export class FingerprintedRead<Value> {
   #kept: { readonly fingerprint: string; readonly value: Value } | undefined;
 
-  async get(source: FingerprintedSource<Value>): Promise<Value> {
-    const fingerprint = await source.fingerprint();
+  /** @param snapshot from `readSnapshot`, so that the value belongs to its fingerprint */
+  async get(snapshot: Sql, source: FingerprintedSource<Value>): Promise<Value> {
+    const fingerprint = await source.fingerprint(snapshot);
     if (this.#kept?.fingerprint === fingerprint) return this.#kept.value;
-    const value = await source.read();
-    // After a write during the read, the value describes neither state, and the first may return.
-    if ((await source.fingerprint()) === fingerprint) this.#kept = { fingerprint, value };
+    const value = await source.read(snapshot);
+    this.#kept = { fingerprint, value };
     return value;
   }
 }

@@ -8,7 +8,7 @@ import {
   vitalsText,
 } from '@/app/(dashboard)/_components/fleet-view';
 import { moodOf } from '@/app/(dashboard)/_components/health-status';
-import { mergeRows } from '@/app/(dashboard)/_components/merge-rows';
+import { inHeldOrder, mergeRows } from '@/app/(dashboard)/_components/merge-rows';
 import { noProblemsText } from '@/app/(dashboard)/_components/prepare-attention';
 import { latestOf, vitalsHistory } from '@/app/(dashboard)/_components/vitals-history';
 import { CHECK_STATES_BY_RANK, checkCountText, NO_CHECKS } from '@/common/base/check-counts';
@@ -66,6 +66,11 @@ test('an update replaces its row and preserves the identity of the others', () =
 test('a new node is inserted in name order', () => {
   const merged = mergeRows([node('a'), node('c')], [node('b')]);
   expect(merged.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
+});
+
+test('under the pointer, rows keep their place, and a new one fills the place of one that left', () => {
+  const rows = inHeldOrder([node('new'), node('c'), node('a')], ['a', 'b', 'c', 'd']);
+  expect(rows.map(({ id }) => id)).toEqual(['a', 'new', 'c']);
 });
 
 test('an outdated row, as after a reconnect, is ignored', () => {

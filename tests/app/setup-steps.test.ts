@@ -17,6 +17,11 @@ test.each([
   expect(steps.map((step) => step.isDone)).toEqual([false, false, isDone]);
 });
 
+test('agents outside the listed nodes complete the second node step', () => {
+  const steps = setupSteps({ channel: 'none', monitors: 0, nodes: [agent], agents: 30 });
+  expect(steps.at(-1)).toMatchObject({ isDone: true, text: '30 nodes added.' });
+});
+
 test('a channel counts only if the same channel is enabled and has delivered', () => {
   const untested = { isOn: true, deliveredMs: null };
   const disabled = { isOn: false, deliveredMs: 1 };

@@ -108,6 +108,16 @@ test('the first screen of the overview shows 15 nodes beside their problems', as
   expect(await seriousFaults(page)).toEqual([]);
 });
 
+test('the grid of the overview loads the nodes that its table omits', async () => {
+  const { page, faults } = await open('/');
+  const fleet = page.getByRole('region', { name: 'Fleet' });
+  const total = Number(/of (\d+)/.exec(await fleet.getByText('Showing 20 of').innerText())?.[1]);
+  expect(total).toBeGreaterThan(20);
+  await fleet.getByText('Grid', { exact: true }).click();
+  await expect.poll(() => fleet.getByRole('listitem').count(), { timeout: 8_000 }).toBe(total);
+  expect(faults).toEqual([]);
+});
+
 test.each(['map', 'history'])(
   'the topology as %s is accessible on wide and narrow screens',
   async (view) => {

@@ -1,7 +1,7 @@
 'use client';
 
 import Link from 'next/link';
-import { parseAsStringLiteral, useQueryState } from 'nuqs';
+import { useQueryState } from 'nuqs';
 import type { ReactElement } from 'react';
 import { memo, useRef, useState } from 'react';
 import { NodeHealth } from '@/app/_components/ui/node-health';
@@ -13,18 +13,16 @@ import { useNow } from '@/app/_lib/now';
 import { useIsVisible } from '@/app/_lib/use-is-visible';
 import { formatCount, formatLoad } from '@/common/base/format';
 import type { NodeRow } from '@/common/fleet/node';
-import { nodeStatus } from '@/common/fleet/node';
+import { byNodeName, nodeStatus } from '@/common/fleet/node';
 import { byColumn } from '../nodes/_components/prepare-order';
 import { SortTh } from '../nodes/_components/sort-th';
 import { percentOrUnknown } from './fleet-view';
+import { inHeldOrder } from './merge-rows';
+import { overviewParams, TABLE_ROWS_MAX } from './overview-params';
 import { useVitalsHistory } from './use-vitals-history';
 import { CPU_SERIES } from './vitals-history';
 
-const ROWS_MAX = 20;
 const TREND_REFRESH_MS = 30_000;
-const NAMES = new Intl.Collator('en', { numeric: true });
-const SORTS = ['name', 'health', 'cpu', 'memory', 'disk', 'load'] as const;
-type Sort = (typeof SORTS)[number];
 
 interface FleetTableProps {
   readonly nodes: readonly NodeRow[];
@@ -32,17 +30,15 @@ interface FleetTableProps {
 }
 
 export function FleetTable({ nodes, total }: FleetTableProps) {
-  const [sort, setSort] = useQueryState('sort', parseAsStringLiteral(SORTS).withDefault('health'));
+  const [sort, setSort] = useQueryState('sort', overviewParams.sort);
   const nowMs = useNow((ms) => ms);
   // Freezes the row order on hover.
   const [heldIds, setHeldIds] = useState<readonly string[]>();
-  const rows =
-    heldIds?.flatMap((id) => nodes.find((node) => node.id === id) ?? []) ??
-    nodes
-      .toSorted((a, b) => NAMES.compare(a.name, b.name))
-      .sort(sort === 'name' ? () => 0 : byColumn({ sort, dir: null }, nowMs))
-      .slice(0, ROWS_MAX);
-  const head = (key: Sort, label: string, className = '') => (
+  const sorted = nodes
+    .toSorted(byNodeName)
+    .sort(sort === 'name' ? () => 0 : byColumn({ sort, dir: null }, nowMs));
+  const rows = heldIds ? inHeldOrder(sorted, heldIds) : sorted.slice(0, TABLE_ROWS_MAX);
+  const head = (key: typeof sort, label: string, className = '') => (
     <SortTh
       sort={key}
       params={{ sort, dir: null }}

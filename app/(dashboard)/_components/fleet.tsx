@@ -1,6 +1,6 @@
 'use client';
 import Link from 'next/link';
-import { parseAsStringLiteral, useQueryState } from 'nuqs';
+import { useQueryState } from 'nuqs';
 import { byLabel } from '@/app/_components/counter';
 import { Card } from '@/app/_components/ui/card';
 import { Segmented } from '@/app/_components/ui/segmented';
@@ -13,10 +13,11 @@ import { FleetTable } from './fleet-table';
 import { FleetTiles } from './fleet-tiles';
 import { byGroup, type FleetGroup, fleetDensity } from './fleet-view';
 import { NodeCard } from './node-card';
+import { overviewParams } from './overview-params';
 
 interface FleetProps {
   readonly nodes: readonly NodeRow[];
-  /** Number of nodes omitted from a large fleet. */
+  /** Number of nodes that are not loaded. */
   readonly leftOut: number;
 }
 
@@ -28,11 +29,8 @@ const VIEWS = [
 
 /** Shows nodes as cards, tiles or cells, depending on fleet size. */
 export function Fleet({ nodes, leftOut }: FleetProps) {
-  const [by, setBy] = useQueryState(
-    'by',
-    parseAsStringLiteral(VIEWS.map(({ value }) => value)).withDefault('table'),
-  );
-  const density = fleetDensity(nodes.length);
+  const [by, setBy] = useQueryState('by', overviewParams.by);
+  const density = fleetDensity(nodes.length + leftOut);
   if (density === 'cards') {
     return (
       <section aria-label="Nodes" className="grid min-w-0 gap-5">

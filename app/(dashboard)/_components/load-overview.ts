@@ -1,6 +1,7 @@
 import type { serverApi } from '@/app/_lib/server-api';
 import { type ComplianceOverview, NO_RULES } from '@/common/compliance/compliance-view';
 import type { Overview } from '@/common/fleet/node';
+import type { OverviewQuery } from '@/common/fleet/node-query';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { OVERVIEW_TOPICS } from './overview-topics';
 import { type ChannelProgress, channelProgress } from './setup-steps';
@@ -19,10 +20,11 @@ interface OverviewData {
 /** Reads what the page shows, and skips the compliance counter and the checklist if it hides them. */
 export async function loadOverview(
   api: Awaited<ReturnType<typeof serverApi>>,
+  query: OverviewQuery,
   hasChecklist: boolean,
 ): Promise<OverviewData> {
   const [overview, events, compliance, channels] = await Promise.all([
-    api.nodes.overview(),
+    api.nodes.overview(query),
     api.timeline.list({ limit: EVENTS_SHOWN, topics: OVERVIEW_TOPICS }),
     api.compliance.isInUse().then((isInUse) => (isInUse ? api.compliance.overview() : NOT_IN_USE)),
     hasChecklist ? api.channels.list() : [],

@@ -19,3 +19,9 @@ export function mergeRows(
   if (newer.size === 0) return merged;
   return [...merged, ...newer.values()].sort((a, b) => a.name.localeCompare(b.name));
 }
+
+/** Keeps the held rows in place. The place of one that is gone goes to the first of the others. */
+export function inHeldOrder(rows: readonly NodeRow[], heldIds: readonly string[]): NodeRow[] {
+  const others = rows.filter(({ id }) => !heldIds.includes(id));
+  return heldIds.flatMap((heldId) => rows.find(({ id }) => id === heldId) ?? others.shift() ?? []);
+}

@@ -1,8 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { Activity } from 'lucide-react';
-import { parseAsStringLiteral, useQueryState } from 'nuqs';
-import { useMemo } from 'react';
+import { useQueryStates } from 'nuqs';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Segmented } from '@/app/_components/ui/segmented';
@@ -12,7 +11,6 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
-import type { Overview } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { AddNodeButton } from './add-node/add-node-button';
 import { BroWall } from './bro/bro-wall';
@@ -20,9 +18,10 @@ import { Fleet } from './fleet';
 import { FleetNumbers } from './fleet-numbers';
 import { LatestEvents } from './latest-events';
 import { NeedsAttention } from './needs-attention';
+import { overviewParams, overviewQueryOf } from './overview-params';
 import type { SetUpProgress } from './setup-checklist';
 import { SetupChecklist } from './setup-checklist';
-import { useFleet } from './use-fleet';
+import { type FirstOverview, useFleet } from './use-fleet';
 import { WaitingForAgent } from './waiting-for-agent';
 
 const COMPLIANCE_REFRESH_MS = 15_000;
@@ -45,8 +44,7 @@ const DISPLAYS = [
 ] as const;
 
 interface OverviewLiveProps {
-  /** An `Overview`. React serialises one string far faster than the fields of 500 nodes. */
-  readonly firstJson: string;
+  readonly first: FirstOverview;
   readonly firstCompliance: ComplianceOverview;
   readonly progress: SetUpProgress;
   readonly firstEvents: readonly TimelineEntry[];
@@ -56,14 +54,16 @@ interface OverviewLiveProps {
 
 /** The on-call overview: problems first, then the fleet, then recent events. */
 export function OverviewLive({
-  firstJson,
+  first,
   firstEvents,
   firstCompliance,
   progress,
   mayAdd,
 }: OverviewLiveProps) {
-  const fleet = useFleet(useMemo(() => JSON.parse(firstJson) as Overview, [firstJson]));
-  const { nodes, leftOut } = fleet;
+  const [params, setParams] = useQueryStates(overviewParams);
+  const { display } = params;
+  const fleet = useFleet(first, overviewQueryOf(params));
+  const { nodes, leftOut, agents } = fleet;
   useCopyCall({ title: 'Fleet overview', path: 'nodes.overview', type: 'query' });
   useCopyCall({
     title: 'Events',
@@ -73,10 +73,6 @@ export function OverviewLive({
   });
   const compliance = useCompliance(firstCompliance);
   const mayEdit = useMayEdit();
-  const [display, setDisplay] = useQueryState(
-    'display',
-    parseAsStringLiteral(['clean', 'bro']).withDefault('clean'),
-  );
   return (
     <VitalStates>
       <div className="contents kiosk:hidden">
@@ -88,7 +84,7 @@ export function OverviewLive({
                 label="Display mode"
                 options={DISPLAYS}
                 value={display}
-                onChange={(next) => void setDisplay(next)}
+                onChange={(next) => void setParams({ display: next })}
               />
               <div className="contents max-sm:[&>a]:hidden">
                 {mayEdit && (
@@ -113,10 +109,14 @@ export function OverviewLive({
             </div>
             <div className="contents min-w-0 flex-col gap-5 max-xl:*:first:-order-1 xl:flex">
               <NeedsAttention {...fleet} />
-              {mayAdd && <SetupChecklist nodes={nodes} {...progress} />}
+              {mayAdd && <SetupChecklist nodes={nodes} agents={agents} {...progress} />}
             </div>
             <div className="contents min-w-0 flex-col gap-5 xl:flex">
-              {nodes.length === 0 ? <WaitingForAgent /> : <Fleet nodes={nodes} leftOut={leftOut} />}
+              {nodes.length + leftOut === 0 ? (
+                <WaitingForAgent />
+              ) : (
+                <Fleet nodes={nodes} leftOut={leftOut} />
+              )}
               <LatestEvents first={firstEvents} />
             </div>
           </div>

@@ -8,7 +8,7 @@ import { IconButton } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { sumOfCounts } from '@/common/base/check-counts';
-import type { NodeRow } from '@/common/fleet/node';
+import type { Overview } from '@/common/fleet/node';
 import { CHECKLIST_COOKIE } from './checklist-cookie';
 import { type ChannelProgress, setupSteps } from './setup-steps';
 
@@ -20,9 +20,10 @@ export interface SetUpProgress {
 /** The first-run checklist, until it is complete or dismissed. */
 export function SetupChecklist({
   nodes,
+  agents,
   channel,
   isDismissed,
-}: SetUpProgress & { nodes: readonly NodeRow[] }) {
+}: SetUpProgress & Pick<Overview, 'nodes' | 'agents'>) {
   const monitors = sumOfCounts(useSummary().monitors);
   const [dismissed, setDismissed] = useState(isDismissed);
   function dismiss(): void {
@@ -30,7 +31,7 @@ export function SetupChecklist({
     document.cookie = `${CHECKLIST_COOKIE}=1; path=/; max-age=31536000; samesite=lax`;
     setDismissed(true);
   }
-  const steps = setupSteps({ channel, monitors, nodes });
+  const steps = setupSteps({ channel, monitors, nodes, agents });
   const done = steps.filter(({ isDone }) => isDone).length;
   if (dismissed || done === steps.length) return null;
   return (

@@ -15,6 +15,8 @@ interface SetupState {
   readonly channel: ChannelProgress;
   readonly monitors: number;
   readonly nodes: readonly Pick<NodeRow, 'admission' | 'deviceState' | 'lastReportMs'>[];
+  /** Of the whole fleet. `nodes` can be a part of it, but is updated sooner. */
+  readonly agents?: number;
 }
 
 /** A channel works if it is enabled and has delivered a notification or a test. */
@@ -34,12 +36,13 @@ const CHANNEL_TEXTS: Readonly<Record<ChannelProgress, string>> = {
   working: 'A channel has delivered a message.',
 };
 
-export function setupSteps({ channel, monitors, nodes }: SetupState): SetupStep[] {
+export function setupSteps({ channel, monitors, nodes, ...fleet }: SetupState): SetupStep[] {
   // The server's own agent is usually the first, so it alone completes nothing.
-  const agents = nodes.filter(
+  const listed = nodes.filter(
     ({ admission, deviceState, lastReportMs }) =>
       admission === 'active' && deviceState === undefined && lastReportMs !== null,
   ).length;
+  const agents = Math.max(listed, fleet.agents ?? 0);
   return [
     {
       isDone: channel === 'working',

@@ -31,7 +31,8 @@ export interface FleetSummary {
 /** Omits vitals, report times and texts, so that a report without a change of state keeps it. */
 const FINGERPRINT = `SELECT ARRAY[
   (SELECT ${fingerprintSql(`id, name, ${statusSql({ staleBefore: '$1' })}, "checkCounts",
-     "collectorsFailing", abs("clockSkewMs") > ${CLOCK_SKEW_MS_MAX}`)} FROM "Node"),
+     "collectorsFailing", abs("clockSkewMs") > ${CLOCK_SKEW_MS_MAX},
+     "lastReportAt" IS NULL, "deviceState" IS NULL`)} FROM "Node"),
   (SELECT ${fingerprintSql('"nodeId", collector')}
    FROM "NodeCollector" WHERE state = 'missing-configuration'),
   (SELECT ${fingerprintSql(`"nodeId", "check", rank, since,
@@ -41,13 +42,13 @@ const FINGERPRINT = `SELECT ARRAY[
      hold ->> 'parent', condition -> 'continuedItems'`)} FROM ${OPEN_PROBLEMS} problem)
 ]::text AS fingerprint`;
 
-export function fleetSummaryAt(sql: Sql, moment: HealthMoment): FingerprintedSource<FleetSummary> {
+export function fleetSummaryAt(moment: HealthMoment): FingerprintedSource<FleetSummary> {
   return {
-    async fingerprint() {
+    async fingerprint(sql) {
       const { rows } = await sql.query(FINGERPRINT, [new Date(moment.nowMs - STALE_AFTER_MS)]);
       return JSON.stringify([rows, await findMaintained(sql, moment)]);
     },
-    read: () => findFleetSummary(sql, moment),
+    read: (sql) => findFleetSummary(sql, moment),
   };
 }
 

@@ -14,7 +14,7 @@ import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 
 const ALERTS_MAX = 200;
 
-interface OpenAlerts {
+export interface OpenAlerts {
   readonly state: CheckState;
   readonly isAcknowledged: boolean;
   readonly hold: Suppression | null;

@@ -7,14 +7,18 @@ import { CHECK_STATES_BY_RANK, type CheckCounts, countsOf } from '@/common/base/
 import { grouped } from '@/common/base/grouped';
 import { HEALTH_ORDER, type Health, needsAttention } from '@/common/base/health';
 import type { Attention, Overview } from '@/common/fleet/node';
+import type { OverviewQuery } from '@/common/fleet/node-query';
 import { attentionOfCheck, attentionOfNode, byAttention } from '@/common/monitoring/attention';
 import type { NodeProblems } from '@/common/monitoring/node-problem';
 import { findDeliveryProblems } from '@/server/alerting/channels/delivery-health';
+import { findMaintenance } from '@/server/alerting/silences/node-maintenance';
+import type { Sql, Transactional } from '@/server/db/database';
 import { FingerprintedRead } from '@/server/db/fingerprinted-read';
+import { LockQueue } from '@/server/db/lock-queue';
 import { SharedRead } from '@/server/db/shared-read';
+import { readSnapshot } from '@/server/db/snapshot';
 import { findFleetRows } from '@/server/fleet/nodes/fleet-queries';
 import type { HealthMoment } from '@/server/fleet/nodes/node-health-queries';
-import type { NodeService } from '@/server/fleet/nodes/node-service';
 import { firingAlerts, problemKeys } from '@/server/metric-rules/rule-alerts';
 import type { QueryRuleService } from '@/server/metric-rules/rules-module';
 import { findOutputs } from '@/server/monitoring/checks/check-list-queries';
@@ -29,11 +33,12 @@ import {
   countOpenAlerts,
   findAlertedChannels,
   findOtherAlerts,
+  type OpenAlerts,
   withoutAlerted,
 } from './summary-queries';
 
 interface SummaryServiceDeps extends NodeProblemDeps {
-  readonly nodes: Pick<NodeService, 'moment' | 'find'>;
+  readonly database: Transactional;
   readonly deployedMonitors: Pick<DeployedMonitors, 'list'>;
   readonly queryRules: Pick<QueryRuleService, 'list'>;
   readonly health: Pick<HealthService, 'server'>;
@@ -41,7 +46,7 @@ interface SummaryServiceDeps extends NodeProblemDeps {
 
 export interface SummaryService {
   get(): Promise<ProblemSummary>;
-  overview(): Promise<Overview>;
+  overview(query?: OverviewQuery): Promise<Overview>;
   ofNode(nodeId: string): Promise<NodeProblems>;
 }
 
@@ -49,6 +54,7 @@ export interface SummaryService {
 interface Sources {
   readonly moment: HealthMoment;
   readonly fleet: FleetSummary;
+  readonly openAlerts: readonly OpenAlerts[];
   readonly monitors: Awaited<ReturnType<typeof monitorsOf>>;
   readonly rules: Awaited<ReturnType<typeof rulesOf>>;
 }
@@ -56,29 +62,43 @@ interface Sources {
 export function createSummaryService(deps: SummaryServiceDeps): SummaryService {
   const { database, clock } = deps;
   const kept = new FingerprintedRead<FleetSummary>();
+  const readFleet = async (sql: Sql) => {
+    const nowMs = clock.wallMs();
+    const moment = { nowMs, maintenanceOf: await findMaintenance(sql, nowMs) };
+    const fleet = await kept.get(sql, fleetSummaryAt(moment));
+    return { moment, fleet, openAlerts: await countOpenAlerts(sql) };
+  };
   const sources = new SharedRead<Sources>({
     clock,
     restMsAfter: () => 0,
     // A page and its layout request them in the same turn of the event loop.
     gather: () => setImmediate(),
     async read() {
-      const moment = await deps.nodes.moment();
-      const fleet = await kept.get(fleetSummaryAt(database, moment));
-      return { moment, fleet, monitors: await monitorsOf(deps), rules: await rulesOf(deps) };
+      const [monitors, rules, fleet] = await Promise.all([
+        monitorsOf(deps),
+        rulesOf(deps),
+        readSnapshot(database, readFleet),
+      ]);
+      return { ...fleet, monitors, rules };
     },
   });
+  // One event refreshes all open pages. They take turns, so that reports wait for at most one.
+  const turns = new LockQueue();
   return {
-    get: async () => summaryOf(deps, await sources.since(clock.nowMs())),
-    overview: async () => overviewOf(deps, await sources.since(clock.nowMs())),
+    get: async () => summaryOf(await sources.since(clock.nowMs())),
+    async overview(query = {}) {
+      const current = await sources.since(clock.nowMs());
+      const { problems } = deps.health.server();
+      return turns.run(() =>
+        readSnapshot(database, (sql) => overviewOf(sql, current, problems, query)),
+      );
+    },
     ofNode: (nodeId) => problemsOfNode(deps, nodeId),
   };
 }
 
-async function summaryOf(
-  { database }: SummaryServiceDeps,
-  { fleet, monitors, rules }: Sources,
-): Promise<ProblemSummary> {
-  const alerts = (await countOpenAlerts(database)).map(({ isAcknowledged, hold, ...one }) => ({
+function summaryOf({ fleet, openAlerts, monitors, rules }: Sources): ProblemSummary {
+  const alerts = openAlerts.map(({ isAcknowledged, hold, ...one }) => ({
     ...one,
     handling: handlingOf(isAcknowledged, hold),
   }));
@@ -137,31 +157,33 @@ function attentionOfAlert({
   };
 }
 
-async function overviewOf(deps: SummaryServiceDeps, sources: Sources): Promise<Overview> {
-  const { database } = deps;
+async function overviewOf(
+  sql: Sql,
+  sources: Sources,
+  serverProblems: readonly string[],
+  query: OverviewQuery,
+): Promise<Overview> {
   const { fleet, moment } = sources;
-  const nodes = await findFleetRows(database, fleet.nodes, moment);
-  const withOutput = await findOutputs(database, [...fleet.problems, ...fleet.problemsByHandling]);
+  const { nodes, leftOut, impaired } = await findFleetRows(sql, fleet.nodes, moment, query);
+  const withOutput = await findOutputs(sql, [
+    ...new Set([...fleet.problems, ...fleet.problemsByHandling]),
+  ]);
   const isFailing = (one: Health): boolean => one.handling !== null || needsAttention(one);
   const monitors = sources.monitors.filter(isFailing).map(asDown);
   const rules = sources.rules.filter(isFailing);
   const names = monitors.map(({ name }) => name);
-  const stored = await findMonitors(database, names);
+  const stored = names.length === 0 ? undefined : await findMonitors(sql, names);
   const listed = [...monitors, ...rules].flatMap(({ keys }) => keys);
-  const alerts = await findOtherAlerts(database, fleet.otherProblems, listed);
+  const alerts = await findOtherAlerts(sql, fleet.otherProblems, listed);
   const server = [
-    ...(await withoutAlerted(database, deps.health.server().problems)),
-    ...(await findDeliveryProblems(database, await findAlertedChannels(database))),
+    ...(await withoutAlerted(sql, serverProblems)),
+    ...(await findDeliveryProblems(sql, await findAlertedChannels(sql))),
   ];
   const ofNodes = [
-    ...nodes.flatMap((node) => attentionOfNode(node, moment.nowMs)),
+    ...impaired.flatMap((node) => attentionOfNode(node, moment.nowMs)),
     ...fleet.problemsByHandling.map(withOutput).map(attentionOfCheck),
   ];
-  const alerted = await findAlerted(
-    database,
-    [...new Set(ofNodes.map((one) => one.nodeId))],
-    listed,
-  );
+  const alerted = await findAlerted(sql, [...new Set(ofNodes.map((one) => one.nodeId))], listed);
   const alertOfKeys = (keys: readonly string[]): Pick<Attention, 'alert'> => {
     const alert = alerted.find(({ key }) => keys.includes(key))?.alert;
     return alert ? { alert } : {};
@@ -170,7 +192,7 @@ async function overviewOf(deps: SummaryServiceDeps, sources: Sources): Promise<O
   const all = [
     ...ofNodes.map((item) => withAlert(item, ofNode.get(item.nodeId) ?? [])),
     ...monitors.map(({ name, title, state, handling, keys }): Attention => {
-      const { output: text = '', sinceMs = null } = stored.get(name)?.status ?? {};
+      const { output: text = '', sinceMs = null } = stored?.get(name)?.status ?? {};
       const shown = { title, text, sinceMs, path: `/monitors/${name}`, ...alertOfKeys(keys) };
       return { ...NO_NODE, kind: 'monitor', state, handling, ...shown };
     }),
@@ -180,9 +202,9 @@ async function overviewOf(deps: SummaryServiceDeps, sources: Sources): Promise<O
     ...alerts.map(attentionOfAlert),
     ...server.map((text): Attention => ({ ...SERVER, handling: null, text })),
   ].sort(byAttention);
-  const { leftOut, collectorsFailing, counts } = fleet.nodes;
+  const { collectorsFailing, counts, agents } = fleet.nodes;
   return {
-    ...{ nodes, leftOut, collectorsFailing, counts },
+    ...{ nodes, leftOut, collectorsFailing, counts, agents },
     problems: fleet.problems.map(withOutput).map(({ handling: _, ...problem }) => problem),
     attention: all.filter(needsAttention),
     handled: all.filter(({ handling }) => handling !== null),

@@ -105,6 +105,11 @@ const rankSql = (state: string, handling: string): string =>
   `array_position('{${ORDER}}'::text[], concat(${state}, ' ', ${handling})) - 1`;
 const rank = (state: HealthState): number => healthRank({ state, handling: null });
 
+/** Whether a node is not live, or has a failing collector or a skewed clock. */
+export function isImpairedSql(staleBefore: string): string {
+  return `NOT ${isLiveSql({ staleBefore })} OR "collectorsFailing" > 0 OR ${IS_SKEWED}`;
+}
+
 /** The IDs of the nodes whose health is affected by their maintenance, sorted. */
 export async function findMaintained(
   sql: Sql,
@@ -112,8 +117,7 @@ export async function findMaintained(
 ): Promise<string[]> {
   if (maintenanceOf === NO_MAINTENANCE) return [];
   const { rows } = await sql.query<MaintainedNode>(
-    `SELECT id, "memberOf" FROM "Node"
-     WHERE NOT ${isLiveSql({ staleBefore: '$1' })} OR "collectorsFailing" > 0 OR ${IS_SKEWED}`,
+    `SELECT id, "memberOf" FROM "Node" WHERE ${isImpairedSql('$1')}`,
     [new Date(nowMs - STALE_AFTER_MS)],
   );
   return rows

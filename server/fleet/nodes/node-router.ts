@@ -2,7 +2,7 @@ import { tracked } from '@trpc/server';
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
 import { groupName } from '@/common/fleet/desired-state';
-import { nodeQuery } from '@/common/fleet/node-query';
+import { nodeQuery, overviewQuery } from '@/common/fleet/node-query';
 import {
   operatorProcedure,
   provenAdminProcedure,
@@ -22,8 +22,10 @@ export const nodeRouter = router({
   /** List nodes. */
   list: viewerProcedure.input(nodeQuery).query(({ ctx, input }) => ctx.services.nodes.list(input)),
 
-  /** Get fleet totals, nodes and problems. Above 500 nodes, only the 200 most severe are listed. */
-  overview: viewerProcedure.query(({ ctx }) => ctx.services.summary.overview()),
+  /** Get fleet totals, nodes and problems. By default, above 500 nodes only the 200 most severe are listed. */
+  overview: viewerProcedure
+    .input(overviewQuery.nullish())
+    .query(({ ctx, input }) => ctx.services.summary.overview(input ?? {})),
 
   /** Get a node. */
   find: viewerProcedure

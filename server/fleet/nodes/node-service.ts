@@ -49,8 +49,6 @@ function nodeQueries(deps: NodeServiceDeps) {
       return { rows: rows.map(await findRowDetails(database, rows, moment)), total, counts };
     },
 
-    moment: (): Promise<HealthMoment> => momentOf(deps),
-
     byHealth: async () => findNodesByHealth(database, await momentOf(deps)),
 
     /** @throws {AppError} NOT_FOUND */

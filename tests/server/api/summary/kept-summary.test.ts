@@ -1,15 +1,19 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { AsyncResource } from 'node:async_hooks';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { loadOverview } from '@/app/(dashboard)/_components/load-overview';
+import { overviewQueryOf } from '@/app/(dashboard)/_components/overview-params';
 import { AppError } from '@/common/base/errors';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import { createSummaryService } from '@/server/api/summary/summary-service';
-import type { Sql } from '@/server/db/database';
+import type { Sql, Transactional } from '@/server/db/database';
 import { refreshCheckCounts } from '@/server/monitoring/checks/check-status-store';
 import { DeployedMonitors } from '@/server/monitors/deployed-monitors';
 import { FakeClock } from '../../../support/fake-clock';
+import { onPostgres } from '../../../support/test-postgres';
 import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
+import { signedIn } from '../../access/auth/browser';
 import { addNodes } from '../../fleet/nodes/fleet';
+import { databaseWorkOf } from './database-work';
 
 const clock = new FakeClock(Date.now());
 let server: TestServer;
@@ -17,9 +21,38 @@ const run = (text: string) => server.database.query(text);
 const nodeIds = ['a', 'b', 'c', 'd', 'e'];
 
 /** A summary that has kept nothing, as after a restart. */
-function newSummary(database: Sql = server.database) {
+function newSummary(database: Transactional = server.database) {
   const deployedMonitors = new DeployedMonitors(database);
   return createSummaryService({ ...server.services, database, deployedMonitors });
+}
+
+/** A new summary. `after` runs a step once, after the next matching statement of a snapshot. */
+function interruptedSummary() {
+  let pending: { pattern: RegExp; next: () => Promise<void> } | undefined;
+  const watched = (sql: Sql): Sql => ({
+    async query<Row>(text, values) {
+      const result = await sql.query<Row>(text, values);
+      const due = pending?.pattern.test(text) ? pending : undefined;
+      if (due !== undefined) pending = undefined;
+      await due?.next();
+      return result;
+    },
+  });
+  const summary = newSummary({
+    query: server.database.query,
+    transaction: (work) => server.database.transaction((sql) => work(watched(sql))),
+  });
+  const after = (pattern: RegExp, next: () => Promise<void>) => {
+    // Runs outside the transaction, like another request.
+    pending = { pattern, next: AsyncResource.bind(next) };
+  };
+  return { summary, after };
+}
+
+/** On the embedded database, a write waits for the end of a snapshot. */
+async function unlessBlocked(written: Promise<void>): Promise<void> {
+  if (!onPostgres) return;
+  await written;
 }
 
 const both = (summary) => Promise.all([summary.overview(), summary.get()]);
@@ -153,46 +186,89 @@ test('maintenance shows at once, and ends on time without any write or event', a
   expect(await healthOfNodes()).toContain('1 collector-failing');
 });
 
-test('a failed refresh is an error, never the previous summary, and the next one recovers', async () => {
-  const query = vi.fn(server.database.query);
-  const summary = newSummary({ query });
-  const before = await summary.get();
-  await write(setCheck('a', 'load', CRITICAL));
-  const busy = new AppError('BUSY', 'not now');
-  query.mockRejectedValueOnce(busy);
-  await expect(summary.get()).rejects.toBe(busy);
-  // The fingerprint succeeds, and the aggregation fails.
-  query.mockImplementationOnce(server.database.query).mockRejectedValueOnce(busy);
-  await expect(summary.get()).rejects.toBe(busy);
-  expect((await summary.get()).checks.critical).toBe(before.checks.critical + 1);
-});
+test.each([/AS fingerprint/, /WITH worst/, /"isAcknowledged"/])(
+  'a failure at %s is an error, never the previous summary, and the next read recovers',
+  async (statement) => {
+    const { summary, after } = interruptedSummary();
+    const before = await summary.get();
+    await write(setCheck('a', 'load', CRITICAL));
+    const busy = new AppError('BUSY', 'not now');
+    after(statement, () => Promise.reject(busy));
+    await expect(summary.get()).rejects.toBe(busy);
+    expect((await summary.get()).checks.critical).toBe(before.checks.critical + 1);
+  },
+);
 
-test('a summary that was read during a brief recovery is not kept', async () => {
-  const query = vi.fn(server.database.query);
-  const summary = newSummary({ query });
-  query.mockImplementationOnce(async (text, values) => {
-    const fingerprint = await server.database.query(text, values);
-    await write(setCheck('b', 'load', OK));
-    return fingerprint;
+test('a brief recovery during a read is not kept as the state before it', async () => {
+  const { summary, after } = interruptedSummary();
+  let recovery: Promise<void> | undefined;
+  after(/AS fingerprint/, async () => {
+    recovery = write(setCheck('b', 'load', OK));
+    await unlessBlocked(recovery);
   });
-  expect((await summary.get()).checks.critical).toBe(1);
+  expect((await summary.get()).checks.critical).toBe(2);
+  await recovery;
   await write(setCheck('b', 'load', CRITICAL));
   expect((await summary.get()).checks.critical).toBe(2);
 });
 
 test('a caller does not share a read that started before its own change', async () => {
-  const query = vi.fn(server.database.query);
-  const summary = newSummary({ query });
+  const { summary, after } = interruptedSummary();
   await summary.get();
   let later: ReturnType<typeof summary.get> | undefined;
-  query.mockImplementationOnce(async (text, values) => {
-    const fingerprint = await server.database.query(text, values);
-    await write(setCheck('a', 'load', CRITICAL));
-    later = summary.get();
-    return fingerprint;
+  after(/AS fingerprint/, async () => {
+    const written = write(setCheck('a', 'load', CRITICAL));
+    later = written.then(() => summary.get());
+    await unlessBlocked(written);
   });
   expect((await summary.get()).checks.critical).toBe(2);
   expect((await later)?.checks.critical).toBe(3);
+});
+
+test.each([
+  ['health', ['b', 'e']],
+  ['name', ['a', 'b']],
+  ['cpu', ['a', 'c']],
+  ['memory', ['a', 'd']],
+  ['disk', ['a', 'e']],
+  ['load', ['c', 'd']],
+] as const)('a limit by %s selects rows, and changes no problem or total', async (sort, ids) => {
+  await write(
+    setNode('a', '"cpuPercent" = 1, "memoryPercent" = 1, "diskPercent" = 1'),
+    setNode('c', '"cpuPercent" = 1, load1 = 1'),
+    setNode('d', '"memoryPercent" = 1, load1 = 1'),
+    setNode('e', '"diskPercent" = 1, "clockSkewMs" = 60000'),
+  );
+  const { nodes } = server.as(viewer);
+  const whole = await nodes.overview();
+  expect(whole.handled.map(({ nodeId }) => nodeId)).toContain('d');
+  expect(await nodes.overview({ sort, limit: 2 })).toEqual({
+    ...whole,
+    nodes: ids.map((id) => whole.nodes.find((node) => node.id === id)),
+    leftOut: 3,
+  });
+});
+
+test('a large fleet is sorted as a whole, with numbers in natural order', async () => {
+  const more = Array.from({ length: 600 }, (_, at) => ({ id: `n${at}`, ageMs: 0, cpuPercent: at }));
+  await addNodes(server, more, clock.wallMs());
+  await run(setNode('n599', "admission = 'revoked'"));
+  const first = async (sort: 'name' | 'cpu', limit: number) =>
+    (await server.as(viewer).nodes.overview({ sort, limit })).nodes;
+  expect((await first('cpu', 2)).map(({ id, health }) => `${id} ${health.state}`)).toEqual([
+    'n598 healthy',
+    'n599 revoked',
+  ]);
+  expect((await first('name', 8)).map(({ id }) => id)).toEqual([...nodeIds, 'n0', 'n1', 'n2']);
+});
+
+test('only approved agents that have reported are counted as agents', async () => {
+  const others = [{ id: 'new' }, { id: 'waiting', ageMs: 0, admission: 'pending' as const }];
+  await addNodes(server, others, clock.wallMs());
+  const agents = async () => (await server.as(viewer).nodes.overview({ limit: 1 })).agents;
+  expect(await agents()).toBe(5);
+  await run(setNode('a', `"deviceState" = 'live'`));
+  expect(await agents()).toBe(4);
 });
 
 test('every role gets the same summary, and a kept one still needs a sign-in', async () => {
@@ -201,35 +277,36 @@ test('every role gets the same summary, and a kept one still needs a sign-in', a
     await expect(read(server.as(undefined))).rejects.toMatchObject({ code: 'UNAUTHORIZED' });
 });
 
-/** Loads the page and its layout for an admin who has not dismissed the checklist. */
-async function statementsOfOverview(): Promise<number> {
-  const api = server.as(admin);
-  const page = new AsyncLocalStorage<string[]>();
-  const statements: string[] = [];
-  const { query } = server.database;
-  const spy = vi.spyOn(server.database, 'query').mockImplementation((text, values) => {
-    page.getStore()?.push(text);
-    return query(text, values);
-  });
-  await page.run(statements, () =>
-    Promise.all([loadOverview(api, true), api.demo.show(), api.alerts.summary()]),
-  );
-  spy.mockRestore();
-  return statements.length;
-}
-
-test('budget: SQL statements per Overview, after a change of state and after a mere report', async () => {
-  const budget = { changed: 34, unchanged: 23 };
+test('budget: database work per Overview, after a change of state and after a mere report', async () => {
+  const { browser } = await signedIn(server, 'Grace', 'admin');
+  const query = overviewQueryOf({ display: 'clean', by: 'table', sort: 'health' });
+  /** The session, the layout and the page of an admin who has not dismissed the checklist. */
+  const load = async () => {
+    const actor = await server.services.auth.actorOf(new Headers({ cookie: browser.cookie }), '');
+    const api = server.as(actor?.user);
+    await Promise.all([loadOverview(api, query, true), api.demo.show(), api.alerts.summary()]);
+  };
   const measure = async () => {
-    const changed = await statementsOfOverview();
+    const changed = await databaseWorkOf(load);
     await write(
       `UPDATE "Node" SET "cpuPercent" = 5, "lastReportAt" = "lastReportAt" + interval '1 second'`,
       `UPDATE "NodeCheck" SET output = 'a new value'`,
     );
-    return { changed, unchanged: await statementsOfOverview() };
+    return { changed, unchanged: await databaseWorkOf(load) };
   };
-  expect(await measure()).toEqual(budget);
-  const more = Array.from({ length: 600 }, (_, at) => ({ id: `n${at}`, ageMs: (at % 2) * 60_000 }));
+  const budget = {
+    changed: { statements: 35, waits: 4 },
+    unchanged: { statements: 26, waits: 4 },
+  };
+  await run('DELETE FROM "TimelineEntry"');
+  expect(await measure()).toMatchObject(budget);
+  const more = Array.from({ length: 480 }, (_, at) => ({ id: `n${at}`, ageMs: 0 }));
   await addNodes(server, more, clock.wallMs());
-  expect(await measure()).toEqual(budget);
+  const large = await measure();
+  expect(large).toMatchObject(budget);
+  // Healthy nodes outside the table are not read.
+  expect(large.unchanged.rows).toBeLessThan(40);
+  const silent = Array.from({ length: 300 }, (_, at) => ({ id: `s${at}`, ageMs: 60_000 }));
+  await addNodes(server, silent, clock.wallMs());
+  expect(await measure()).toMatchObject(budget);
 });
