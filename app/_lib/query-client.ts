@@ -1,8 +1,9 @@
-import { QueryClient } from '@tanstack/react-query';
+import { QueryCache, QueryClient } from '@tanstack/react-query';
 import { TRPCClientError } from '@trpc/client';
 
 export function createQueryClient(): QueryClient {
   return new QueryClient({
+    queryCache: createQueryCache(),
     defaultOptions: {
       queries: {
         staleTime: 30_000,
@@ -10,6 +11,25 @@ export function createQueryClient(): QueryClient {
       },
     },
   });
+}
+
+/**
+ * Server-rendered data is current only when it is first shown. Afterwards, its page has missed live
+ * updates, and the cached copy would even hide a newer rendering.
+ */
+function createQueryCache(): QueryCache {
+  const cache = new QueryCache();
+  const shown = new WeakSet<object>();
+  cache.subscribe(({ type, query }) => {
+    const { initialData } = query.options;
+    if (typeof initialData !== 'object' || initialData === null) return;
+    if (type === 'added' && shown.has(initialData)) query.invalidate();
+    if (type === 'observerRemoved' && query.getObserversCount() === 0) {
+      shown.add(initialData);
+      query.invalidate();
+    }
+  });
+  return cache;
 }
 
 /** Whether the error means that the session has ended. */

@@ -7,6 +7,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import { useRefetch } from '@/app/_lib/use-refetch';
+import { useStableRows } from '@/app/_lib/use-stable-rows';
 import type { NodePage, NodeRow } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
 
@@ -42,8 +43,8 @@ export function useNodeList({ query, first, firstQuery, held }: NodeListQuery): 
     refetchOnWindowFocus: !paused,
   });
   const { data, error, refetch, isPlaceholderData } = useQuery(options);
-  useRefetch(refetch, !paused && !held && REFRESH_MS);
-  useAlertUpdates(() => void (held || refetch()));
+  useRefetch(refetch, !paused && REFRESH_MS);
+  useAlertUpdates(() => void refetch());
   const [last, setLast] = useState(first);
   if (data !== undefined && data !== last) setLast(data);
   const receive = usePausableUpdates<NodeRow>(
@@ -57,8 +58,15 @@ export function useNodeList({ query, first, firstQuery, held }: NodeListQuery): 
       onData: (event) => (isEmptyFleet ? void refetch() : receive(event.data)),
     }),
   );
+  const page = data ?? last;
+  const rows = useStableRows({
+    rows: page.rows,
+    idOf: ({ id }) => id,
+    held,
+    of: JSON.stringify(query),
+  });
   return {
-    page: data ?? last,
+    page: { ...page, rows },
     isOld: isPlaceholderData || data === undefined,
     error: error?.message,
     refresh: () => void refetch(),
