@@ -38,7 +38,13 @@ test.each(pairs)('$name matches its schema on $machine', async ({ machine, colle
 test.each(collectors)(
   '$name matches its schema on this host',
   async (collector) => {
-    const outcome = await collectWith(parameters, collector, createSystemHost(systemClock));
+    const host = createSystemHost(systemClock);
+    // It reads the source code of every process, so other tests would determine its duration.
+    const list = (path) =>
+      path === '/proc' && collector.name === 'stale_programs'
+        ? ['1', String(process.pid)]
+        : host.list(path);
+    const outcome = await collectWith(parameters, collector, { ...host, list });
     if (outcome.kind !== 'data') expect(outcome.reason).toMatch(/\S{3}/);
     else expect(() => flatten(collector.name, collector.shape, outcome.data)).not.toThrow();
   },
