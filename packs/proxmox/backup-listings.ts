@@ -1,4 +1,5 @@
 // The API lists backups only for tokens that may delete them, so the agent lists them as root.
+import { once } from 'node:events';
 import { z } from 'zod';
 import type { Host } from '@/agent/collectors/host';
 import { programOutput } from '@/agent/collectors/service/program-output';
@@ -50,6 +51,7 @@ const volumesForm = z.array(
 /** Lists backups in the background. A place is the name of a storage, or an absolute path. */
 export class BackupListings {
   readonly #attempts = new Map<string, Attempt>();
+  readonly #firstListings: Promise<void>[] = [];
   /** A listing has ended since the last call of `results`. */
   hasNews = false;
 
@@ -73,7 +75,7 @@ export class BackupListings {
     if (before !== undefined && !isDue(before, begunMs, newestSeconds)) return;
     const running = { failures: 0, ...before, begunMs, isRunning: true };
     this.#attempts.set(place, running);
-    void (place.startsWith('/') ? listDirectory : listStorage)(host, place)
+    const ended = (place.startsWith('/') ? listDirectory : listStorage)(host, place)
       .then(
         (volumes) => ({
           failures: 0,
@@ -88,6 +90,15 @@ export class BackupListings {
         this.#attempts.set(place, { ...running, ...result, isRunning: false });
         this.hasNews = true;
       });
+    if (before === undefined) this.#firstListings.push(ended);
+  }
+
+  /** Waits for listings that have just begun and have no predecessor. @returns whether any ended */
+  async awaitFirst(limitMs: number): Promise<boolean> {
+    const pending = this.#firstListings.splice(0);
+    if (pending.length === 0) return false;
+    await Promise.race([Promise.all(pending), once(AbortSignal.timeout(limitMs), 'abort')]);
+    return this.hasNews;
   }
 }
 

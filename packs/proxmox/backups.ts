@@ -25,12 +25,30 @@ const LOGS_PER_RUN = 200;
 const LOGS_BUDGET_MS = 5_000;
 /** A backup that runs for longer no longer excuses a missing one. */
 const RUNNING_SECONDS_MAX = 86_400;
+const FIRST_LISTING_WAIT_MS = 4_000;
+
+interface Kept {
+  readonly schedules: Schedules;
+  readonly listings: BackupListings;
+}
 
 export async function readBackups(
   api: Api,
   cluster: Cluster,
   context: Context,
-  { schedules, listings }: { readonly schedules: Schedules; readonly listings: BackupListings },
+  kept: Kept,
+): Promise<BackupReading> {
+  const reading = await readOnce(api, cluster, context, kept);
+  // Until the first listing, no guest can be judged.
+  const hasListing = await kept.listings.awaitFirst(FIRST_LISTING_WAIT_MS);
+  return hasListing ? await readOnce(api, cluster, context, kept) : reading;
+}
+
+async function readOnce(
+  api: Api,
+  cluster: Cluster,
+  context: Context,
+  { schedules, listings }: Kept,
 ): Promise<BackupReading> {
   const { host, memory, parameters } = context;
   schedules.prune();

@@ -1,5 +1,5 @@
 import type { Cluster } from './cluster';
-import type { Item } from './item';
+import { type Item, someOf } from './item';
 
 /** Items have the same names on every host, so that alerting groups them into one alert. */
 export function quorumItems({ quorum, peers, configured }: Cluster): Item[] {
@@ -14,7 +14,10 @@ export function quorumItems({ quorum, peers, configured }: Cluster): Item[] {
     const problem = quorum.isQuorate ? 'warning' : 'skipped';
     return { name: `node ${peer}`, state: isOnline ? 'ok' : problem, text };
   });
-  const online = 1 + peers.filter(({ isOnline }) => isOnline).length;
-  const text = `Proxmox cluster ${quorum.name} has ${quorum.isQuorate ? '' : 'no '}quorum, with ${online} of ${peers.length + 1} nodes online`;
+  const offline = peers.filter(({ isOnline }) => !isOnline).map((peer) => peer.name);
+  const online = 1 + peers.length - offline.length;
+  const cause =
+    quorum.isQuorate || offline.length === 0 ? '' : `; no contact with ${someOf(offline)}`;
+  const text = `Proxmox cluster ${quorum.name} has ${quorum.isQuorate ? '' : 'no '}quorum, with ${online} of ${peers.length + 1} nodes online${cause}`;
   return [{ name, state: quorum.isQuorate ? 'ok' : 'critical', text }, ...members];
 }

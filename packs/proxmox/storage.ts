@@ -45,7 +45,11 @@ export function thinPoolItems(pools: readonly ThinPool[], { storage }: Cluster):
     const name = `thin pool ${pool}`;
     if (dataPercent === undefined || metadataPercent === undefined)
       return { name, state: 'unknown', text: `${name} reports no size` };
-    const text = `${name} is ${Math.floor(dataPercent)} % full, and its metadata ${Math.floor(metadataPercent)} %`;
+    const [data, metadata] = [dataPercent, metadataPercent].map(Math.floor);
+    const text =
+      metadataPercent > dataPercent
+        ? `the metadata of ${name} is ${metadata} % full, and its data ${data} %`
+        : `${name} is ${data} % full, and its metadata ${metadata} %`;
     return { name, state: 'ok', percent: Math.max(dataPercent, metadataPercent), text };
   });
 }

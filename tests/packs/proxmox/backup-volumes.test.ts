@@ -57,6 +57,20 @@ test('the alert survives a restart, and ends with a new backup', async () => {
   expect(await later(pve, 300)).toEqual([expect.stringContaining('ok: VM 100 (web) was last')]);
 });
 
+test('the first run after a start already uses the listing', async () => {
+  const pve = await backedUp();
+  pve.volumes = [];
+  expect(await pve.run()).toEqual([expect.stringContaining('no longer exists')]);
+});
+
+test('a deleted backup alerts if the one before it failed verification', async () => {
+  const pve = await backedUp();
+  pve.volumes[0].verification = { state: 'failed' };
+  pve.backup({ 100: 'ok' });
+  pve.volumes.pop();
+  expect(await later(pve, 0)).toEqual([expect.stringContaining('no longer exists')]);
+});
+
 test('a backup that is moved away after each run never recovers', async () => {
   const pve = await backedUp();
   pve.volumes = [];

@@ -68,7 +68,7 @@ test('warnings are reported for their guest, and count as a backup', async () =>
   const pve = await withJob();
   const { log } = pve.backup({ 100: 'ok', 101: 'ok' }, { status: 'WARNINGS: 1' });
   log.splice(2, 0, 'WARN: fs-freeze failed');
-  expect(await pve.run(2)).toEqual([expect.stringMatching(/warning: .*VM 100.*fs-freeze failed/)]);
+  expect(await pve.run()).toEqual([expect.stringMatching(/warning: .*VM 100.*fs-freeze failed/)]);
   expect(pve.states('backup-age')).toEqual(BOTH_OK);
 });
 
@@ -117,7 +117,6 @@ test('a weekly job is judged by its own schedule, and does not cover for a daily
   pve.jobs.push({ id: 'weekly', schedule: 'weekly', all: 1, storage: 'nas' });
   pve.backup({ 100: 'ok', 101: 'ok' }, { to: 'nas', starttime: pve.now + 2 * HOUR });
   await later(pve, 6 * DAY);
-  await pve.run();
   expect(pve.states('backup-age')).toEqual({ 'VM 100': 'warning', 'VM 101': 'ok' });
 });
 
@@ -132,7 +131,7 @@ test('a guest without a recorded backup is not OK, and is late after the first r
 test('a new guest does not inherit the backups of a destroyed one with its ID', async () => {
   const pve = await withJob();
   pve.task('qmdestroy', 101, { starttime: pve.now - HOUR });
-  await pve.run(2);
+  await pve.run();
   expect(pve.states('backup-age')).toEqual({ 'VM 100': 'ok' });
 });
 

@@ -114,7 +114,7 @@ test.each([false, true])('storage and thin pools alert (strings: %s)', async (se
   expect((await pve.settle()).sort()).toEqual([
     'storage critical: storage nas is 96 % full (threshold 95 %)',
     'storage critical: storage pbs is inactive or unreachable',
-    'thin-pools critical: thin pool pve/fast is 10 % full, and its metadata 97 % (threshold 95 %)',
+    'thin-pools critical: the metadata of thin pool pve/fast is 97 % full, and its data 10 % (threshold 95 %)',
     'thin-pools warning: thin pool pve/data is 90 % full, and its metadata 3 % (threshold 85 %)',
   ]);
 });
@@ -153,6 +153,12 @@ test.each([
   pve.files['/etc/pve/corosync.conf'] = corosync;
   await pve.settle();
   expect(pve.states('quorum')).toEqual(states);
+});
+
+test('a lost quorum names the nodes that are missing', async () => {
+  const pve = await MockProxmox.start();
+  pve.members = [cluster(0), self, offline];
+  expect(await pve.settle()).toEqual([expect.stringMatching(/no quorum.*no contact with pve2$/)]);
 });
 
 test('hosts that report shared storage within the group wait cause one notification', async () => {
