@@ -64,7 +64,10 @@ export async function changesOfHost(
     upgradesMs.some((upgradeMs) => Math.abs(atMs - upgradeMs) <= RECORDING_DELAY_MS);
   const changes: HostChange[][] = [];
   for (const part of HOST_PARTS) {
-    const versions = await versionsOf(part);
+    // A new node's first snapshots have no kernel yet.
+    const versions = (await versionsOf(part)).filter(
+      ({ entries }) => part !== 'node' || entries.has('kernel'),
+    );
     const steps = stepsOf(versions, (entries) => comparable(part, entries)).filter(
       ({ key }) =>
         part !== 'parameters' ||

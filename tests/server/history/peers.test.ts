@@ -204,6 +204,23 @@ describe('the changes before a problem', () => {
       to,
     ]);
 
+  test.each([
+    ['its first report', ['6.1'], true, []],
+    ['its first report, not yet recorded', ['6.1'], false, []],
+    ['a report without it', ['6.1', ''], true, []],
+    ['its return', ['6.1', '', '6.1'], true, []],
+    ['an upgrade across a gap', ['6.1', '', '6.2'], true, [['kernel', '6.1', '6.2']]],
+  ])('do not count an unreported kernel: %s', async (_, kernels, isRecorded, changes) => {
+    await edit('web-1', { kernel: '' });
+    await record();
+    await record(HOUR_MS);
+    for (const kernel of kernels) {
+      await edit('web-1', { kernel });
+      if (isRecorded) await record();
+    }
+    expect(await changed(rig.clock.wallMs())).toEqual(changes);
+  });
+
   test('are those of the last 30 minutes, newest first', async () => {
     await packages('web-1', { old: '1' });
     await record();
