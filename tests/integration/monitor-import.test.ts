@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { importText } from '@/common/monitoring/import-file';
 import { kumaDatabase, notification } from '../support/kuma-database';
 import { PUSHOVER_TOKEN, PUSHOVER_USER, startPushover } from '../support/pushover';
@@ -44,6 +44,8 @@ beforeAll(async () => {
   [server, phone] = await Promise.all([startTestServer(), startPushover()]);
   fleet = new SmallFleet(server);
   await fleet.add('web-1');
+  // Without a live node, monitors of loopback addresses are imported paused.
+  await vi.waitUntil(async () => (await api().nodes.list({ state: 'live' })).rows.length, WAIT);
   const login = { auth_method: 'basic', basic_auth_user: 'ops', basic_auth_pass: 'hush' };
   const pushover = {
     type: 'apprise',
@@ -121,6 +123,8 @@ test('importing again changes nothing', async () => {
 test(
   'the monitors reach their states',
   async () => {
+    const { definition } = await api().monitors.get({ name: 'admin' });
+    expect(definition).toMatchObject({ nodes: ['web-1'], paused: false });
     await statusOf('admin').toMatchObject({ state: 'ok' });
     await statusOf('api').toMatchObject({ state: 'ok' });
     await statusOf('anonymous').toMatchObject({ state: 'critical' });
