@@ -10,3 +10,12 @@ export function isProblem(state: (typeof CHECK_STATES)[number]): boolean {
 
 export type ResultState = (typeof RESULT_STATES)[number];
 export type CheckState = (typeof CHECK_STATES)[number];
+
+/** Whether a check or item has run, and is pending for the reason in its output. */
+export function isPostponed(status: {
+  readonly state: CheckState;
+  readonly soft: object | null;
+  readonly output: string;
+}): boolean {
+  return status.state === 'pending' && status.soft === null && status.output !== '';
+}

@@ -1,5 +1,5 @@
 import { isProblem, type ResultState } from '@/common/base/check-state';
-import type { CheckEvent, CheckResult } from './check';
+import { CHECK_OUTPUT_LENGTH, type CheckEvent, type CheckResult } from './check';
 import { type CheckDelay, nextTransition, type ResultTransition } from './check-delay';
 import { changePercent, FLAP_RESULTS } from './check-flapping';
 import type { CheckStatus, SoftStatus } from './check-status';
@@ -146,6 +146,20 @@ export function afterEnd(life: CheckLifecycle, reason: string, at: Instant): Che
     events.push({ kind: 'state', from: life.state, to: 'pending', ...about });
   }
   return { life: { ...newCheckLifecycle(at), hasWorked: life.hasWorked }, events };
+}
+
+/** Applies a run without a verdict. It must not be used to end a problem that may persist. */
+export function afterPending(life: CheckLifecycle, result: CheckResult, at: Instant): CheckStep {
+  const next = { ...life, problem: null, last: { ...result, atMs: at.wallMs } };
+  if (life.state === 'pending') return { life: next, events: [] };
+  const about = {
+    atMs: at.wallMs,
+    output: `pending: ${result.output}`.slice(0, CHECK_OUTPUT_LENGTH),
+  };
+  return {
+    life: { ...next, state: 'pending', sinceMs: at.wallMs },
+    events: [{ kind: 'state', from: life.state, to: 'pending', ...about }],
+  };
 }
 
 /** Whether a problem is a set-up task rather than a failure. */

@@ -1,5 +1,5 @@
 import { rankOf } from '@/common/base/check-counts';
-import { type CheckState, isProblem } from '@/common/base/check-state';
+import { type CheckState, isPostponed, isProblem } from '@/common/base/check-state';
 import type { CheckStatus } from './check-status';
 
 /** The state of one check, item, rule or role, by which rollouts and patch runs judge a change. */
@@ -51,6 +51,8 @@ export function checkSignals(check: CheckHealth): HealthSignal[] {
     keys: Pick<HealthSignal, 'key' | 'parent'>,
     { state, soft, output }: Result,
   ) => {
+    // It may last for days, which a rollout or patch run must not wait for.
+    if (isPostponed({ state, soft, output })) return [];
     const line = output.split('\n', 1).join().slice(0, OUTPUT_LENGTH);
     const signal = (verb: string, shown: CheckState, isSure: boolean): HealthSignal => {
       const text = `${check.id} ${verb} ${shown}${line === '' ? '' : `: ${line}`}`;

@@ -52,6 +52,16 @@ export function parentOf(item: ListedItem): string | undefined {
   return name === undefined ? undefined : boundedName(name);
 }
 
+/** Why a skipped item has no result yet, from its field `pending_reason`. */
+export function pendingReasonOf(item: ListedItem): string | undefined {
+  return fieldOf(item, 'pending_reason');
+}
+
+/** Whether it stands for items that could not be listed, from its field `is_list`. */
+export function standsForList({ value }: ListedItem): boolean {
+  return value instanceof Dict && value.entries.get('sis_list')?.[1] === true;
+}
+
 /** Starts an output with the item's name, unless it mentions that or the field `item_title`. */
 export function itemOutput(item: ListedItem, output: string): string {
   const text = output.slice(0, ITEM_LIMITS.outputLength);

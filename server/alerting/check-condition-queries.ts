@@ -50,7 +50,8 @@ export async function findCheckConditions(
            AND doc.key = "NodeCheck"."check" LIMIT 1) AS summary
      FROM "NodeCheck"
      WHERE "nodeId" = ANY($1::text[]) AND applies AND (rank <= ${LAST_PROBLEM} OR "isFlapping"
-       OR state <> 'pending' AND ("nodeId", "check") IN (SELECT * FROM unnest($2::text[], $3::text[])))`,
+       OR (state <> 'pending' OR items IS NOT NULL)
+         AND ("nodeId", "check") IN (SELECT * FROM unnest($2::text[], $3::text[])))`,
     [
       [...nodes.keys()],
       before.map(({ nodeId }) => nodeId ?? ''),

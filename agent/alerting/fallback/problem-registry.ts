@@ -1,5 +1,6 @@
 import type { Condition } from '@/common/alerting/alert';
 import { checkKey, checkSubjects, withOpenChecks } from '@/common/alerting/check-subjects';
+import { isPostponed } from '@/common/base/check-state';
 import { grouped } from '@/common/base/grouped';
 import type { MemberView } from '@/common/fleet/member';
 import type { CheckReport } from '@/common/monitoring/check-report';
@@ -97,7 +98,9 @@ export function problemReportOf(
   const failing = all.filter(isFailing);
   const passing = all.filter((one) => !isFailing(one));
   const undecided = new Set([
-    ...checks.filter(({ state }) => state === 'pending').map(({ id }) => id),
+    ...checks
+      .filter((check) => check.state === 'pending' && !isPostponed(check))
+      .map(({ id }) => id),
     ...[...failing.slice(SUBJECTS_MAX), ...passing.slice(KEYS_MAX)].map(({ check }) => check),
   ]);
   const whole = checks

@@ -3,6 +3,7 @@ import { isProblem } from '@/common/base/check-state';
 import type { CheckEvent, CheckResult } from '@/common/monitoring/check';
 import {
   afterEnd,
+  afterPending,
   afterResult,
   type CheckLifecycle,
   type CheckStep,
@@ -17,8 +18,10 @@ import {
   type ListedItem,
   NEW_ITEM,
   parentOf,
+  standsForList,
 } from '@/common/monitoring/listed-items';
 import type { CompiledCheck } from './compiled-check';
+import { plainResult } from './run-check';
 
 /** An item with its last data and its state. */
 export interface TrackedItem extends ListedItem, ItemMemory {
@@ -45,6 +48,8 @@ export type ItemOutcome =
   | { readonly is: 'unmeasured'; readonly name: string }
   /** Skipped without a problem. Its last output may no longer be true. */
   | { readonly is: 'skipped'; readonly name: string }
+  /** Skipped without a problem, and shown until it has a result. */
+  | ({ readonly is: 'pending'; readonly reason: string } & ListedItem)
   | { readonly is: 'ended'; readonly name: string; readonly reason: string };
 
 /** A forgotten item is not listed for this long, so that its return is not seen as a recovery. */
@@ -111,11 +116,11 @@ export class ItemRegistry {
       if (outcome.is === 'ended') return this.#end(outcome.name, outcome.reason, at);
       if (outcome.is === 'present')
         return measured(this.#seen(outcome, passedMs, whole, at), outcome.result);
+      if (outcome.is === 'pending') return this.#postpone(outcome, outcome.reason, at);
       if (known === undefined) return [];
-      if (outcome.is === 'skipped') return this.#step(known, skippedStep(known));
       return outcome.is === 'absent'
         ? measured({ ...known, isMissing: outcome.result.state !== 'ok' }, outcome.result)
-        : this.#step({ ...known, isMissing: true }, { life: known.life, events: [] });
+        : this.#keep(known, outcome.is);
     });
     this.#listedNowMs = at.nowMs;
     this.hasListed = true;
@@ -167,7 +172,7 @@ export class ItemRegistry {
     const known = this.find(name);
     const { isInitial } = this.memoryOf(name);
     const seenMs = known === undefined ? 0 : known.seenMs + passedMs;
-    const life = known?.life ?? this.#firstLife(result, whole, at);
+    const life = known?.life ?? this.#firstLife({ name, value }, result, whole, at);
     this.hasLearned ||=
       isRemembered !== known?.isRemembered || accepted?.length !== known?.accepted?.length;
     return {
@@ -184,10 +189,29 @@ export class ItemRegistry {
   }
 
   /** A problem from before the check had items continues in the items that cause it. */
-  #firstLife(result: CheckResult, whole: CheckLifecycle, at: Instant): CheckLifecycle {
+  #firstLife(
+    item: ListedItem,
+    result: CheckResult,
+    whole: CheckLifecycle,
+    at: Instant,
+  ): CheckLifecycle {
     const continues =
       !this.hasListed && whole.problem !== null && (result.state !== 'ok' || result.holds);
-    return continues ? whole : newCheckLifecycle(at);
+    // A list that can no longer be read is a failure, not a set-up task.
+    const hasWorked = whole.hasWorked && standsForList(item);
+    return continues ? whole : { ...newCheckLifecycle(at), hasWorked };
+  }
+
+  #postpone({ name, value }: ListedItem, reason: string, at: Instant): CheckEvent[] {
+    const life = this.find(name)?.life ?? newCheckLifecycle(at);
+    const item = { ...this.memoryOf(name), name, value, life, isMissing: false };
+    return this.#step(item, afterPending(life, named(item, plainResult('ok', reason)), at));
+  }
+
+  #keep(item: TrackedItem, as: 'skipped' | 'unmeasured'): CheckEvent[] {
+    return as === 'skipped'
+      ? this.#step(item, skippedStep(item))
+      : this.#step({ ...item, isMissing: true }, { life: item.life, events: [] });
   }
 
   #end(name: string, reason: string, at: Instant): CheckEvent[] {

@@ -1,6 +1,7 @@
 import { isProblem } from '@/common/base/check-state';
 import { CHECK_OUTPUT_LENGTH, type CheckResult } from '@/common/monitoring/check';
 import {
+  afterPending,
   afterResult,
   type CheckLifecycle,
   type CheckStep,
@@ -10,7 +11,7 @@ import type { CompiledCheck } from './compiled-check';
 import type { TrackedItem } from './item-registry';
 
 const PROBLEMS_NAMED = 10;
-const HEALTHY_NAMED = 3;
+const OTHERS_NAMED = 3;
 
 /**
  * Sets a check to the worst state of its items, which have already waited for their attempts.
@@ -27,8 +28,9 @@ export function afterItems(
   const soft = items.find((item) => item.life.soft !== null)?.life.soft ?? null;
   const output = outputOf(items, check).slice(0, CHECK_OUTPUT_LENGTH);
   const result = { state, output, perfdata, durationMs, holds: false };
-  if (life.state === 'pending' && worst === 'pending')
-    return { life: { ...life, soft, last: { ...result, atMs: at.wallMs } }, events: [] };
+  // A new item whose failure is not yet confirmed leaves an OK check as it is.
+  if (worst === 'pending' && (life.state === 'pending' || items.some(isWaiting)))
+    return afterPending({ ...life, soft }, result, at);
   const step = afterResult(
     life,
     result,
@@ -38,14 +40,20 @@ export function afterItems(
   return { ...step, life: { ...step.life, soft: state === 'ok' ? soft : null } };
 }
 
+function isWaiting({ life }: TrackedItem): boolean {
+  return life.state === 'pending' && life.soft === null;
+}
+
 function outputOf(items: readonly TrackedItem[], check: CompiledCheck): string {
   const joined = (some: readonly TrackedItem[]) =>
     some.map(({ life }) => life.last?.output).join('; ');
   const failing = items.filter(({ life }) => isProblem(life.state) || life.soft !== null);
-  const more = failing.length - PROBLEMS_NAMED;
-  if (more > 0) return `${joined(failing.slice(0, PROBLEMS_NAMED))}; and ${more} more`;
-  if (failing.length > 0) return joined(failing);
+  const [named, most] =
+    failing.length > 0 ? [failing, PROBLEMS_NAMED] : [items.filter(isWaiting), OTHERS_NAMED];
+  const more = named.length - most;
+  if (more > 0) return `${joined(named.slice(0, most))}; and ${more} more`;
+  if (named.length > 0) return joined(named);
   if (check.items?.whenMissing === 'ok') return 'no problems found';
   if (items.length === 0) return 'nothing to check';
-  return items.length > HEALTHY_NAMED ? `all ${items.length} items are OK` : joined(items);
+  return items.length > OTHERS_NAMED ? `all ${items.length} items are OK` : joined(items);
 }

@@ -7,7 +7,13 @@ import type { Program } from '@/common/expression/program';
 import { isTrue, Missing, type Value } from '@/common/expression/values';
 import { type CheckResult, ITEM_LIMITS } from '@/common/monitoring/check';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
-import { type ListedItem, listedItems, parentOf } from '@/common/monitoring/listed-items';
+import {
+  type ListedItem,
+  listedItems,
+  parentOf,
+  pendingReasonOf,
+  standsForList,
+} from '@/common/monitoring/listed-items';
 import { CollectorAbsence } from '../expression/collector-scope';
 import type { CheckContexts } from './check-contexts';
 import type { CheckEntry } from './check-entry';
@@ -58,21 +64,28 @@ export async function runItems(
     (item) => deps.contexts.isItemEnabled(entry, item.name) && isMonitored(item, entry.items),
   );
   deps.contexts.beginRun(entry);
-  const measurable = await unskipped(entry, enabled, deps.contexts);
-  const admitted = withinLimit(measurable, known);
-  const present = await measureAll(entry, rules, admitted, deps);
-  const excess = measurable.length - admitted.length;
+  const measurable = new Set(await unskipped(entry, enabled, deps.contexts));
+  const shown = enabled.filter((item) => measurable.has(item) || pendingReasonOf(item));
+  const admitted = withinLimit(shown, known);
+  const present = await measureAll(
+    entry,
+    rules,
+    admitted.filter((item) => measurable.has(item)),
+    deps,
+  );
+  const excess = shown.length - admitted.length;
   if (excess > 0) present.set(LIMIT_ITEM, limitOutcome(excess));
   const outcomes: ItemOutcome[] = [...present.values()].map((item) =>
     withAccepted(item, listed, entry.items),
   );
+  for (const item of admitted)
+    if (!present.has(item.name)) outcomes.push(whilePending(item, entry));
   const names = new Set(enabled.map(({ name }) => name));
-  for (const item of known.filter(({ name }) => !present.has(name))) {
+  const decided = new Set(outcomes.map(({ name }) => name));
+  for (const item of known.filter(({ name }) => !decided.has(name))) {
     if (names.has(item.name)) outcomes.push(...whileSkipped(item, rules));
-    else {
-      const whenMissing = whenChildMissing(item, present) ?? rules.whenMissing;
-      outcomes.push(await absence(entry, { ...rules, whenMissing }, item, deps));
-    }
+    else
+      outcomes.push(await absence(entry, absenceRules(item, rules, listed, present), item, deps));
   }
   const perfdata = [...present.values()].flatMap(({ name, result }) =>
     result.perfdata.map((value) => ({
@@ -126,8 +139,26 @@ function cachedItem({ results, items }: CheckEntry, item: ListedItem) {
 function whileSkipped({ name, life }: TrackedItem, rules: CompiledItems): ItemOutcome[] {
   if (isProblem(life.state)) return [{ is: 'unmeasured', name }];
   if (life.soft !== null) return [];
-  const isKept = rules.alertsOnAbsence || rules.usesMemory;
+  const isKept = life.state !== 'pending' && (rules.alertsOnAbsence || rules.usesMemory);
   return [isKept ? { is: 'skipped', name } : { is: 'ended', name, reason: 'skip_if is true' }];
+}
+
+function whilePending(item: ListedItem, { items }: CheckEntry): ItemOutcome {
+  return isProblem(items.find(item.name)?.life.state ?? 'pending')
+    ? { is: 'unmeasured', name: item.name }
+    : { is: 'pending', ...item, reason: pendingReasonOf(item) ?? '' };
+}
+
+/** An item that stands for a list has recovered once the list is complete. */
+function absenceRules(
+  item: TrackedItem,
+  rules: CompiledItems,
+  listed: readonly ListedItem[],
+  present: ReadonlyMap<string, PresentItem>,
+): CompiledItems {
+  if (standsForList(item) && !listed.some(standsForList))
+    return { ...rules, whenMissing: 'ok', forgetIf: null, missingOutput: null };
+  return { ...rules, whenMissing: whenChildMissing(item, present) ?? rules.whenMissing };
 }
 
 /** Known items keep their places. */

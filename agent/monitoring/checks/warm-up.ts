@@ -32,7 +32,7 @@ export class WarmUp {
   /** Whether any data that the check reads is still pending. */
   lacksData(entry: CheckEntry): boolean {
     // With no state to keep, waiting would only count a check as pending that does not apply.
-    if (entry.life.state === 'pending' && entry.life.soft === null && !entry.expectsItems)
+    if (entry.life.state === 'pending' && entry.life.last === null && !entry.expectsItems)
       return false;
     return (this.#holds(entry) && this.#fewestRuns(entry) === 0) || this.awaitsRates(entry);
   }
