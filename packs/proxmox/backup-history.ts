@@ -55,6 +55,8 @@ export type TargetRecord = z.output<typeof targetRecord>;
 export type Archive = z.output<typeof archive>;
 export type JobProblem = z.output<typeof jobProblem>;
 
+/** For how long running backups excuse a missing one. */
+export const RUNNING_SECONDS_MAX = 86_400;
 const WINDOW_SECONDS = 35 * 86_400;
 const JOB_PROBLEMS_MAX = 100;
 const ARCHIVES_MAX = 5;
@@ -73,15 +75,18 @@ export class HistoryReader {
     this.#hasBudget = hasBudget;
   }
 
-  /** @returns whether all logs are read, and the start of a backup that is running */
-  async readLocal(): Promise<{ isComplete: boolean; runningSeconds: number | undefined }> {
+  /** @returns whether all logs are read, and the progress of the backups that are running */
+  async readLocal(): Promise<{ isComplete: boolean; running: BackupRun[] }> {
     const { node, nowSeconds } = this.#cluster;
     const since = nowSeconds - WINDOW_SECONDS;
     const tasks = await readTasks(this.#api, node, { since, typefilter: 'vzdump' });
     const read = Object.entries(this.#history.read).filter(([, seconds]) => seconds >= since);
     this.#history.read = Object.fromEntries(read);
-    const runningSeconds = tasks.find(({ isRunning }) => isRunning)?.startSeconds;
-    return { isComplete: await this.#readLogs(node, tasks), runningSeconds };
+    const running: BackupRun[] = [];
+    for (const task of tasks)
+      if (task.isRunning && nowSeconds - task.startSeconds < RUNNING_SECONDS_MAX)
+        running.push(await this.#readLog(node, task));
+    return { isComplete: await this.#readLogs(node, tasks), running };
   }
 
   /**
@@ -124,15 +129,21 @@ export class HistoryReader {
       const key = task.upid.split(':').slice(1, 5).join(':');
       if (task.isRunning || key in this.#history.read) continue;
       if (!this.#hasBudget()) return false;
-      const path = `/nodes/${node}/tasks/${encodeURIComponent(task.upid)}/log`;
-      const log = await getAll(this.#api, path, z.object({ t: textual.catch('') }));
-      const lines = log.map(({ t }) => t);
       // A time in the future would hide every later result.
       const atSeconds = Math.min(task.endSeconds, this.#cluster.nowSeconds);
-      this.#add(parseBackupLog(task, lines), atSeconds, node === this.#cluster.node);
+      this.#add(await this.#readLog(node, task), atSeconds, node === this.#cluster.node);
       this.#history.read[key] = task.startSeconds;
     }
     return true;
+  }
+
+  async #readLog(node: string, task: Task): Promise<BackupRun> {
+    const path = `/nodes/${node}/tasks/${encodeURIComponent(task.upid)}/log`;
+    const log = await getAll(this.#api, path, z.object({ t: textual.catch('') }));
+    return parseBackupLog(
+      task,
+      log.map(({ t }) => t),
+    );
   }
 
   #add(run: BackupRun, atSeconds: number, isLocal: boolean): void {

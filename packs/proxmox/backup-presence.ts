@@ -5,13 +5,20 @@ import type { Listing, ListingResult } from './backup-listings';
 import type { Cluster } from './cluster';
 import { type Item, unreadable } from './item';
 
+export type ArchiveState =
+  | 'usable'
+  | 'no longer exists'
+  | 'failed verification'
+  | { readonly doubt: string };
+
 /** What the storage holds of a guest's recorded backups. */
 export interface Presence {
   /** The time of the newest backup that can be restored. */
   readonly usableSeconds: number | undefined;
-  /** What is wrong with the newest backup; absent if it is usable, or if that is not known. */
-  readonly loss?: 'no longer exists' | 'failed verification';
+  readonly newest: ArchiveState;
 }
+
+const NOT_LISTED = { doubt: 'that backup has not been listed yet' };
 
 /** Compares the backups that task logs name with the listings of their storage. */
 export class BackupPresence {
@@ -31,26 +38,22 @@ export class BackupPresence {
   }
 
   /** The places that can and should be listed, each with the time of its newest backup. */
-  wanted(): Map<string, number> {
-    const { cluster, jobs, history } = this.#backups;
-    const wanted = new Map<string, number>();
-    for (const job of jobs) {
-      const place = this.#placeOf(targetOf(job));
-      if (this.#unlisted.includes(place) || !isReachable(cluster, place)) continue;
-      for (const { vmid } of cluster.guests.filter((guest) => includes(job, guest))) {
-        const { successSeconds } = recordOf(history, vmid, targetOf(job));
-        if (successSeconds) wanted.set(place, Math.max(successSeconds, wanted.get(place) ?? 0));
-      }
-    }
-    return wanted;
+  wanted(): [place: string, newestSeconds: number][] {
+    return [...this.#used()].filter(
+      ([place]) => statusOf(this.#backups.cluster, place) === 'active',
+    );
   }
 
-  errorItems(): Item[] {
-    return [...this.wanted().keys()].flatMap((place) => {
-      const result = this.#results.get(place);
-      if (result === undefined || !('error' in result)) return [];
+  /** An item for each place that has no listing. */
+  listItems(): Item[] {
+    return [...this.#used().keys()].flatMap((place): Item[] => {
+      const listing = this.#listingOf(place);
+      if ('volumes' in listing) return [];
+      const unlisted = (reason: string): Item => unreadable(`backup list of ${place}`, reason);
+      // Skipped, so that an earlier error stays open across a restart.
+      if ('doubt' in listing) return [{ ...unlisted(listing.doubt), state: 'skipped' }];
       const advice = 'if it cannot be listed, add it to the parameter unlisted_storage';
-      return [unreadable(`backup list of ${place}`, `${result.error}; ${advice}`)];
+      return [unlisted(`${listing.error}; ${advice}`)];
     });
   }
 
@@ -58,16 +61,42 @@ export class BackupPresence {
   of(vmid: number, target: string, record: TargetRecord): Presence {
     const { cluster } = this.#backups;
     const place = this.#placeOf(target);
-    if (this.#unlisted.includes(place)) return { usableSeconds: record.successSeconds };
-    const listing = isReachable(cluster, place) ? this.#results.get(place) : undefined;
-    if (listing === undefined || 'error' in listing) return { usableSeconds: undefined };
+    if (this.#unlisted.includes(place))
+      return { usableSeconds: record.successSeconds, newest: 'usable' };
+    const listing = this.#listingOf(place);
+    if (!('volumes' in listing)) {
+      const doubt = 'doubt' in listing ? listing.doubt : `${place} cannot be listed`;
+      return { usableSeconds: undefined, newest: { doubt } };
+    }
     const isShared = cluster.storage.some((one) => one.storage === place && one.shared === 1);
     const archives = record.archives ?? [];
     const states = archives.map((archive) => stateOf(archive, vmid, listing, isShared));
     record.archives = archives.filter((_, at) => at === 0 || states[at] !== 'no longer exists');
     const usableSeconds = archives[states.indexOf('usable')]?.atSeconds;
-    const [loss = 'unknown'] = states;
-    return loss === 'usable' || loss === 'unknown' ? { usableSeconds } : { usableSeconds, loss };
+    return { usableSeconds, newest: states[0] ?? NOT_LISTED };
+  }
+
+  /** The places with recorded backups, each with the time of the newest. */
+  #used(): Map<string, number> {
+    const { cluster, jobs, history } = this.#backups;
+    const used = new Map<string, number>();
+    for (const job of jobs) {
+      const place = this.#placeOf(targetOf(job));
+      if (this.#unlisted.includes(place)) continue;
+      for (const { vmid } of cluster.guests.filter((guest) => includes(job, guest))) {
+        const { successSeconds } = recordOf(history, vmid, targetOf(job));
+        if (successSeconds) used.set(place, Math.max(successSeconds, used.get(place) ?? 0));
+      }
+    }
+    return used;
+  }
+
+  #listingOf(place: string): ListingResult | { readonly doubt: string } {
+    const status = statusOf(this.#backups.cluster, place);
+    if (status === 'disabled') return { error: 'the storage is disabled or removed on this node' };
+    // It has its own alert.
+    if (status === 'inactive') return { doubt: `${place} is inactive` };
+    return this.#results.get(place) ?? { doubt: `waiting for the backup list of ${place}` };
   }
 
   #placeOf(target: string): string {
@@ -75,11 +104,14 @@ export class BackupPresence {
   }
 }
 
-/** Inactive storage has its own alert, and some is enabled only while a backup runs. */
-function isReachable({ configured, storage }: Cluster, place: string): boolean {
-  if (place.startsWith('/')) return true;
-  const isActive = storage.some((one) => one.storage === place && one.status === 'available');
-  return isActive && configured.storage.includes(place);
+/** The API omits storage that is disabled, or that the token cannot see. */
+function statusOf(
+  { configured, storage }: Cluster,
+  place: string,
+): 'active' | 'inactive' | 'disabled' {
+  const listed = storage.find((one) => one.storage === place);
+  if (listed !== undefined) return listed.status === 'available' ? 'active' : 'inactive';
+  return place.startsWith('/') || configured.storage.includes(place) ? 'active' : 'disabled';
 }
 
 function stateOf(
@@ -87,9 +119,9 @@ function stateOf(
   vmid: number,
   { volumes, coversSeconds }: Listing,
   isShared: boolean,
-): NonNullable<Presence['loss']> | 'usable' | 'unknown' {
-  if (atSeconds > coversSeconds) return 'unknown';
+): ArchiveState {
+  if (atSeconds > coversSeconds) return NOT_LISTED;
   const volume = volumes.get(vmid)?.find(({ name }) => name.includes(stamp));
   if (volume !== undefined) return volume.isDamaged ? 'failed verification' : 'usable';
-  return isFromPeer && !isShared ? 'unknown' : 'no longer exists';
+  return isFromPeer && !isShared ? { doubt: 'that backup is on another node' } : 'no longer exists';
 }

@@ -8,7 +8,7 @@ import type { BackupListings } from './backup-listings';
 import { BackupPresence } from './backup-presence';
 import { type Cluster, guestId, guestTitle, hasTag } from './cluster';
 import { destroyedGuests } from './guest-tracker';
-import { type Item, unreadable } from './item';
+import { type Item, pending } from './item';
 
 export interface BackupReading {
   readonly jobs: readonly BackupJob[];
@@ -23,8 +23,6 @@ type Context = Pick<CollectContext, 'host' | 'memory' | 'parameters'>;
 const MEMORY_KEY = 'proxmox:backups';
 const LOGS_PER_RUN = 200;
 const LOGS_BUDGET_MS = 5_000;
-/** A backup that runs for longer no longer excuses a missing one. */
-const RUNNING_SECONDS_MAX = 86_400;
 const FIRST_LISTING_WAIT_MS = 4_000;
 
 interface Kept {
@@ -64,10 +62,11 @@ async function readOnce(
   const reader = new HistoryReader(api, cluster, history, hasBudget);
   try {
     noteSchedules(backups);
-    const { isComplete, runningSeconds = 0 } = await reader.readLocal();
+    const { isComplete, running } = await reader.readLocal();
     const scheduled = cluster.guests.filter((guest) => jobs.some((job) => includes(job, guest)));
     if (!isComplete || !(await reader.readArrivals(scheduled.map(({ vmid }) => vmid)))) {
-      const waiting = [unreadable('backup status', 'earlier task logs are still being read')];
+      const reason = 'the Proxmox backup status is pending: earlier task logs are still being read';
+      const waiting = [{ ...pending('backup status', reason), is_list: true }];
       return { jobs, failures: waiting, ages: waiting, isPartial: true };
     }
     prune(history, cluster, destroyedGuests(context));
@@ -76,7 +75,7 @@ async function readOnce(
     const ages = await ageItems(backups, {
       presence,
       deadlineSeconds: cluster.nowSeconds - 3_600 * parameters.number('backup_late_hours'),
-      isRunning: cluster.nowSeconds - runningSeconds < RUNNING_SECONDS_MAX,
+      running,
       nextRun: (job, afterSeconds) => schedules.nextRun(api, job, afterSeconds),
     });
     return { jobs, failures: failureItems(backups), ages, isPartial: false };

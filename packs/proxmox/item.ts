@@ -11,6 +11,8 @@ export type Item = {
   readonly is_forgettable?: boolean;
   /** It stands for items that could not be read, whose open problems stay open. */
   readonly is_list?: boolean;
+  /** Shows a skipped item as pending. */
+  readonly pending_reason?: string;
 };
 
 const ORDER: readonly Item['state'][] = ['unknown', 'critical', 'warning', 'skipped', 'ok'];
@@ -31,6 +33,11 @@ export function bounded(items: readonly Item[], bytesMax: number): Item[] {
 export function unreadable(name: string, reason: string): Item {
   const text = `the Proxmox ${name} is unknown: ${reason}`;
   return { name, state: 'unknown', text, is_forgettable: false, is_list: true };
+}
+
+/** An item that cannot be judged yet. An open problem stays open. */
+export function pending(name: string, reason: string): Item {
+  return { name, state: 'skipped', text: '', pending_reason: reason };
 }
 
 /** `a, b, c and 2 more` */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type Api, get, numeric, textual } from './api';
 import type { Cluster } from './cluster';
-import { type Item, reasonText, timeText } from './item';
+import { type Item, pending, reasonText, timeText } from './item';
 
 const jobForm = z.object({
   id: textual,
@@ -41,7 +41,8 @@ function itemOf(job: Job, deadlineSeconds: number): Item {
     const reason = reasonText(job.error ?? 'no reason given');
     return item(job.fail_count > 1 ? 'critical' : 'warning', `failed: ${reason}`);
   }
-  if (job.last_sync === 0 && job.pid) return item('skipped', 'is running for the first time');
+  if (job.last_sync === 0 && job.pid)
+    return pending(name, `${name} to ${job.target} is running for the first time`);
   if (job.last_sync === 0) return item('warning', 'has never completed');
   return job.next_sync > 0 && job.next_sync < deadlineSeconds
     ? item('warning', `is late: it last completed at ${timeText(job.last_sync)}`)

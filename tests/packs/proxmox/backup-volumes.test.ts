@@ -1,30 +1,6 @@
 import { expect, test } from 'vitest';
-import { DAY, HOUR, MockProxmox } from './mock-proxmox';
-
-/** A guest in a daily job, which succeeded at 02:00 yesterday. It is midnight. */
-async function backedUp(to = 'pbs', job: object = { storage: to }) {
-  const pve = await MockProxmox.start();
-  pve.guest(100);
-  pve.storage = ['pbs', 'nas', 'local'].map((storage) => ({
-    storage,
-    shared: Number(storage !== 'local'),
-    disk: 1,
-    maxdisk: 9,
-  }));
-  pve.jobs = [{ id: 'daily', schedule: '02:00', all: 1, ...job }];
-  const { log } = pve.backup({ 100: 'ok' }, { to, starttime: pve.now - 22 * HOUR });
-  if (!('storage' in job))
-    log[0] = log[0].replace(/ --storage.*/, 'dumpdir' in job ? ` --dumpdir ${to}` : '');
-  return pve;
-}
-
-/** One run starts the listing, and the next one uses it. */
-async function later(pve: MockProxmox, seconds = HOUR): Promise<string[]> {
-  pve.skip(seconds);
-  return (await pve.run(2)).filter((change) => change.startsWith('backup-age'));
-}
-
-const stateOf = (pve: MockProxmox) => pve.states('backup-age')['VM 100'];
+import { backedUp, later, stateOf } from './backed-up';
+import { DAY, HOUR } from './mock-proxmox';
 
 test.each([
   ['pbs', { storage: 'pbs' }, {}],
@@ -148,7 +124,7 @@ test('a migrated guest whose backup is on its old node is neither OK nor missing
   pve.tasks[0].upid = pve.tasks[0].upid.replace('pve1', 'pve2');
   pve.volumes = [];
   expect(await later(pve, 0)).toEqual([]);
-  expect(stateOf(pve)).toBeUndefined();
+  expect(stateOf(pve)).toBe('pending');
   expect(await later(pve, 9 * HOUR)).toEqual([expect.stringContaining('one was due')]);
 });
 
@@ -163,10 +139,10 @@ test.each([
   pve.exit = exit;
   expect([...(await later(pve)), ...(await later(pve, 300))]).toEqual([]);
   expect(await later(pve, 300)).toEqual([expect.stringMatching(`unknown: .*pbs.*${reason}`)]);
-  expect(stateOf(pve)).toBeUndefined();
+  expect(stateOf(pve)).toBe('pending');
   pve.exit = undefined;
   await later(pve, 300);
-  expect(pve.states('backup-age')).toEqual({ 'VM 100': 'ok' });
+  expect(pve.states('backup-age')).toEqual({ 'VM 100': 'ok', 'backup list of pbs': 'ok' });
 });
 
 test('a listing that hangs is started once, and delays nothing else', async () => {
@@ -179,13 +155,13 @@ test('a listing that hangs is started once, and delays nothing else', async () =
 });
 
 test.each([
-  ['inactive', (pve) => Object.assign(pve.storage[0], { status: 'unknown' })],
-  ['disabled', (pve) => pve.storage.shift()],
-])('storage that is %s is not listed, and only a late backup alerts', async (_, change) => {
+  ['inactive', (pve) => Object.assign(pve.storage[0], { status: 'unknown' }), []],
+  ['disabled', (pve) => pve.storage.shift(), [expect.stringContaining('unknown')]],
+])('storage that is %s is not listed, and a late backup still alerts', async (_, change, found) => {
   const pve = await backedUp();
   change(pve);
-  expect(await later(pve, 0)).toEqual([]);
-  expect([stateOf(pve), pve.commands]).toEqual([undefined, []]);
+  expect(await later(pve, 0)).toEqual(found);
+  expect([stateOf(pve), pve.commands]).toEqual(['pending', []]);
   expect(await later(pve, DAY)).toEqual([expect.stringContaining('one was due')]);
 });
 

@@ -124,7 +124,7 @@ test('a guest without a recorded backup is not OK, and is late after the first r
   const pve = await withJob();
   pve.tasks = [];
   await pve.run(2);
-  expect(pve.states('backup-age')).toEqual({});
+  expect(pve.states('backup-age')).toEqual({ 'VM 100': 'pending', 'VM 101': 'pending' });
   expect(await later(pve, 9 * HOUR)).toContainEqual(expect.stringContaining('no recorded backup'));
 });
 
@@ -132,7 +132,7 @@ test('a new guest does not inherit the backups of a destroyed one with its ID', 
   const pve = await withJob();
   pve.task('qmdestroy', 101, { starttime: pve.now - HOUR });
   await pve.run();
-  expect(pve.states('backup-age')).toEqual({ 'VM 100': 'ok' });
+  expect(pve.states('backup-age')).toEqual({ 'VM 100': 'ok', 'VM 101': 'pending' });
 });
 
 test.each([
@@ -156,7 +156,7 @@ test('a guest from a failed node is given until the next run', async () => {
   pve.members[2].online = 0;
   pve.guests[1].node = 'pve1';
   await later(pve);
-  expect(pve.states('backup-age')).toEqual({ 'VM 100': 'warning' });
+  expect(pve.states('backup-age')).toEqual({ 'VM 100': 'warning', 'VM 101': 'pending' });
   await later(pve, 9 * HOUR);
   expect(pve.states('backup-age')['VM 101']).toBe('warning');
 });

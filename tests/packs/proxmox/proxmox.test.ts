@@ -195,6 +195,7 @@ test('replication alerts when it fails or stops running', async () => {
     'replication 100-2': 'critical',
     'replication 100-3': 'warning',
     'replication 100-4': 'warning',
+    'replication 100-5': 'pending',
   });
 });
 

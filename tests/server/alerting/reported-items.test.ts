@@ -8,6 +8,7 @@ import { saveTexts } from '@/server/packs/revision-store';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { checkFile } from '../../agent/monitoring/checks/check-file';
 import { RunningChecks } from '../../agent/monitoring/checks/running-checks';
+import { backedUp, later } from '../../packs/proxmox/backed-up';
 import { shippedPack } from '../../support/pack-parameters';
 import { AlertRig } from './alert-rig';
 
@@ -25,7 +26,7 @@ beforeEach(async () => {
 
 /** Runs the built-in disk check on this usage, and returns the changes in each notification. */
 function reporting(agent = new RunningChecks(shippedPack('linux'))) {
-  let sequence = 1;
+  const notify = notifying(agent, 'linux.disks');
   return async (usage: Record<string, number>) => {
     agent.data = {
       diskusage: Object.fromEntries(
@@ -33,9 +34,17 @@ function reporting(agent = new RunningChecks(shippedPack('linux'))) {
       ),
     };
     await agent.collect(2);
+    return notify();
+  };
+}
+
+/** Reports the status of a check, and returns the changes in each notification. */
+function notifying(agent: RunningChecks, check: string) {
+  let sequence = 1;
+  return async () => {
     const status = {
-      check: 'linux.disks',
-      ...pickCheckStatus(agent.runner.report('disks')),
+      check,
+      ...pickCheckStatus(agent.runner.report(check)),
       explanationJson: '',
     };
     const origin = { nodeId: 'db-1', epoch: 'run', currentEpoch: 'run', sequence: ++sequence };
@@ -58,6 +67,24 @@ test('each mount is notified once, and one that disappears does not recover', as
   expect(await report({ '/': 90, '/a:b': 100 })).toEqual([['/ warning']]);
   expect(await report({ '/': 90 })).toEqual([['/a:b closed']]);
   expect(await report({ '/': 10 })).toEqual([['/ ok']]);
+});
+
+test('beside a pending item, others fail and recover, and a lost list is notified', async () => {
+  const pve = await backedUp();
+  const notify = notifying(pve.checks, 'proxmox.backup-age');
+  const after = async (change: () => unknown) => {
+    change();
+    await later(pve);
+    return [...(await notify()), ...(await notify())];
+  };
+  const { volumes, storage } = pve;
+  expect(await after(() => pve.guest(101))).toEqual([]);
+  expect(await after(() => Object.assign(pve, { volumes: [] }))).toEqual([['VM 100 warning']]);
+  expect(await after(() => Object.assign(pve, { volumes }))).toEqual([['VM 100 ok']]);
+  const list = 'backup list of pbs';
+  expect(await after(() => Object.assign(pve, { storage: [] }))).toEqual([[`${list} unknown`]]);
+  expect(await after(() => Object.assign(pve, { storage }))).toEqual([[`${list} ok`]]);
+  expect(pve.states('backup-age')['VM 101']).toBe('pending');
 });
 
 test('200 failing items are one message', async () => {
