@@ -41,30 +41,56 @@ function writtenValue(expected: string, operator: string): string {
 
 function assertionsOf(query: string, operator: string, value: string): string[] | undefined {
   const [, counted] = /^\$count\((.*)\)$/.exec(query) ?? [];
-  const path = pathOf(counted?.trim() ?? query);
-  if (path === undefined || !/^(?:!?=|[<>]=?)$/.test(operator)) return undefined;
-  if (counted !== undefined)
-    return [
-      `${/\[\?[^\]]*\]$/.test(path) ? `count(${path})` : `${path}.length`} ${operator} ${value}`,
-    ];
-  if (operator !== '!=') return [`${path} ${operator} ${value}`];
-  // Kuma also fails on null, a list or an object, although they differ from the value.
-  const rooted = path.startsWith('$') ? path : `$.${path}`;
-  return [`${path} != ${value}`, `${path} != null`, `count($[?${rooted}.*]) = 0`];
+  const steps = stepsOf(counted?.trim() ?? query);
+  if (steps === undefined || !/^(?:!?=|[<>]=?)$/.test(operator)) return undefined;
+  const comparison = `${operator} ${value}`;
+  if (counted !== undefined) return countAssertions(steps, comparison);
+  const path = pathOf(steps);
+  // Kuma fails if a filter selects several values, even if each is as expected.
+  const single = steps.some(isFilter) ? [`count(${path}) = 1`] : [];
+  if (operator !== '!=') return [`${path} ${comparison}`, ...single];
+  // It also fails on null, a list or an object, although they differ from the value.
+  const unequal = [value, 'null', '[]', '{}'].map((other) => `${path} != ${other}`);
+  return [...unequal, `count($[?$${steps.join('')}.*]) = 0`, ...single];
 }
 
-function pathOf(query: string): string | undefined {
+/** Kuma counts across all matches, and treats any other value as a list of one. */
+function countAssertions(steps: readonly string[], comparison: string): string[] {
+  const path = pathOf(steps);
+  if (!steps.some(isFilter)) return [`${path}.length ${comparison}`];
+  return isFilter(steps.at(-1))
+    ? [`count(${path}) ${comparison}`, `${pathOf(steps.slice(0, -1))}.length >= 0`]
+    : [`count(${path}[*]) ${comparison}`, `${path}.length >= 0`];
+}
+
+/** The JSONPath segments of a JSONata path. */
+function stepsOf(query: string): string[] | undefined {
   let rest = query.startsWith('$') ? query.slice(1) : `.${query}`;
-  let path = '$';
+  const steps: string[] = [];
   while (rest !== '') {
     const [step, name, index, key = '', literal] = STEP.exec(rest) ?? [];
     if (step === undefined) return undefined;
-    if (name !== undefined) path += keyOf(name);
-    else path += index === undefined ? `[?@${keyOf(key)} == ${literal}]` : `[${index}]`;
+    if (name !== undefined) steps.push(keyOf(name));
+    else if (index !== undefined) steps.push(`[${index}]`);
+    else addFilter(steps, `@${keyOf(key)} == ${literal}`);
     rest = rest.slice(step.length);
   }
   // Without a path, Kuma also compares a response that is not JSON.
-  return path === '$' ? undefined : path.replace(/^\$\./, '');
+  return steps.length === 0 ? undefined : steps;
+}
+
+/** A second filter narrows the first. In JSONPath, it would select children of the matches. */
+function addFilter(steps: string[], condition: string): void {
+  const start = isFilter(steps.at(-1)) ? `${steps.pop()?.slice(0, -1)} && ` : '[?';
+  steps.push(`${start}${condition}]`);
+}
+
+function isFilter(step = ''): boolean {
+  return step.startsWith('[?');
+}
+
+function pathOf(steps: readonly string[]): string {
+  return `$${steps.join('')}`.replace(/^\$\./, '');
 }
 
 function keyOf(name: string): string {

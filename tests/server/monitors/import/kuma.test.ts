@@ -212,6 +212,79 @@ test.each([
   expect(problem === undefined).toBe(passes);
 });
 
+const member = (role: string, state = 'ok') => ({ role, state });
+const queue = (state: string, length: number) => ({ state, jobs: Array(length).fill(1) });
+
+// Uptime Kuma 2.5.3 is up for the first response, and down for the second.
+test.each<[string, string, string, unknown, unknown]>([
+  ['a', '!=', 'down', { a: 'ok' }, { a: {} }],
+  ['a', '!=', 'down', { a: 'ok' }, { a: [] }],
+  ['a', '!=', '0', { a: 1 }, { a: '0' }],
+  ['a', '<', '5', { a: 1 }, { a: '' }],
+  ['a', '<', '5', { a: 1 }, { a: null }],
+  ['a', '<', '5', { a: 1 }, { a: [] }],
+  ['a = 5', '==', 'true', { a: 5 }, { a: '4' }],
+  ['a = true', '==', 'true', { a: true }, { a: 'false' }],
+  [
+    'a[role="leader"].state',
+    '==',
+    'ok',
+    { a: [member('leader'), member('standby')] },
+    { a: [member('leader'), member('leader')] },
+  ],
+  [
+    'a[role="leader"].state',
+    '!=',
+    'down',
+    { a: [member('leader')] },
+    { a: [member('leader'), member('leader')] },
+  ],
+  [
+    'a[role="leader"].state = "ok"',
+    '==',
+    'true',
+    { a: [member('leader')] },
+    { a: [member('leader'), member('leader')] },
+  ],
+  [
+    '$count(a[state="down"])',
+    '==',
+    '0',
+    { a: [member('x'), member('y')] },
+    { a: member('x', 'down') },
+  ],
+  ['$count($[state="down"])', '==', '0', [member('x')], member('x', 'down')],
+  ['$count(a[state="down"])', '==', '0', { a: [member('x')] }, { a: [member('x', 'down')] }],
+  [
+    '$count(a[state="dead"].jobs)',
+    '<',
+    '10',
+    { a: [queue('dead', 2), queue('dead', 2)] },
+    { a: [queue('dead', 6), queue('dead', 6)] },
+  ],
+  [
+    '$count(a[state="idle"].jobs)',
+    '==',
+    '2',
+    { a: [queue('idle', 2)] },
+    { a: [queue('idle', 2), queue('idle', 2)] },
+  ],
+  [
+    '$count(a[role="x"][state="down"])',
+    '==',
+    '0',
+    { a: [member('x'), member('y', 'down')] },
+    { a: [member('x', 'down')] },
+  ],
+  ['$count(a)', '>', '1', { a: [1, 2] }, { a: 'error' }],
+])('the JSON query %s %s %s detects a failure: %j, %j', async (json_path, operator, ...rest) => {
+  const [expected_value, ...responses] = rest;
+  const row = { type: 'json-query', json_path, json_path_operator: operator, expected_value };
+  const assertions = (await planned(row)).definition.json.map(parseJsonAssertion);
+  const problems = responses.map((one) => jsonProblem(JSON.stringify(one), assertions, selectJson));
+  expect(problems).toEqual([undefined, expect.any(String)]);
+});
+
 test('a monitor gets the names, tags and notifications of its groups', async () => {
   const source = await exported({
     monitor: [
