@@ -61,8 +61,13 @@ export interface MessageIncident {
   readonly subjects: number;
   /** Who acknowledged the incident; empty if unacknowledged. */
   readonly ackedBy: string;
-  /** An acknowledgement that this channel knew about was withdrawn. */
+  /** An acknowledgement that this channel knew about was withdrawn, or its ringing resumes. */
   readonly isReleased?: true;
+  /**
+   * For a channel that rings: whether the alert needs a person, unless it is acknowledged. Absent
+   * if it is no emergency, and in messages of earlier versions.
+   */
+  readonly isRinging?: boolean;
   /** The nodes and monitors behind a failed parent, which are not notified. `names` may be cut. */
   readonly unreachable?: { readonly names: readonly string[]; readonly count: number };
   /** Descriptions of changes shortly before the incident, newest first. */

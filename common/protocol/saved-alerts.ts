@@ -75,6 +75,7 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
             isFlapping: z.boolean(),
             isMissing: z.boolean().exactOptional(),
             variant: machineText(64).exactOptional(),
+            isRinging: z.boolean().exactOptional(),
           }),
         ),
       }),

@@ -67,8 +67,11 @@ export interface ChannelKind {
   readonly receivesAllIncidents?: true;
   /** The receiver supports acknowledgements, so they are forwarded. */
   readonly receivesAcknowledgements?: true;
-  /** It must process recoveries. Without resolved notifications, it does so silently. */
-  readonly needsRecoveries?: true;
+  /**
+   * The receiver repeats a critical alert until it is stopped, so it is notified whenever an alert
+   * stops or starts needing a person. Without resolved notifications, it gets recoveries silently.
+   */
+  readonly rings?: true;
   /** The message texts that this type sends. Other templates have no effect. */
   readonly texts: readonly (keyof TextTemplates)[];
   /** Validation beyond individual fields. */

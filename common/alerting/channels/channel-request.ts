@@ -77,6 +77,7 @@ export interface Delivery {
   /** For a type that sends a message in several parts. */
   readonly textsOf: (part: AlertMessage) => MessageTexts;
   readonly threads: Threads;
+  readonly channelId?: string | undefined;
   /** See `DeliveryTerms`. */
   readonly mutesRecovery?: boolean | undefined;
 }

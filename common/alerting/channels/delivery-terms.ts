@@ -12,9 +12,14 @@ export function deliveryTerms(kind: string, terms: ChannelTerms): DeliveryTerms 
   const {
     receivesAllIncidents = false,
     receivesAcknowledgements = false,
-    needsRecoveries = false,
+    rings = false,
   } = name === undefined ? {} : CHANNEL_KINDS[name];
-  const muted = needsRecoveries &&
-    !terms.tellsRecovery && { tellsRecovery: true, mutesRecovery: true };
-  return { ...terms, receivesAllIncidents, receivesAcknowledgements, ...muted };
+  const muted = rings && !terms.tellsRecovery && { tellsRecovery: true, mutesRecovery: true };
+  return {
+    ...terms,
+    receivesAllIncidents,
+    receivesAcknowledgements,
+    ...(rings && { rings }),
+    ...muted,
+  };
 }

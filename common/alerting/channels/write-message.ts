@@ -8,6 +8,7 @@ import { inBytes } from './text/marked-text';
 import { messageTexts, textProblems } from './text/message-texts';
 
 export interface WriteOptions {
+  readonly channelId?: string | undefined;
   /** Threads started by this channel's earlier messages; see `ResponseVerdict`. */
   readonly threads?: Threads;
   /** See `DeliveryTerms`. */
@@ -20,7 +21,7 @@ export interface WriteOptions {
 export function writeMessage(
   { kind, values }: ChannelSettings,
   message: AlertMessage,
-  { threads = {}, timeZone, mutesRecovery }: WriteOptions = {},
+  { threads = {}, timeZone, channelId, mutesRecovery }: WriteOptions = {},
 ): readonly ChannelRequest[] {
   const worst = ofTheWorst(message);
   const textsOf = (part: AlertMessage) => messageTexts(part, { templates: values, timeZone });
@@ -31,6 +32,7 @@ export function writeMessage(
     texts,
     textsOf,
     threads,
+    channelId,
     mutesRecovery,
   });
 }

@@ -17,7 +17,7 @@ import { Reachability } from './reachability';
 import { endOnceResolved } from './silence-end';
 import { SilenceWatch } from './silence-watch';
 import { SubjectRegistry } from './subject-registry';
-import type { Suppression } from './suppression';
+import type { SilenceSuppression, Suppression } from './suppression';
 
 export interface AlertEngineOptions {
   readonly settings: AlertSettings;
@@ -80,20 +80,24 @@ export class AlertEngine {
   /** Records current subject states. Subjects that have never failed cost nothing. */
   observe(conditions: readonly Condition[], wallMs: number): void {
     const nowMs = this.#read(wallMs);
-    for (const condition of conditions) {
-      const before = this.#subjects.find(condition.key)?.condition;
-      const subject = this.#subjects.note(condition, nowMs, this.#parents.isChild(condition.key));
-      if (subject === undefined) continue;
+    for (const condition of conditions) this.#observe(condition, nowMs);
+  }
+
+  #observe(condition: Condition, nowMs: number): void {
+    const known = this.#subjects.find(condition.key);
+    const [before, observed] = [known?.condition, known?.observed];
+    const subject = this.#subjects.note(condition, nowMs, this.#parents.isChild(condition.key));
+    if (subject !== undefined || known?.observed !== observed)
       this.#nextMs = Math.min(this.#nextMs, nowMs + OBSERVE_MS);
-      const { nodeId } = condition;
-      const isNode = condition.kind === 'node';
-      if (isNode && this.#reach.nodes.note(nodeId ?? '', subject.condition, nowMs)) {
-        this.#isAllDue = true;
-      }
-      if (this.#needs.note(subject.condition, nowMs)) this.#isAllDue = true;
-      subject.incident?.change(subject);
-      if (before !== undefined) subject.incident?.reviewAcknowledgement(subject.condition, before);
+    if (subject === undefined) return;
+    const { nodeId } = condition;
+    const isNode = condition.kind === 'node';
+    if (isNode && this.#reach.nodes.note(nodeId ?? '', subject.condition, nowMs)) {
+      this.#isAllDue = true;
     }
+    if (this.#needs.note(subject.condition, nowMs)) this.#isAllDue = true;
+    subject.incident?.change(subject);
+    if (before !== undefined) subject.incident?.reviewAcknowledgement(subject.condition, before);
   }
 
   /**
@@ -184,7 +188,7 @@ export class AlertEngine {
       if (this.#isAllDue || incident.dueMs <= nowMs) this.#evaluate(incident, nowMs);
     }
     this.#isAllDue = false;
-    this.#notifier.sendDue(this.#holdOf, this.#reach.nodesDown, effects);
+    this.#notifier.sendDue(this.#suppressions, this.#reach.nodesDown, effects);
     const silenceMs = this.#endSilences(effects);
     for (const incident of this.#incidents.all()) effects.write(incident);
     for (const incident of this.#incidents.finalize(nowMs, (one) =>
@@ -264,7 +268,7 @@ export class AlertEngine {
   #evaluate(incident: OpenIncident, nowMs: number): void {
     incident.refresh(nowMs);
     incident.dueMs = Math.min(
-      this.#notifier.evaluate(incident, this.#holdOf, nowMs),
+      this.#notifier.evaluate(incident, this.#suppressions, nowMs),
       incident.ack?.untilMs ?? Number.POSITIVE_INFINITY,
     );
   }
@@ -276,15 +280,21 @@ export class AlertEngine {
     if (hidden !== null || condition.severity === 'ok') return hidden;
     const explained = this.#needs.explaining(subject);
     if (explained !== null) return explained;
-    const held = this.#silences.matchingSilence(condition);
-    if (held !== undefined) {
-      const { id, kind, createdBy, reason } = held.silence;
-      return { by: 'silence', silenceId: id, kind, who: createdBy, reason, untilMs: held.untilMs };
-    }
+    const silence = this.#silenceOf(subject);
+    if (silence !== null) return silence;
     const ack = incident?.ack ?? null;
     if (ack === null) return null;
     return { by: 'acknowledgement', who: ack.by, comment: ack.comment, untilMs: ack.untilMs };
   };
+
+  readonly #silenceOf = ({ condition }: Subject): SilenceSuppression | null => {
+    const held = this.#silences.matchingSilence(condition);
+    if (held === undefined) return null;
+    const { id, kind, createdBy, reason } = held.silence;
+    return { by: 'silence', silenceId: id, kind, who: createdBy, reason, untilMs: held.untilMs };
+  };
+
+  readonly #suppressions = { holdOf: this.#holdOf, silenceOf: this.#silenceOf };
 
   #explain(subject: Subject, nowMs: number): OpenProblem {
     return explain(subject, {

@@ -8,6 +8,8 @@ export interface DeliveryTerms extends ChannelTerms {
   readonly receivesAllIncidents?: boolean;
   /** Also receives acknowledgements and their removal. */
   readonly receivesAcknowledgements?: boolean;
+  /** Repeats a critical alert until it is stopped; see `ChannelKind`. */
+  readonly rings?: boolean;
   /** Receives recoveries, but must not notify people of them. */
   readonly mutesRecovery?: boolean;
 }

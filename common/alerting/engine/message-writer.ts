@@ -125,6 +125,7 @@ function writeIncident(
     subjects: ledger.subjects.size,
     ackedBy: incident.ack?.by ?? '',
     ...(pending.isReleased && { isReleased: true }),
+    ...(pending.ringing?.isOn !== undefined && { isRinging: pending.ringing.isOn }),
     ...(behind.length > 0 && {
       unreachable: { names: behind.slice(0, CHANGES_MAX), count: behind.length },
     }),
@@ -133,7 +134,7 @@ function writeIncident(
 }
 
 function titleFor(
-  { kind, changes, incident, isReleased }: PendingNotification,
+  { kind, changes, incident, isReleased, ringing }: PendingNotification,
   open: readonly Named[],
   draft: NotificationDraft,
 ): string {
@@ -144,7 +145,7 @@ function titleFor(
   if (open.length > 0) {
     const who = isReleased ? 'no longer acknowledged' : `acknowledged by ${incident.ack?.by}`;
     const still = titleOf(open, 'still', relays);
-    return kind === 'reminder' ? still : `${still}; ${who}`;
+    return kind === 'reminder' ? still : `${still}; ${ringing?.reason ?? who}`;
   }
   const ended = changes.map(({ subject }) => subject);
   return endedTitle(ended, relays);

@@ -20,6 +20,8 @@ export interface NotifiedSubject {
   readonly isFlapping: boolean;
   readonly isMissing?: boolean;
   readonly variant?: string;
+  /** For a channel that rings: whether this subject is a reason to. */
+  readonly isRinging?: boolean;
 }
 
 export function notifiedAs(condition: Condition): NotifiedSubject {

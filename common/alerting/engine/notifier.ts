@@ -5,10 +5,14 @@ import type { EffectsDraft } from './effects-draft';
 import { type NotificationDraft, writeMessage } from './message-writer';
 import type { NotifiedChannel } from './notified';
 import { notifiedAs } from './notified';
-import type { OpenIncident, Subject } from './open-incident';
-import { compareWithNotified, type PendingNotification } from './pending-notification';
+import type { OpenIncident } from './open-incident';
+import {
+  type ComparisonContext,
+  compareWithNotified,
+  type PendingNotification,
+} from './pending-notification';
+import { finalStop } from './ringing';
 import { Routing } from './routing';
-import type { Suppression } from './suppression';
 
 /**
  * Incidents per message to a program. PagerDuty accepts 120 events a minute, and each incident may
@@ -19,11 +23,13 @@ export const PART_MAX = 50;
 /** Matches the retention of queued messages. */
 const PAUSED_MS_MAX = 7 * 86_400_000;
 
-type SuppressionOf = (subject: Subject) => Suppression | null;
+type Suppressions = Pick<ComparisonContext, 'holdOf' | 'silenceOf'>;
 
 /** Finds pending notifications and sends them when due. */
 export class Notifier {
   readonly #queues = new Map<string, ChannelQueue>();
+  /** The last notifications of channels that were just disabled, by channel ID. */
+  readonly #stops = new Map<string, PendingNotification[]>();
   #settings: AlertSettings;
   readonly #behind: NotificationDraft['behind'];
   routing: Routing;
@@ -52,47 +58,57 @@ export class Notifier {
   }
 
   /** @returns when to re-evaluate if nothing else changes */
-  evaluate(incident: OpenIncident, holdOf: SuppressionOf, nowMs: number): number {
+  evaluate(incident: OpenIncident, suppressions: Suppressions, nowMs: number): number {
     const { pending, nextMs } = compareWithNotified(incident, {
       routing: this.routing,
-      holdOf,
+      ...suppressions,
       nowMs,
     });
     for (const channelId of pending.keys()) {
       if (!this.#queues.has(channelId)) this.#queues.set(channelId, new ChannelQueue(channelId));
     }
     for (const [channelId, queue] of this.#queues) queue.put(incident.id, pending.get(channelId));
+    for (const channelId of this.#settings.pausedChannelIds ?? []) {
+      const stop = finalStop(incident, channelId);
+      if (stop === undefined) continue;
+      if (!this.#stops.has(channelId)) this.#stops.set(channelId, []);
+      this.#stops.get(channelId)?.push(stop);
+    }
     return Math.min(nextMs, this.routing.nextMs);
   }
 
   /** Sends due notifications in one batch per channel, then re-evaluates their incidents. */
-  sendDue(holdOf: SuppressionOf, nodesDown: number, effects: EffectsDraft): void {
+  sendDue(suppressions: Suppressions, nodesDown: number, effects: EffectsDraft): void {
     const { nowMs } = effects;
     const notified = new Set<OpenIncident>();
+    const common = { nowMs, settings: this.#settings, nodesDown, behind: this.#behind };
+    this.#sendStops(common, effects);
     for (const [queue, terms] of this.#open()) {
+      const { channelId } = queue;
       const pending = queue.take(nowMs, terms);
       if (pending.length === 0) continue;
       for (const one of pending) {
-        record(one, queue.channelId, nowMs);
+        record(one, channelId, nowMs);
         notified.add(one.incident);
       }
-      const notes = queue.send(nowMs, pending, terms);
-      const draft = {
-        channelId: queue.channelId,
-        nowMs,
-        settings: this.#settings,
-        nodesDown,
-        notes,
-        behind: this.#behind,
-      };
+      const draft = { ...common, channelId, notes: queue.send(nowMs, pending, terms) };
       for (const part of terms.receivesAllIncidents ? chunked(pending, PART_MAX) : [pending]) {
-        effects.send(queue.channelId, writeMessage(part, draft));
+        effects.send(channelId, writeMessage(part, draft));
       }
     }
     for (const queue of this.#queues.values()) effects.writeChannel(queue);
     for (const incident of notified) {
-      incident.dueMs = Math.min(incident.dueMs, this.evaluate(incident, holdOf, nowMs));
+      incident.dueMs = Math.min(incident.dueMs, this.evaluate(incident, suppressions, nowMs));
     }
+  }
+
+  #sendStops(draft: Omit<NotificationDraft, 'channelId' | 'notes'>, effects: EffectsDraft): void {
+    for (const [channelId, stops] of this.#stops) {
+      for (const one of stops) record(one, channelId, draft.nowMs);
+      for (const part of chunked(stops, PART_MAX))
+        effects.send(channelId, writeMessage(part, { ...draft, channelId, notes: [] }));
+    }
+    this.#stops.clear();
   }
 
   /** Whether a channel still awaits a recovery. Disabled channels count for one week. */
@@ -136,13 +152,17 @@ export class Notifier {
 
 /** Records a notification in the channel's log. */
 function record(
-  { incident, changes }: PendingNotification,
+  { incident, changes, ringing }: PendingNotification,
   channelId: string,
   nowMs: number,
 ): void {
   const ledger = incident.notificationLogOf(channelId);
   for (const { subject } of changes) {
     ledger.record(subject.condition.key, notifiedAs(subject.condition));
+  }
+  for (const [key, isRinging] of ringing?.subjects ?? []) {
+    const notified = ledger.openOf(key);
+    if (notified !== undefined) ledger.record(key, { ...notified, isRinging });
   }
   ledger.messages += 1;
   ledger.lastMs = nowMs;

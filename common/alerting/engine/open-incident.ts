@@ -12,6 +12,8 @@ export interface Subject {
   changedMs: number;
   worst: Severity;
   isGone: boolean;
+  /** The latest status, which flapping hides from the condition. It is not saved. */
+  observed?: { readonly severity: Severity | 'ok'; sinceMs: number };
   /** Null until it is known to be an independent problem. */
   incident: OpenIncident | null;
 }
@@ -175,7 +177,10 @@ export class OpenIncident {
     this.isChanged = true;
     if (this.closedMs !== null) this.closedMs -= byMs;
     if (this.waitingMs !== null) this.waitingMs -= byMs;
-    for (const subject of this.subjects.values()) subject.changedMs -= byMs;
+    for (const subject of this.subjects.values()) {
+      subject.changedMs -= byMs;
+      if (subject.observed !== undefined) subject.observed.sinceMs -= byMs;
+    }
     for (const ledger of this.ledgers.values()) ledger.shift(byMs);
     for (const [channelId, sinceMs] of this.pendingMs)
       this.pendingMs.set(channelId, sinceMs - byMs);

@@ -8,8 +8,9 @@ import type { NotificationLog } from './notification-log';
 import type { NotifiedSubject } from './notified';
 import { isNewFailure, notifiedAs } from './notified';
 import type { OpenIncident, Subject } from './open-incident';
+import { type Ringing, RingingReview } from './ringing';
 import { dueMsOf, type Recipient, type Routing } from './routing';
-import type { Suppression } from './suppression';
+import type { SilenceSuppression, Suppression } from './suppression';
 import { CATCH_UP_MS } from './symptoms';
 import { groupWaitMs, notifiableMs } from './waits';
 
@@ -27,8 +28,10 @@ export interface PendingNotification {
   readonly earliestMs: number;
   /** May use the reserve of a rate-limited channel. */
   readonly isUrgent: boolean;
-  /** An acknowledgement that the channel knew about was withdrawn. */
+  /** An acknowledgement that the channel knew about was withdrawn, or its ringing resumes. */
   readonly isReleased?: boolean;
+  /** Only for a channel that rings. */
+  readonly ringing?: Ringing;
 }
 
 export interface Change {
@@ -47,6 +50,8 @@ export interface ComparisonContext {
   readonly routing: Routing;
   /** Why notifications are suppressed or, for an OK subject, why its status is uncertain. */
   readonly holdOf: (subject: Subject) => Suppression | null;
+  /** The matching silence, even if another suppression takes precedence. */
+  readonly silenceOf: (subject: Subject) => SilenceSuppression | null;
   readonly nowMs: number;
 }
 
@@ -91,8 +96,10 @@ export function compareWithNotified(incident: OpenIncident, court: ComparisonCon
   }
   drafts.mute(subjects.filter(({ subject }) => subject.condition.severity !== 'ok'));
   const pending = drafts.toPending();
+  const ringing = new RingingReview(incident, court);
+  ringing.apply(pending);
   incident.isRestored = false;
-  return { pending, nextMs: drafts.nextMs };
+  return { pending, nextMs: Math.min(drafts.nextMs, ringing.nextMs) };
 }
 
 class Drafts {
@@ -210,7 +217,7 @@ class Drafts {
     return draft;
   }
 
-  toPending(): ReadonlyMap<string, PendingNotification> {
+  toPending(): Map<string, PendingNotification> {
     const { pendingMs } = this.#incident;
     for (const channelId of pendingMs.keys()) {
       if ((this.#drafts.get(channelId)?.changes.length ?? 0) === 0) pendingMs.delete(channelId);

@@ -41,6 +41,7 @@ export class SubjectRegistry {
     const before = subject.condition;
     if (condition.severity !== 'ok' && startsAnew(subject, isChild, nowMs))
       return this.#add(condition, nowMs);
+    noteObserved(subject, condition, nowMs);
     subject.condition = steadied(withLastProblem(withPlacement(condition, before), before), before);
     const { severity } = subject.condition;
     if (isSameState(subject.condition, before)) {
@@ -89,6 +90,7 @@ export class SubjectRegistry {
     const subject = {
       condition: own,
       changedMs: nowMs,
+      observed: { severity, sinceMs: nowMs },
       worst: severity,
       isGone: false,
       incident: null,
@@ -111,6 +113,14 @@ export class SubjectRegistry {
     this.#orders.set(key, order);
     return false;
   }
+}
+
+function noteObserved(subject: Subject, { severity, sinceMs }: Condition, nowMs: number): void {
+  const { observed, incident } = subject;
+  if (observed?.severity === severity) return;
+  // A restart must not make the status look new.
+  subject.observed = { severity, sinceMs: observed ? nowMs : Math.min(nowMs, sinceMs) };
+  if (incident !== null) incident.dueMs = 0;
 }
 
 /**

@@ -62,6 +62,8 @@ export type Suppression =
       readonly withheld?: readonly Withheld[];
     };
 
+export type SilenceSuppression = Extract<Suppression, { by: 'silence' }>;
+
 /** The channels whose hourly limit withholds a problem. */
 export function withheldBy(hold: Suppression | null): readonly Withheld[] {
   return (hold?.by === 'gathering' && hold.withheld) || [];

@@ -22,15 +22,16 @@ export type ChannelSender = (
   message: AlertMessage,
 ) => Promise<DeliveryOutcome>;
 
-export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): ChannelSender {
-  return async ({ settings, threads = {}, mutesRecovery }, message) => {
-    const outcome = await deliver(settings, message, { ...tools, threads, mutesRecovery });
+export function createChannelSender(shared: Omit<DeliveryTools, 'threads'>): ChannelSender {
+  return async ({ id, settings, threads = {}, mutesRecovery }, message) => {
+    const tools = { ...shared, channelId: id, mutesRecovery };
+    const outcome = await deliver(settings, message, { ...tools, threads });
     if (outcome.is !== 'refused') return outcome;
     // A closed or deleted thread must not lose the message.
     const again =
       Object.keys(threads).length === 0 ? outcome : await deliver(settings, message, tools);
     if (again.is !== 'refused' || CUSTOM_RECEIVERS.includes(settings.kind)) return again;
-    return inOneLine(settings, message, again);
+    return inOneLine(settings, message, again, tools);
   };
 
   /** Distinguishes an oversized message from a channel that rejects everything. */
@@ -38,6 +39,7 @@ export function createChannelSender(tools: Omit<DeliveryTools, 'threads'>): Chan
     { kind, values }: ChannelSettings,
     message: AlertMessage,
     refused: DeliveryOutcome,
+    tools: DeliveryTools,
   ): Promise<DeliveryOutcome> {
     const { subject } = DEFAULT_TEXTS;
     const short = { kind, values: { ...values, subject, short: subject, long: subject } };

@@ -11,6 +11,7 @@ import { sendHttp } from './send-http';
 
 export interface DeliveryTools {
   readonly clock: Pick<Clock, 'wallMs'>;
+  readonly channelId?: string;
   /** Threads started by this channel's earlier messages. */
   readonly threads?: Threads;
   /** See `DeliveryTerms`. */
@@ -35,8 +36,8 @@ export async function deliver(
   message: AlertMessage,
   tools: DeliveryTools,
 ): Promise<DeliveryOutcome> {
-  const { threads = {}, timeZone = ownTimeZone(), mutesRecovery } = tools;
-  const requests = writeMessage(channel, message, { threads, timeZone, mutesRecovery });
+  const { threads = {}, timeZone = ownTimeZone(), channelId, mutesRecovery } = tools;
+  const requests = writeMessage(channel, message, { threads, timeZone, channelId, mutesRecovery });
   let outcome: DeliveryOutcome = { is: 'refused', response: 'Nothing to send.' };
   for (const request of requests) {
     outcome = await send(request, message, tools);

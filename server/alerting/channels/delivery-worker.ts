@@ -132,8 +132,10 @@ export class DeliveryWorker {
       if (channel === undefined) {
         return dropQueued(database, channelId, { reason: 'the channel was removed', nowMs });
       }
-      // It may be fixed in the meantime.
-      if (!channel.isOn) {
+      if (channel.isOn) await this.#deliver(channel, await this.#gathered(channel, waiting, first));
+      else if (onlyStopsRinging(first.message)) await this.#deliver(channel, first);
+      else {
+        // It may be fixed in the meantime.
         const beforeMs = nowMs - RETRY_PERIOD_MS;
         return dropQueued(database, channelId, {
           reason: 'the channel is disabled',
@@ -141,7 +143,6 @@ export class DeliveryWorker {
           beforeMs,
         });
       }
-      await this.#deliver(channel, await this.#gathered(channel, waiting, first));
     }
   }
 
@@ -232,6 +233,11 @@ export class DeliveryWorker {
       return work(sql);
     });
   }
+}
+
+/** Even a disabled channel receives this. */
+function onlyStopsRinging({ incidents }: AlertMessage): boolean {
+  return incidents.length > 0 && incidents.every(({ isRinging }) => isRinging === false);
 }
 
 /** A problem that was queued after the last attempt cuts the backoff short. */

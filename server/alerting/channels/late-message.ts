@@ -56,9 +56,11 @@ function merged(before: MessageIncident, after: MessageIncident): MessageInciden
   const all = [...changes.values()].sort((one, other) => (isWorse(one.to, other.to) ? -1 : 1));
   const { isReleased: _, ...last } = after;
   const isReleased = after.ackedBy === '' && (before.isReleased || after.isReleased);
+  const isRinging = after.isRinging ?? before.isRinging;
   return {
     ...last,
     ...(isReleased && { isReleased }),
+    ...(isRinging !== undefined && { isRinging }),
     openedMs: Math.min(before.openedMs, after.openedMs),
     changes: all.slice(0, CHANGES_MAX),
     leftOut: Math.max(before.leftOut, after.leftOut) + Math.max(0, all.length - CHANGES_MAX),

@@ -35,6 +35,8 @@ export class AlertRig implements AsyncDisposable {
   readonly worker: DeliveryWorker;
   /** Nodes that do not report while time passes. */
   readonly offline = new Set<string>();
+  /** Takes effect at the next restart. */
+  hostName = 'test';
   #desk: AlertDispatcher | undefined;
 
   private constructor(database: TestDatabase, receiver: AlertReceiver, courier: ChannelSender) {
@@ -80,7 +82,7 @@ export class AlertRig implements AsyncDisposable {
 
   get #deps() {
     const { database, bus, clock } = this;
-    const source = { name: 'test', url: 'https://ops.example.org' };
+    const source = { name: this.hostName, url: 'https://ops.example.org' };
     const feeds = { sources: PROBLEM_SOURCES, parents: new ParentFeed({ database, bus, clock }) };
     const entries = createTimelineStore(database);
     return { database, bus, clock, source, claim: HELD, entries, ...feeds };

@@ -24,7 +24,7 @@ export const pushover: ChannelKind = {
   schemes: ['pushover', 'pover'],
   receivesAllIncidents: true,
   receivesAcknowledgements: true,
-  needsRecoveries: true,
+  rings: true,
   texts: ['subject', 'short'],
   fields: [
     {
@@ -128,13 +128,14 @@ function requests(delivery: Delivery): HttpRequest[] {
   ];
 }
 
-/** A new or worsened critical problem, a reminder of one, or the end of its acknowledgement. */
+/** A new or worsened critical problem, a reminder of one, or one that needs a person again. */
 function isUrgent(incident: MessageIncident, { kind }: AlertMessage): boolean {
-  const { severity, ackedBy, closedMs, isReleased, changes } = incident;
+  const { severity, ackedBy, closedMs, isReleased, isRinging, changes } = incident;
   if (severity !== 'critical' || ackedBy !== '' || closedMs !== null) return false;
+  if (isRinging === false) return false;
   if (isReleased === true || changes.length === 0) return true;
-  // A flapping alert stays critical while its target is up, and has rung already.
-  const hasRung = kind === 'update' || kind === 'reminder';
+  // An alert that starts flapping has rung already.
+  const hasRung = kind === 'update' || (kind === 'reminder' && isRinging === undefined);
   return changes.some(
     ({ from, to, isFlapping }) => to === 'critical' && !(hasRung && isFlapping && from === to),
   );
@@ -146,7 +147,7 @@ function quietPriority(
   { mutesRecovery }: Delivery,
 ): number | undefined {
   const shown = incidents.filter((incident) => !(mutesRecovery && isImprovement(incident)));
-  if (incidents.length === 0 || !shown.every(isAcknowledgement)) return undefined;
+  if (incidents.length === 0 || !shown.every(isOnlyStop)) return undefined;
   return shown.length === 0 ? -2 : -1;
 }
 
@@ -156,13 +157,17 @@ function isImprovement({ changes }: MessageIncident): boolean {
   );
 }
 
-function isAcknowledgement({ ackedBy, closedMs, changes, leftOut }: MessageIncident): boolean {
-  return ackedBy !== '' && closedMs === null && changes.length + leftOut === 0;
+/** An acknowledgement, a silence or the like: the status that the channel knows is unchanged. */
+function isOnlyStop({ ackedBy, isRinging, closedMs, changes, leftOut }: MessageIncident): boolean {
+  const isStopped = ackedBy !== '' || isRinging === false;
+  return isStopped && closedMs === null && changes.length + leftOut === 0;
 }
 
-/** An alert that has only lost its results keeps ringing. */
-function stopsRinging({ severity, ackedBy, closedMs, changes, leftOut }: MessageIncident): boolean {
+function stopsRinging(incident: MessageIncident): boolean {
+  const { severity, ackedBy, closedMs, isRinging, changes, leftOut } = incident;
   if (ackedBy !== '' || closedMs !== null || severity === 'ok') return true;
+  if (isRinging !== undefined) return !isRinging;
+  // An earlier version may have queued the message.
   const hasImproved = changes.some(({ from }) => from === 'critical' || from === 'unknown');
   return severity === 'warning' && (hasImproved || leftOut > 0);
 }
@@ -211,10 +216,15 @@ function cancel(delivery: Delivery, incident: MessageIncident): HttpRequest {
   };
 }
 
-/** Tags are shared by all users of an application, and alert numbers repeat across installations. */
-function tagOf({ message, values }: Delivery, { id }: MessageIncident): string {
-  const scope = [message.source.name, values.user, values.devices].join(' ');
-  const hash = [...scope].reduce((sum, one) => (Math.imul(sum, 31) + one.charCodeAt(0)) >>> 0, 0);
+/**
+ * Tags are shared by all users of an application, and alert numbers repeat across installations.
+ * The channel's ID outlasts a change of its settings, and of the server that sends.
+ */
+function tagOf({ channelId = '' }: Delivery, { id }: MessageIncident): string {
+  const hash = [...channelId].reduce(
+    (sum, one) => (Math.imul(sum, 31) + one.charCodeAt(0)) >>> 0,
+    0,
+  );
   return `opsbro_${hash.toString(36)}_${id.replace(/\W/g, '_')}`;
 }
 
