@@ -13,16 +13,20 @@ export interface Detachment {
  * Output is forwarded, then discarded once there is no reader: the agent's pipe would kill the
  * writer, and a file could fill the disk. The relays and the watchdog are forked twice, because a
  * command may wait for all its children. The shell does not interpret the arguments.
+ *
+ * The pipes are opened before the relays start. A relay that opened its own pipe would wait forever
+ * for a writer if the wrapper were terminated first.
  */
 const SCRIPT = `pipes=$1 left=$2; shift 2
 rm -f -- "$pipes.out" "$pipes.err"; mkfifo -m 600 -- "$pipes.out" "$pipes.err" || exit 126
-relay() { exec 2>/dev/null <"$1"; cat; exec cat >/dev/null; }
+exec 3<>"$pipes.out" 4<>"$pipes.err" 5<"$pipes.out" 6<"$pipes.err"
+relay() { exec 2>/dev/null <&"$1" 5<&- 6<&-; cat; exec cat >/dev/null; }
 watchdog() {
-  exec >/dev/null 2>&1
+  exec >/dev/null 2>&1 5<&- 6<&-
   while kill -0 $$; do [ $((left -= 1)) -ge 0 ] || kill -KILL 0; sleep 1; done
 }
-(trap '' HUP TERM; relay "$pipes.out" & (exec >&2; relay "$pipes.err") & watchdog &)
-exec >"$pipes.out" 2>"$pipes.err"
+(trap '' HUP TERM; exec 3>&- 4>&-; relay 5 & (exec >&2; relay 6) & watchdog &)
+exec >"$pipes.out" 2>"$pipes.err" 3>&- 4>&- 5<&- 6<&-
 rm -f -- "$pipes.out" "$pipes.err"
 umask 022
 exec "$@"`;
