@@ -79,7 +79,9 @@ export class CommandRunner {
   /** Waits for an unfinished command, whose output is no longer available. */
   async resume(id: string, job: ExecJob): Promise<JobOutcome> {
     const { clock } = this.#context;
-    job.signal.addEventListener('abort', () => terminateGroup(this.#runningPid(id), clock));
+    job.signal.addEventListener('abort', () =>
+      terminateGroup(this.#runningPid(id), clock, this.#release),
+    );
     while (!this.#release.aborted && this.#runningPid(id) !== undefined) {
       await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
     }

@@ -13,10 +13,19 @@ export interface ProcessContext {
   readonly searchPath: string;
 }
 
-/** Sends SIGTERM to a process group, then SIGKILL. */
-export function terminateGroup(pid: number | undefined, clock: Clock): void {
+/**
+ * Sends SIGTERM to a process group, then SIGKILL.
+ * @param release aborted when the agent stops, which is its last chance to send SIGKILL
+ */
+export function terminateGroup(pid: number | undefined, clock: Clock, release?: AbortSignal): void {
   signalGroup(pid, 'SIGTERM');
-  clock.after(KILL_AFTER_MS, () => signalGroup(pid, 'SIGKILL'));
+  const kill = (): void => {
+    cancel();
+    release?.removeEventListener('abort', kill);
+    signalGroup(pid, 'SIGKILL');
+  };
+  const cancel = clock.after(KILL_AFTER_MS, kill);
+  release?.addEventListener('abort', kill);
 }
 
 interface ProcessOptions extends ProcessContext {
@@ -38,7 +47,7 @@ export function runProcess(
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const terminate = () => terminateGroup(child.pid, clock);
+  const terminate = () => terminateGroup(child.pid, clock, release);
   const detach = () => {
     child.unref();
     for (const stream of child.stdio) stream?.destroy();

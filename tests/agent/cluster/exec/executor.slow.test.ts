@@ -13,12 +13,14 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Executor } from '@/agent/cluster/exec/executor';
+import type { Clock } from '@/common/base/clock';
 import { type ExecRequest, type ExecTask, execTranscript } from '@/common/fleet/exec';
 import { isCommandAllowed } from '@/common/fleet/exec-allowlist';
 import { fingerprintOf, newPrivateKey, signerOf } from '@/common/node/ed25519';
 import { ExecRun } from '@/common/node/exec-run';
 import { systemClock } from '@/common/node/system-clock';
 import { clockOfTest } from '../../../support/clock-of-test';
+import { FakeClock } from '../../../support/fake-clock';
 import { memberIdOf } from '../../../support/member-view';
 import { QuietLog } from '../../../support/quiet-log';
 
@@ -33,9 +35,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-function open(): Executor {
+function open(clock: Clock = { ...clockOfTest(), wallMs: () => Date.now() + skewMs }): Executor {
   return new Executor({
-    clock: { ...clockOfTest(), wallMs: () => Date.now() + skewMs },
+    clock,
     log: new QuietLog(),
     searchPath: `${directory}:${process.env.PATH}`,
     config: {
@@ -80,6 +82,11 @@ async function resultOf(run: ExecRun) {
 /** Waits until the commands that were started with `handle` have their results. */
 const expectNoneRunning = () =>
   expect.poll(() => readdirSync(join(directory, 'exec/running'))).toEqual([]);
+
+const expectExit = (pid: number) =>
+  expect
+    .poll(() => String(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)]).stdout))
+    .toMatch(/^$|^Z/);
 
 const shell = (line: string): ExecTask => ({ kind: 'command', words: ['sh', '-c', line] });
 const log = (source: string, search = '') =>
@@ -168,9 +175,31 @@ test('a timeout or a cancellation stops the command and its children', async () 
   run.cancel();
   const result = await resultOf(run);
   expect(result?.state).toBe('cancelled');
-  const stateOfChild = () => spawnSync('ps', ['-o', 'stat=', '-p', String(Number(result?.stdout))]);
-  await expect.poll(() => String(stateOfChild().stdout)).toMatch(/^$|^Z/);
+  await expectExit(Number(result?.stdout));
 });
+
+test.each([
+  ['it started', false],
+  ['its predecessor started', true],
+])(
+  'an agent that stops after a cancellation leaves no child of a command that %s',
+  async (_, isResumed) => {
+    const id = randomBytes(16).toString('hex');
+    const stubborn = `sh -c 'trap "" TERM; echo $$ >new; mv new child; exec sleep 100'`;
+    // This clock's timers never fire, like those of an agent that exits.
+    const clock = new FakeClock(Date.now());
+    let executor = open(clock);
+    executor.handle('peer', start({ id, task: shell(`cd ${directory}; ${stubborn} & wait`) }));
+    await expectFile('child');
+    if (isResumed) {
+      executor.stop();
+      executor = open(clock);
+    }
+    executor.handle('peer', { call: 'cancel', id });
+    executor.stop();
+    await expectExit(Number(readFileSync(join(directory, 'child'), 'utf8')));
+  },
+);
 
 test.each([
   ['umask', '0022\n'],
