@@ -15,7 +15,7 @@ export interface RequestRelayDeps {
 }
 
 /** The deadline for a server to accept the request. Otherwise the agent counts as disconnected. */
-const ACCEPT_TIMEOUT_MS = 3_000;
+export const ACCEPT_TIMEOUT_MS = 3_000;
 /** Extra time for relaying the response. */
 const RETURN_MS = 1_000;
 const PENDING_MAX = 256;

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { User } from '@/common/admin/user';
 import type { ComplianceState } from '@/common/compliance/compliance';
 import type { ReportedRuleEvent, RulesDescriptor } from '@/common/compliance/reported-rules';
@@ -10,6 +10,7 @@ import { addWaiver } from '@/server/compliance/waiver-store';
 import { createDocumentStore } from '@/server/fleet/nodes/document-store';
 import { createMonitoringWriter } from '@/server/ingest/monitoring-writer';
 import { monitoringEntries } from '@/server/monitoring/monitoring-entries';
+import { ACCEPT_TIMEOUT_MS } from '@/server/platform/requests/request-relay';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { EMPTY_REPORT } from '../../support/empty-report';
 import { FakeClock } from '../../support/fake-clock';
@@ -136,9 +137,15 @@ test('pushes, runs and writes just before a drift are listed as causes', async (
   await server.database.transaction((sql) =>
     createTimelineStore(server.database).add(sql, entries),
   );
-  const { causes } = await server
-    .as(viewer)
-    .compliance.causes({ nodeId: 'a', rules: 'site.files', rule: 'passwd' });
+  using after = vi.spyOn(clock, 'after');
+  const response = server.as(viewer).compliance.causes({ nodeId: 'a', ...RULE });
+  // With a shared database, the agent counts as offline only after no other server has accepted.
+  if (server.database.channel.isShared) {
+    await expect.poll(() => after).toHaveBeenCalledWith(ACCEPT_TIMEOUT_MS, expect.anything());
+    await clock.advance(ACCEPT_TIMEOUT_MS);
+  }
+  const { causes, note } = await response;
+  expect(note).toContain('a is not connected');
   expect(causes.filter(({ actor }) => actor === 'Ada').map(({ text }) => text)).toEqual(
     kinds.slice(0, 3),
   );
