@@ -1,4 +1,4 @@
-// Covers: app/(dashboard)/exec, server/fleet/exec, agent/cluster/exec
+// Covers: app/(dashboard)/exec, app/(dashboard)/nodes/[nodeId]/logs, server/fleet/exec, agent/cluster/exec
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
@@ -25,6 +25,8 @@ let faults: string[];
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 const link = (name: string) => page.getByRole('link', { name, exact: true }).first();
 const region = (name: string) => page.getByRole('region', { name, exact: true });
+const tab = (name: string) =>
+  page.getByRole('navigation', { name: 'Node sections' }).getByText(name);
 
 beforeAll(async () => {
   zone = new AgentZone();
@@ -137,9 +139,12 @@ test('output appears while a command runs, and cancelling skips later batches', 
 test('a failing check links to the logs of its node, which are searched and shown as text', async () => {
   await openAt('/nodes');
   await link('web-1').click();
-  await page.getByRole('navigation', { name: 'Node sections' }).getByText('Health').click();
-  await open(page.getByRole('button', { name: /\.orders/, expanded: false }), link('View logs'));
-  await link('View logs').click();
+  await tab('Health').click();
+  // The summary has the same link, and stays visible until the next tab has loaded.
+  const checks = region('Checks');
+  const orders = (expanded: boolean) => checks.getByRole('button', { name: /\.orders/, expanded });
+  await open(orders(false), orders(true));
+  await checks.getByRole('link', { name: 'View logs' }).click();
   await shows('Logs', /shop started/);
   await region('Logs').getByLabel('Search').fill('TIMED');
   await button('Read').click();
