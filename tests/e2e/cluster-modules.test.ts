@@ -155,6 +155,32 @@ test('a failing check links to the logs of its node, which are searched and show
   await shows('Logs', /logs\.files/);
 });
 
+test('the log form keeps typed text and the focus while it loads, and follows the URL', async () => {
+  await openAt('/nodes');
+  const source = page.getByLabel('Unit, file or container');
+  const search = region('Logs').getByLabel('Search');
+  const values = () => Promise.all([source.inputValue(), search.inputValue()]);
+  await link('web-1').click();
+  await page.route(
+    '**/api/trpc/*exec.logs*',
+    async (route) => {
+      await search.fill('TIMED');
+      await route.continue();
+    },
+    { times: 1 },
+  );
+  await tab('Logs').click();
+  await shows('Logs', /shop started/);
+  expect(await values()).toEqual([zone.path('shop.log'), 'TIMED']);
+  await source.fill(zone.path('token'));
+  await source.press('Enter');
+  await shows('Logs', /logs\.files/);
+  expect(await source.evaluate((field) => field === document.activeElement)).toBe(true);
+  await tab('Logs').click();
+  await shows('Logs', /shop started/);
+  expect(await values()).toEqual([zone.path('shop.log'), '']);
+});
+
 test('the Cluster tab shows each module, and why one fails', async () => {
   await openAt('/nodes');
   await link('web-1').click();

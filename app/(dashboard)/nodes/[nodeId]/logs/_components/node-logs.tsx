@@ -1,7 +1,7 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import { type FormEvent, useId } from 'react';
+import { type ComponentProps, type FormEvent, useId, useLayoutEffect, useRef } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { CodeLine } from '@/app/_components/ui/code-line';
@@ -28,6 +28,17 @@ function allowCommand(refusal = ''): string {
     : 'sudo opsbro agent allow logs';
 }
 
+/** Props of a field that shows `value` unless the user has typed something else. */
+function useFieldDefault(value: string): Pick<ComponentProps<'input'>, 'ref' | 'defaultValue'> {
+  const ref = useRef<HTMLInputElement>(null);
+  const previous = useRef(value);
+  useLayoutEffect(() => {
+    if (ref.current?.value === previous.current) ref.current.value = value;
+    previous.current = value;
+  }, [value]);
+  return { ref, defaultValue: value };
+}
+
 export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProps) {
   const trpc = useTRPC();
   const router = useRouter();
@@ -44,6 +55,8 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
   );
   // Without a source, the query above shares the listing's result.
   const shown = source === '' ? undefined : log.data;
+  const sourceField = useFieldDefault(source);
+  const searchField = useFieldDefault(search);
 
   function submit(event: FormEvent<HTMLFormElement>) {
     event.preventDefault();
@@ -78,19 +91,15 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
   return (
     <Card title="Logs" note="last 200 matching lines">
       <div className="flex flex-col gap-4">
-        <form
-          key={source}
-          onSubmit={submit}
-          className="grid items-end gap-3 sm:grid-cols-[1fr_1fr_auto]"
-        >
+        <form onSubmit={submit} className="grid items-end gap-3 sm:grid-cols-[1fr_1fr_auto]">
           <TextField
             label="Unit, file or container"
             name="source"
             list={listId}
-            defaultValue={source}
+            {...sourceField}
             required
           />
-          <TextField label="Search" name="search" maxLength={200} defaultValue={search} />
+          <TextField label="Search" name="search" maxLength={200} {...searchField} />
           <Button type="submit" busy={log.isFetching}>
             Read
           </Button>
