@@ -1,4 +1,4 @@
-// Covers: app/(dashboard)/exec, server/fleet/exec, agent/cluster/exec
+// Covers: app/(dashboard)/exec, app/(dashboard)/nodes/[nodeId]/logs, server/fleet/exec, agent/cluster/exec
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
@@ -25,6 +25,8 @@ let faults: string[];
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 const link = (name: string) => page.getByRole('link', { name, exact: true }).first();
 const region = (name: string) => page.getByRole('region', { name, exact: true });
+const tab = (name: string) =>
+  page.getByRole('navigation', { name: 'Node sections' }).getByText(name);
 
 beforeAll(async () => {
   zone = new AgentZone();
@@ -137,9 +139,12 @@ test('output appears while a command runs, and cancelling skips later batches', 
 test('a failing check links to the logs of its node, which are searched and shown as text', async () => {
   await openAt('/nodes');
   await link('web-1').click();
-  await page.getByRole('navigation', { name: 'Node sections' }).getByText('Health').click();
-  await open(page.getByRole('button', { name: /\.orders/, expanded: false }), link('View logs'));
-  await link('View logs').click();
+  await tab('Health').click();
+  // The summary has the same link, and stays visible until the next tab has loaded.
+  const checks = region('Checks');
+  const orders = (expanded: boolean) => checks.getByRole('button', { name: /\.orders/, expanded });
+  await open(orders(false), orders(true));
+  await checks.getByRole('link', { name: 'View logs' }).click();
   await shows('Logs', /shop started/);
   await region('Logs').getByLabel('Search').fill('TIMED');
   await button('Read').click();
@@ -148,6 +153,32 @@ test('a failing check links to the logs of its node, which are searched and show
   await page.getByLabel('Unit, file or container').fill(zone.path('token'));
   await button('Read').click();
   await shows('Logs', /logs\.files/);
+});
+
+test('the log form keeps typed text and the focus while it loads, and follows the URL', async () => {
+  await openAt('/nodes');
+  const source = page.getByLabel('Unit, file or container');
+  const search = region('Logs').getByLabel('Search');
+  const values = () => Promise.all([source.inputValue(), search.inputValue()]);
+  await link('web-1').click();
+  await page.route(
+    '**/api/trpc/*exec.logs*',
+    async (route) => {
+      await search.fill('TIMED');
+      await route.continue();
+    },
+    { times: 1 },
+  );
+  await tab('Logs').click();
+  await shows('Logs', /shop started/);
+  expect(await values()).toEqual([zone.path('shop.log'), 'TIMED']);
+  await source.fill(zone.path('token'));
+  await source.press('Enter');
+  await shows('Logs', /logs\.files/);
+  expect(await source.evaluate((field) => field === document.activeElement)).toBe(true);
+  await tab('Logs').click();
+  await shows('Logs', /shop started/);
+  expect(await values()).toEqual([zone.path('shop.log'), '']);
 });
 
 test('the Cluster tab shows each module, and why one fails', async () => {
