@@ -61,7 +61,8 @@ async function copyChanged({ source, target, copied, clock }: Copy, folder: stri
     const mark = markOf(facts);
     if (copied.get(path) === mark) continue;
     if (facts.isDirectory()) await mkdir(join(target, path), { recursive: true, mode: 0o700 });
-    else if (!(await copyIfExists(join(source, path), join(target, path)))) continue;
+    else if (!(await copyIfExists(join(source, path), join(target, path), copied.has(path))))
+      continue;
     copied.set(path, isSettled(facts, listedMs) ? mark : '');
   }
   const within = [...copied.keys()].filter((path) => path !== folder && path.startsWith(folder));
@@ -87,10 +88,14 @@ async function list(root: string, folder: string): Promise<Listed[]> {
   return (await Promise.all(entries)).flat();
 }
 
-/** PostgreSQL may delete files during the copy. */
-async function copyIfExists(source: string, target: string): Promise<boolean> {
+/**
+ * PostgreSQL may delete files during the copy. Without `COPYFILE_EXCL` the target is truncated, even
+ * if it is new, and ext4 then writes it to disk on close although it is about to be deleted.
+ */
+async function copyIfExists(source: string, target: string, replaces: boolean): Promise<boolean> {
+  if (replaces) await rm(target, { force: true });
   try {
-    await copyFile(source, target, constants.COPYFILE_FICLONE);
+    await copyFile(source, target, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;

@@ -1,6 +1,7 @@
 import {
   chmodSync,
   closeSync,
+  constants,
   copyFileSync,
   fsyncSync,
   mkdirSync,
@@ -38,13 +39,14 @@ export function copyDataDirectory(template: string, directory: string): void {
  * An installed template may be read-only, so its modes are not copied. It also has `.keep` files,
  * because npm drops empty directories; PostgreSQL must not see those.
  */
-function copyTemplate(source: string, target: string): void {
+export function copyTemplate(source: string, target: string): void {
   mkdirSync(target, { recursive: true, mode: 0o700 });
   for (const entry of readdirSync(source, { withFileTypes: true })) {
     const [from, to] = [join(source, entry.name), join(target, entry.name)];
     if (entry.isDirectory()) copyTemplate(from, to);
     else if (entry.name !== '.keep') {
-      copyFileSync(from, to);
+      // Otherwise ext4 writes the file to disk on close, even for a scratch database.
+      copyFileSync(from, to, constants.COPYFILE_EXCL);
       chmodSync(to, 0o600);
     }
   }

@@ -1,8 +1,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { copyDataDirectory, createDataDirectory } from '../create-data-directory';
-import { openPgliteSession } from './pglite-session';
+import { copyDataDirectory, copyTemplate, createDataDirectory } from '../create-data-directory';
+import { openPgliteSession, openScratchSession } from './pglite-session';
 import type { TransferSession } from './transfer-session';
 
 /** Template paths relative to the built server and to the output of `builtScript`. */
@@ -24,4 +24,15 @@ export async function openFreshDatabase(
   if (template !== undefined && isTemplate(template)) copyDataDirectory(template, directory);
   else await createDataDirectory(directory);
   return await openPgliteSession(directory);
+}
+
+/** The same without fsync, for a database that is deleted after use. */
+export async function openScratchDatabase(
+  directory: string,
+  template: string | undefined = TEMPLATES.find(isTemplate),
+): Promise<TransferSession> {
+  rmSync(directory, { recursive: true, force: true });
+  if (template !== undefined) copyTemplate(template, directory);
+  else await createDataDirectory(directory);
+  return await openScratchSession(directory);
 }

@@ -1,6 +1,7 @@
 import type { PGlite, Results } from '@electric-sql/pglite';
+import { NodeFS } from '@electric-sql/pglite/nodefs';
 import { removeStalePidFile } from '../data-directory';
-import { DurableNodeFS } from '../durable-node-fs';
+import { DurableNodeFS, type PgliteFileSystem } from '../durable-node-fs';
 import { onCrash, openPglite } from '../pglite-open';
 import { postgresqlCode } from '../postgresql-code';
 import type { StatementResult } from '../thread-message';
@@ -11,10 +12,22 @@ import type { TransferSession } from './transfer-session';
  * Opens the embedded database in this thread, for a single-purpose process that holds its lock.
  * @throws {Error} with PostgreSQL's message
  */
-export async function openPgliteSession(directory: string): Promise<TransferSession> {
+export function openPgliteSession(directory: string): Promise<TransferSession> {
+  return openSession(directory, new DurableNodeFS(directory));
+}
+
+/**
+ * The same without fsync, for a database that is deleted after use. If that happens before the
+ * kernel writes its pages back, they never reach the disk.
+ */
+export function openScratchSession(directory: string): Promise<TransferSession> {
+  return openSession(directory, new NodeFS(directory));
+}
+
+async function openSession(directory: string, files: PgliteFileSystem): Promise<TransferSession> {
   removeStalePidFile(directory);
   const wasm = await postgresqlCode();
-  const pglite = await openPglite(new DurableNodeFS(directory), { wasm, onLog: () => undefined });
+  const pglite = await openPglite(files, { wasm, onLog: () => undefined });
   onCrash(pglite, (reason) => {
     throw new Error(`PostgreSQL crashed: ${reason}`);
   });

@@ -7,7 +7,7 @@ const reading = { program: z.string(), madeAtMs: z.number() };
 export const transferJob = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('dump'),
-    /** The directory of an embedded database that is not in use, or a connection string. */
+    /** A temporary copy of the embedded database, which is opened without fsync, or a connection string. */
     source: z.union([z.strictObject({ directory: path }), z.strictObject({ url: z.string() })]),
     file: path,
     /** The server's data directory, with its dashboards and keys. */

@@ -5,8 +5,8 @@ import { AppError, messageOf } from '@/common/base/errors';
 import { upgradeMajor } from '../older-major/take-over';
 import { checkBackup } from './check-backup';
 import { fillDatabase } from './fill-database';
-import { openFreshDatabase } from './fresh-database';
-import { openPgliteSession } from './pglite-session';
+import { openScratchDatabase } from './fresh-database';
+import { openScratchSession } from './pglite-session';
 import { openPostgresTransfer } from './postgres-transfer-session';
 import { readBackup } from './read-backup';
 import { readDatabase } from './read-database';
@@ -54,7 +54,7 @@ async function dump(job: Extract<TransferJob, { kind: 'dump' }>) {
   const session =
     'url' in source
       ? await openPostgresTransfer(source.url)
-      : await openPgliteSession(source.directory);
+      : await openScratchSession(source.directory);
   const stream = withFiles(readDatabase(session, job), filePieces(serverDirectory, withKeys));
   try {
     const sizeBytes = await writeBackup(file, stream.pieces);
@@ -69,7 +69,7 @@ async function verify(job: Extract<TransferJob, { kind: 'verify' }>) {
   const { file, scratch, migrationsDirectory } = job;
   const { header } = await checkBackup(file);
   try {
-    const session = await openFreshDatabase(scratch);
+    const session = await openScratchDatabase(scratch);
     const options = { migrationsDirectory, onStep: reportStep };
     const { rows } = await fillDatabase(session, header, readBackup(file), options);
     await session.close();
