@@ -8,6 +8,7 @@
  * `--node` adds an agent on that Node.js. `--services` needs root, and measures the installed
  * service on a systemd host with nginx, PostgreSQL and Redis.
  */
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,7 +28,8 @@ async function main(): Promise<void> {
     options: { node: { type: 'string', multiple: true }, services: { type: 'boolean' } },
     allowPositionals: true,
   });
-  const [warmUp = '5', measured = '10', ...others] = positionals;
+  // A server's first checkpoint and backup are over after 12 minutes, and it has a cycle of ten.
+  const [warmUp = '12', measured = '10', ...others] = positionals;
   const checkouts = ['.', ...others];
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-idle-'));
   const subjects: Subject[] = [];
@@ -42,12 +44,32 @@ async function main(): Promise<void> {
         subjects.push(...(await startOpsbro(checkout, join(work, String(index)), values.node)));
     }
     await sleep(Number(warmUp) * MINUTE_MS);
+    if (!values.services) evictWriteAheadLogs(work);
     await measure(subjects, Number(measured));
   } finally {
     for (const subject of subjects) await subject.stop();
     for (const cleanUp of cleanUps.toReversed()) await cleanUp();
     rmSync(work, { recursive: true, force: true });
   }
+}
+
+/**
+ * Linux charges a write with the whole cached folio, although it sends only the changed blocks to the
+ * disk. A log file can be cached in folios of 64 kB or more; after eviction they fit the write.
+ */
+function evictWriteAheadLogs(work: string): void {
+  const evict = ['dd', 'if={}', 'iflag=nocache', 'count=0', 'status=none'];
+  execFileSync('find', [
+    work,
+    '-ignore_readdir_race',
+    '-path',
+    '*/pg_wal/*',
+    '-type',
+    'f',
+    '-exec',
+    ...evict,
+    ';',
+  ]);
 }
 
 async function measure(subjects: readonly Subject[], minutes: number): Promise<void> {
