@@ -54,7 +54,10 @@ export function copyTemplate(source: string, target: string): void {
 
 function newDraft(directory: string): string {
   removeStaleDrafts(directory);
-  return `${directory}${CREATING}${process.pid}`;
+  const draft = `${directory}${CREATING}${process.pid}`;
+  // In a container, a crashed start had the same process ID.
+  rmSync(draft, { recursive: true, force: true });
+  return draft;
 }
 
 function publish(draft: string, directory: string): void {
