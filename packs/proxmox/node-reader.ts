@@ -59,6 +59,7 @@ export class NodeReader {
   readonly #replication = new SlowPart<readonly Item[]>(120_000);
   readonly #backups = new SlowPart<BackupReading>(300_000);
   readonly #kept = { schedules: new Schedules(), listings: new BackupListings() };
+  #layout = '';
 
   async read(api: Api, context: Context): Promise<NodeReading> {
     const { host, parameters, signal } = context;
@@ -71,7 +72,9 @@ export class NodeReader {
     });
     const guests = await attempt(() => trackGuests(limited(6_000), cluster, context));
     const lateSeconds = 60 * parameters.whole('replication_late_minutes');
-    if (this.#kept.listings.hasNews) this.#backups.expire();
+    const layout = layoutOf(cluster);
+    if (this.#kept.listings.hasNews || layout !== this.#layout) this.#backups.expire();
+    this.#layout = layout;
     const [thinPools, replication, backups] = await Promise.all([
       this.#thinPools.get(begunMs, () => readThinPools(limited(), cluster)),
       this.#replication.get(begunMs, () => readReplication(limited(), cluster, lateSeconds)),
@@ -80,6 +83,15 @@ export class NodeReader {
     if ('value' in backups && backups.value.isPartial) this.#backups.expire();
     return { cluster, latencyMs, guests, thinPools, replication, backups };
   }
+}
+
+/** The guests and storage that a reading of backups is valid for. */
+function layoutOf({ guests, storage }: Cluster): string {
+  const parts = [
+    ...guests.map(({ vmid }) => vmid),
+    ...storage.map((one) => `${one.storage} ${one.status}`),
+  ];
+  return parts.sort().join();
 }
 
 async function attempt<Value>(read: () => Promise<Value>): Promise<Part<Value>> {

@@ -221,3 +221,24 @@ test('a first replication is pending', async () => {
     output: 'replication 100-0 to pve2 is running for the first time',
   });
 });
+
+test.each([
+  ['a new guest', (pve) => pve.guest(101), 'pending'],
+  ['a guest that arrives', (pve) => Object.assign(pve.guests[1], { node: 'pve1' }), 'pending'],
+  [
+    'a template that becomes a guest',
+    (pve) => Object.assign(pve.guests[2], { template: 0 }),
+    'pending',
+  ],
+  ['disabled storage', (pve) => pve.storage.shift(), 'unknown'],
+  ['inactive storage', (pve) => Object.assign(pve.storage[0], { status: 'unknown' }), 'pending'],
+])('the next run, not the next reading of backups, notices %s', async (_, change, state) => {
+  const pve = await backedUp();
+  pve.guest(102, { node: 'pve2' });
+  pve.guest(9000, { status: 'stopped', template: 1 });
+  await later(pve, 0);
+  expect(reportOf(pve).state).toBe('ok');
+  change(pve);
+  await pve.run();
+  expect(reportOf(pve).state).toBe(state);
+});
