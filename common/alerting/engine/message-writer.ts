@@ -102,7 +102,9 @@ function writeIncident(
   const { incident, kind } = pending;
   const ledger = incident.notificationLogOf(draft.channelId);
   const open = openOf(incident, ledger);
-  const changes = kind === 'reminder' ? open.map(unchanged) : pending.changes.map(changeOf);
+  const ringsAgain = pending.isReleased && pending.ringing?.isOn && pending.changes.length === 0;
+  const changes =
+    kind === 'reminder' || ringsAgain ? open.map(unchanged) : pending.changes.map(changeOf);
   const { url } = draft.settings.source;
   const ended = pending.changes.map(({ subject }) => subject.changedMs);
   const behind = draft.behind(open.map(({ condition }) => condition.key));

@@ -240,3 +240,14 @@ test('the phone shows why it stopped, without a sound, and other channels get no
   ]);
   expect(rig.receiver.messages).toHaveLength(2);
 });
+
+test.each<[string, Step[]]>([
+  ['a silence', [down, silence(), unsilence]],
+  ['an acknowledgement', [down, ack, unack]],
+  ['flapping', [down, flapsUp, flapsDown, wait(5)]],
+])('an emergency that resumes after %s says what is wrong', async (_, steps) => {
+  await play(steps);
+  expect(phone.ringing().map(({ message }) => message)).toEqual([
+    expect.stringMatching(/down since/),
+  ]);
+});
