@@ -94,9 +94,11 @@ export function ticksOf(
   { fromMs, toMs, knownUntilMs, ticks }: TickWindow,
 ): Tick[] {
   const widthMs = (toMs - fromMs) / ticks;
+  // Before its first result, a check may not have existed.
+  const known = spans.length > 1 && spans[0]?.state === 'pending' ? spans.slice(1) : spans;
   return Array.from({ length: ticks }, (_, index) => {
     const tick = { fromMs: fromMs + index * widthMs, toMs: fromMs + (index + 1) * widthMs };
-    return { ...tick, state: worstWithin(spans, tick.fromMs, Math.min(tick.toMs, knownUntilMs)) };
+    return { ...tick, state: worstWithin(known, tick.fromMs, Math.min(tick.toMs, knownUntilMs)) };
   });
 }
 

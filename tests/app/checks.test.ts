@@ -50,6 +50,15 @@ describe('check history bar', () => {
   const words = (states: readonly { state: string | null }[]) =>
     states.map(({ state }) => state ?? '-').join(' ');
 
+  test('has no data before the first result of a new check', () => {
+    const spans = spansOf(
+      [{ atMs: 90, from: 'pending', to: 'ok' }],
+      { state: 'ok', sinceMs: 90 },
+      0,
+    );
+    expect(words(ticksOf(spans, window))).toBe('- - - - ok');
+  });
+
   test('shows the worst of each part, so that a short failure is not overlooked', () => {
     const spans = [
       { fromMs: 0, state: 'ok' as const },
