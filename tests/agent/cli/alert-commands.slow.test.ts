@@ -69,6 +69,14 @@ test('a node is silenced by name and unsilenced', async () => {
   expect((await alerts('silences')).stdout).toBe('No active or scheduled silences.\n');
 });
 
+test('the silence of a monitor is not limited to this node', async () => {
+  const made = await alerts('silence', '--check', 'monitors.shop', 'deployment');
+  expect(made.stdout).toMatch(/^Silenced monitors.shop for 1 h/);
+  const [silence] = await server.as(admin).silences.list({});
+  expect(silence?.matcher).toMatchObject({ checks: ['monitors.shop'], nodeIds: [] });
+  await server.as(admin).silences.end({ id: silence?.id ?? '' });
+});
+
 test('a whole group is silenced', async () => {
   const made = await alerts('silence', '--group', 'web & !db', '--for', '30m', 'new switch');
   expect(made.stdout).toMatch(/^Silenced nodes in web & !db for 30 min/);

@@ -61,7 +61,8 @@ export default defineCommand({
       json,
     } = options;
     const times = silenceTimes({ from, repeat, timeZone });
-    const node = options.node ?? (role.length === 0 && group === '' ? '.' : undefined);
+    const isOfThisNode = role.length === 0 && group === '' && !areMonitors(check);
+    const node = options.node ?? (isOfThisNode ? '.' : undefined);
     const kind = unplanned ? 'silence' : 'maintenance';
     const request = {
       kind,
@@ -91,10 +92,16 @@ export default defineCommand({
   },
 });
 
+/** A monitor's alert belongs to no node. */
+function areMonitors(checks: readonly string[]): boolean {
+  return checks.length > 0 && checks.every((check) => check.startsWith('monitors.'));
+}
+
 function whatOf({ node, roles, group, checks, items = [] }: SilenceRequest): string {
   const named = node === '.' ? 'this node' : (node ?? 'nodes');
   const played = roles.length > 0 && `with role ${roles.join(' or ')}`;
   const name = [named, group !== '' && `in ${group}`, played].filter(Boolean).join(' ');
   const what = [items.join(', '), checks.join(', ')].filter(Boolean).join(' of ');
+  if (name === 'nodes' && areMonitors(checks)) return what;
   return what === '' ? name : `${what} on ${name}`;
 }
