@@ -90,6 +90,12 @@ export function sourcesMatching(check: string): readonly ExternalSource[] {
   return NAMES.filter((name) => EXTERNAL_SOURCES[name].prefix.startsWith(check.slice(0, -1)));
 }
 
+/** Whether a name or pattern refers to problems without a node. A custom pack may use it too. */
+export function isNodeless(check: string): boolean {
+  const sources = sourcesMatching(check);
+  return sources.length > 0 && !sources.some((source) => traitsOf(source).mayNameNode);
+}
+
 export function traitsOf(source: SourceName): Omit<SourceTraits, 'prefix'> {
   return TRAITS[source] ?? {};
 }

@@ -1,4 +1,4 @@
-import { sourcesMatching } from '@/common/alerting/problem-sources';
+import { isNodeless, sourcesMatching } from '@/common/alerting/problem-sources';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 import { compileGroupSet } from '@/common/expression/group-set/group-set';
@@ -23,8 +23,9 @@ interface NamedNode {
   readonly memberOf: readonly string[];
 }
 
+const NODE_CHECKS = 'SELECT DISTINCT "check" AS name FROM "NodeCheck"';
 const NAMES = {
-  Check: `SELECT DISTINCT "check" AS name FROM "NodeCheck" UNION SELECT 'monitors.' || name FROM "Monitor"`,
+  Check: `${NODE_CHECKS} UNION SELECT 'monitors.' || name FROM "Monitor"`,
   Role: `SELECT DISTINCT key AS name FROM "NodeDocument" WHERE kind = 'role' AND key <> '${ALL_KEYS}'`,
   Item: `SELECT DISTINCT item ->> 'name' AS name FROM "NodeCheck", jsonb_array_elements(items) item WHERE items IS NOT NULL`,
 } as const;
@@ -84,13 +85,13 @@ export class FleetNames {
     roles = [],
     items = [],
   }: Selectors): Promise<string[]> {
+    const needsNode =
+      nodeIds.length + roles.length > 0 ||
+      (group.trim() !== '' && !compileGroupSet(readGroupSet(group))(new Set()));
     const problems = await Promise.all([
       ...nodeIds.map((typed) => this.#nodeProblem(typed)),
       group.trim() === '' ? [] : this.#groupProblem(group),
-      ...checks
-        // The problems of other sources exist only while they fire.
-        .filter((name) => sourcesMatching(name).every((source) => source === 'monitor'))
-        .map((name) => this.#nameProblem('Check', name)),
+      ...checks.map((name) => this.#checkProblem(name, needsNode)),
       ...roles.map((name) => this.#nameProblem('Role', name)),
       ...items.map((name) => this.#nameProblem('Item', name)),
     ]);
@@ -119,12 +120,20 @@ export class FleetNames {
     return hasNode ? [] : [`No node is in ${group}.`];
   }
 
+  async #checkProblem(typed: string, needsNode: boolean): Promise<string[]> {
+    // The problems of other sources exist only while they fire.
+    const isListed = sourcesMatching(typed).every((source) => source === 'monitor');
+    const missing = isListed ? await this.#nameProblem('Check', typed) : [];
+    if (missing.length > 0 || !needsNode || !isNodeless(typed)) return missing;
+    const ofNodes = await this.#list<{ name: string }>(NODE_CHECKS);
+    if (ofNodes.some(({ name }) => isNamed(name, typed))) return [];
+    return [`${typed} belongs to no node. To match it, select no node, group or role.`];
+  }
+
   async #nameProblem(kind: keyof typeof NAMES, typed: string): Promise<string[]> {
     const known = await this.#names(kind);
     const matches = (name: string) =>
-      kind === 'Item'
-        ? isSameItem(typed, name)
-        : typed === name || typed === `${name.split('.', 1)[0]}.*`;
+      kind === 'Item' ? isSameItem(typed, name) : isNamed(name, typed);
     return known.some(matches) ? [] : [notFound(kind, typed, known)];
   }
 
@@ -141,6 +150,10 @@ export class FleetNames {
     this.#lists.set(query, list);
     return list as Promise<readonly Row[]>;
   }
+}
+
+function isNamed(name: string, typed: string): boolean {
+  return typed === name || typed === `${name.split('.', 1)[0]}.*`;
 }
 
 function notFound(kind: string, typed: string, known: readonly string[]): string {

@@ -8,6 +8,15 @@ import { refuseOriginPath } from '@/server/env-warnings';
 import { DashboardFiles } from '@/server/metrics/dashboards/dashboard-files';
 import { admin, newPublicKey, startTestServer, type TestServer } from '../support/test-server';
 
+test('a node filter on a monitor warns', async () => {
+  await using server = await startTestServer();
+  const api = server.as(admin);
+  await api.monitors.save({ name: 'job', definition: { type: 'heartbeat', period: '1d' } });
+  const matcher = { roles: ['web.shop'], checks: ['monitors.job'] };
+  const { warnings } = await api.silences.create({ matcher, reason: 'work', duration: '1h' });
+  expect(warnings).toContainEqual(expect.stringContaining('monitors.job belongs to no node'));
+});
+
 describe('selectors', () => {
   let server: TestServer;
   beforeAll(async () => {
@@ -91,8 +100,20 @@ describe('selectors', () => {
     [{ group: 'database' }, 'No node is in database'],
     [{ items: ['/date'] }, 'did you mean /data'],
     [{ roles: ['web.shop'] }, 'Role web.shop not found'],
+    [{ nodeIds: ['db-1'], checks: ['server.backup'] }, 'server.backup belongs to no node'],
+    [{ nodeIds: ['db-1'], checks: ['linux.*', 'channels.*'] }, 'channels.* belongs to no node'],
+    [{ group: 'db', checks: ['packs.rollback'] }, 'packs.rollback belongs to no node'],
+    [{ group: 'db & !web', checks: ['patch.*'] }, 'patch.* belongs to no node'],
   ])('a silence for %j warns', async (matcher, text) => {
     expect((await silence(matcher)).warnings).toEqual([expect.stringContaining(text)]);
+  });
+
+  test.each([
+    { checks: ['server.backup'] },
+    { group: '!web', checks: ['server.backup'] },
+    { nodeIds: ['db-1'], checks: ['rules.HighLoad', 'packs.*'] },
+  ])('a silence for %j can match, and does not warn', async (matcher) => {
+    expect((await silence(matcher)).warnings).toEqual([]);
   });
 
   test('deployed overrides and watches that match nothing are listed', async () => {

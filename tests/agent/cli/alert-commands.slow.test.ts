@@ -69,13 +69,40 @@ test('a node is silenced by name and unsilenced', async () => {
   expect((await alerts('silences')).stdout).toBe('No active or scheduled silences.\n');
 });
 
-test('the silence of a monitor is not limited to this node', async () => {
-  const made = await alerts('silence', '--check', 'monitors.shop', 'deployment');
-  expect(made.stdout).toMatch(/^Silenced monitors.shop for 1 h/);
+test.each([
+  'monitors.shop',
+  'monitors.*',
+  'server.backup',
+  'server.*',
+  'channels.phone',
+  'packs.rollback',
+  'patch.run-7',
+])('the silence of %s is not limited to this node', async (check) => {
+  const made = await alerts('silence', '--check', check, 'deployment');
+  expect(made.stdout).toContain(`Silenced ${check} for 1 h`);
   const [silence] = await server.as(admin).silences.list({});
-  expect(silence?.matcher).toMatchObject({ checks: ['monitors.shop'], nodeIds: [] });
+  expect(silence?.matcher).toMatchObject({ checks: [check], nodeIds: [] });
   await server.as(admin).silences.end({ id: silence?.id ?? '' });
 });
+
+test.each(['monitors.own', 'server.backup-age'])(
+  'a custom check named %s is not silenced on other nodes',
+  async (check) => {
+    const { nodeCheck } = server.database.prisma;
+    await nodeCheck.create({
+      data: {
+        ...{ nodeId: 'web-1', check, pack: check.split('.')[0], applies: true },
+        ...{ state: 'ok', rank: 5, since: new Date(), reason: '', output: '' },
+        ...{ isFlapping: false, changePercent: 0, epoch: 'a', sequence: 1n },
+      },
+    });
+    const made = await alerts('silence', '--check', check, 'deployment');
+    await nodeCheck.deleteMany({ where: { check } });
+    // The default is still this node, which has no agent.
+    expect(made.stderr).toMatch(/agent/);
+    expect(await server.as(admin).silences.list({})).toEqual([]);
+  },
+);
 
 test('a whole group is silenced', async () => {
   const made = await alerts('silence', '--group', 'web & !db', '--for', '30m', 'new switch');

@@ -1,8 +1,11 @@
 import { z } from 'zod';
+import { isNodeless } from '@/common/alerting/problem-sources';
+import type { SilencePreview } from '@/common/alerting/silence-view';
 import { formatDuration } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
 import { formatExact } from '@/common/base/format';
 import { localTimeZone } from '@/common/base/time-zone';
-import { openAlertClient, type SilenceRequest } from '../../alert-client';
+import { type AlertClient, openAlertClient, type SilenceRequest } from '../../alert-client';
 import { defineCommand } from '../../define-command';
 import { durationOption } from '../../duration-option';
 import { jsonOption } from '../../json-option';
@@ -61,8 +64,9 @@ export default defineCommand({
       json,
     } = options;
     const times = silenceTimes({ from, repeat, timeZone });
-    const isOfThisNode = role.length === 0 && group === '' && !areMonitors(check);
-    const node = options.node ?? (isOfThisNode ? '.' : undefined);
+    const client = openAlertClient(tools);
+    const hasFilter = role.length > 0 || group !== '';
+    const node = options.node ?? (hasFilter || (await haveNoNode(check, client)) ? undefined : '.');
     const kind = unplanned ? 'silence' : 'maintenance';
     const request = {
       kind,
@@ -75,7 +79,7 @@ export default defineCommand({
       times,
       reason: reason.join(' '),
     } as const;
-    const { id, warnings = [] } = await openAlertClient(tools).silence(request);
+    const { id, warnings = [] } = await client.silence(request);
     if (json) {
       out.json({ id, ...(warnings.length > 0 && { warnings }) });
       return 0;
@@ -92,9 +96,17 @@ export default defineCommand({
   },
 });
 
-/** A monitor's alert belongs to no node. */
-function areMonitors(checks: readonly string[]): boolean {
-  return checks.length > 0 && checks.every((check) => check.startsWith('monitors.'));
+/** Asks the server, because a custom check with such a name must not be silenced on every node. */
+async function haveNoNode(checks: readonly string[], client: AlertClient): Promise<boolean> {
+  if (checks.length === 0 || !checks.every(isNodeless)) return false;
+  const input = { matcher: { checks }, reason: 'preview', durationMs: 60_000 };
+  try {
+    return (await client.server()<SilencePreview>('query', 'silences.preview', input)).nodes === 0;
+  } catch (error) {
+    // A token that cannot read keeps the default, and the server warns if that matches nothing.
+    if (AppError.is(error) && error.code === 'FORBIDDEN') return false;
+    throw error;
+  }
 }
 
 function whatOf({ node, roles, group, checks, items = [] }: SilenceRequest): string {
@@ -102,6 +114,6 @@ function whatOf({ node, roles, group, checks, items = [] }: SilenceRequest): str
   const played = roles.length > 0 && `with role ${roles.join(' or ')}`;
   const name = [named, group !== '' && `in ${group}`, played].filter(Boolean).join(' ');
   const what = [items.join(', '), checks.join(', ')].filter(Boolean).join(' of ');
-  if (name === 'nodes' && areMonitors(checks)) return what;
+  if (name === 'nodes' && what !== '') return what;
   return what === '' ? name : `${what} on ${name}`;
 }
