@@ -7,6 +7,7 @@ import { messageOf } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
 import { numeric } from './api';
 import { reasonText } from './item';
+import type { Deletion } from './tasks';
 
 export interface Volume {
   readonly name: string;
@@ -26,6 +27,8 @@ export type ListingResult = Listing | { readonly error: string };
 interface Attempt {
   readonly begunMs: number;
   readonly isRunning: boolean;
+  /** The deletion tasks that had ended when it began. */
+  readonly upids: readonly string[];
   readonly failures: number;
   readonly error?: string;
   readonly last?: (Listing & { readonly atMs: number }) | undefined;
@@ -68,12 +71,13 @@ export class BackupListings {
     return results;
   }
 
-  /** Starts a listing if one is due, or if the last one precedes the newest backup. */
-  refresh(host: Host, place: string, newestSeconds: number): void {
+  /** Starts a listing if one is due, or if the last one precedes a backup or a deletion. */
+  refresh(host: Host, place: string, newestSeconds: number, deletions: readonly Deletion[]): void {
     const begunMs = host.nowMs();
     const before = this.#attempts.get(place);
-    if (before !== undefined && !isDue(before, begunMs, newestSeconds)) return;
-    const running = { failures: 0, ...before, begunMs, isRunning: true };
+    const upids = deletions.filter(({ storage }) => storage === place).map(({ upid }) => upid);
+    if (before !== undefined && !isDue(before, begunMs, newestSeconds, upids)) return;
+    const running = { failures: 0, ...before, begunMs, upids, isRunning: true };
     this.#attempts.set(place, running);
     const ended = (place.startsWith('/') ? listDirectory : listStorage)(host, place)
       .then(
@@ -102,9 +106,15 @@ export class BackupListings {
   }
 }
 
-function isDue(attempt: Attempt, nowMs: number, newestSeconds: number): boolean {
+function isDue(
+  attempt: Attempt,
+  nowMs: number,
+  newestSeconds: number,
+  upids: readonly string[],
+): boolean {
   if (attempt.isRunning) return false;
   if (attempt.failures > 0) return nowMs - attempt.begunMs >= RETRY_MS;
+  if (upids.some((upid) => !attempt.upids.includes(upid))) return true;
   const isCovered = newestSeconds <= (attempt.last?.coversSeconds ?? 0);
   return !isCovered || nowMs - attempt.begunMs >= INTERVAL_MS;
 }

@@ -9,6 +9,7 @@ import { BackupPresence } from './backup-presence';
 import { type Cluster, guestId, guestTitle, hasTag } from './cluster';
 import { destroyedGuests } from './guest-tracker';
 import { type Item, pending } from './item';
+import { readDeletions } from './tasks';
 
 export interface BackupReading {
   readonly jobs: readonly BackupJob[];
@@ -71,7 +72,9 @@ async function readOnce(
     }
     prune(history, cluster, destroyedGuests(context));
     const presence = new BackupPresence(backups, results, parameters.texts('unlisted_storage'));
-    for (const [place, seconds] of presence.wanted()) listings.refresh(host, place, seconds);
+    const wanted = presence.wanted();
+    const deletions = wanted.length > 0 ? await readDeletions(api) : [];
+    for (const [place, seconds] of wanted) listings.refresh(host, place, seconds, deletions);
     const ages = await ageItems(backups, {
       presence,
       deadlineSeconds: cluster.nowSeconds - 3_600 * parameters.number('backup_late_hours'),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Api, getAll, numeric, requirePrivilege, textual } from './api';
+import { type Api, get, getAll, numeric, requirePrivilege, textual } from './api';
 
 const taskForm = z
   .object({
@@ -37,4 +37,25 @@ export async function readTasks(
   const query = { ...filter, since, source: 'all' };
   const tasks = await getAll(api, `/nodes/${node}/tasks`, taskForm, query);
   return tasks.reverse().sort((a, b) => a.startSeconds - b.startSeconds);
+}
+
+/** A finished task that may have removed backups. One that failed may have removed some. */
+export interface Deletion {
+  readonly upid: string;
+  readonly storage: string;
+}
+
+/** The API's schema guarantees only the `upid`. */
+const recentForm = z.object({
+  upid: z.string(),
+  type: z.string().nullish(),
+  id: textual.nullish(),
+  endtime: numeric.nullish(),
+});
+
+/** The recent ones of all nodes, because any of them can delete from shared storage. */
+export async function readDeletions(api: Api): Promise<Deletion[]> {
+  return (await get(api, '/cluster/tasks', z.array(recentForm)))
+    .filter(({ type, endtime }) => endtime && (type === 'imgdel' || type === 'prunebackups'))
+    .map(({ upid, id }) => ({ upid, storage: (id ?? '').replace(/^\d+@/, '') }));
 }

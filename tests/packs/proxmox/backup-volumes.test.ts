@@ -23,6 +23,35 @@ test.each([
   ]);
 });
 
+test.each([
+  ['imgdel', '100@pbs', {}],
+  ['imgdel', 'pbs', {}],
+  ['imgdel', '100@pbs', { node: 'pve2' }],
+  ['prunebackups', '100@pbs', {}],
+  ['prunebackups', 'pbs', { status: 'error pruning backups - check log' }],
+])('the task %s %s %j causes one listing before the hourly one', async (type, id, fields) => {
+  const pve = await backedUp();
+  await later(pve, 0);
+  pve.volumes = [];
+  pve.task(type, id, fields);
+  expect(await later(pve, 300)).toEqual([expect.stringContaining('no longer exists')]);
+  await later(pve, 300);
+  expect(pve.commands).toHaveLength(2);
+});
+
+test('only a finished deletion on that storage causes a listing', async () => {
+  const pve = await backedUp();
+  await later(pve, 0);
+  pve.task('imgdel', '100@old-pbs');
+  pve.task('imgdel', '');
+  const task = pve.task('prunebackups', 'pbs', { status: 'RUNNING' });
+  await later(pve, 300);
+  expect(pve.commands).toHaveLength(1);
+  pve.volumes = [];
+  Object.assign(task, { status: 'OK', endtime: pve.now });
+  expect(await later(pve, 300)).toEqual([expect.stringContaining('no longer exists')]);
+});
+
 test('the alert survives a restart, and ends with a new backup', async () => {
   const pve = await backedUp();
   pve.volumes = [];

@@ -100,7 +100,7 @@ export class MockProxmox {
   }
 
   /** Adds a task that has just ended, unless its status is RUNNING. */
-  task(type: string, id: number | '', fields: Entry = {}): Entry {
+  task(type: string, id: number | string, fields: Entry = {}): Entry {
     const { node = 'pve1', starttime = this.now, status = 'OK' } = fields;
     const upid = `UPID:${node}:${this.tasks.length}:0:${starttime}:${type}:${id}:root@pam:`;
     const end = status === 'RUNNING' ? {} : { endtime: starttime };
@@ -201,6 +201,7 @@ export class MockProxmox {
   #respond(path: string, query: Record<string, string>): unknown {
     const replaced = Object.keys(this.responses).find((part) => path.includes(part));
     if (replaced !== undefined) return this.responses[replaced];
+    if (path === '/cluster/tasks') return this.tasks.slice(-25).map(({ log, ...task }) => task);
     const [, , node, , id] = path.split('/');
     const { start = 0, limit = 50, since = 0, typefilter, starttime, schedule } = query;
     const page = (list) => list.slice(Number(start), Number(start) + Number(limit));
