@@ -60,7 +60,7 @@ export class RingingReview {
     // An acknowledgement has stopped it already.
     if (incident.ack !== null || !(isStopped || isReleased)) return other && { ...other, ringing };
     if (other === undefined || other.changes.length === 0) {
-      const reason = isStopped ? this.#stopReason(log) : 'critical now';
+      const reason = isStopped ? this.#stopReason(log) : resumeReason(incident);
       return { ...update(incident, { ...ringing, reason }), isReleased };
     }
     const sinceMs = incident.pendingMs.get(channelId) ?? this.#context.nowMs;
@@ -144,6 +144,11 @@ export function finalStop(
   if (ringing.length === 0) return undefined;
   const subjects = new Map(ringing.map(([key]) => [key, false]));
   return update(incident, { subjects, isOn: false, reason: 'this channel was disabled' });
+}
+
+function resumeReason({ subjects }: OpenIncident): string {
+  const isFlapping = [...subjects.values()].some(({ condition }) => condition.isFlapping);
+  return isFlapping ? 'critical now' : 'notifications resumed';
 }
 
 function update(incident: OpenIncident, ringing: Ringing): PendingNotification {

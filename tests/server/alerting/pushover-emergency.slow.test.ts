@@ -251,3 +251,8 @@ test.each<[string, Step[]]>([
     expect.stringMatching(/down since/),
   ]);
 });
+
+test('the end of a silence does not read as a change of severity', async () => {
+  await play([down, silence(), unsilence]);
+  expect(phone.ringing()[0]?.title).toMatch(/still down; notifications resumed$/);
+});

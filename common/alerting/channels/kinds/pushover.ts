@@ -111,14 +111,14 @@ function requests(delivery: Delivery): HttpRequest[] {
   const ringing = priority === 2 ? urgent.slice(0, EMERGENCIES_MAX) : [];
   const rest = message.incidents.filter((incident) => !ringing.includes(incident));
   const restPriority = urgent.length > ringing.length ? Math.min(priority, 1) : 0;
-  const summary = post(
-    delivery,
-    partOf(message, rest),
-    quietPriority(rest, delivery) ?? restPriority,
-  );
+  // Sent apart, so that an acknowledged alert does not give a new problem its title and link.
+  const parts = [rest.filter(isOnlyStop), rest.filter((incident) => !isOnlyStop(incident))];
+  const summaries = message.incidents.length === 0 ? [rest] : parts.filter(({ length }) => length);
   return [
     ...message.incidents.filter(stopsRinging).map((incident) => cancel(delivery, incident)),
-    ...(rest.length > 0 || ringing.length === 0 ? [summary] : []),
+    ...summaries.map((part) =>
+      post(delivery, partOf(message, part), quietPriority(part, delivery) ?? restPriority),
+    ),
     ...ringing.map((incident) =>
       post(delivery, partOf(message, [incident]), 2, {
         ...RINGING,

@@ -94,3 +94,26 @@ test.each([
     expect(phone.messages).toMatchObject([{ priority }]);
   },
 );
+
+test.each([
+  [{ ackedBy: 'Ada' }, 'warning', '', 0],
+  [{ ackedBy: 'Ada' }, 'unknown', '', 0],
+  [{ ackedBy: 'Ada' }, 'ok', '', 0],
+  [{ isRinging: false }, 'warning', '', 0],
+  [{ isRinging: false }, 'critical', '?priority=high', 1],
+] as const)('a stop by %o does not hide a change to %s', async (stop, to, query, priority) => {
+  await using phone = await startPushover();
+  const incident = sample.anIncident();
+  const changes = incident.changes.map((change) => ({ ...change, to }));
+  const url = 'https://ops.example.org/alerts/2';
+  const incidents = [
+    { ...incident, id: '1', title: 'Old', changes: [], ...stop },
+    { ...incident, id: '2', title: 'New', changes, severity: to, url },
+  ];
+  const tools = { clock, fetch: phone.fetch };
+  await deliver(parseChannelUrl(PUSHOVER_URL + query), aMessage({ incidents }), tools);
+  expect(phone.messages).toMatchObject([
+    { title: 'Old', priority: -1 },
+    { title: 'New', priority, url },
+  ]);
+});
