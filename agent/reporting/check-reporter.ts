@@ -38,9 +38,9 @@ interface Why {
   json: string;
 }
 
-/** Reporting intervals for output-only changes, of failing and passing checks. */
-const PROBLEM_TEXT_MS = 60_000;
-const OK_OUTPUT_INTERVAL_MS = 300_000;
+/** Reporting intervals for output-only changes: in general, and of a passing check's figures. */
+const TEXT_INTERVAL_MS = 60_000;
+const OK_FIGURES_INTERVAL_MS = 300_000;
 
 /**
  * Reports state changes immediately and output changes periodically. Unchanged checks cost nothing.
@@ -81,7 +81,7 @@ export class CheckReporter {
     const reported = this.#reported.get(id);
     if (events.length > 0 || reported?.signature !== urgentFieldsOf(report))
       this.#report(report, events);
-    else if (reported.text !== textOf(report)) this.#reportLater(report, reported.atMs);
+    else if (reported.text !== textOf(report)) this.#reportLater(report, reported);
     if (isProblem(report.state)) this.#askWhy(report);
     else this.#why.delete(id);
   }
@@ -123,10 +123,11 @@ export class CheckReporter {
       });
   }
 
-  #reportLater({ id, state }: CheckReport, reportedMs: number): void {
-    if (this.#dueMs.has(id)) return;
-    const dueMs = reportedMs + (isProblem(state) ? PROBLEM_TEXT_MS : OK_OUTPUT_INTERVAL_MS);
-    this.#dueMs.set(id, dueMs);
+  #reportLater(report: CheckReport, { atMs, text }: Reported): void {
+    const isRoutine = !isProblem(report.state) && wordsOf(text) === wordsOf(textOf(report));
+    const dueMs = atMs + (isRoutine ? OK_FIGURES_INTERVAL_MS : TEXT_INTERVAL_MS);
+    if (dueMs >= (this.#dueMs.get(report.id) ?? Number.POSITIVE_INFINITY)) return;
+    this.#dueMs.set(report.id, dueMs);
     if (dueMs < this.#armedMs) this.#arm(dueMs);
   }
 
@@ -180,6 +181,11 @@ function urgentFieldsOf({
 /** Fields whose changes are reported periodically. */
 function textOf({ output, reason, items = [] }: CheckReport): string {
   return reason === '' ? [output, ...items.map((item) => item.output)].join('\n') : reason;
+}
+
+/** The text without its figures and their units. */
+function wordsOf(text: string): string {
+  return text.replace(/-?\d[\d.,]* ?\S*/g, '');
 }
 
 function problemOf({ state, sinceMs }: CheckReport): string {

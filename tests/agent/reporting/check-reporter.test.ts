@@ -111,6 +111,14 @@ describe('check status reporting', () => {
     expect(await agent.see(1, 1, 1, 1, 1, 1)).toEqual([]);
   });
 
+  test('reports the new wording of an OK check within a minute', async () => {
+    const agent = new Telling();
+    await agent.see(1, 1, 2);
+    const report = { ...agent.runner.report('test.value'), output: 'set-up is complete' };
+    agent.teller.changed(report, []);
+    expect(statesOf(await agent.see(2, 2, 2, 2, 2, 2))).toEqual(['test.value ok']);
+  });
+
   test('reports soft failures, hard failures and recoveries immediately', async () => {
     const agent = new Telling();
     await agent.see(1, 1);
