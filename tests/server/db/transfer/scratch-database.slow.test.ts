@@ -1,25 +1,33 @@
-import { fdatasyncSync, fsyncSync } from 'node:fs';
-import { expect, test, vi } from 'vitest';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { openFreshDatabase, openScratchDatabase } from '@/server/db/transfer/fresh-database';
 import { findTestTemplate } from '../../../support/test-database';
 import { testFolder } from './transfer-rig';
 
-vi.mock('node:fs', { spy: true });
 vi.setConfig({ testTimeout: 120_000 });
 
-const syncs = () =>
-  vi.mocked(fsyncSync).mock.calls.length + vi.mocked(fdatasyncSync).mock.calls.length;
+/** A module mock would miss the modules that earlier test files have loaded. */
+function watchSyncs() {
+  const spies = [vi.spyOn(fs, 'fsyncSync'), vi.spyOn(fs, 'fdatasyncSync')];
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    for (const spy of spies) spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  return () => spies.reduce((sum, { mock }) => sum + mock.calls.length, 0);
+}
 
 /** Counts the syncs of opening a database, and those of a commit and closing. */
 async function countSyncs(open: typeof openFreshDatabase) {
   using folder = testFolder();
   const template = await findTestTemplate();
-  const before = syncs();
+  const syncs = watchSyncs();
   const session = await open(folder.file('pg'), template);
   const opened = syncs();
   await session.script('CREATE TABLE written AS SELECT 1 AS id');
   await session.close();
-  return { opening: opened - before, writing: syncs() - opened };
+  return { opening: opened, writing: syncs() - opened };
 }
 
 test('the database of a test restore is never synced', async () => {
