@@ -112,8 +112,11 @@ END
   test('an engine without containers is queried every five minutes, until one starts', async () => {
     await engine.sh('podman rm -af -t 0');
     const rig = withoutDocker();
+    // The engine is not idle while conmon cleans up, or while recent exits are being judged.
+    await engine.sh("while pgrep -f 'conmon .*/libpod[/]' >/dev/null; do sleep 0.2; done");
+    await rig.run(6);
     using negotiate = vi.spyOn(EngineApi.prototype, 'negotiate');
-    await rig.run(12);
+    await rig.run(20);
     expect(negotiate).toHaveBeenCalledTimes(2);
     await engine.sh(`${RUN} web ${SERVE}`);
     await rig.run();
