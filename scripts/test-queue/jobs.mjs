@@ -10,6 +10,8 @@ import { timingOf, totalTiming } from './timings.mjs';
 /** @typedef {Omit<Job, 'timing' | 'needs'> & { needs?: readonly string[] }} Step */
 
 const VITEST = ['node', 'node_modules/vitest/vitest.mjs', 'run'];
+/** Each worker loads and compiles the product again. Unlike --maxWorkers, this applies to projects. */
+const ONE_WORKER = { VITEST_MAX_WORKERS: '1' };
 
 /** Files that race against the product's own timeouts. */
 const SENSITIVE = [
@@ -61,16 +63,17 @@ export function completeRunSteps() {
   const node24 = process.env.OPSBRO_TEST_NODE_24 ?? 'OPSBRO_TEST_NODE_24-is-not-set';
   return [
     { name: 'workflows', command: [process.env.OPSBRO_TEST_ACTIONLINT ?? 'actionlint'] },
+    { ...quickSuite(), environment: ONE_WORKER },
     {
       name: 'quick on Node.js 24',
       // `npm test` would install the dependencies again for another version.
       command: [node24, ...VITEST.slice(1), ...QUICK_PROJECTS.map((name) => `--project=${name}`)],
-      environment: { PATH: `${dirname(node24)}:${process.env.PATH}` },
+      environment: { ...ONE_WORKER, PATH: `${dirname(node24)}:${process.env.PATH}` },
     },
     {
       name: 'postgres',
       command: ['npm', 'run', 'test:postgres'],
-      environment: { VITEST_MAX_WORKERS: '1' },
+      environment: ONE_WORKER,
       needs: ['build'],
       isIsolated: true,
       isSensitive: true,
@@ -112,8 +115,7 @@ function fileJob(files, { name, config, project, needs, environment }, timings) 
     name: files.length > 1 ? `${first} and ${files.length - 1} more` : first,
     suite: name,
     command: [...VITEST, ...selection, ...files],
-    // Unlike --maxWorkers, this also applies to projects.
-    environment: { ...environment, VITEST_MAX_WORKERS: '1' },
+    environment: { ...environment, ...ONE_WORKER },
     needs,
     files,
     timing: totalTiming(files, timings),

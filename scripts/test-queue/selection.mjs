@@ -11,7 +11,7 @@ const OMITTED_SHOWN = 10;
 
 /** @param {readonly string[]} names parts of job or file names; empty for everything */
 export async function selectAll(names) {
-  const steps = [...STATIC_CHECKS, quickSuite(), ...completeRunSteps()];
+  const steps = [...STATIC_CHECKS, ...completeRunSteps()];
   const files = [...(await suiteFiles())];
   const all = [...steps.map(({ name }) => name), ...files.map(([file]) => file)];
   for (const name of names) {
