@@ -263,7 +263,7 @@ export class Agent {
       memory,
       agent: this.watches,
       cpuMs: process.cpuMs,
-      onRun: (collector) => this.#bus.emit('collectorRan', collector),
+      onRun: (collector, status) => this.#bus.emit('collectorRan', collector, status),
     });
   }
 

@@ -45,7 +45,7 @@ export interface CollectorRunnerDeps {
   /** CPU milliseconds used by this process. */
   readonly cpuMs: () => number;
   /** Called after each run, whatever its result. Must not throw. */
-  readonly onRun?: (collector: string) => void;
+  readonly onRun?: (collector: string, status: CollectorStatus) => void;
 }
 
 export type CollectorReport = CollectorStatus & CollectorCost;
@@ -278,7 +278,7 @@ export class CollectorRunner {
       this.#deps.log.error('a report was lost', { reason: messageOf(error) });
     }
     this.#afterRun(life, before, end);
-    this.#deps.onRun?.(life.collector.name);
+    this.#deps.onRun?.(life.collector.name, life.status);
   }
 
   #afterRun(life: CollectorLifecycle, before: CollectorStatus, end: RunEnd): void {

@@ -3,7 +3,7 @@ import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
-import { RunSchedule } from '@/agent/platform/run-schedule';
+import { type CollectorTiming, RunSchedule } from '@/agent/platform/run-schedule';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
@@ -127,8 +127,8 @@ export class Compliance {
   }
 
   /** Call when a collector's data is updated or removed. */
-  collectorRan(name: string): void {
-    this.#schedule.collectorRan(name);
+  collectorRan(name: string, timing?: CollectorTiming): void {
+    this.#schedule.collectorRan(name, timing);
   }
 
   /** Reruns files with pending remediation after the restrictions change. */

@@ -3,11 +3,12 @@ import type { ComplianceReport, ComplianceState, RuleEvent } from '@/common/comp
 import type { CheckHistoryEntry, CheckReport } from '@/common/monitoring/check-report';
 import type { GroupChange } from '@/common/monitoring/detection';
 import type { DocumentKind } from '@/common/protocol/node-document';
+import type { CollectorTiming } from './run-schedule';
 
 /** The agent's event bus. Listeners run synchronously and must not throw. */
 export type AgentEvents = EventEmitter<{
   /** A collector's data was updated or removed. */
-  collectorRan: [name: string];
+  collectorRan: [name: string, timing: CollectorTiming];
   /** A check ran, became stale or no longer applies. `changes` omits soft attempts. */
   checkChanged: [report: CheckReport, changes: readonly CheckHistoryEntry[]];
   /** Items of a check changed their state. `checkChanged` follows, for the whole check. */

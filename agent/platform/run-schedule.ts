@@ -12,16 +12,30 @@ export interface RunScheduleDeps {
 export interface RunJob {
   readonly id: string;
   readonly intervalMs: number;
-  /** The job runs after each of these collectors instead of on its own timer. */
+  /** The job runs after these collectors instead of on its own timer. The main one is first. */
   readonly collectors: ReadonlySet<string>;
   /** Changes with the definition. A changed job runs soon, regardless of its interval. */
   readonly mark: string;
+}
+
+/** A collector's interval, and the duration of its last run. */
+export interface CollectorTiming {
+  readonly intervalMs: number;
+  readonly durationMs: number;
+}
+
+/** A collector's last run. */
+interface Collection {
+  readonly name: string;
+  readonly intervalMs: number;
+  readonly startMs: number;
 }
 
 interface Entry extends RunJob {
   /** Its interval, or a temporarily shorter one. */
   paceMs: number;
   dueMs: number;
+  /** The time of the data that its last run read or, without a lead collector, of that run. */
   lastMs: number;
 }
 
@@ -46,6 +60,7 @@ export class RunSchedule {
   readonly #deps: RunScheduleDeps;
   readonly #entries = new Map<string, Entry>();
   readonly #byCollector = new Map<string, Entry[]>();
+  readonly #collections = new Map<string, Collection>();
   #cancel: Cancel | undefined;
   #armedMs = Number.POSITIVE_INFINITY;
 
@@ -81,14 +96,19 @@ export class RunSchedule {
     this.#arm();
   }
 
-  /** Schedules the collector's dependent jobs, unless they have just run. */
-  collectorRan(name: string): void {
+  /**
+   * Schedules the collector's dependent jobs, unless they have read recent data or follow another.
+   * @param timing omitted for recorded data, which has no schedule
+   */
+  collectorRan(name: string, timing?: CollectorTiming): void {
     const entries = this.#byCollector.get(name);
     if (entries === undefined) return;
     const nowMs = this.#deps.clock.nowMs();
+    const startMs = nowMs - (timing?.durationMs ?? 0);
+    if (timing) this.#collections.set(name, { name, intervalMs: timing.intervalMs, startMs });
     for (const entry of entries) {
-      const isTime = nowMs - entry.lastMs >= entry.paceMs * (1 - EARLY_SHARE);
-      if (isTime) entry.dueMs = Math.min(entry.dueMs, nowMs + GATHER_MS);
+      if (!this.#isTriggered(entry, name, nowMs)) continue;
+      entry.dueMs = Math.min(entry.dueMs, nowMs + GATHER_MS);
       if (entry.dueMs < this.#armedMs) this.#arm();
     }
   }
@@ -127,6 +147,29 @@ export class RunSchedule {
     this.#byCollector.clear();
   }
 
+  #isTriggered(entry: Entry, collector: string, nowMs: number): boolean {
+    if (entry.lastMs === Number.NEGATIVE_INFINITY) return true;
+    const earliestMs = entry.lastMs + entry.paceMs * (1 - EARLY_SHARE);
+    if (nowMs < earliestMs) return false;
+    const lead = this.#leadOf(entry, nowMs);
+    return lead === undefined || (lead.name === collector && lead.startMs >= earliestMs);
+  }
+
+  /**
+   * The collector that a job follows: its only one, or the least frequent that can keep its pace.
+   * After any other, the job could read this one's data almost an interval late, on every run.
+   */
+  #leadOf({ collectors, paceMs }: Entry, nowMs: number): Collection | undefined {
+    let lead: Collection | undefined;
+    for (const name of collectors) {
+      const last = this.#collections.get(name);
+      const isActive = last !== undefined && nowMs - last.startMs < 2 * last.intervalMs;
+      if (!isActive || (collectors.size > 1 && paceMs % last.intervalMs !== 0)) continue;
+      if (last.intervalMs > (lead?.intervalMs ?? 0)) lead = last;
+    }
+    return lead;
+  }
+
   #arm(): void {
     let firstMs = Number.POSITIVE_INFINITY;
     for (const { dueMs } of this.#entries.values()) firstMs = Math.min(firstMs, dueMs);
@@ -144,7 +187,7 @@ export class RunSchedule {
     // A real timer can fire a millisecond early.
     const nowMs = Math.max(this.#deps.clock.nowMs(), this.#armedMs);
     for (const entry of [...this.#entries.values()].filter(({ dueMs }) => dueMs <= nowMs)) {
-      entry.lastMs = nowMs;
+      entry.lastMs = this.#leadOf(entry, nowMs)?.startMs ?? nowMs;
       entry.dueMs = this.#nextMs(entry, nowMs);
       this.#deps.run(entry.id);
     }

@@ -137,9 +137,9 @@ export class Monitoring {
     this.compliance = compliance;
     this.generators = generators;
     this.enforcement = enforcement;
-    bus.on('collectorRan', (name) => {
+    bus.on('collectorRan', (name, timing) => {
       for (const part of [this.detection, this.checks, compliance, generators])
-        part.collectorRan(name);
+        part.collectorRan(name, timing);
     });
     this.detection.onGroupChange((change) => {
       bus.emit('groupChanged', change);

@@ -1,7 +1,7 @@
 import type { ReportSink } from '@/agent/collectors/report-sink';
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
-import { RunSchedule } from '@/agent/platform/run-schedule';
+import { type CollectorTiming, RunSchedule } from '@/agent/platform/run-schedule';
 import { StateWriter } from '@/agent/platform/state-writer';
 import { rankOf } from '@/common/base/check-counts';
 import type { ResultState } from '@/common/base/check-state';
@@ -144,9 +144,9 @@ export class CheckRunner {
   }
 
   /** Call when a collector's data is updated or removed. */
-  collectorRan(name: string): void {
+  collectorRan(name: string, timing?: CollectorTiming): void {
     this.#warmUp.collectorRan(name);
-    this.#schedule.collectorRan(name);
+    this.#schedule.collectorRan(name, timing);
   }
 
   /** Call when the node joins or leaves a group, which may change which checks apply. */

@@ -37,7 +37,7 @@ export interface CompiledCheck extends CheckPrograms {
   readonly items: CompiledItems | null;
   /** The program and arguments of a plugin in the native format. */
   readonly words: readonly Template[];
-  /** The collectors that it reads from. */
+  /** The collectors that it reads from, starting with those of `for_each`. */
   readonly collectors: ReadonlySet<string>;
   readonly conditionInputs: Inputs;
   /** The inputs of its result or, with `for_each`, of each item's result. */

@@ -2,7 +2,7 @@ import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
-import { RunSchedule } from '@/agent/platform/run-schedule';
+import { type CollectorTiming, RunSchedule } from '@/agent/platform/run-schedule';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -90,8 +90,8 @@ export class Detection {
   }
 
   /** Call when a collector's data is updated or removed. */
-  collectorRan(name: string): void {
-    this.#schedule.collectorRan(name);
+  collectorRan(name: string, timing?: CollectorTiming): void {
+    this.#schedule.collectorRan(name, timing);
   }
 
   /** @param listener called when the node joins or leaves a group; must not throw */
