@@ -15,11 +15,15 @@ export function byLabel(counts: readonly HealthCount[]): LabelCount[] {
   return [...labels.values()];
 }
 
+function countText({ label, count, word }: LabelCount): string {
+  const isPluralVerb = label === 'needs-setup' && count !== 1;
+  return `${formatCount(count)} ${isPluralVerb ? 'need set-up' : word.toLowerCase()}`;
+}
+
 /** How every counter and badge presents a section. */
 export function counterOf(counts: readonly HealthCount[]) {
   const sum = (some: readonly HealthCount[]) => some.reduce((all, { count }) => all + count, 0);
-  const listed = (some: readonly HealthCount[]) =>
-    byLabel(some).map(({ count, word }) => `${formatCount(count)} ${word.toLowerCase()}`);
+  const listed = (some: readonly HealthCount[]) => byLabel(some).map(countText);
   const unhandled = counts.filter(needsAttention);
   const handled = counts.filter(({ handling }) => handling !== null);
   const pending = counts.filter(({ state }) => state === 'pending');

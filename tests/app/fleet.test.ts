@@ -111,6 +111,11 @@ test.each([
   expect([attention, look?.kind, look?.isMuted]).toEqual([count, kind, isMuted]);
 });
 
+test('the verb of a count agrees with its number', () => {
+  expect(counterOf(counted('needs-setup')).text).toBe('1 needs set-up');
+  expect(counterOf(counted('needs-setup', 'needs-setup')).text).toBe('2 need set-up');
+});
+
 test('no total includes checks that may turn out not to apply', () => {
   expect(counterOf(counted('pending', 'ok'))).toMatchObject({ total: 1, text: '1 pending' });
   expect(checkCountText(22, 3)).toBe('22 checks, 3 of them pending');
@@ -247,6 +252,12 @@ test('a new node shows its first minutes instead of an empty 15-minute range', (
   const grown = vitalsHistory(range(series('memory.phys_used', [4, ...nothing, 6])));
   expect(grown.spanMs).toBe(15 * 60_000);
   expect(grown.memory).toHaveLength(15);
+});
+
+test('the fleet table shows the same period for a new node as for any other', () => {
+  const nothing = Array.from({ length: 13 }, () => null);
+  const { cpuOfRange } = vitalsHistory(range(series('cpustats.%idle', [...nothing, 90, 80])));
+  expect(cpuOfRange).toEqual([...nothing, 10, 20]);
 });
 
 test('the bucket that is still being filled does not hide the value before it', () => {

@@ -141,9 +141,9 @@ function CpuTrend({ nodeId }: { nodeId: string }): ReactElement {
   return (
     <div ref={frame}>
       <Sparkline
-        values={history?.cpu ?? []}
+        values={history?.cpuOfRange ?? []}
         valueMax={100}
-        label="CPU, last few minutes"
+        label="CPU, last 15 minutes"
         className="max-h-5 overflow-visible"
       />
     </div>

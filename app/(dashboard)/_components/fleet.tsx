@@ -5,7 +5,7 @@ import { byLabel } from '@/app/_components/counter';
 import { Card } from '@/app/_components/ui/card';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { Status } from '@/app/_components/ui/status';
-import { formatPlural } from '@/common/base/format';
+import { formatCount, formatPlural } from '@/common/base/format';
 import { byHealth } from '@/common/base/health';
 import type { NodeRow } from '@/common/fleet/node';
 import { FleetCells } from './fleet-cells';
@@ -19,6 +19,8 @@ interface FleetProps {
   readonly nodes: readonly NodeRow[];
   /** Number of nodes that are not loaded. */
   readonly leftOut: number;
+  /** Number of revoked nodes, which are listed but not part of any total. */
+  readonly revoked: number;
 }
 
 const VIEWS = [
@@ -28,7 +30,7 @@ const VIEWS = [
 ] as const;
 
 /** Shows nodes as cards, tiles or cells, depending on fleet size. */
-export function Fleet({ nodes, leftOut }: FleetProps) {
+export function Fleet({ nodes, leftOut, revoked }: FleetProps) {
   const [by, setBy] = useQueryState('by', overviewParams.by);
   const density = fleetDensity(nodes.length + leftOut);
   if (density === 'cards') {
@@ -42,11 +44,12 @@ export function Fleet({ nodes, leftOut }: FleetProps) {
   }
   const groups: FleetGroup[] = by === 'group' ? byGroup(nodes) : [{ name: '', nodes }];
   const Shown = density === 'tiles' ? FleetTiles : FleetCells;
+  const total = formatPlural(nodes.length + leftOut - revoked, 'node');
   return (
     <Card
       flush={by === 'table'}
       title="Fleet"
-      note={formatPlural(nodes.length + leftOut, 'node')}
+      note={revoked > 0 ? `${total} and ${formatCount(revoked)} revoked` : total}
       actions={
         <Segmented
           label="Fleet view"

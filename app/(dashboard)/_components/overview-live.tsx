@@ -115,7 +115,7 @@ export function OverviewLive({
               {nodes.length + leftOut === 0 ? (
                 <WaitingForAgent />
               ) : (
-                <Fleet nodes={nodes} leftOut={leftOut} />
+                <Fleet nodes={nodes} leftOut={leftOut} revoked={fleet.counts.revoked} />
               )}
               <LatestEvents first={firstEvents} />
             </div>

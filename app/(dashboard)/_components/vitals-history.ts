@@ -9,6 +9,8 @@ export interface VitalsHistory {
   /** Time window, ending now. */
   readonly spanMs: number;
   readonly cpu: Values;
+  /** Covers the whole range regardless of `spanMs`, so that the rows of a table line up. */
+  readonly cpuOfRange: Values;
   readonly memory: Values;
   readonly load: Values;
   readonly received: Values;
@@ -57,6 +59,7 @@ export function vitalsHistory(range: Range): VitalsHistory {
   return {
     spanMs,
     cpu: last(all.cpu),
+    cpuOfRange: fillShortGaps(all.cpu, range.stepMs),
     memory: last(all.memory),
     load: last(all.load),
     received: last(all.received),

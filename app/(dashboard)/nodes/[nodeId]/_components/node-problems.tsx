@@ -93,7 +93,10 @@ function lookOfRow(row: NodeProblemRow): ProblemLook {
   if (!row.isOutdated) return lookOf(row);
   return {
     kind: 'stale',
-    word: `Was ${HEALTH_STATES[row.state].word.toLowerCase()}`,
+    word:
+      row.state === 'needs-setup'
+        ? 'Needed set-up'
+        : `Was ${HEALTH_STATES[row.state].word.toLowerCase()}`,
     isMuted: true,
   };
 }
