@@ -22,6 +22,12 @@ export interface CollectedData extends Omit<Flattened, 'updates'> {
   readonly atMs: number;
 }
 
+/** Whether a collector ran successfully, but found its service down. */
+export function isServiceDown(collector: string, data: CollectedData | undefined): boolean {
+  const path = `${collector}.available`;
+  return data?.samples.some(({ series, value }) => series.path === path && value === 0) ?? false;
+}
+
 /** The result of a run that was not skipped. */
 export interface RunEnd {
   readonly result: RunResult;

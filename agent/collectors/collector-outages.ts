@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isServiceDown } from './collector-lifecycle';
 import type { CollectorMemory } from './collector-memory';
 import type { CollectorRunner } from './runner';
 
@@ -64,10 +65,7 @@ export class CollectorOutages {
   #problemAfterData(name: string, before: Problem | undefined): Problem | undefined {
     if (before === null || before === '') return before;
     // Finding a service down does not show that the collector can read it.
-    const isDown = this.#runner
-      .tree(name)
-      ?.samples.some(({ series, value }) => series.path === `${name}.available` && value === 0);
-    if (isDown) return before;
+    if (isServiceDown(name, this.#runner.tree(name))) return before;
     return before === undefined ? null : '';
   }
 }

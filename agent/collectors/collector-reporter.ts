@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import type { CollectorStatus } from '@/common/fleet/collector';
-import type { CollectorLifecycle, RunEnd } from './collector-lifecycle';
+import { type CollectorLifecycle, isServiceDown, type RunEnd } from './collector-lifecycle';
 import type { ReportSink } from './report-sink';
 
 interface Reported {
@@ -31,7 +31,7 @@ export class CollectorReporter {
     if (result.kind === 'data') this.#sink.samples(atMs, result.flattened.updates);
     this.#reportFacts(life);
     this.#reportStatus(status);
-    this.#reportChange(before, status);
+    this.#reportChange(before, life);
   }
 
   /** Sends a status even if it is unchanged. */
@@ -58,11 +58,14 @@ export class CollectorReporter {
     this.#sink.facts(name, life.data?.facts ?? null);
   }
 
-  #reportChange(before: CollectorStatus, { collector, state, reason }: CollectorStatus): void {
+  #reportChange(before: CollectorStatus, { status, data }: CollectorLifecycle): void {
+    const { collector, state, reason } = status;
     if (before.state === state) return;
     if (before.state === 'pending' && (state === 'ok' || state === 'not-eligible')) return;
     const why = reason === '' ? '' : `: ${reason.replace(/\.$/, '')}`;
-    const text = `collector ${collector} went from ${before.state} to ${state}${why}`;
+    const outage =
+      state === 'ok' && isServiceDown(collector, data) ? ', but its service is down' : '';
+    const text = `collector ${collector} went from ${before.state} to ${state}${why}${outage}`;
     this.#sink.event({
       kind: 'collector-state',
       atMs: this.#clock.wallMs(),

@@ -193,6 +193,19 @@ describe('non-error states', () => {
     ]);
   });
 
+  test.each([
+    [0, 'to ok, but its service is down'],
+    [1, 'to ok'],
+  ])('a service with availability %i is logged as "%s"', async (available, text) => {
+    let outcome: ReturnType<typeof good> = { kind: 'not-eligible', reason: 'not installed' };
+    const shape = group({ available: gauge('count', 'Whether it responds.') });
+    const { told, runner } = bench([fake('nginx', () => outcome, { shape })]);
+    await runner.runNow('nginx');
+    outcome = { kind: 'data', data: { available } };
+    await runner.runNow('nginx');
+    expect(told.events).toMatchObject([{ text: `collector nginx went from not-eligible ${text}` }]);
+  });
+
   test('a collector that failed to load starts in error and never runs', async () => {
     const { clock, told, runner } = bench([
       { kind: 'broken', pack: 'mine', name: 'typo', reason: 'it does not parse', fix: 'Mend it.' },
