@@ -16,6 +16,7 @@ const ONE_WORKER = { VITEST_MAX_WORKERS: '1' };
 /** Files that race against the product's own timeouts. */
 const SENSITIVE = [
   'tests/hosts/coordination.test.ts',
+  'tests/hosts/gossip.test.ts',
   'tests/lab/clock-scenarios.test.ts',
   'tests/lab/crash-scenarios.test.ts',
   'tests/lab/disk-scenarios.test.ts',
