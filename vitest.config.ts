@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { ShuffledFiles } from './tests/support/shuffled-files.ts';
-import { suiteConfig, WORKER_FLAGS } from './tests/support/suite-config.ts';
+import { suiteConfig } from './tests/support/suite-config.ts';
 
 /** Changes process state that a library reads when it is loaded. */
 const ISOLATED = 'tests/agent/collectors/portable-machine-failure.test.ts';
@@ -46,7 +46,7 @@ export default suiteConfig({
   ],
   setupFiles: ['tests/support/seed.ts', 'tests/support/leaks/guard.ts'],
   // These workers run the database for long enough to profit from optimising it.
-  execArgv: WORKER_FLAGS,
+  execArgv: [],
   sequence: { sequencer: ShuffledFiles },
   // Many tests wait for the disk, so one extra worker keeps the cores busy.
   maxWorkers: availableParallelism() + 1,

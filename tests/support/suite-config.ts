@@ -8,15 +8,6 @@ import type { Timing } from '../../scripts/test-queue/schedule.mjs';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** V8 flags that save CPU time in workers, which run much code briefly on busy cores. */
-export const WORKER_FLAGS = [
-  '--no-turbo-inlining',
-  '--no-flush-bytecode',
-  '--single-threaded-gc',
-  '--min-semi-space-size=32',
-  '--max-semi-space-size=32',
-];
-
 function failure(file: string, name: string) {
   return { file, name, state: 'failed' as const, durationMs: 0 };
 }
@@ -74,7 +65,7 @@ export function suiteConfig(test: TestUserConfig) {
       // Modules hold no state, so a worker loads them once for all of its files.
       isolate: false,
       // Optimising PostgreSQL's WebAssembly costs a worker more CPU time than it saves.
-      execArgv: [...WORKER_FLAGS, '--liftoff-only'],
+      execArgv: ['--liftoff-only'],
       experimental: { fsModuleCache: true },
       ...test,
     },
