@@ -199,11 +199,11 @@ describe('non-error states', () => {
   ])('a service with availability %i is logged as "%s"', async (available, text) => {
     let outcome: ReturnType<typeof good> = { kind: 'not-eligible', reason: 'not installed' };
     const shape = group({ available: gauge('count', 'Whether it responds.') });
-    const { told, runner } = bench([fake('nginx', () => outcome, { shape })]);
+    const { told: sink, runner } = bench([fake('nginx', () => outcome, { shape })]);
     await runner.runNow('nginx');
     outcome = { kind: 'data', data: { available } };
     await runner.runNow('nginx');
-    expect(told.events).toMatchObject([{ text: `collector nginx went from not-eligible ${text}` }]);
+    expect(sink.events).toMatchObject([{ text: `collector nginx went from not-eligible ${text}` }]);
   });
 
   test('a collector that failed to load starts in error and never runs', async () => {
