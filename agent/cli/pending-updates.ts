@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import type { CommandTools, CommonOptions } from './define-command';
-import { runCollectorLocally } from './run-collector';
+import type { RunCollector } from './run-collector';
 
 const facts = z.object({
   updates: z
@@ -36,10 +35,8 @@ export interface PendingUpdates {
  * The updates that the agent reports to the server, read without a running agent.
  * @throws {AppError} CONFLICT if they are unknown
  */
-export async function readPendingUpdates(
-  given: CommandTools & { readonly options: CommonOptions },
-): Promise<PendingUpdates> {
-  const { data, reason, fix } = await runCollectorLocally('package_updates', given);
+export async function readPendingUpdates(collect: RunCollector): Promise<PendingUpdates> {
+  const { data, reason, fix } = await collect('package_updates');
   const found = facts.safeParse(data?.facts).data;
   if (found?.updates === undefined) {
     const cause = found?.left_out.join('; ') || reason || 'unsupported package manager';

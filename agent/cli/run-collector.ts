@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CollectorDetail } from '@/agent/collectors/collector-detail';
 import { NO_LOG, NOWHERE } from '@/agent/collectors/no-log';
+import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { CollectorRunner } from '@/agent/collectors/runner';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { unknownCollector } from '@/agent/collectors/unknown-collector';
@@ -14,15 +15,22 @@ import { readPacks } from './read-packs';
 /** Rates need two runs. */
 const BETWEEN_RUNS_MS = 1_000;
 
-/**
- * Runs one collector in this process with the local configuration, without an agent.
- * @throws {AppError} NOT_FOUND with a suggested name
- */
-export async function runCollectorLocally(
-  name: string,
+/** @throws {AppError} NOT_FOUND with a suggested name */
+export type RunCollector = (name: string) => Promise<CollectorDetail>;
+
+/** Loads the packs once, to run their collectors in this process without an agent. */
+export async function loadLocalCollectors(
   given: CommandTools & { readonly options: CommonOptions },
-): Promise<CollectorDetail> {
+): Promise<RunCollector> {
   const collectors = await loadCollectors((await readPacks(given)).tree);
+  return (name) => runCollector(name, collectors);
+}
+
+/** Each run has a new runner, so that it reuses no data of an earlier one. */
+async function runCollector(
+  name: string,
+  collectors: readonly PackedCollector[],
+): Promise<CollectorDetail> {
   const runner = new CollectorRunner({
     clock: systemClock,
     random: systemRandom(),

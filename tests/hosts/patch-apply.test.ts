@@ -1,8 +1,10 @@
 // Covers: agent/patching, agent/cli/commands/patch, packs/linux
+
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { SHORT_RUN_FLAGS } from '../support/short-run-flags';
 import { canRunHosts } from './support/can-run-hosts';
 import { debianRoot } from './support/debian-root';
 import { mountRoot, sh, startHost, type TestHost } from './support/host';
@@ -39,7 +41,7 @@ async function openRoot(lower: string) {
         'sh',
         '-e',
       ],
-      `mount -t proc proc /proc\nopsbro() { node /opt/agent/opsbro.mjs "$@"; }\n${script}`,
+      `mount -t proc proc /proc\nopsbro() { node ${SHORT_RUN_FLAGS.join(' ')} /opt/agent/opsbro.mjs "$@"; }\n${script}`,
     );
   return {
     ...{ root, directory, sh },
@@ -218,6 +220,16 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     );
     expect((await host.opsbro('list')).output).toMatch(/last refresh .* failed/);
     expect((await host.opsbro('list', 'opsbro patch refresh')).output).not.toMatch(/missing/);
+  });
+
+  test("an update that removes the agent's own packs is still scanned afterwards", async () => {
+    await main.publish('agent', '1');
+    await host.sh('apt-get update; apt-get install -y agent');
+    await main.publish('agent', '2', { postinst: 'mount -t tmpfs none /opt/agent/packs' });
+    expect((await host.opsbro('apply agent')).json).toMatchObject({
+      outcome: 'updated',
+      stale: [],
+    });
   });
 
   test('success without a new version is a failure', async () => {

@@ -27,11 +27,11 @@ export default defineCommand({
 });
 
 async function runHere(
-  given: Parameters<typeof import('../../run-collector').runCollectorLocally>[1],
+  given: Parameters<typeof import('../../run-collector').loadLocalCollectors>[0],
   name: string,
 ): Promise<CollectorDetail> {
-  const { runCollectorLocally } = await import('../../run-collector');
-  return runCollectorLocally(name, given);
+  const { loadLocalCollectors } = await import('../../run-collector');
+  return (await loadLocalCollectors(given))(name);
 }
 
 function printRun(detail: CollectorDetail, out: Output): void {

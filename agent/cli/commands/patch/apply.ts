@@ -10,10 +10,10 @@ import { AppError, messageOf } from '@/common/base/errors';
 import { packageName, selectionOf } from '@/common/fleet/patch';
 import { requireRoot } from '@/common/node/require-root';
 import { systemClock } from '@/common/node/system-clock';
-import { type CommandTools, type CommonOptions, defineCommand } from '../../define-command';
+import { type CommandTools, defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { readPendingUpdates } from '../../pending-updates';
-import { runCollectorLocally } from '../../run-collector';
+import { loadLocalCollectors, type RunCollector } from '../../run-collector';
 import { timeoutOption } from '../../timeout-option';
 import { UsageError } from '../../usage-error';
 
@@ -22,8 +22,6 @@ const REBOOT_FLAG = '/run/reboot-required';
 const scan = z.object({
   programs: z.array(z.object({ name: z.string(), fix: z.enum(['restart', 'reboot', 'manual']) })),
 });
-
-type Given = CommandTools & { readonly options: CommonOptions };
 
 export default defineCommand({
   path: 'patch apply',
@@ -48,7 +46,8 @@ export default defineCommand({
     const manager = findUpdateManager();
     requireRoot('opsbro patch apply');
     // Loaded now, because the update may replace this program.
-    await rebootReasons(given);
+    const collect = await loadLocalCollectors(given);
+    await rebootReasons(collect);
     await waitForRefresh(refreshLauncher(systemClock), sleep);
     const { downloadOnly, restart, skipRefresh, lockWait: lockWaitMs } = options;
     const result = await applyUpdates(
@@ -57,10 +56,10 @@ export default defineCommand({
         manager,
         sleep,
         run: (words, isShown) => runToEnd(words, isShown ? out.log : () => undefined, systemClock),
-        rebootReasons: () => rebootReasons(given),
-        stalePrograms: () => stalePrograms(given),
+        rebootReasons: () => rebootReasons(collect),
+        stalePrograms: () => stalePrograms(collect),
         async securityUpdates() {
-          const { updates: pending, warnings, unclassified } = await readPendingUpdates(given);
+          const { updates: pending, warnings, unclassified } = await readPendingUpdates(collect);
           if (warnings.length > 0) throw new AppError('CONFLICT', warnings.join(' '));
           const names = pending.filter(({ security }) => security).map(({ name }) => name);
           return { names, unclassified };
@@ -73,7 +72,10 @@ export default defineCommand({
   },
 });
 
-function print({ outcome, message, unapplied, stale, rebootReasons }: ApplyResult, { out }: Given) {
+function print(
+  { outcome, message, unapplied, stale, rebootReasons }: ApplyResult,
+  { out }: CommandTools,
+) {
   if (outcome === 'failed') out.error(message);
   else out.line(message);
   for (const { name, reason } of unapplied) out.line(`${name}: ${reason}`);
@@ -83,10 +85,10 @@ function print({ outcome, message, unapplied, stale, rebootReasons }: ApplyResul
 }
 
 /** An incomplete scan is an entry of its own, so that it cannot pass for a clean one. */
-async function stalePrograms(given: Given): Promise<readonly ScannedProgram[]> {
+async function stalePrograms(collect: RunCollector): Promise<readonly ScannedProgram[]> {
   const unknown = (reason: string) => ({ name: `unknown (${reason})`, fix: 'manual' }) as const;
   try {
-    const { data, reason } = await runCollectorLocally('stale_programs', given);
+    const { data, reason } = await collect('stale_programs');
     const programs = scan.safeParse(data?.facts).data?.programs;
     if (programs === undefined) return [unknown(reason)];
     const isPartial = data?.samples.some(
@@ -99,8 +101,8 @@ async function stalePrograms(given: Given): Promise<readonly ScannedProgram[]> {
 }
 
 /** The collector skips containers, whose packages can still request a reboot. */
-async function rebootReasons(given: Given): Promise<readonly string[]> {
-  const detail = await runCollectorLocally('reboot', given).catch(() => undefined);
+async function rebootReasons(collect: RunCollector): Promise<readonly string[]> {
+  const detail = await collect('reboot').catch(() => undefined);
   const found = z.object({ reasons: z.array(z.string()) }).safeParse(detail?.data?.facts).data;
   return found?.reasons ?? (existsSync(REBOOT_FLAG) ? [`${REBOOT_FLAG} exists`] : []);
 }

@@ -2,6 +2,7 @@ import { formatPlural } from '@/common/base/format';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { readPendingUpdates } from '../../pending-updates';
+import { loadLocalCollectors } from '../../run-collector';
 
 export default defineCommand({
   path: 'patch list',
@@ -10,7 +11,8 @@ export default defineCommand({
   arguments: {},
   async run(given) {
     const { out, options } = given;
-    const { updates, warnings, uncertainty } = await readPendingUpdates(given);
+    const collect = await loadLocalCollectors(given);
+    const { updates, warnings, uncertainty } = await readPendingUpdates(collect);
     for (const warning of warnings) out.error(warning);
     if (uncertainty !== undefined) out.error(`Security updates may be missing: ${uncertainty}.`);
     if (options.json) out.json(updates);
