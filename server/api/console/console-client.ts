@@ -3,8 +3,12 @@ import superjson from 'superjson';
 import { AppError } from '@/common/base/errors';
 import type { AppRouter } from '../app-router';
 import { consolePath } from './console-path';
-import { type ConsoleRequest, callConsole } from './console-request';
-import { CONSOLE_PATHS, CONSOLE_USER_HEADER } from './console-server';
+import {
+  CONSOLE_PATHS,
+  CONSOLE_USER_HEADER,
+  type ConsoleRequest,
+  callConsole,
+} from './console-request';
 
 export type ConsoleClient = ReturnType<typeof createConsoleClient>;
 

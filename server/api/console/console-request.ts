@@ -1,6 +1,9 @@
 import { AppError } from '@/common/base/errors';
 import { requestDirect } from '@/common/node/http-client';
 
+export const CONSOLE_USER_HEADER = 'x-opsbro-user';
+export const CONSOLE_PATHS = { pid: '/pid', setUpLink: '/set-up-link' } as const;
+
 /** Backups and test restores of large databases are slow. */
 const ANSWER_MS_MAX = 6 * 3_600_000;
 

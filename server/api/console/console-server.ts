@@ -12,7 +12,7 @@ import { sendText } from '../http/responses';
 import type { Services } from '../services';
 import { consoleActor } from './console-actor';
 import { consolePath, SOCKET_PATH_BYTES_MAX } from './console-path';
-import { callConsole, isNotListening } from './console-request';
+import { CONSOLE_PATHS, CONSOLE_USER_HEADER, callConsole, isNotListening } from './console-request';
 
 export interface ConsoleServerDeps {
   readonly services: Services;
@@ -26,9 +26,6 @@ export interface ConsoleServerDeps {
 export interface ConsoleServer {
   close(): Promise<void>;
 }
-
-export const CONSOLE_USER_HEADER = 'x-opsbro-user';
-export const CONSOLE_PATHS = { pid: '/pid', setUpLink: '/set-up-link' } as const;
 
 const CONNECTIONS_MAX = 32;
 const ASK_MS_MAX = 5_000;
