@@ -1,5 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { CURRENT, RELEASES, type Release } from './paths';
 
@@ -18,13 +20,44 @@ const NOT_RUN =
 
 /** Builds the agent and server of each release from git history, unless they are cached. */
 export default function buildReleases(): void {
-  for (const release of RELEASES) build(release);
+  for (const release of RELEASES) install(release);
+}
+
+/** A release runs inside the checkout, whose packages it uses. Other clones copy its build. */
+function install(release: Release): void {
+  const { commit, installation } = release;
+  const stamp = join(installation, 'built');
+  if (existsSync(stamp) && hasReleasedDependencies(installation)) return;
+  const cached = join(homedir(), '.cache/opsbro-releases', commit, buildFingerprint());
+  if (existsSync(cached)) replaceDirectory(installation, cached);
+  else {
+    build(release);
+    rmSync(dirname(cached), { recursive: true, force: true });
+    replaceDirectory(cached, installation);
+  }
+  writeFileSync(stamp, '');
+}
+
+/** Covers what a build depends on besides its commit. */
+function buildFingerprint(): string {
+  return createHash('sha256')
+    .update(process.version)
+    .update(readFileSync(join(CURRENT, 'package-lock.json')))
+    .update(readFileSync(import.meta.filename))
+    .digest('hex');
+}
+
+/** An interrupted copy is not reused. */
+function replaceDirectory(target: string, source: string): void {
+  const draft = `${target}.draft`;
+  for (const path of [target, draft]) rmSync(path, { recursive: true, force: true });
+  mkdirSync(dirname(target), { recursive: true });
+  run(CURRENT, 'cp', ['-a', source, draft]);
+  renameSync(draft, target);
 }
 
 function build(release: Release): void {
   const { installation } = release;
-  const stamp = join(installation, 'built');
-  if (existsSync(stamp) && hasReleasedDependencies(installation)) return;
   extract(release);
   if (!hasReleasedDependencies(installation))
     run(installation, 'npm', [
@@ -36,7 +69,6 @@ function build(release: Release): void {
     ]);
   for (const args of BUILD_COMMANDS) run(installation, process.execPath, args);
   disableDashboard(installation);
-  writeFileSync(stamp, '');
 }
 
 function extract({ commit, installation }: Release): void {
