@@ -44,7 +44,11 @@ export default suiteConfig({
     'tests/support/test-database-setup.ts',
     'tests/support/leaks/temporary-directory.ts',
   ],
-  setupFiles: ['tests/support/seed.ts', 'tests/support/leaks/guard.ts'],
+  setupFiles: [
+    'tests/support/seed.ts',
+    'tests/support/short-run-children.ts',
+    'tests/support/leaks/guard.ts',
+  ],
   // These workers run the database for long enough to profit from optimising it.
   execArgv: [],
   sequence: { sequencer: ShuffledFiles },

@@ -19,6 +19,13 @@ ip address add 10.230.0.2/24 dev eth0
 ip link set eth0-peer up
 ip link set eth0 up
 
+# Every agent would parse 50 MB of package lists at its start. The game day covers that size.
+lists=/var/lib/apt/lists
+if [ -d "$lists" ]; then
+  (cd "$lists" && mount -t tmpfs tmpfs "$lists" &&
+    find . -maxdepth 1 -type f -size -5M -exec cp -pt "$lists" {} +)
+fi
+
 code=0
 "$@" || code=$?
 

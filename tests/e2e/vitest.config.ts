@@ -14,6 +14,7 @@ export default suiteConfig({
     },
   ],
   globalSetup: ['tests/e2e/support/build.ts'],
+  setupFiles: ['tests/support/seed.ts', 'tests/support/short-run-children.ts'],
   fileParallelism: false,
   // These timeouts detect a hang; they are not speed limits.
   testTimeout: 600_000,

@@ -17,7 +17,7 @@ const SLOW = `--inject=${STEPS}:delay_enter=15000`;
 
 const FILE = '/etc/site.conf';
 /** Too long for one write. */
-const LINES = 'as it was\n'.repeat(50_000);
+const LINES = `${'as it was '.repeat(100)}\n`.repeat(500);
 const [OLD, NEW] = [`${LINES}old\n`, `${LINES}new\n`];
 /** A copy simulates a service that reloads the file. */
 const rules = () => `summary: x
@@ -38,7 +38,7 @@ afterAll(() => machine?.remove());
 
 /** @returns whether it was killed before it finished */
 async function enforce(killAfterSteps: number): Promise<boolean> {
-  const words = ['-f', '-qq', `--trace=${STEPS}`, SLOW, process.execPath];
+  const words = ['-f', '--seccomp-bpf', '-qq', `--trace=${STEPS}`, SLOW, process.execPath];
   const child = spawn('strace', [...words, program, machine.root, machine.at('/data'), rules()], {
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],

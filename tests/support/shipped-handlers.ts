@@ -9,12 +9,16 @@ import type { HandlerEvent } from '@/agent/packs/define-handler';
 import { loadHandlers } from '@/agent/packs/handler-loader';
 import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
+import { ParseCache } from '@/agent/packs/parse-cache';
 import type { CheckState } from '@/common/base/check-state';
 import type { ParameterValue } from '@/common/base/parameter';
 import type { ComplianceReport, ComplianceState } from '@/common/compliance/compliance';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import { systemClock } from '@/common/node/system-clock';
 import { QuietLog } from './quiet-log';
+
+/** Saves parsing the other built-in packs for each test. */
+let cache: ParseCache | undefined;
 
 /** The handlers of the built-in packs, with local parameters and templates. */
 export class ShippedHandlers implements Disposable {
@@ -39,7 +43,13 @@ export class ShippedHandlers implements Disposable {
       { level: 'core', path: 'packs' },
       { level: 'local', path: this.#local },
     ] as const;
-    const { packs, faults } = loadPackTree({ places, memory: new LastGoodCache(), validators: {} });
+    cache = new ParseCache(cache);
+    const { packs, faults } = loadPackTree({
+      places,
+      cache,
+      memory: new LastGoodCache(),
+      validators: {},
+    });
     expect(faults).toEqual([]);
     const own = packs.filter(({ name }) => name === this.#pack);
     this.#runner.use(await loadHandlers({ packs: own }));

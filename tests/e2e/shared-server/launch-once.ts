@@ -1,4 +1,5 @@
 import type { TestProject } from 'vitest/node';
+import { SHORT_RUN_ENVIRONMENT } from '../../support/short-run-flags';
 import { createAdmin } from '../support/first-admin';
 import { launch } from '../support/launched';
 
@@ -22,7 +23,7 @@ declare module 'vitest' {
 export default async function setup({ provide }: TestProject): Promise<() => PromiseLike<void>> {
   // Playwright reads stack traces, which Vite cannot map for cached modules in this process.
   Reflect.deleteProperty(Error, 'prepareStackTrace');
-  const launched = await launch();
+  const launched = await launch({ environment: SHORT_RUN_ENVIRONMENT });
   const stop = () => launched[Symbol.asyncDispose]();
   try {
     const { session, nodeId } = await createAdmin(launched);

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { inject, vi } from 'vitest';
-import { shellQuote } from '@/agent/platform/shell-quote';
+import { createConsoleClient } from '@/server/api/console/console-client';
 import type { RootKind } from '../../hosts/support/debian-root';
 import { sh, startHost, type TestHost } from '../../hosts/support/host';
 import { openNetwork } from '../../hosts/support/network';
@@ -93,9 +93,11 @@ export class Fleet {
     else await action?.(this);
   }
 
+  /** The result of `opsbro server call`, without the cost of its process. */
   async call(procedure: string, input?: object) {
-    const line = `opsbro server call ${procedure} ${input ? shellQuote(JSON.stringify(input)) : ''}`;
-    return JSON.parse((await sh(this.host('h1'), line)) || 'null');
+    const directory = join(this.host('h1').root, 'var/lib/opsbro-server/server');
+    const result = await createConsoleClient(directory, 'root').call(procedure, input);
+    return JSON.parse(JSON.stringify(result ?? null));
   }
 
   async #installServer(address: string): Promise<void> {

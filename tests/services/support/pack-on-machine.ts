@@ -11,6 +11,7 @@ import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts'
 import { loadCollectors } from '@/agent/packs/collector-loader';
 import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
+import { ParseCache } from '@/agent/packs/parse-cache';
 import { packValidators } from '@/agent/runtime/pack-validators';
 import { seededRandom } from '@/common/base/random';
 import { createLanguage } from '@/common/expression/function-table';
@@ -19,6 +20,8 @@ import { packVerdicts } from '../../support/pack-verdicts';
 import { QuietLog } from '../../support/quiet-log';
 
 const NO_GROUPS = { static: () => [], all: () => [] };
+/** Saves parsing the other built-in packs for each test. */
+let cache: ParseCache | undefined;
 
 export interface PackOnMachine extends Disposable {
   /** Runs the main collector, which is named after the pack, once. */
@@ -69,7 +72,9 @@ export async function packOnMachine(
   const local = mkdtempSync(join(tmpdir(), 'opsbro-packs-'));
   mkdirSync(join(local, name));
   writeFileSync(join(local, name, 'parameters.yaml'), JSON.stringify(parameters));
+  cache = new ParseCache(cache);
   const tree = loadPackTree({
+    cache,
     places: [
       { level: 'core', path: 'packs' },
       { level: 'local', path: local },

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parseEnv } from 'node:util';
 import { expect } from 'vitest';
-import { SHORT_RUN_FLAGS } from '../../support/short-run-flags';
+import { SHORT_RUN_ENVIRONMENT } from '../../support/short-run-flags';
 import { CURRENT } from './paths';
 import { cliPath, eventually, type Variables } from './processes';
 import type { ServerUnderTest } from './server-under-test';
@@ -96,7 +96,7 @@ export class ManualHost {
       .replace('-o opsbro', `-o ${userInfo().uid}`)
       .replace(
         'opsbro server',
-        `'${process.execPath}' ${SHORT_RUN_FLAGS.join(' ')} '${cliPath(this.server.installation)}' server`,
+        `'${process.execPath}' '${cliPath(this.server.installation)}' server`,
       )
       .replaceAll('/var/lib/opsbro-server', this.data)
       .replaceAll('/etc/opsbro', `${this.data}-etc`);
@@ -108,7 +108,12 @@ export class ManualHost {
     // Without a terminal, createuser reads its password from standard input.
     const child = spawn('bash', ['-eo', 'pipefail', '-c', command], {
       cwd: this.home,
-      env: { PATH: process.env.PATH, NODE_ENV: 'production', ...variables },
+      env: {
+        PATH: process.env.PATH,
+        NODE_ENV: 'production',
+        ...SHORT_RUN_ENVIRONMENT,
+        ...variables,
+      },
       detached: true,
     });
     child.stdin.on('error', () => undefined).end('secret\nsecret\n');

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { vi } from 'vitest';
-import { SHORT_RUN_FLAGS } from '../../support/short-run-flags';
+import { SHORT_RUN_ENVIRONMENT } from '../../support/short-run-flags';
 
 /** JSON from either version. The current types must not describe what the release sends. */
 export type Untyped = ReturnType<typeof JSON.parse>;
@@ -18,8 +18,8 @@ export interface Program {
 
 /** Runs a Node.js program without the caller's settings, such as DATABASE_URL. */
 export function startProgram(args: readonly string[], variables: Variables = {}): Program {
-  const child = spawn(process.execPath, [...SHORT_RUN_FLAGS, ...args], {
-    env: { PATH: process.env.PATH, NODE_ENV: 'production', ...variables },
+  const child = spawn(process.execPath, args, {
+    env: { PATH: process.env.PATH, NODE_ENV: 'production', ...SHORT_RUN_ENVIRONMENT, ...variables },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const output = { stdout: '', stderr: '' };
