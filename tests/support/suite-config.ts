@@ -56,6 +56,8 @@ const resultsReporter: Reporter = {
 export function suiteConfig(test: TestUserConfig) {
   return defineConfig({
     root: ROOT,
+    // Tests render no styles, so Vite need not load Tailwind.
+    css: { postcss: {} },
     resolve: {
       alias: { '@': ROOT, 'opsbro/client': join(ROOT, 'server/api/client/create-client.ts') },
     },
