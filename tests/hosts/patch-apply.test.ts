@@ -232,6 +232,23 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     });
   });
 
+  test.each([
+    ['syntax', 'a: ['],
+    ['list', '- a'],
+    ['type', 'packs: {}'],
+    ['missing', 'packs: /nowhere'],
+    ['file', 'packs: /etc/passwd'],
+  ])('an unusable configuration (%s) prevents only the scan', async (name, text) => {
+    await main.publish(`with-${name}`, '1');
+    await host.sh(`apt-get update; apt-get install -y with-${name}`);
+    await main.publish(`with-${name}`, '2');
+    const configure = `export OPSBRO_CONFIG=/root/agent.yaml; (umask 077; echo '${text}' >$OPSBRO_CONFIG)`;
+    expect((await host.opsbro(`apply with-${name}`, configure)).json).toMatchObject({
+      outcome: 'updated',
+      stale: [{ name: expect.stringMatching(/^unknown/) }],
+    });
+  });
+
   test('success without a new version is a failure', async () => {
     await main.publish('library', '3');
     const fake = `echo 'Dir::Bin::dpkg "/bin/true";' >/etc/apt/apt.conf.d/fake`;

@@ -46,7 +46,10 @@ export default defineCommand({
     const manager = findUpdateManager();
     requireRoot('opsbro patch apply');
     // Loaded now, because the update may replace this program.
-    const collect = await loadLocalCollectors(given);
+    const collect = await loadLocalCollectors(given).catch(
+      // An unusable configuration fails the scans, not the update.
+      (error: unknown) => () => Promise.reject(error),
+    );
     await rebootReasons(collect);
     await waitForRefresh(refreshLauncher(systemClock), sleep);
     const { downloadOnly, restart, skipRefresh, lockWait: lockWaitMs } = options;
