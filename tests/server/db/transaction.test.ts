@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { deferred } from '@/server/db/deferred';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
 import { onPostgres } from '../../support/test-postgres';
@@ -172,16 +173,11 @@ describe("Prisma's transactions", () => {
   test.skipIf(onPostgres)(
     'that time out in the queue release the connection when they get it',
     async () => {
-      let release: () => void = () => undefined;
-      const held = database.transaction(
-        () =>
-          new Promise<void>((resolve) => {
-            release = resolve;
-          }),
-      );
+      const released = deferred<void>();
+      const held = database.transaction(() => released.promise);
       const late = database.prisma.$transaction((tx) => tx.node.count(), { maxWait: 50 });
       await expect(late).rejects.toMatchObject({ code: 'P2028' });
-      release();
+      released.resolve();
       await held;
       expect(await ids()).toEqual([]);
       expect(await database.prisma.node.count()).toBe(0);
