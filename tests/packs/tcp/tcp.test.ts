@@ -38,11 +38,11 @@ describe('tcp', () => {
   });
 
   test.each([
-    ['hangs up', (end: () => void) => end(), /does not contain "220"\)$/],
-    ['says nothing', () => undefined, /timed out\)$/],
-  ])('a target that %s when a greeting is expected is down', async (_, serve, reason) => {
+    ['hangs up', (end: () => void) => end(), '', /does not contain "220"\)$/],
+    ['says nothing', () => undefined, ' timeout=200ms', /timed out\)$/],
+  ])('a target that %s when a greeting is expected is down', async (_, serve, option, reason) => {
     await using server = await smallServer((socket) => serve(() => socket.end('500 no\r\n')));
-    const told = await probe(`127.0.0.1:${server.port} contains=220 timeout=200ms name=mail`);
+    const told = await probe(`127.0.0.1:${server.port} contains=220 name=mail${option}`);
     expect(told).toMatchObject({ down: [expect.stringMatching(reason)] });
   });
 
