@@ -60,9 +60,10 @@ export const CONTAINER_FAULTS: readonly Fault[] = [
     id: 'engine down',
     round: 1,
     host: 'h4',
-    prepare: `${IMPORT_BUSYBOX}\n${RUN} web --restart unless-stopped busybox:test sleep 9999`,
-    // The socket unit stays active, so a request by the agent would start the engine again.
-    cause: 'systemctl stop docker.service',
+    prepare: `${IMPORT_BUSYBOX}\n${RUN} web --restart unless-stopped --stop-timeout 10 busybox:test sleep 9999`,
+    // The socket unit stays active, so a request during or after the stop would start the engine.
+    cause: `systemctl stop --no-block docker.service; sleep 2
+      opsbro collectors run docker`,
     repair: '! systemctl is-active docker.service && systemctl start docker.service',
     check: 'docker.answers',
     also: ['linux.services'],

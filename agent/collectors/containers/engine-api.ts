@@ -104,7 +104,7 @@ export class NotFoundError extends ServiceError {}
 
 /** A configured socket or URL, or a socket that was found and must belong to `uid`. */
 export type EngineEndpoint =
-  | { readonly socket: string; readonly url: string }
+  | { readonly socket: string; readonly url: string; readonly isAsleep: () => boolean }
   | { readonly socket: string; readonly uid: number; readonly host: Host };
 
 const BYTES_MAX = 8_388_608;
@@ -178,6 +178,9 @@ export class EngineApi {
 
   async #send(path: string, signal: AbortSignal): Promise<IncomingMessage> {
     const endpoint = this.#endpoint;
+    // The engine can stop between two requests of a run.
+    if ('isAsleep' in endpoint && endpoint.isAsleep())
+      throw new ServiceError('absent', 'dockerd is not running');
     let held: { readonly path: string; close(): void } | undefined;
     try {
       if ('uid' in endpoint) held = endpoint.host.openSocket?.(endpoint.socket, endpoint.uid);

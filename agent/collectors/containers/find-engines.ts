@@ -4,6 +4,7 @@ import type { Host } from '../host';
 import { ServiceError } from '../network/service-error';
 import { processesOf } from '../service/running-programs';
 import { EngineApi } from './engine-api';
+import { wouldStartDocker } from './socket-activation';
 
 /** A container engine that may be on this host. */
 export interface Engine {
@@ -23,16 +24,13 @@ export interface Engine {
 const ROOT_PODMAN = '/run/podman/podman.sock';
 const USER_SOCKET = /^\/run\/user\/(\d{1,10})\/(?:podman\/podman|docker)\.sock$/;
 const DOCKER_PROGRAMS = ['/usr/bin/dockerd', '/usr/sbin/dockerd', '/usr/local/bin/dockerd'];
-const DOCKER_SOCKET_UNITS = ['/etc', '/usr/lib', '/lib'].map(
-  (directory) => `${directory}/systemd/system/docker.socket`,
-);
 
 /** The configured engine, followed by those at the standard paths of Podman and rootless Docker. */
 export function findEngines(host: Host, parameters: CollectorParameters): [Engine, ...Engine[]] {
   const [socket, url] = [parameters.text('socket'), parameters.text('url')];
   const target = url === '' ? targetOf(host, socket) : '';
   const main = {
-    api: new EngineApi({ socket, url }),
+    api: new EngineApi({ socket, url, isAsleep: () => wouldStartDocker(host, target) }),
     socket: url || target,
     suffix: '',
     title: '',
@@ -111,13 +109,7 @@ export function podmanUsers(host: Host): Set<number> {
 
 /** Whether systemd holds the socket of a stopped Docker engine, which a request would start. */
 export function isAsleep(host: Host, { socket }: Engine): boolean {
-  return (
-    socket === '/run/docker.sock' &&
-    host.exists('/run/systemd/system') &&
-    DOCKER_SOCKET_UNITS.some((unit) => host.exists(unit)) &&
-    !host.exists('/run/docker.pid') &&
-    processesOf(host, ['dockerd']).length === 0
-  );
+  return wouldStartDocker(host, socket);
 }
 
 /** The command that enables the socket of a Podman engine. */
