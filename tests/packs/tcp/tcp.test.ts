@@ -42,8 +42,8 @@ describe('tcp', () => {
     ['says nothing', () => undefined, ' timeout=200ms', /timed out\)$/],
   ])('a target that %s when a greeting is expected is down', async (_, serve, option, reason) => {
     await using server = await smallServer((socket) => serve(() => socket.end('500 no\r\n')));
-    const told = await probe(`127.0.0.1:${server.port} contains=220 name=mail${option}`);
-    expect(told).toMatchObject({ down: [expect.stringMatching(reason)] });
+    const result = await probe(`127.0.0.1:${server.port} contains=220 name=mail${option}`);
+    expect(result).toMatchObject({ down: [expect.stringMatching(reason)] });
   });
 
   test('stops reading an endless greeting', async () => {
@@ -54,8 +54,8 @@ describe('tcp', () => {
       socket.on('drain', more);
       more();
     });
-    const told = await probe(`127.0.0.1:${server.port} contains=220 name=mail`);
-    expect(told).toMatchObject({ down: [expect.stringContaining('does not contain "220"')] });
+    const result = await probe(`127.0.0.1:${server.port} contains=220 name=mail`);
+    expect(result).toMatchObject({ down: [expect.stringContaining('does not contain "220"')] });
   });
 
   test('a closed port or unknown host is down with a reason', async () => {
