@@ -71,14 +71,17 @@ describe.skipIf(!canRunHosts)('containers', () => {
   let host: TestHost;
   let agent: LocalClient;
   let hostNodeId: string;
+  let backedUp: { nodes: string[]; certificate: string };
 
   const shell = (script: string, project = 'opsbro') =>
     sh(host, `set -e; export COMPOSE_PROGRESS=quiet; cd /srv/${project}\n${script}`);
+  const remote = (script: string) => shell(script, 'remote');
   const server = (words: string) => shell(`docker compose exec -T opsbro opsbro server ${words}`);
   const nodes = async (): Promise<{ id: string; name: string }[]> =>
     JSON.parse(await server(`call nodes.list '{}'`)).rows;
   const certificate = () =>
     shell('openssl s_client -connect 127.0.0.1:7788 </dev/null 2>/dev/null | openssl x509');
+  const innerAgent = () => agentOn(host, '../docker/volumes/opsbro_data/_data/agent');
   const agentOf = (project: string) => agentOn(host, `../docker/volumes/${project}_agent/_data`);
   /** @returns the node ID */
   const connected = async (client: LocalClient): Promise<string> => {
@@ -165,6 +168,7 @@ describe.skipIf(!canRunHosts)('containers', () => {
     await expect(shell('docker compose exec -T agent opsbro patch apply')).rejects.toThrow(
       'is unavailable because the agent runs in a container',
     );
+    await shell('docker compose stop agent');
   });
 
   test.each([
@@ -191,7 +195,6 @@ describe.skipIf(!canRunHosts)('containers', () => {
   });
 
   test('the Compose file from "Add a node" enrols once, and only with its own server', async () => {
-    const remote = (script: string) => shell(script, 'remote');
     await shell(`mkdir ../remote
       docker compose exec -T opsbro opsbro server join-token create --compose >../remote/compose.yaml`);
     await expect(
@@ -205,39 +208,35 @@ describe.skipIf(!canRunHosts)('containers', () => {
     expect(await remote('docker compose exec -T agent opsbro agent info')).toContain(nodeId);
 
     await remote('docker compose run --rm -T agent download; docker compose down');
-    await shell('docker compose stop opsbro');
+    // The next test restores this backup, so the server stops only once.
+    backedUp = { nodes: (await nodes()).map(({ id }) => id), certificate: await certificate() };
+    await server('backup --to /data/fleet.backup');
+    await shell('docker compose cp opsbro:/data/fleet.backup .; docker compose down');
     await remote('docker compose up --detach');
     await expect.poll(() => agentOf('remote').info()).toMatchObject({ nodeId });
     expect(await remote('docker compose logs')).not.toContain('join string');
     await remote('docker compose down --volumes');
   });
 
-  test('an upgrade keeps the data, the certificate and an agent in the server container', async () => {
-    const before = await shell('cat /var/lib/docker/volumes/opsbro_data/_data/server/keys/tls.crt');
-    // Earlier Compose files ran that agent. The new network gives the server another address.
-    await shell(`docker compose down; docker network create other
-      OPSBRO_AGENT=on docker compose up --detach opsbro`);
-    const inner = agentOn(host, '../docker/volumes/opsbro_data/_data/agent');
-    const innerNodeId = await connected(inner);
-    const { pid, startedMs } = await inner.info();
-    await shell(`printf 'FROM opsbro\\nLABEL release=next\\n' | docker build -q -t opsbro -
-      docker compose up --detach`);
-    expect(await connected(inner)).toBe(innerNodeId);
-    expect(await inner.info()).not.toMatchObject({ pid, startedMs });
-    expect(await connected(agent)).toBe(hostNodeId);
-    expect(await certificate()).toBe(before);
-  });
-
   test('a backup restores the server after its volume is lost', async () => {
-    const before = { nodes: (await nodes()).map(({ id }) => id), certificate: await certificate() };
-    await shell(`docker compose exec -T opsbro opsbro server backup --to /data/fleet.backup
-      docker compose cp opsbro:/data/fleet.backup .
-      docker compose down; docker volume rm opsbro_data
+    // Earlier Compose files ran an agent in the server container. The new network changes its address.
+    await shell(`docker volume rm opsbro_data; docker network create other
       docker compose run --rm -T --entrypoint sh opsbro -c \\
         'cat >/data/fleet.backup && opsbro server restore /data/fleet.backup' <fleet.backup
+      OPSBRO_AGENT=on docker compose up --detach opsbro`);
+    const expected = [...backedUp.nodes, await connected(innerAgent())];
+    expect((await nodes()).map(({ id }) => id).sort()).toEqual(expected.sort());
+    expect(await certificate()).toBe(backedUp.certificate);
+  });
+
+  test('an upgrade of the restored server keeps the certificate and both agents', async () => {
+    const inner = innerAgent();
+    const { nodeId, pid, startedMs } = await inner.info();
+    await shell(`printf 'FROM opsbro\\nLABEL release=next\\n' | docker build -q -t opsbro -
       docker compose up --detach`);
+    expect(await connected(inner)).toBe(nodeId);
+    expect(await inner.info()).not.toMatchObject({ pid, startedMs });
     expect(await connected(agent)).toBe(hostNodeId);
-    expect((await nodes()).map(({ id }) => id).sort()).toEqual(before.nodes.sort());
-    expect(await certificate()).toBe(before.certificate);
+    expect(await certificate()).toBe(backedUp.certificate);
   });
 });

@@ -8,7 +8,9 @@ import { canRunHosts } from '../hosts/support/can-run-hosts';
 import { copyRpmInto } from '../hosts/support/copy-rpm';
 import { sh, startHost, type TestHost } from '../hosts/support/host';
 import { type Network, openNetwork } from '../hosts/support/network';
+import { manual } from '../upgrade/support/manual-host';
 import { copyAgentPackages, hasRpm, serverLayer } from './support/built-packages';
+import { callServer } from './support/call-server';
 
 const AGENT_UNIT = 'etc/systemd/system/opsbro-agent.service';
 const AGENT_KEY = 'var/lib/opsbro/identity/agent.key';
@@ -22,7 +24,9 @@ const USE_POSTGRES = `set -e
 runuser -u postgres -- psql -c "CREATE USER opsbro PASSWORD 'secret'" -c 'CREATE DATABASE opsbro OWNER opsbro'
 port=$(pg_lsclusters --no-header | awk '{ print $3 }')
 install -D -m 600 /dev/null /etc/opsbro/server.env
-echo "DATABASE_URL=postgresql://opsbro:secret@127.0.0.1:$port/opsbro" >/etc/opsbro/server.env`;
+echo "DATABASE_URL=postgresql://opsbro:secret@127.0.0.1:$port/opsbro" >/etc/opsbro/server.env
+mkdir /etc/systemd/system/opsbro-server.service.d
+printf '[Unit]\\nAfter=postgresql.service\\n' >/etc/systemd/system/opsbro-server.service.d/order.conf`;
 
 function has(host: TestHost, path: string): boolean {
   return existsSync(join(host.root, path));
@@ -47,8 +51,8 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     });
   }
 
-  const call = async (procedure: string, input: object) =>
-    JSON.parse(await sh(server, `opsbro server call ${procedure} '${JSON.stringify(input)}'`));
+  const call = (procedure: string, input: object) =>
+    callServer(join(server.root, 'var/lib/opsbro-server'), procedure, input);
   const mainPid = () => sh(agent, 'systemctl show -p MainPID --value opsbro-agent');
   const isSandboxed = async () =>
     (await sh(agent, `cat /proc/${await mainPid()}/status`)).includes('NoNewPrivs:\t1');
@@ -61,10 +65,9 @@ describe.skipIf(!canRunHosts)('system installation', () => {
   /** Waits for a sample from after `uptime`, which no earlier report or backup contains. */
   async function expectMetricsAfter(uptime: number): Promise<void> {
     const memoryKb = Number(await sh(agent, "awk '/MemTotal/ { print $2 }' /proc/meminfo"));
-    // An agent backs off for up to a minute, and its socket is cheaper to poll than the command.
     await expectConnected();
     await expect
-      .poll(async () => (await call('nodes.find', { nodeId })).vitals, { interval: 5_000 })
+      .poll(async () => (await call('nodes.find', { nodeId })).vitals)
       .toMatchObject({
         uptimeSeconds: expect.toSatisfy((seconds) => seconds > uptime),
         memoryTotalBytes: memoryKb * 1_024,
@@ -109,15 +112,13 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     await sh(server, 'rm -r /etc/opsbro');
   });
 
-  test('the server runs unprivileged and starts at boot', async () => {
+  test('the server runs unprivileged', async () => {
     await sh(server, 'opsbro server service-install --host 0.0.0.0 --port 443');
     expect(has(server, 'etc/opsbro')).toBe(true);
     const { pid } = JSON.parse(await sh(server, 'opsbro server status --json'));
     expect(await sh(server, `ps -o user= -p ${pid}`)).toBe('opsbro');
     await sh(server, 'echo correct horse battery | opsbro server users create-admin a@example.org');
     expect(await sh(server, 'journalctl -u opsbro-server')).not.toContain('/setup#');
-    await server.reboot();
-    await expect.poll(() => sh(server, 'opsbro server users list')).toContain('a@example.org');
     expect(await sh(server, 'curl -fsSk https://127.0.0.1/login')).toContain('name="password"');
   });
 
@@ -176,7 +177,9 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     );
     expect(has(agent, 'etc/by-key')).toBe(true);
     await expect
-      .poll(() => sh(agent, 'opsbro compliance launch shop.motd >/dev/null; cat /etc/motd'))
+      .poll(() => sh(agent, 'opsbro compliance launch shop.motd >/dev/null; cat /etc/motd'), {
+        interval: 3_000,
+      })
       .toContain('Shop host');
 
     await sh(agent, 'opsbro agent allow --revoke commands remediation');
@@ -187,13 +190,15 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     );
   });
 
-  test('a server moves to PostgreSQL, is destroyed and is restored, and the untouched agent reports', async () => {
-    await sh(
-      server,
-      `${USE_POSTGRES}
-      systemctl stop opsbro-server; opsbro server move --to-postgres; systemctl start opsbro-server`,
-    );
+  test('the server moves to PostgreSQL and starts at boot', async () => {
+    const move = manual('postgresql', 'Move existing data').join('');
+    await sh(server, `${USE_POSTGRES}\n${move.replace('sudo systemctl start opsbro-server', '')}`);
+    await server.reboot();
     await expect.poll(() => call('nodes.find', { nodeId })).toMatchObject({ id: nodeId });
+    expect(await sh(server, 'opsbro server users list')).toContain('a@example.org');
+  });
+
+  test('a lost PostgreSQL server is restored on the embedded database, and the untouched agent reports', async () => {
     const pid = await mainPid();
     await sh(server, 'opsbro server backup --to /root/fleet.backup');
     const backup = readFileSync(join(server.root, 'root/fleet.backup'));
@@ -202,13 +207,14 @@ describe.skipIf(!canRunHosts)('system installation', () => {
 
     await startServerHost();
     writeFileSync(join(server.root, 'root/fleet.backup'), backup, { mode: 0o600 });
-    await sh(
+    const restored = await sh(
       server,
       `set -e; cd /root
       sudo opsbro server service-install --host 0.0.0.0 --port 443 --no-start
       sudo opsbro server restore fleet.backup
       sudo systemctl start opsbro-server`,
     );
+    expect(restored).toContain('Database: embedded');
     await expectMetricsAfter(uptime);
     expect(await mainPid()).toBe(pid);
     expect(await sh(server, 'opsbro server users list')).toContain('a@example.org');
@@ -224,12 +230,12 @@ describe.skipIf(!canRunHosts)('system installation', () => {
     const uptime = await readUptime();
     expect(await sh(agent, 'dpkg -i /srv/*.deb')).toContain('opsbro agent join');
     const { joinString } = JSON.parse(await sh(server, 'opsbro server join-token create --json'));
-    await sh(agent, `echo '${joinString}' | opsbro agent join && opsbro agent service-install`);
+    await sh(agent, `echo '${joinString}' | opsbro agent join`);
+    await sh(agent, "opsbro agent allow --command 'dpkg **' && opsbro agent service-install");
     nodeId = await sh(agent, 'opsbro agent print id');
     await expectMetricsAfter(uptime);
 
     // An upgrade through the agent itself, from an outdated unit that is not enabled.
-    await sh(agent, "opsbro agent allow --command 'dpkg **'");
     const unit = await sh(agent, `cat /${AGENT_UNIT}`);
     await sh(agent, `sed -i /^OOMPolicy/d /${AGENT_UNIT}; systemctl disable opsbro-agent`);
     const before = await mainPid();

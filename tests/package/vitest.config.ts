@@ -7,8 +7,7 @@ export default suiteConfig({
   testTimeout: 900_000,
   // An install from a git URL includes a full build.
   hookTimeout: 1_800_000,
-  // Most polls run a command, which costs up to a second of CPU time.
-  expect: { poll: { timeout: 300_000, interval: 3_000 } },
+  expect: { poll: { timeout: 300_000, interval: 1_000 } },
 });
 
 function project(name: string, folder: string) {

@@ -15,6 +15,8 @@ export async function importNodeImage(host: TestHost): Promise<void> {
     'root',
     'usr/share',
     'usr/local',
+    'usr/lib/*/gconv',
+    'usr/lib/systemd',
     'var/cache',
     'var/lib/apt',
     'etc/passwd',
