@@ -1,4 +1,4 @@
 import { RELEASE_1 } from './support/paths';
 import { describeStoredData } from './support/stored-data-suite';
 
-describeStoredData(RELEASE_1, { embedded: ['backup', 'agents'], PostgreSQL: [] });
+describeStoredData(RELEASE_1, { embedded: ['backup', 'other database', 'agents'] });

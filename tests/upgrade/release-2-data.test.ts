@@ -1,4 +1,4 @@
 import { RELEASE_2 } from './support/paths';
 import { describeStoredData } from './support/stored-data-suite';
 
-describeStoredData(RELEASE_2, { embedded: [], PostgreSQL: ['backup', 'agents'] });
+describeStoredData(RELEASE_2, { PostgreSQL: ['backup', 'other database', 'agents'] });

@@ -1,4 +1,7 @@
 import { RELEASE_3 } from './support/paths';
 import { describeStoredData } from './support/stored-data-suite';
 
-describeStoredData(RELEASE_3, { embedded: ['backup', 'agents'], PostgreSQL: ['backup'] });
+describeStoredData(RELEASE_3, {
+  embedded: ['backup', 'agents', 'rollback'],
+  PostgreSQL: ['backup', 'rollback'],
+});

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { COMMUNITY } from '../support/snmp-agents';
+import { commandJson } from './support/command-json';
 import { Deployment } from './support/deployment';
 import { jsonPaths } from './support/field-paths';
 import { CURRENT, RELEASE_3 } from './support/paths';
@@ -29,6 +30,7 @@ const keysOf = (name: string, value: unknown) =>
 beforeAll(async () => {
   writeFileSync(notifier, '#!/bin/sh\nenv > "$0.env"\ncat > "$0.json"\n', { mode: 0o700 });
   server = await deployment.server(CURRENT, 'server');
+  server.hasDashboard = true;
   server.variables.OPSBRO_ALERTS_PROGRAMS = notifier;
   data = await populate(server, agent, await deployment.receiveWebhooks());
   await populateRelease2(server, agent);
@@ -81,7 +83,7 @@ test('JSON keys of commands', async () => {
   const entries = keysOf('agent join $', data.joined);
   for (const line of fixtureLines('json-commands.txt')) {
     const args = line.split(' ').map(expand);
-    const output = await (args[0] === 'server' ? server.cli(...args.slice(1)) : agent.cli(...args));
+    const output = await commandJson(args, (args[0] === 'server' ? server : agent).variables);
     entries.push(...keysOf(`${line} $`, output));
   }
   const variables = { ...agent.variables, OPSBRO_URL: server.url, OPSBRO_TOKEN: data.token };

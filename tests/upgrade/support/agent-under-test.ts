@@ -82,6 +82,10 @@ export class AgentUnderTest {
     return runCli(this.installation, args, this.variables);
   }
 
+  async evaluate(expression: string): Promise<Untyped> {
+    return (await this.api('/v1/evaluator', 'POST', JSON.stringify({ expression }))).outcome.value;
+  }
+
   /** Calls the local API. */
   async api(path: string, method = 'GET', body = ''): Promise<Untyped> {
     const socketPath = join(this.directory, 'opsbro.sock');

@@ -29,11 +29,11 @@ export class Deployment {
     this.#postgresUrl = postgresUrl;
   }
 
-  async server(installation: string, name: string): Promise<ServerUnderTest> {
+  async server(installation: string, name: string, port?: number): Promise<ServerUnderTest> {
     const server = new ServerUnderTest(
       installation,
       join(this.directory, name),
-      await reservePort(),
+      port ?? (await reservePort()),
     );
     if (this.#postgresUrl !== undefined)
       server.variables.DATABASE_URL = await createDatabase(this.#postgresUrl);
@@ -78,7 +78,8 @@ export class Deployment {
   }
 }
 
-async function createDatabase(postgresUrl: string): Promise<string> {
+/** Returns the URL of an empty database. */
+export async function createDatabase(postgresUrl: string): Promise<string> {
   const name = randomUUID();
   const client = new pg.Client(postgresUrl);
   await client.connect();

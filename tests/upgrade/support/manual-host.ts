@@ -8,7 +8,7 @@ import { parseEnv } from 'node:util';
 import { expect } from 'vitest';
 import { SHORT_RUN_ENVIRONMENT } from '../../support/short-run-flags';
 import { CURRENT } from './paths';
-import { cliPath, eventually, type Variables } from './processes';
+import { cliPath, type Variables } from './processes';
 import type { ServerUnderTest } from './server-under-test';
 
 /** The code blocks of a section of a page in docs/operations. */
@@ -38,7 +38,7 @@ export class ManualHost {
 
   constructor(server: ServerUnderTest, home: string, postgresUrl: string) {
     this.server = server;
-    this.data = server.variables.OPSBRO_DATA as string;
+    this.data = server.directory;
     this.home = home;
     this.#postgres = new URL(postgresUrl);
   }
@@ -74,9 +74,7 @@ export class ManualHost {
 
   async #systemctl(action: string): Promise<void> {
     if (action !== 'start') await this.server.stop();
-    if (action === 'stop') return;
-    await this.server.start();
-    await eventually(() => this.server.cli('status'));
+    if (action !== 'stop') await this.server.start();
   }
 
   #loadSettings(): void {

@@ -57,8 +57,7 @@ export function addSecretPack(agent: AgentUnderTest): void {
 /** The length of the password that the collector receives. */
 export async function collectedSecretLength(agent: AgentUnderTest): Promise<number> {
   await agent.api('/v1/collectors/redis/run', 'POST');
-  const expression = JSON.stringify({ expression: '{{collector.redis.length}}' });
-  return (await agent.api('/v1/evaluator', 'POST', expression)).outcome.value;
+  return agent.evaluate('{{collector.redis.length}}');
 }
 
 async function untilRunState(server: ServerUnderTest, id: number, state: string): Promise<void> {
@@ -138,7 +137,7 @@ async function createDevice(server: ServerUnderTest, address: string) {
 async function createPatchRuns(server: ServerUnderTest, agent: AgentUnderTest, version: string) {
   const start = async (plan: Untyped): Promise<number> => {
     const shared = { targets: 'web', downtimeRoles: ['shop.store'] };
-    return (await server.cli('call', 'patches.start', JSON.stringify({ ...shared, ...plan }))).id;
+    return (await server.call('patches.start', { ...shared, ...plan })).id;
   };
   // The agent already has this version.
   const done = await start({ updates: { kind: 'agent', version } });

@@ -22,9 +22,7 @@ export async function populate(server: ServerUnderTest, agent: AgentUnderTest, w
   const { nodeId } = await agent.api('/v1/agent');
   await eventually(async () => {
     expect(await server.query('packs.nodes', { scope: 'global' })).toMatchObject([{ revision: 2 }]);
-    expect(await agent.cli('evaluator', 'eval', '{{collector.queue.depth}}')).toMatchObject({
-      value: 32,
-    });
+    expect(await agent.evaluate('{{collector.queue.depth}}')).toBe(32);
   });
   await agent.cli('kv-store', 'put', 'shop/motto', 'crème-brûlée');
   await agent.cli('kv-store', 'put', 'shop/deleted', 'gone');
@@ -37,7 +35,7 @@ export async function populate(server: ServerUnderTest, agent: AgentUnderTest, w
 
 export async function createAccounts(server: ServerUnderTest) {
   const codeOf = ({ link }: { link: string }) => new URL(link).hash.slice(1);
-  const code = codeOf(await eventually(() => server.cli('setup-link')));
+  const code = codeOf(await server.cli('setup-link'));
   await server.mutate('auth.setUp', { code, name: 'Admin', email: ADMIN, password: PASSWORD });
   server.cookie = await server.signIn(ADMIN);
   await server.mutate('account.prove', { password: PASSWORD });

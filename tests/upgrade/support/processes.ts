@@ -64,7 +64,10 @@ export async function cliJson(
   args: readonly string[],
   variables: Variables,
 ): Promise<Untyped> {
-  const { code, ...output } = await runCli(installation, [...args, '--json'], variables);
+  return parseOutput(args, await runCli(installation, [...args, '--json'], variables));
+}
+
+export function parseOutput(args: readonly string[], { code, ...output }: CliResult): Untyped {
   try {
     return JSON.parse(output.stdout);
   } catch {

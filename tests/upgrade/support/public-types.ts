@@ -33,7 +33,7 @@ const PRIVATE = /^__#/;
 export function publicTypePaths(): string[] {
   const api = new API({ cwd: CURRENT });
   try {
-    const config = join(CURRENT, 'tsconfig.json');
+    const config = join(CURRENT, 'tests/upgrade/support/tsconfig.public-types.json');
     const project = api.updateSnapshot({ openProject: config }).getProject(config);
     const file = project?.program.getSourceFile(fileURLToPath(import.meta.url));
     const exported = file && project?.checker.getSymbolAtLocation(file)?.getExports().values();

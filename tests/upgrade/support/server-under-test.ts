@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { type ConsoleClient, createConsoleClient } from '@/server/api/console/console-client';
+import { CURRENT } from './paths';
 import {
   cliJson,
   type Program,
@@ -8,6 +10,7 @@ import {
   untilReady,
   type Variables,
 } from './processes';
+import { WITHOUT_DASHBOARD } from './without-dashboard';
 
 export const PASSWORD = 'granite-orbit-walnut-4711';
 
@@ -15,13 +18,19 @@ export const PASSWORD = 'granite-orbit-walnut-4711';
 export class ServerUnderTest {
   readonly url: string;
   readonly variables: Record<string, string>;
+  readonly directory: string;
   installation: string;
+  /** Whether the current build serves pages. Releases are built without them. */
+  hasDashboard = false;
   /** The administrator's session. */
   cookie = '';
+  readonly #console: ConsoleClient;
   #program: Program | undefined;
 
   constructor(installation: string, directory: string, port: number) {
     this.installation = installation;
+    this.directory = directory;
+    this.#console = createConsoleClient(join(directory, 'server'), 'test');
     this.url = `http://127.0.0.1:${port}`;
     this.variables = {
       OPSBRO_DATA: directory,
@@ -31,9 +40,12 @@ export class ServerUnderTest {
   }
 
   async start(): Promise<void> {
-    this.#program = startProgram([join(this.installation, 'dist/server/main.mjs')], this.variables);
+    const flags = this.installation === CURRENT && !this.hasDashboard ? [WITHOUT_DASHBOARD] : [];
+    const main = join(this.installation, 'dist/server/main.mjs');
+    this.#program = startProgram([...flags, main], this.variables);
     await untilReady(this.#program, async () => {
       expect((await fetch(`${this.url}/readyz`)).status).toBe(200);
+      await this.#console.pid();
     });
   }
 
@@ -43,6 +55,11 @@ export class ServerUnderTest {
 
   cli(...args: string[]): Promise<Untyped> {
     return cliJson(this.installation, ['server', ...args], this.variables);
+  }
+
+  /** Like `opsbro server call`, without the cost of a process. */
+  call(path: string, input?: object): Promise<Untyped> {
+    return this.#console.call(path, input);
   }
 
   /** Returns the session cookie. */

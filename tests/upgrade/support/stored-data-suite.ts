@@ -6,7 +6,8 @@ import { startPostgres } from '@/scripts/lib/postgres.mjs';
 import type { AgentUnderTest } from './agent-under-test';
 import { Deployment } from './deployment';
 import { jsonPaths } from './field-paths';
-import { CURRENT, NEWEST_RELEASE, type Release } from './paths';
+import { CURRENT, NEWEST_RELEASE, RELEASE_2, type Release } from './paths';
+import { expectPasswordDeployed, PLAIN_PASSWORD } from './plain-password';
 import { ADMIN, depthChange, OPERATOR, type Populated } from './populate';
 import { monitorState, release2State } from './populate-release-2';
 import {
@@ -21,29 +22,33 @@ import {
 } from './populate-release-3';
 import type { Untyped } from './processes';
 import { itemStates, release3State } from './release-3-state';
+import { expectRollback } from './rollback';
 import { PASSWORD, type ServerUnderTest } from './server-under-test';
 import { expectNothingRemoved } from './snapshot';
 import { agentState, outboxLength, serverState, storedSamples } from './stored-state';
-import { type ReleaseData, writeReleaseData } from './write-release-data';
+import { copyToOtherDatabase, type ReleaseData, writeReleaseData } from './write-release-data';
 
 type Database = 'embedded' | 'PostgreSQL';
 /** What is tested besides the server's data directory. */
-type Part = 'backup' | 'agents';
+type Part = 'backup' | 'other database' | 'agents' | 'rollback';
 
 /** Declares the tests in which a release writes data and the current build reads it. */
 export function describeStoredData(
   release: Release,
-  parts: Record<Database, readonly Part[]>,
+  parts: Partial<Record<Database, readonly Part[]>>,
 ): void {
+  const databases = Object.entries(parts);
   let postgres: Awaited<ReturnType<typeof startPostgres>> | undefined;
   const deployments: Deployment[] = [];
   let written: ReleaseData[];
 
-  // A server waits a minute for its first chunks, so both are written at the same time.
+  // A server waits a minute for its first chunks, so all are written at the same time.
   beforeAll(async () => {
     postgres = await startPostgres();
-    deployments.push(new Deployment(), new Deployment(postgres.url));
-    const writing = deployments.map((deployment) => writeReleaseData(deployment, release));
+    const { url } = postgres;
+    for (const [database] of databases)
+      deployments.push(new Deployment(database === 'PostgreSQL' ? url : undefined));
+    const writing = deployments.map((deployment) => writeReleaseData(deployment, release, url));
     // After a failure, the other writer must not start processes during the clean-up.
     await Promise.allSettled(writing);
     written = await Promise.all(writing);
@@ -54,9 +59,9 @@ export function describeStoredData(
     postgres?.stop();
   });
 
-  for (const [at, database] of (['embedded', 'PostgreSQL'] as const).entries()) {
+  for (const [at, [database, own]] of databases.entries()) {
     describe(`release ${release.number}, ${database} database`, () =>
-      describeDeployment(release, parts[database], () => written[at] as ReleaseData));
+      describeDeployment(release, own, () => written[at] as ReleaseData));
   }
 }
 
@@ -90,18 +95,21 @@ function describeDeployment(
   });
   afterAll(() => deployment.close());
 
-  async function openDataDirectory() {
-    await original.start();
-    await original.mutate('account.prove', { password: PASSWORD });
-    const state = await serverState(original, data);
+  async function openDataDirectory(server = original) {
+    await server.start();
+    await server.mutate('account.prove', { password: PASSWORD });
+    const state = await serverState(server, data);
     return {
-      server: original,
+      server,
       state,
       expected: before.server,
       token: data.token,
       revoked: data.revokedToken,
     };
   }
+
+  const openMovedData = async () =>
+    openDataDirectory(await copyToOtherDatabase(written(), release));
 
   /** By design, a restore ends all sessions and revokes all tokens. */
   async function restoreBackup() {
@@ -160,9 +168,7 @@ function describeDeployment(
     });
 
     test('runs the collector and function of a custom pack', async () => {
-      await expect
-        .poll(() => agent.cli('evaluator', 'eval', 'doubled({{collector.queue.depth}})'))
-        .toMatchObject({ value: 64 });
+      await expect.poll(() => agent.evaluate('doubled({{collector.queue.depth}})')).toBe(64);
     });
 
     sinceRelease3('keeps check items, including the missing one', async () => {
@@ -179,6 +185,9 @@ function describeDeployment(
 
   const openers = [
     ...(parts.includes('backup') ? [['backup', restoreBackup] as const] : []),
+    ...(parts.includes('other database')
+      ? [['moved to the other database', openMovedData] as const]
+      : []),
     ['data directory', openDataDirectory] as const,
   ];
   describe.each(openers)('a server %s', (kind, open) => {
@@ -224,6 +233,14 @@ function describeDeployment(
       );
       await expect.poll(() => monitorState(server, 'nightly')).toBe('ok');
     });
+
+    if (release === RELEASE_2) {
+      test('hides a deployed password', async () => {
+        const { files } = await server.query('packs.files', { scope: 'global' });
+        const { text } = files.find(({ path }: Untyped) => path === PLAIN_PASSWORD.path);
+        expect(text).toMatch(/^password: <secret:\w+>\n$/);
+      });
+    }
 
     test('keeps every sample', async () => {
       expect(await storedSamples(server, opened.token, 'orders{shop="east"}')).toEqual(
@@ -362,6 +379,7 @@ function describeDeployment(
       if (release.number >= 3) addSecretPack(oldAgent);
       await Promise.all([agent.start(), oldAgent.start()]);
     });
+    afterAll(() => Promise.all([agent.stop(), oldAgent.stop()]));
 
     test('the outbox is delivered', async () => {
       await expect.poll(() => outboxLength(agent)).toBe(0);
@@ -384,9 +402,7 @@ function describeDeployment(
     test('both agents apply a new revision', async () => {
       await original.push([depthChange(33)]);
       for (const each of [agent, oldAgent]) {
-        await expect
-          .poll(() => each.cli('evaluator', 'eval', '{{collector.queue.depth}}'))
-          .toMatchObject({ value: 33 });
+        await expect.poll(() => each.evaluate('{{collector.queue.depth}}')).toBe(33);
       }
     });
 
@@ -415,6 +431,11 @@ function describeDeployment(
       ]);
     });
 
+    if (release === RELEASE_2) {
+      test('a hidden password still reaches the old agent', () =>
+        expectPasswordDeployed(original, oldAgent));
+    }
+
     test('another old agent enrolls with the stored join token', async () => {
       const { nodeId } = await deployment.agent(release.installation, 'late').join(data.joinString);
       const { rows } = await original.query('nodes.list', {});
@@ -441,4 +462,7 @@ function describeDeployment(
         .toMatchObject({ value: 'crème-brûlée' });
     });
   });
+
+  if (parts.includes('rollback'))
+    test('the server rolls back to the release', () => expectRollback(written()));
 }

@@ -1,26 +1,39 @@
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { Deployment } from './deployment';
-import { CURRENT, type Release } from './paths';
+import { createDatabase, type Deployment } from './deployment';
+import { ManualHost } from './manual-host';
+import { CURRENT, NEWEST_RELEASE, RELEASE_2, type Release } from './paths';
+import { addRedisPack, PLAIN_PASSWORD } from './plain-password';
 import { populate } from './populate';
 import { populateRelease2, release2State } from './populate-release-2';
 import { populateRelease3 } from './populate-release-3';
 import { eventually, type Untyped } from './processes';
 import { release3State } from './release-3-state';
+import type { ServerUnderTest } from './server-under-test';
 import { agentState, outboxLength, serverState, storedSamples } from './stored-state';
 
 export type ReleaseData = Awaited<ReturnType<typeof writeReleaseData>>;
 
 /** Fills a server, its backup and an agent with a release, and leaves everything stopped. */
-export async function writeReleaseData(deployment: Deployment, release: Release) {
-  const backup = join(deployment.directory, 'release.backup');
+export async function writeReleaseData(
+  deployment: Deployment,
+  release: Release,
+  postgresUrl: string,
+) {
+  const backup = join(deployment.directory, 'before-upgrade.backup');
   const agent = deployment.agent(release.installation, 'upgraded');
   const oldAgent = deployment.agent(release.installation, 'old');
   /** What the release itself read back before the upgrade. */
   const before: Untyped = {};
   const original = await deployment.server(release.installation, 'server');
+  const host = new ManualHost(original, deployment.directory, postgresUrl);
+  // A rollback follows the manual, whose database has an owner of the same name.
+  if (release === NEWEST_RELEASE && original.variables.DATABASE_URL) await host.setUpPostgres();
+  if (release === RELEASE_2) for (const each of [agent, oldAgent]) addRedisPack(each);
   const data = await populate(original, agent, await deployment.receiveWebhooks());
   const samples = (selector: string) => storedSamples(original, data.token, selector);
+  if (release === RELEASE_2) await original.push([PLAIN_PASSWORD]);
   if (release.number >= 2) await populateRelease2(original, agent);
   const data3 =
     release.number >= 3 ? await populateRelease3(deployment, original, agent) : undefined;
@@ -44,6 +57,7 @@ export async function writeReleaseData(deployment: Deployment, release: Release)
   // The agent still adds to the last interval.
   before.collected = (await samples('queue_depth')).slice(0, -1);
   before.audit = (await original.query('audit.list', { limit: 100 })).entries;
+  if (release === NEWEST_RELEASE) before.keys = await original.cli('keys', 'show');
   await original.cli('backup', '--to', backup);
   await original.stop();
   original.installation = CURRENT;
@@ -55,5 +69,26 @@ export async function writeReleaseData(deployment: Deployment, release: Release)
   before.checkHistory = await agent.api('/v1/history/checks');
   before.outboxLength = await outboxLength(agent);
   await agent.stop();
-  return { deployment, backup, agent, oldAgent, original, data, data3, before };
+  return { deployment, postgresUrl, host, backup, agent, oldAgent, original, data, data3, before };
+}
+
+/** Copies a stopped server, and has the release move the copy to the other kind of database. */
+export async function copyToOtherDatabase(
+  { deployment, original, postgresUrl }: ReleaseData,
+  release: Release,
+): Promise<ServerUnderTest> {
+  const { directory, url, cookie, variables } = original;
+  const copy = await deployment.server(release.installation, 'moved', Number(new URL(url).port));
+  cpSync(directory, copy.directory, { recursive: true });
+  copy.variables.DATABASE_URL = variables.DATABASE_URL ?? (await createDatabase(postgresUrl));
+  if (variables.DATABASE_URL) {
+    await copy.cli('move', '--from-postgres');
+    delete copy.variables.DATABASE_URL;
+  } else {
+    await copy.cli('move', '--to-postgres');
+    rmSync(join(copy.directory, 'server/pg'), { recursive: true });
+  }
+  copy.installation = CURRENT;
+  copy.cookie = cookie;
+  return copy;
 }
