@@ -59,7 +59,7 @@ export const CONTAINER_FAULTS: readonly Fault[] = [
   {
     id: 'engine down',
     round: 1,
-    host: 'h4',
+    host: 'h1',
     prepare: `${IMPORT_BUSYBOX}\n${RUN} web --restart unless-stopped --stop-timeout 10 busybox:test sleep 9999`,
     // The socket unit stays active, so a request during or after the stop would start the engine.
     cause: `systemctl stop --no-block docker.service; sleep 2
@@ -92,7 +92,7 @@ function project(version: number): string {
 const COMPOSE = 'docker compose -f /srv/compose.yaml';
 
 export const ROUTINE_CONTAINER_WORK = {
-  host: 'h1',
+  host: 'routine',
   prepare: `${IMPORT_BUSYBOX}\n${project(1)}\n${COMPOSE} up -d --scale web=2`,
   steps: [
     `${project(2)}\n${COMPOSE} up -d --scale web=2`,

@@ -116,7 +116,7 @@ export const FAULTS: readonly Fault[] = [
     check: 'sshd.listens',
     text: /ssh.*22/i,
   },
-  { id: 'cron-stopped', round: 1, host: 'h1', ...stoppedService('cron') },
+  { id: 'cron-stopped', round: 1, host: 'h2', ...stoppedService('cron') },
   { id: 'unit-failed', round: 1, host: 'h2', ...failedJob('import', 3) },
   {
     id: 'timer-job-failed',
@@ -396,7 +396,7 @@ export const FAULTS: readonly Fault[] = [
   {
     id: 'unit-masked',
     round: 2,
-    host: 'h2',
+    host: 'h1',
     ...stoppedService('cron'),
     cause: 'systemctl mask --now cron',
     repair: 'systemctl unmask cron; systemctl start cron',

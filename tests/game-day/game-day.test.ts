@@ -1,11 +1,14 @@
 // Covers: packs/linux, agent/monitoring/checks, agent/alerting, common/alerting
+// Covers: packs/docker, agent/collectors/containers, agent/collectors/logs
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
+import { sh } from '../hosts/support/host';
+import { CONTAINER_FAULTS, ROUTINE_CONTAINER_WORK } from './container-faults';
 import { doRoutineWork, ROUTINE_HOST } from './routine-work';
-import { isAbout, isOfDetour } from './support/fault';
+import { type Fault, isAbout, isOfDetour } from './support/fault';
 import { FaultRun } from './support/fault-run';
 import { Fleet } from './support/fleet';
 import { runRound } from './support/run-round';
@@ -14,14 +17,27 @@ import { describeChange } from './support/webhook';
 
 const RESULTS = `var/test-results/game-day${process.env.OPSBRO_GAME_DAY_NETWORK ?? ''}`;
 const SELECTION = process.env.OPSBRO_GAME_DAY ?? '';
-/** Agents learn some services only after 90 seconds. The quick subset uses none of those. */
-const WARM_UP_MS = SELECTION === 'quick' ? 20_000 : 130_000;
-/** For a duplicate of the last recovery to arrive. */
-const SETTLE_MS = SELECTION === 'quick' ? 15_000 : 130_000;
+/** The quick subset shares the hosts of the container faults. */
+const IS_QUICK = SELECTION === 'quick';
 /** Delivery is at least once: agents repeat what a server sent just before it stopped. */
 const BETWEEN_ROUNDS_MS = 30_000;
+/** Three runs of the container collector confirm a problem. */
+const STEP_MS = 35_000;
+const FULL_LISTS = { host: 'h1', hasFullPackageLists: true } as const;
 
-const { faults, hasRoutine } = selectFaults(SELECTION);
+const selected = selectFaults(SELECTION);
+
+interface GameDay {
+  readonly faults: readonly Fault[];
+  /** The directory for delays and webhook bodies. */
+  readonly results: string;
+  /** Starts the hosts, and waits until their agents know the services. */
+  readonly start: (logPath: string) => Promise<void>;
+  /** Runs meanwhile on the host `routine`, where no fault can hide a notification about it. */
+  readonly doRoutine: (() => Promise<unknown>) | undefined;
+  /** For a duplicate of the last recovery to arrive. */
+  readonly settleMs: number;
+}
 
 function delayTable(runs: readonly FaultRun[]): string {
   const delays = runs.map(({ delayMs }) => delayMs ?? Number.POSITIVE_INFINITY);
@@ -33,8 +49,7 @@ function delayTable(runs: readonly FaultRun[]): string {
   );
 }
 
-describe.skipIf(!canRunHosts)('game day', () => {
-  const fleet = new Fleet();
+function testFaults(fleet: Fleet, { faults, results, start, doRoutine, settleMs }: GameDay): void {
   const runs = faults.map((fault) => new FaultRun(fault, fleet));
   const unexplained = () =>
     fleet.changes.filter(
@@ -43,13 +58,9 @@ describe.skipIf(!canRunHosts)('game day', () => {
   let routineError: unknown;
 
   beforeAll(async () => {
-    mkdirSync(RESULTS, { recursive: true });
-    await fleet.start(
-      hasRoutine ? [...faults, ROUTINE_HOST] : faults,
-      join(RESULTS, 'webhook.jsonl'),
-    );
-    await sleep(WARM_UP_MS);
-    const routine = hasRoutine ? doRoutineWork(fleet).catch((error) => error) : undefined;
+    mkdirSync(results, { recursive: true });
+    await start(join(results, 'webhook.jsonl'));
+    const routine = doRoutine?.().catch((error) => error);
     for (const round of new Set(faults.map((fault) => fault.round))) {
       if (round !== faults[0].round) await sleep(BETWEEN_ROUNDS_MS);
       await runRound(
@@ -57,8 +68,8 @@ describe.skipIf(!canRunHosts)('game day', () => {
         fleet,
       );
     }
-    [routineError] = await Promise.all([routine, sleep(SETTLE_MS)]);
-    writeFileSync(join(RESULTS, 'delays.txt'), delayTable(runs));
+    [routineError] = await Promise.all([routine, sleep(settleMs)]);
+    writeFileSync(join(results, 'delays.txt'), delayTable(runs));
     process.stdout.write(`\n${delayTable(runs)}`);
   });
   afterAll(() => fleet.stop());
@@ -88,8 +99,8 @@ describe.skipIf(!canRunHosts)('game day', () => {
     ).toEqual([]);
   });
 
-  if (hasRoutine) {
-    test('twenty minutes of routine work send nothing', () => {
+  if (doRoutine) {
+    test('routine work sends nothing', () => {
       expect(routineError).toBeUndefined();
       expect(
         unexplained()
@@ -98,4 +109,80 @@ describe.skipIf(!canRunHosts)('game day', () => {
       ).toEqual([]);
     });
   }
+}
+
+if (!IS_QUICK) {
+  describe.skipIf(!canRunHosts)('game day', () => {
+    const fleet = new Fleet();
+    const { faults, hasRoutine } = selected;
+    testFaults(fleet, {
+      faults,
+      results: RESULTS,
+      async start(logPath) {
+        await fleet.start([FULL_LISTS, ...faults, ...(hasRoutine ? [ROUTINE_HOST] : [])], logPath);
+        // Agents learn some services only after 90 seconds.
+        await sleep(130_000);
+      },
+      doRoutine: hasRoutine ? () => doRoutineWork(fleet) : undefined,
+      settleMs: 130_000,
+    });
+  });
+}
+
+describe.skipIf(!canRunHosts)('container game day', () => {
+  const fleet = new Fleet();
+  const faults = [...CONTAINER_FAULTS, ...(IS_QUICK ? selected.faults : [])];
+  const setUps = [FULL_LISTS, ROUTINE_CONTAINER_WORK, ...faults];
+
+  async function expectContainerChecks() {
+    for (const host of new Set(setUps.map(({ host }) => host)))
+      expect(await sh(fleet.host(host), 'opsbro monitoring state')).toMatch(/docker\.containers/);
+  }
+
+  testFaults(fleet, {
+    faults,
+    results: 'var/test-results/containers',
+    async start(logPath) {
+      await fleet.start(
+        setUps.map((each) => ({ ...each, kind: 'docker' })),
+        logPath,
+        244,
+      );
+      // The quick subset uses no service that agents need longer to learn.
+      await sleep(20_000);
+      await vi.waitFor(expectContainerChecks, { timeout: 180_000, interval: 10_000 });
+    },
+    async doRoutine() {
+      for (const work of ROUTINE_CONTAINER_WORK.steps) {
+        await fleet.act('routine', work);
+        await sleep(STEP_MS);
+      }
+    },
+    settleMs: 30_000,
+  });
+
+  test('the service reads the journald log of a container once the host allows it', async () => {
+    const host = fleet.host('h2');
+    await sh(host, 'opsbro agent allow logs --log-container journal');
+    const read = await sh(host, 'opsbro logs container:journal | cut -d" " -f2- | sort');
+    expect(read).toBe(await sh(host, 'docker logs journal 2>&1 | sort'));
+    expect(read).toContain('started');
+    expect((await host.sh('opsbro logs container:crash')).output).toContain('logs.containers');
+  }, 120_000);
+
+  test("the service finds a user's engine that appears after its start", async () => {
+    const host = fleet.host('h2');
+    await fleet.act(
+      'h2',
+      `useradd -u 1500 alice; mkdir -p /run/user/1500 /var/lib/docker/alice
+      mount -t tmpfs -o mode=700,uid=1500 tmpfs /run/user/1500
+      systemd-run -u alice-engine dockerd --data-root /var/lib/docker/alice --exec-root /run/alice \\
+        --pidfile /run/alice.pid --bridge none --iptables=false -H unix:///run/user/1500/docker.sock
+      until docker -H unix:///run/user/1500/docker.sock version; do sleep 1; done
+      chown alice /run/user/1500/docker.sock; opsbro collectors run docker`,
+    );
+    await expect
+      .poll(() => sh(host, 'opsbro docker show'), { timeout: 60_000, interval: 5_000 })
+      .toContain('Docker of alice is up');
+  }, 180_000);
 });

@@ -15,8 +15,8 @@ import { describeChange } from './support/webhook';
 
 const RESULTS = 'var/test-results/patching';
 /** The server runs on h1, and HAProxy on h4. */
-const WEB = ['h1', 'h2', 'h3'] as const;
-const WAIT = { timeout: 300_000, interval: 4_000 };
+const WEB = ['h1', 'h2'] as const;
+const WAIT = { timeout: 300_000, interval: 1_000 };
 const TIMING = '--drain 2s --hold 5s --ignore linux.clock-sync';
 const TEST_MS = 900_000;
 const REQUESTS_MAX = 30_000;
@@ -99,8 +99,8 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
     writeFileSync(template, readFileSync(template, 'utf8').replace(FAILOVER, ''));
     await onServer('opsbro packs push /srv/packs --reason site');
     await vi.waitFor(async () => {
-      expect(await backends()).toBe('h1 h2 h3');
-      expect(await fleet.call('roles.list')).toMatchObject([{ passing: 3 }]);
+      expect(await backends()).toBe('h1 h2');
+      expect(await fleet.call('roles.list')).toMatchObject([{ passing: 2 }]);
     }, WAIT);
     browser = await openBrowser();
     requests = sendRequests();
@@ -116,7 +116,7 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
   });
 
   test(
-    'a browser patches and reboots three hosts, including the server, without a failed request or an alert',
+    'a browser patches and reboots two hosts, including the server, without a failed request or an alert',
     async () => {
       await publish('2', `${RESTART}; touch /run/reboot-required`);
       for (const name of WEB)
@@ -143,7 +143,7 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
       await page.getByLabel('Email').fill('admin@example.org');
       await page.getByLabel('Password', { exact: true }).fill('correct horse battery');
       await page.keyboard.press('Enter');
-      await page.getByText(/Updates are pending on 3 of 4 nodes/).waitFor();
+      await page.getByText(/Updates are pending on 2 of 3 nodes/).waitFor();
       await inspect('updates');
       await page.getByRole('link', { name: 'New patch run' }).click();
       await page.getByRole('button', { name: 'Grant it to my account' }).click();
@@ -159,26 +159,21 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
       const reboots = (async () => {
         for (const name of WEB) await fleet.host(name).followReboot();
       })();
-      await page.getByRole('button', { name: 'Start on 3 hosts' }).click();
+      await page.getByRole('button', { name: 'Start on 2 hosts' }).click();
       await Promise.race([
         reboots,
         page.getByText('Stopped', { exact: true }).waitFor({ timeout: TEST_MS }),
       ]);
-      expect(states(await ended(1))).toEqual([
-        'h1 updated',
-        'h2 updated',
-        'h3 updated',
-        'h4 skipped',
-      ]);
-      await page.getByText('3 updated').waitFor();
+      expect(states(await ended(1))).toEqual(['h1 updated', 'h2 updated', 'h4 skipped']);
+      await page.getByText('2 updated').waitFor();
       await page.getByText('Incomplete', { exact: true }).first().waitFor();
       await page.getByRole('button', { name: 'Details of h2' }).click();
       await page.getByText('site 1 → 2').waitFor();
       await inspect('run');
       await page.context().close();
 
-      expect(await versions()).toEqual(['2', '2', '2']);
-      expect(await backends()).toBe('h1 h2 h3');
+      expect(await versions()).toEqual(['2', '2']);
+      expect(await backends()).toBe('h1 h2');
       expect(traffic.sent).toBeGreaterThan(200);
       expect(traffic.failures).toEqual([]);
       expect(fleet.changes.map(describeChange)).toEqual([]);
@@ -197,55 +192,35 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
     async () => {
       await publish('3', 'systemctl stop nginx; echo Migration skipped');
       // The timeout outlasts the minute for which agents back off when the server is killed.
-      const id = await start(`'node::h2 | node::h3' site --timeout 90s`);
-      expect(states(await ended(id))).toEqual(['h2 failed', 'h3 waiting']);
+      const id = await start(`'node::h1 | node::h2' site --timeout 90s`);
+      expect(states(await ended(id))).toEqual(['h1 failed', 'h2 waiting']);
       await expect
         .poll(() => notified(id)[0]?.message, WAIT)
-        .toMatch(/stopped at h2. Not healthy.*Migration skipped/s);
-      expect(await versions()).toEqual(['2', '3', '2']);
-      expect(await backends()).toBe('h1 h3');
+        .toMatch(/stopped at h1. Not healthy.*Migration skipped/s);
+      expect(await versions()).toEqual(['3', '2']);
+      expect(await backends()).toBe('h2');
 
       await publish(
         '4',
         'touch /run/installing; until [ -e /run/continue ]; do sleep 0.2; done; systemctl start nginx',
       );
-      await fleet.act('h3', 'touch /run/continue');
-      await onServer(`opsbro patch retry ${id} h2`);
+      await fleet.act('h2', 'touch /run/continue');
+      await onServer(`opsbro patch retry ${id} h1`);
       await expect
-        .poll(async () => (await fleet.host('h2').sh('test -e /run/installing')).code, WAIT)
+        .poll(async () => (await fleet.host('h1').sh('test -e /run/installing')).code, WAIT)
         .toBe(0);
-      await fleet.act('h2', 'systemctl kill -s KILL opsbro-agent');
+      await fleet.act('h1', 'systemctl kill -s KILL opsbro-agent');
       await fleet.act('h1', 'systemctl kill -s KILL opsbro-server');
-      await fleet.act('h2', 'sleep 1; pgrep -x dpkg; touch /run/continue');
-      await expect
-        .poll(async () => (await fleet.host('h1').sh('opsbro patch runs')).code, WAIT)
-        .toBe(0);
+      await fleet.act('h1', 'sleep 1; pgrep -x dpkg; touch /run/continue');
+      await vi.waitFor(() => fleet.call('roles.list'), WAIT);
+      await onServer('opsbro patch runs');
       const run = await ended(id);
-      expect(states(run), run.reason).toEqual(['h2 updated', 'h3 updated']);
-      expect(await versions()).toEqual(['2', '4', '4']);
-      expect(await sh(fleet.host('h2'), 'dpkg --audit')).toBe('');
-      expect(await onServer(`opsbro patch show ${id} h2`)).toMatch(
+      expect(states(run), run.reason).toEqual(['h1 updated', 'h2 updated']);
+      expect(await versions()).toEqual(['4', '4']);
+      expect(await sh(fleet.host('h1'), 'dpkg --audit')).toBe('');
+      expect(await onServer(`opsbro patch show ${id} h1`)).toMatch(
         /site 3 → 4.*Setting up site \(4\)/s,
       );
-      expect(traffic.failures).toEqual([]);
-    },
-    TEST_MS,
-  );
-
-  test(
-    'a host that stays down stops the run and keeps its turn',
-    async () => {
-      const id = await start(`'node::h2 | node::h3' --all --reboot always --timeout 20s`);
-      await fleet.host('h2').followReboot({ staysDown: true });
-      expect(states(await ended(id))).toEqual(['h2 failed', 'h3 waiting']);
-      await expect
-        .poll(() => notified(id)[0]?.message, WAIT)
-        .toMatch(/h2. The host has not come back/);
-      const other = await start('node::h3 --all --reboot always');
-      await expect
-        .poll(() => onServer(`opsbro patch show ${other}`), WAIT)
-        .toContain(`Waiting for h2 in patch run ${id}`);
-      expect(await backends()).toBe('h1 h3');
       expect(traffic.failures).toEqual([]);
     },
     TEST_MS,

@@ -25,6 +25,8 @@ export type HostName = keyof typeof INSTALLATIONS;
 export type HostSetUp = Pick<Fault, 'host' | 'disk' | 'prepare' | 'configure'> & {
   /** Default: `services`. */
   readonly kind?: RootKind;
+  /** Whether apt's lists have their real size. */
+  readonly hasFullPackageLists?: true;
 };
 
 function kindOf(setUps: readonly HostSetUp[]): RootKind {
@@ -35,7 +37,7 @@ function kindOf(setUps: readonly HostSetUp[]): RootKind {
 async function optionsOf(name: HostName) {
   if (name !== 'h1') return { hasNode: false };
   const layer = await serverLayer(inject('packages'), inject('tarball'));
-  return { layer, hasNode: true, hasFullPackageLists: true };
+  return { layer, hasNode: true };
 }
 
 const NETWORK_ID = Number(process.env.OPSBRO_GAME_DAY_NETWORK ?? 247);
@@ -60,7 +62,8 @@ export class Fleet {
       const own = setUps.filter(({ host }) => host === name);
       const disks = own.flatMap(({ disk }) => disk ?? []);
       const devices = await Promise.all(disks.map(() => this.#createDisk()));
-      const extras = await optionsOf(name);
+      const hasFullPackageLists = own.some((each) => each.hasFullPackageLists);
+      const extras = { ...(await optionsOf(name)), hasFullPackageLists };
       const host = await startHost({ network, name, kind: kindOf(own), devices, ...extras });
       this.#hosts.set(name, this.#own(host));
       await this.act(name, `echo '127.0.1.1 ${name}' >>/etc/hosts; : >/etc/resolv.conf`);
