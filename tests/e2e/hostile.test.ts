@@ -10,8 +10,8 @@ import { PAYLOADS } from '../hostile/support/payloads';
 import { rawRequest } from '../hostile/support/raw-request';
 import { openBrowser, openPage } from './support/browser';
 import { consoleApi } from './support/console-api';
-import { createAdmin } from './support/first-admin';
-import { type HostileMachines, openHostileMachines } from './support/hostile-machines';
+import { createAdminSession } from './support/first-admin';
+import { type HostileMachines, isPending, openHostileMachines } from './support/hostile-machines';
 import { type Launched, launch } from './support/launched';
 import { personApi } from './support/person-api';
 import { closeWindows, until } from './support/visitor';
@@ -28,9 +28,11 @@ const STATES = 3;
 
 /**
  * Each tab shows all payloads of its node. The first node gets all pages, one node of each state
- * gets the summary, and the others get one tab each, except in a fuzzing run.
+ * gets the summary, and the others get one tab each, except in a fuzzing run. A pending node has
+ * reported nothing for a tab to show.
  */
 function pagesOfNode(id: string, at: number): string[] {
+  if (at >= STATES && isPending(at) && !IS_FUZZING) return [];
   const some = [...(at < STATES ? [''] : []), TABS[at % TABS.length]];
   return (at === 0 || IS_FUZZING ? ['', ...TABS] : some).map((tab) => `/nodes/${id}${tab}`);
 }
@@ -45,8 +47,8 @@ let hostile: HostileMachines;
 
 beforeAll(async () => {
   browser = await openBrowser();
-  launched = await launch();
-  ({ session } = await createAdmin(launched));
+  launched = await launch({ options: ['--agent', 'off'] });
+  session = await createAdminSession(launched);
   const call = personApi(launched.url, session);
   const texts = [`${CANARY} of a machine`, ...PAYLOADS];
   hostile = await openHostileMachines(launched.url, call, texts);

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { animationsFinished, openBrowser, openPage, seriousFaults } from '../support/browser';
 import { ada } from '../support/dashboard';
 import { weighPage } from '../support/page-weight';
-import { faultsInEveryLook, open, phone, revisit, wide } from '../support/visitor';
+import { faultsInEveryLook, goTo, open, phone, revisit, wide } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
 let browser: Browser;
@@ -38,6 +38,17 @@ const MENUS: Readonly<Record<string, string>> = {
   '{node}': 'Node actions',
   '/': ada.name,
 };
+
+/** Other tests check that these load as documents without errors, so a link is enough here. */
+const LOADED_ELSEWHERE = [
+  // hostile.test.ts
+  ...['/', '/nodes', '{node}/collectors', '{node}/facts', '{node}/timeline'],
+  ...['account', 'tokens', 'enrolment', 'users', 'audit', 'backups', 'health', 'about'].map(
+    (name) => `/settings/${name}`,
+  ),
+  // kv-store.test.ts, parts/pushed-packs.ts and parts/alerts.ts
+  ...['/packs/kv', '/packs/linux', '/alerts/routing'],
+];
 
 const SMALL_PHONE = { width: 375, height: 667 };
 
@@ -178,7 +189,7 @@ describe('every page', () => {
   test.each(paths)(
     '%s has no errors, serious axe violations or horizontal overflow, and its dialog and menu fit a phone',
     async (path) => {
-      const { page, faults } = await revisit(
+      const { page, faults } = await (LOADED_ELSEWHERE.includes(path) ? goTo : revisit)(
         { browser, launched, session },
         path.replace('{node}', nodePath),
       );

@@ -12,6 +12,14 @@ const DISABLED_FEATURES = [
   'DestroyProfileOnBrowserClose,ThirdPartyStoragePartitioning',
 ];
 
+/** These save CPU time in tests. Benchmarks measure the browser as users run it. */
+const TEST_FLAGS = [
+  '--js-flags=--no-maglev --no-turbofan --single-threaded-gc',
+  '--in-process-gpu',
+  '--enable-features=NetworkServiceInProcess2',
+  '--disable-software-rasterizer',
+];
+
 /** The same engine without the browser's own windows, which is Playwright's default too. */
 const SHELL = '/usr/bin/chromium-headless-shell';
 export const CHROMIUM =
@@ -30,6 +38,7 @@ export function openBrowser(): Promise<Browser> {
       '--disable-component-update',
       '--disable-sync',
       `--disable-features=${DISABLED_FEATURES.join(',')}`,
+      ...(process.env.VITEST ? TEST_FLAGS : []),
     ],
   });
 }
@@ -103,6 +112,15 @@ export async function animationsFinished(page: Page): Promise<void> {
 
 const axeFile = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 
+/** The DevTools protocol is not subject to the CSP, and lets V8 reuse the compiled script. */
+async function injectAxe(page: Page): Promise<void> {
+  const debug = await page.context().newCDPSession(page);
+  await debug.send('Runtime.evaluate', {
+    expression: `${readFileSync(axeFile, 'utf8')}\n;undefined`,
+  });
+  await debug.detach();
+}
+
 /** Skips the rules whose violations are never serious. The public rule list omits the impact. */
 const AXE_RUN = `axe.run({
   reporter: 'no-passes',
@@ -155,9 +173,7 @@ interface AxeResult {
  * @param rules default: all
  */
 export async function seriousFaults(page: Page, rules?: readonly string[]): Promise<string[]> {
-  // Injected through the DevTools protocol, which is not subject to the CSP.
-  if (await page.evaluate<boolean>('window.axe?.run === undefined'))
-    await page.evaluate(`${readFileSync(axeFile, 'utf8')}\n;undefined`);
+  if (await page.evaluate<boolean>('window.axe?.run === undefined')) await injectAxe(page);
   await animationsFinished(page);
   await page.evaluate(SKIP_REPEATED_STYLES);
   const { violations } = await page.evaluate<AxeResult>(rules ? axeRunOnly(rules) : AXE_RUN);

@@ -13,8 +13,8 @@ export interface FirstAdmin {
   readonly nodeId: string;
 }
 
-/** Creates the first account and signs in, without loading a page. */
-export async function createAdmin(launched: Launched): Promise<FirstAdmin> {
+/** Creates the first account and signs in, without loading a page. Returns the cookie file. */
+export async function createAdminSession(launched: Launched): Promise<string> {
   const { url, data, setUpLink } = launched;
   if (setUpLink === undefined) throw new Error('the launcher printed no set-up link');
   await using client = await request.newContext({
@@ -29,7 +29,12 @@ export async function createAdmin(launched: Launched): Promise<FirstAdmin> {
   await client.post('/api/auth/sign-in/email', { data: { email, password } });
   const session = join(data, 'browser-session.json');
   await client.storageState({ path: session });
+  return session;
+}
 
+/** Like `createAdminSession`, and waits for the local agent. */
+export async function createAdmin(launched: Launched): Promise<FirstAdmin> {
+  const session = await createAdminSession(launched);
   const api = consoleApi(launched);
   const nodeId = await until(async () => {
     const { rows } = await api.nodes.list.query({});

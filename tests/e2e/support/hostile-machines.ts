@@ -14,6 +14,9 @@ export interface HostileMachines extends AsyncDisposable {
 const PER_NODE = 12;
 const PATIENCE_MS = 180_000;
 
+/** Whether the node at this index awaits approval. */
+export const isPending = (at: number) => at % 4 === 2;
+
 /**
  * Injects payloads through every regular input: hosts that enrol and report, and a user who edits,
  * invites and creates tokens.
@@ -33,7 +36,7 @@ export async function openHostileMachines(
     groups.map(async (own, at) => {
       const machine = new HostileMachine(own, `hostile${at}`);
       machines.push(machine);
-      const nodeId = await admit(url, call, machine, at % 4 === 2);
+      const nodeId = await admit(url, call, machine, isPending(at));
       if (at % 4 === 1) machines.push(await quarantine(url, machine));
       return nodeId;
     }),

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -16,7 +16,7 @@ export interface SecondAgent extends AsyncDisposable {
   copy(): SecondAgent;
 }
 
-/** Another agent on this machine, with a directory and a name of its own. */
+/** Another agent on this machine, with a directory and a name of its own, and no packs. */
 export function secondAgent(name: string, directory = newDirectory()): SecondAgent {
   let running: ChildProcess | undefined;
 
@@ -42,7 +42,9 @@ export function secondAgent(name: string, directory = newDirectory()): SecondAge
       }),
     start() {
       const words = [PROGRAM, 'agent', 'start', '--data', directory, '--name', name];
-      running = spawn(process.execPath, words, { stdio: 'ignore' });
+      const packs = join(directory, 'no-packs');
+      mkdirSync(packs, { recursive: true });
+      running = spawn(process.execPath, [...words, '--packs', packs], { stdio: 'ignore' });
     },
     stop,
     copy() {

@@ -30,10 +30,7 @@ interface SeededNode {
 }
 
 /** Seeds the database of a stopped server. Reporting nodes stay live for ten minutes. */
-export async function seedCluster(
-  data: string,
-  wanted: SeededCluster,
-): Promise<readonly SeededNode[]> {
+export async function seedCluster(data: string, wanted: SeededCluster): Promise<void> {
   const directory = join(data, 'server/pg');
   const database = await openDatabase({
     ...{ directory, clock: systemClock, log: quietLog, onProgress: () => undefined },
@@ -45,7 +42,6 @@ export async function seedCluster(
     const nodes = Array.from({ length: wanted.nodes }, (_, index) => seededNode(wanted, index));
     for (const node of nodes) await addNode(database, node);
     for (const node of nodes) await addDocuments(database, node, nodes, wanted);
-    return nodes;
   } finally {
     await database.close();
   }

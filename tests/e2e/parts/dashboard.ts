@@ -1,44 +1,33 @@
-// Covers: app/_components, app/_lib, app/(dashboard)/_components, app/(dashboard)/page.tsx
-// Covers: app/(dashboard)/nodes, scripts/lib/launcher.mjs
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hydrated, load, navigate, openBrowser, openPage } from './support/browser';
-import { consoleApi } from './support/console-api';
-import { ada, type FirstVisit, signUp } from './support/dashboard';
-import { type Launched, launch } from './support/launched';
-import { goTo, openPalette, revisit, until, visit } from './support/visitor';
+import { hydrated, load, navigate, openPage } from '../support/browser';
+import { consoleApi } from '../support/console-api';
+import { ada } from '../support/dashboard';
+import type { Launched } from '../support/launched';
+import { currentSite } from '../support/site';
+import { goTo, openPalette, revisit, until, visit } from '../support/visitor';
 
 let launched: Launched;
 let browser: Browser;
-let first: FirstVisit;
+let session: string;
+let nodeId: string;
 let nodePath: string;
 
-beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  first = await signUp(browser, launched);
-  const { rows } = await consoleApi(launched).nodes.list.query({});
-  nodePath = `/nodes/${rows[0]?.id}`;
+beforeAll(() => {
+  ({ launched, browser, session, nodeId } = currentSite());
+  nodePath = `/nodes/${nodeId}`;
 });
 
 afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
+  const edit = { nodeId, displayName: '', groups: [], collectorIntervalsMs: {} };
+  await consoleApi(launched).nodes.edit.mutate(edit);
 });
 
-const loaded = (path: string) => revisit({ browser, launched, session: first.session }, path);
-const signedIn = (path: string) => goTo({ browser, launched, session: first.session }, path);
-const inNewWindow = (path: string) => visit({ browser, launched, session: first.session }, path);
-
-describe('the first visit', () => {
-  test('ends on real metrics from this host', () => {
-    console.info(
-      `launcher ready after ${launched.startSeconds.toFixed(1)} s, first metric on the page after ${first.firstMetricSeconds.toFixed(1)} s`,
-    );
-    expect(first.faults).toEqual([]);
-  });
-});
+const loaded = (path: string) => revisit({ browser, launched, session }, path);
+const signedIn = (path: string) => goTo({ browser, launched, session }, path);
+const inNewWindow = (path: string) => visit({ browser, launched, session }, path);
 
 describe('signing in', () => {
   test('replaces the used setup link, returns to the requested page and ends with signing out', async () => {

@@ -1,18 +1,16 @@
-// Covers: app/(dashboard)/alerts, app/(dashboard)/alerts/channels, server/alerting/incidents
-// Covers: server/alerting/silences
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startReceiver } from '../common/node/delivery/receiver';
-import { load, navigate, openBrowser } from './support/browser';
-import { ada } from './support/dashboard';
-import { createAdmin } from './support/first-admin';
-import { type Launched, launch } from './support/launched';
-import { type Mailbox, openMailbox } from './support/mailbox';
-import { PassiveCheck } from './support/passive-check';
-import { closeWindows, faultsInEveryLook, goTo, until, wide } from './support/visitor';
+import { startReceiver } from '../../common/node/delivery/receiver';
+import { load, navigate } from '../support/browser';
+import { ada } from '../support/dashboard';
+import type { Launched } from '../support/launched';
+import { type Mailbox, openMailbox } from '../support/mailbox';
+import { PassiveCheck } from '../support/passive-check';
+import { currentSite } from '../support/site';
+import { closeWindows, faultsInEveryLook, goTo, until, wide } from '../support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -21,25 +19,15 @@ let backup: PassiveCheck;
 let queue: PassiveCheck;
 let receiver: Awaited<ReturnType<typeof startReceiver>>;
 let mailbox: Mailbox;
-/** The same server and agent, restarted after a kill. */
-let again: Launched | undefined;
 
 beforeAll(async () => {
-  [launched, browser, receiver, mailbox] = await Promise.all([
-    launch(),
-    openBrowser(),
-    startReceiver(),
-    openMailbox(),
-  ]);
+  ({ launched, browser, session } = currentSite());
+  [receiver, mailbox] = await Promise.all([startReceiver(), openMailbox()]);
   backup = new PassiveCheck(launched, 'backup');
   queue = new PassiveCheck(launched, 'queue');
-  ({ session } = await createAdmin(launched));
 });
 
 afterAll(async () => {
-  await browser?.close();
-  await again?.[Symbol.asyncDispose]();
-  await launched?.[Symbol.asyncDispose]();
   await receiver?.[Symbol.asyncDispose]();
   await mailbox?.[Symbol.asyncDispose]();
 });
@@ -295,8 +283,8 @@ test('a notification pending at a server kill is sent once after restart, as is 
   );
   await queue.tell('critical', '10,000 wait');
   process.kill(launched.processId('dist/server/main.mjs'), 'SIGKILL');
-  await launched.stop();
-  again = await launch({ data: launched.data });
+  const { restart = expect.unreachable } = currentSite();
+  await restart();
   await until(
     async () => about(mailbox.subjects),
     (subjects) => subjects.length > 0,

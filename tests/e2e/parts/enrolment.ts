@@ -1,27 +1,19 @@
-// Covers: app/(dashboard)/settings/enrolment, app/(dashboard)/nodes/_components
-// Covers: server/ingest/enrolment, server/devices, agent/monitoring/devices, packs/snmp
 import type { Browser, Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { COMMUNITY, hasSnmpTools, operStatus, startSwitch } from '../support/snmp-agents';
-import { navigate, openBrowser } from './support/browser';
-import { consoleApi } from './support/console-api';
-import { createAdmin } from './support/first-admin';
-import { type Launched, launch } from './support/launched';
-import { secondAgent } from './support/second-agent';
-import { expectAccessible, goTo, open, until, visit } from './support/visitor';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { COMMUNITY, hasSnmpTools, operStatus, startSwitch } from '../../support/snmp-agents';
+import { navigate } from '../support/browser';
+import { consoleApi } from '../support/console-api';
+import type { Launched } from '../support/launched';
+import { secondAgent } from '../support/second-agent';
+import { currentSite } from '../support/site';
+import { expectAccessible, goTo, open, until, visit } from '../support/visitor';
 
 let launched: Launched;
 let browser: Browser;
 let session: string;
 
-beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await createAdmin(launched));
-});
-
-afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
+beforeAll(() => {
+  ({ launched, browser, session } = currentSite());
 });
 
 const openAt = (path: string) => goTo({ browser, launched, session }, path);

@@ -1,33 +1,22 @@
-// Covers: app/(dashboard)/nodes/topology, server/fleet/membership
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openBrowser, seriousFaults } from './support/browser';
-import { createAdmin } from './support/first-admin';
-import { type Launched, launch } from './support/launched';
-import { personApi } from './support/person-api';
-import { seedCluster } from './support/seeded-cluster';
-import { faultsInEveryLook, goTo, until, wide } from './support/visitor';
+import { beforeAll, expect, test } from 'vitest';
+import { seriousFaults } from '../support/browser';
+import { consoleApi } from '../support/console-api';
+import type { Launched } from '../support/launched';
+import { personApi } from '../support/person-api';
+import { currentSite } from '../support/site';
+import { faultsInEveryLook, goTo, until, wide } from '../support/visitor';
 
-const data = mkdtempSync(join(tmpdir(), 'opsbro-e2e-'));
 let launched: Launched;
 let browser: Browser;
 let session: string;
 let down: { readonly id: string; readonly name: string };
 
 beforeAll(async () => {
-  const cut = { nodes: 25, zones: ['paris', 'lyon'], dead: 1, silent: 2, isCut: true };
-  down = (await seedCluster(data, cut)).at(-1) ?? expect.unreachable();
-  [launched, browser] = await Promise.all([launch({ data }), openBrowser()]);
-  ({ session } = await createAdmin(launched));
-});
-
-afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
-  rmSync(data, { recursive: true, force: true });
+  ({ launched, browser, session } = currentSite());
+  const { rows } = await consoleApi(launched).nodes.list.query({});
+  // The last of the seeded nodes is dead.
+  down = rows.find(({ name }) => name.endsWith('-24')) ?? expect.unreachable();
 });
 
 const open = (path: string) => goTo({ browser, launched, session }, path);

@@ -1,5 +1,3 @@
-// Covers: app/status, app/(dashboard)/monitors, app/(dashboard)/status-page
-// Covers: app/(dashboard)/reports, app/(dashboard)/checks, app/(dashboard)/nodes
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -8,12 +6,12 @@ import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { makeCertificate } from '../support/test-certificate';
-import { load, navigate, openBrowser, openPage } from './support/browser';
-import { consoleApi } from './support/console-api';
-import { createAdmin } from './support/first-admin';
-import { type Launched, launch } from './support/launched';
-import { expectAccessible, goTo, open, openPalette, revisit, until } from './support/visitor';
+import { makeCertificate } from '../../support/test-certificate';
+import { load, navigate, openPage } from '../support/browser';
+import { consoleApi } from '../support/console-api';
+import type { Launched } from '../support/launched';
+import { currentSite } from '../support/site';
+import { expectAccessible, goTo, open, openPalette, revisit, until } from '../support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -22,20 +20,17 @@ let nodeId: string;
 let page: Page;
 let faults: string[];
 let status = 200;
-let port = 0;
 const shop = createServer((_, response) => response.writeHead(status).end());
+// It listens before the agent starts, so that the first inventory has its port.
+await once(shop.listen(0, '127.0.0.1'), 'listening');
+const { port } = shop.address() as AddressInfo;
 
-beforeAll(async () => {
-  await once(shop.listen(0, '127.0.0.1'), 'listening');
-  ({ port } = shop.address() as AddressInfo);
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session, nodeId } = await createAdmin(launched));
+beforeAll(() => {
+  ({ launched, browser, session, nodeId } = currentSite());
 });
 
-afterAll(async () => {
+afterAll(() => {
   shop.close();
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
 });
 
 async function openAt(path: string): Promise<void> {
@@ -457,7 +452,9 @@ test('search finds the threshold form, which disables a check for a group', asyn
   await dialog().getByLabel('Apply to').selectOption({ label: 'A group' });
   await dialog().getByLabel('Group', { exact: true }).fill('linux');
   await dialog().getByLabel('Check state').selectOption({ label: 'Disabled' });
-  await button('Save').click();
+  // The group's node count and the backtest move the button, so a click could end beside it.
+  await button('Save').press('Enter');
+  await dialog().waitFor({ state: 'hidden' });
   await page
     .getByRole('listitem')
     .filter({ hasText: /Group linux.*disabled/ })

@@ -1,17 +1,15 @@
-// Covers: app/(dashboard)/exec, app/(dashboard)/nodes/[nodeId]/logs, server/fleet/exec, agent/cluster/exec
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, onTestFailed, test } from 'vitest';
-import { AgentZone } from '../agent/cli/agent-zone';
-import { openBrowser } from './support/browser';
-import { consoleApi } from './support/console-api';
-import { ada } from './support/dashboard';
-import { createAdmin } from './support/first-admin';
-import { type Launched, launch } from './support/launched';
-import { personApi } from './support/person-api';
-import { secondAgent } from './support/second-agent';
-import { expectAccessible, goTo, open, until } from './support/visitor';
+import { AgentZone } from '../../agent/cli/agent-zone';
+import { consoleApi } from '../support/console-api';
+import { ada } from '../support/dashboard';
+import type { Launched } from '../support/launched';
+import { personApi } from '../support/person-api';
+import { secondAgent } from '../support/second-agent';
+import { currentSite } from '../support/site';
+import { expectAccessible, goTo, open, until } from '../support/visitor';
 
 const NODES = ['web-1', 'web-2', 'web-3'];
 
@@ -30,16 +28,13 @@ const tab = (name: string) =>
 
 beforeAll(async () => {
   zone = new AgentZone();
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session } = await createAdmin(launched));
+  ({ launched, browser, session } = currentSite());
   await grantExec();
   await startNodes();
 });
 
 afterAll(async () => {
-  await browser?.close();
   await zone?.built.end();
-  await launched?.[Symbol.asyncDispose]();
 });
 
 afterEach(() => {

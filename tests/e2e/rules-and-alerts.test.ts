@@ -1,27 +1,32 @@
+// Covers: app/(dashboard)/alerts, app/(dashboard)/alerts/channels, server/alerting/incidents
+// Covers: server/alerting/silences
 // Covers: app/(dashboard)/compliance, server/compliance
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { allowedByOwner } from '../support/allowed-by-owner';
-import { navigate, openBrowser, overflowPx, seriousFaults } from './support/browser';
+import { navigate, overflowPx, seriousFaults } from './support/browser';
 import { consoleApi } from './support/console-api';
 import { ada } from './support/dashboard';
 import { createAdmin } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
+import { currentSite, setUpSite } from './support/site';
 import { closeWindows, goTo, phone, revisit, until } from './support/visitor';
+
+const IS_ROOT = process.getuid?.() === 0;
 
 let launched: Launched;
 let browser: Browser;
 let session: string;
 let nodeId: string;
 let folder: string;
+let restarted: Launched | undefined;
 
-beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  const pack = join(launched.data, 'agent/packs/local/own');
+setUpSite(launch, async (server) => {
+  const pack = join(server.data, 'agent/packs/local/own');
   mkdirSync(join(pack, 'compliance'), { recursive: true });
   writeFileSync(join(pack, 'pack.yaml'), 'name: own\nversion: 1.0.0\nsummary: Ours\n');
   // Content is hidden unless its directory is world-readable.
@@ -32,12 +37,15 @@ beforeAll(async () => {
   // The agent never remediates an audit-only rule on its own, so only the UI changes the file.
   const text = `summary: The greeting.\nmode: audit\nrule:\n${rule}`;
   writeFileSync(join(pack, 'compliance/greeting.yaml'), text);
-  ({ session, nodeId } = await createAdmin(launched));
+  return { ...(await createAdmin(server)), restart };
+});
+
+beforeAll(() => {
+  ({ launched, browser, session, nodeId } = currentSite());
 });
 
 afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
+  await restarted?.stop();
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -125,20 +133,26 @@ async function anHourLater(data: string): Promise<void> {
   await database.close();
 }
 
-test.runIf(process.getuid?.() === 0)(
+/** The last alert test and the remediation test share this restart. */
+async function restart(): Promise<void> {
+  await closeWindows(browser);
+  await launched.stop();
+  await anHourLater(launched.data);
+  const through = IS_ROOT ? allowedByOwner(`enforce: [file-line]\nfiles: [${folder}/]\n`) : [];
+  restarted = await launch({ data: launched.data, port: new URL(launched.url).port, through });
+}
+
+describe('alerts', () => import('./parts/alerts'));
+
+test.runIf(IS_ROOT)(
   'remediation runs from the UI once the host allows it and the user reauthenticates',
   async () => {
     const file = join(folder, 'greeting');
-    await closeWindows(browser);
-    await launched.stop();
-    await anHourLater(launched.data);
-    const through = allowedByOwner(`enforce: [file-line]\nfiles: [${folder}/]\n`);
-    const port = new URL(launched.url).port;
-    await using allowed = await launch({ data: launched.data, port, through });
+    if (restarted === undefined) await restart();
     // The preview needs the agent, which may not have connected yet.
     await until(
       () =>
-        consoleApi(allowed).compliance.plan.query({ nodeId, rules: 'own.greeting' }).catch(String),
+        consoleApi(launched).compliance.plan.query({ nodeId, rules: 'own.greeting' }).catch(String),
       Array.isArray,
     );
     const { page, dialog } = await previewFix();

@@ -1,4 +1,3 @@
-// Covers: app/(dashboard)/monitors, server/monitors, server/monitors/parents
 import { execFileSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -7,23 +6,22 @@ import { createServer as createTcpServer } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { createServer as createTlsServer } from 'node:tls';
 import packet from 'dns-packet';
-import type { Browser, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { kumaDatabase } from '../support/kuma-database';
-import { makeCertificate } from '../support/test-certificate';
-import { load, navigate, openBrowser } from './support/browser';
-import { consoleApi } from './support/console-api';
-import { ada } from './support/dashboard';
-import { createAdmin } from './support/first-admin';
-import { type Launched, launch } from './support/launched';
-import { expectAccessible, open, until, visit } from './support/visitor';
+import { kumaDatabase } from '../../support/kuma-database';
+import { makeCertificate } from '../../support/test-certificate';
+import { load, navigate } from '../support/browser';
+import { consoleApi } from '../support/console-api';
+import { ada } from '../support/dashboard';
+import type { Launched } from '../support/launched';
+import { currentSite } from '../support/site';
+import { expectAccessible, open, revisit, until } from '../support/visitor';
 
 const TOKEN = 'hush-7Qe';
 const DAY_MS = 86_400_000;
 const WAIT = { timeout: 150_000, interval: 250 };
 
 let launched: Launched;
-let browser: Browser;
 let page: Page;
 let faults: string[];
 let nodeId: string;
@@ -137,13 +135,8 @@ async function setHealthy(healthy: boolean) {
 }
 
 beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  const admin = await createAdmin(launched);
-  ({ nodeId } = admin);
-  ({ page, faults } = await visit(
-    { browser, launched, session: admin.session },
-    '/settings/about',
-  ));
+  ({ launched, nodeId } = currentSite());
+  ({ page, faults } = await revisit(currentSite(), '/settings/about'));
   api = consoleApi(launched);
   await api.channels.save.mutate({
     name: 'ops',
@@ -153,10 +146,8 @@ beforeAll(async () => {
   });
 });
 
-afterAll(async () => {
+afterAll(() => {
   for (const server of [site, ssh, mail, dns]) server.close();
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
 });
 
 test.each(MONITORS)('a $type monitor is created and is up', async ({ type, title, fields }) => {

@@ -1,18 +1,32 @@
+// Covers: app/(dashboard)/settings/enrolment, app/(dashboard)/nodes/_components
+// Covers: server/ingest/enrolment, server/devices, agent/monitoring/devices, packs/snmp
+// Covers: app/(dashboard)/exec, app/(dashboard)/nodes/[nodeId]/logs, server/fleet/exec, agent/cluster/exec
 // Covers: server/metrics/victoria
-import { expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { TestVictoria } from '../support/test-victoria';
-import { load, navigate, openBrowser } from './support/browser';
+import { load, navigate } from './support/browser';
 import { createAdmin } from './support/first-admin';
 import { launch } from './support/launched';
-import { visit } from './support/visitor';
+import { currentSite, setUpSite } from './support/site';
+import { goTo } from './support/visitor';
+
+let engine: TestVictoria;
+
+afterAll(() => engine?.[Symbol.asyncDispose]());
+
+setUpSite(async () => {
+  engine = await TestVictoria.start();
+  return launch({ environment: { OPSBRO_VICTORIAMETRICS: engine.url } });
+}, createAdmin);
+
+// This part comes first, because removing a node needs a recent sign-in.
+describe('enrolment', () => import('./parts/enrolment'));
+describe('cluster modules', () => import('./parts/cluster-modules'));
 
 test('charts read from VictoriaMetrics, and explain its outage', async () => {
-  await using engine = await TestVictoria.start();
-  await using launched = await launch({ environment: { OPSBRO_VICTORIAMETRICS: engine.url } });
-  await using browser = await openBrowser();
-  const { session, nodeId } = await createAdmin(launched);
+  const { launched, nodeId } = currentSite();
   const nodePath = `/nodes/${nodeId}`;
-  const { page, faults } = await visit({ browser, launched, session }, `${nodePath}?range=15m`);
+  const { page, faults } = await goTo(currentSite(), `${nodePath}?range=15m`);
   const chart = page.getByRole('figure').first();
   await chart.locator('canvas').first().waitFor();
   await chart.getByRole('button', { name: /as a table/i }).click();

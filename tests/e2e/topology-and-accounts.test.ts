@@ -1,3 +1,4 @@
+// Covers: app/(dashboard)/nodes/topology, server/fleet/membership
 // Covers: app/(auth), app/(dashboard)/settings, server/access
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -5,11 +6,14 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { OidcProvider } from '../server/access/auth/oidc-provider';
-import { hydrated, load, navigate, openBrowser, openPage } from './support/browser';
+import { hydrated, load, navigate, openPage } from './support/browser';
 import { consoleApi } from './support/console-api';
 import { ada } from './support/dashboard';
-import { createAdmin } from './support/first-admin';
+import { createAdminSession } from './support/first-admin';
 import { type Launched, launch } from './support/launched';
+import { personApi } from './support/person-api';
+import { seedCluster } from './support/seeded-cluster';
+import { currentSite, setUpSite } from './support/site';
 import { totpOf } from './support/totp';
 import { goTo } from './support/visitor';
 
@@ -17,9 +21,14 @@ let launched: Launched;
 let browser: Browser;
 let session: string;
 let provider: OidcProvider;
-const directory = mkdtempSync(join(tmpdir(), 'opsbro-e2e-oidc-'));
+const directory = mkdtempSync(join(tmpdir(), 'opsbro-e2e-'));
 
-beforeAll(async () => {
+afterAll(async () => {
+  await provider?.[Symbol.asyncDispose]();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function start(): Promise<Launched> {
   provider = await OidcProvider.start();
   const secretFile = join(directory, 'secret');
   writeFileSync(secretFile, provider.clientSecret);
@@ -29,16 +38,19 @@ beforeAll(async () => {
     OPSBRO_OIDC_CLIENT_SECRET_FILE: secretFile,
     OPSBRO_OIDC_NAME: provider.config.name,
   };
-  [launched, browser] = await Promise.all([launch({ environment }), openBrowser()]);
-  ({ session } = await createAdmin(launched));
+  const data = join(directory, 'data');
+  await seedCluster(data, { nodes: 25, zones: ['paris', 'lyon'], dead: 1, silent: 2, isCut: true });
+  return launch({ data, environment, options: ['--agent', 'off'] });
+}
+
+setUpSite(start, async (server) => ({ session: await createAdminSession(server), nodeId: '' }));
+
+beforeAll(() => {
+  ({ launched, browser, session } = currentSite());
 });
 
-afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
-  await provider?.[Symbol.asyncDispose]();
-  rmSync(directory, { recursive: true, force: true });
-});
+// This part comes first, because the seeded nodes stay live for only ten minutes.
+describe('topology', () => import('./parts/topology'));
 
 const grace = {
   name: 'Grace Hopper',
@@ -92,6 +104,7 @@ describe('an invited user', () => {
 });
 
 async function invite({ name, email }: { name: string; email: string }): Promise<string> {
+  await personApi(launched.url, session)('account.reauthenticate', { password: ada.password });
   const { page } = await goTo({ browser, launched, session }, '/settings/users');
   await page.getByRole('button', { name: 'Invite' }).click();
   const dialog = page.getByRole('dialog');

@@ -1,15 +1,13 @@
-// Covers: app/(dashboard)/packs, server/packs, agent/packs
-// Covers: app/(dashboard)/checks, server/monitoring/checks
 import { execFileSync } from 'node:child_process';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { load, navigate, openBrowser } from './support/browser';
-import { consoleApi } from './support/console-api';
-import { createAdmin } from './support/first-admin';
-import { type Launched, launch } from './support/launched';
-import { goTo, until } from './support/visitor';
+import { load, navigate } from '../support/browser';
+import { consoleApi } from '../support/console-api';
+import type { Launched } from '../support/launched';
+import { currentSite } from '../support/site';
+import { goTo, until } from '../support/visitor';
 
 let launched: Launched;
 let browser: Browser;
@@ -17,15 +15,16 @@ let session: string;
 let nodeId: string;
 let api: ReturnType<typeof consoleApi>;
 
-beforeAll(async () => {
-  [launched, browser] = await Promise.all([launch(), openBrowser()]);
-  ({ session, nodeId } = await createAdmin(launched));
+beforeAll(() => {
+  ({ launched, browser, session, nodeId } = currentSite());
   api = consoleApi(launched);
 });
 
 afterAll(async () => {
-  await browser?.close();
-  await launched?.[Symbol.asyncDispose]();
+  const scope = 'global';
+  const [newest] = await api.packs.history.query({ scope });
+  if (newest !== undefined)
+    await api.packs.restore.mutate({ scope, revision: 0, base: newest.number, reason: 'Clean up' });
 });
 
 const open = (path: string) => goTo({ browser, launched, session }, path);
