@@ -1,12 +1,12 @@
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { BuiltAgent } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 let agent: ChildProcess;
 beforeAll(async () => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   built.definition('detectors', 'zone', readFileSync('packs/system/detectors/zone.yaml', 'utf8'));
   agent = await built.start('--zone', 'lan', '--gossip-enabled', 'false');
 });

@@ -11,12 +11,16 @@ import { BuiltAgent, type Ended, exitOf } from './built-agent';
 
 /** Built agents in one zone, each with a loopback address and a configuration file of its own. */
 export class AgentZone {
-  readonly built = new BuiltAgent().build();
+  readonly built: BuiltAgent;
   /** Public half of the zone master key for agents that are added later. */
   masterKey: Uint8Array | undefined;
   readonly #prefix = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
   readonly #names: string[] = [];
   readonly #running = new Map<string, ChildProcess>();
+
+  constructor(agent = new BuiltAgent()) {
+    this.built = agent.build();
+  }
 
   path(...parts: string[]): string {
     return join(this.built.directory, ...parts);

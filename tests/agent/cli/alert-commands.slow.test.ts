@@ -4,17 +4,18 @@ import { AlertReceiver } from '../../server/alerting/alert-receiver';
 import { addNodes } from '../../server/fleet/nodes/fleet';
 import { apiToken } from '../../support/api-token';
 import { admin, startTestServer, type TestServer } from '../../support/test-server';
-import { BuiltAgent, type Ended } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
+import type { Ended } from './built-agent';
 
 const SCOPES = ['*:read', 'alerts:write', 'silences:write', 'channels:write'];
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 let server: TestServer;
 let receiver: AlertReceiver;
 let token: string;
 beforeAll(async () => {
   [server, receiver] = await Promise.all([startTestServer(), AlertReceiver.start()]);
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   token = await apiToken(server, SCOPES);
   await addNodes(server, [{ id: 'web-1' }, { id: 'web-10' }], Date.now());
 }, 180_000);
@@ -25,7 +26,11 @@ afterAll(async () => {
 
 /** Runs `opsbro alerts …` with a token. */
 function alerts(...words: string[]): Promise<Ended> {
-  return built.run(['alerts', ...words], { OPSBRO_URL: server.url, OPSBRO_TOKEN: token });
+  return built.run(['alerts', ...words], {
+    OPSBRO_DATA: built.data,
+    OPSBRO_URL: server.url,
+    OPSBRO_TOKEN: token,
+  });
 }
 
 function fire(status: 'firing' | 'resolved') {
@@ -42,7 +47,8 @@ test('an alert is listed, acknowledged, unacknowledged and moved to history once
   expect(await alerts('list')).toEqual({ code: 0, stdout: 'No open alerts.\n', stderr: '' });
   await fire('firing');
   await expect.poll(open).toHaveLength(1);
-  expect((await alerts('list')).code).toBe(2);
+  const variables = { OPSBRO_URL: server.url, OPSBRO_TOKEN: token };
+  expect((await built.runProcess(['alerts', 'list'], variables)).code).toBe(2);
   const [{ id } = { id: '' }] = await open();
   expect(await alerts('note', id, 'ask', 'Bo')).toMatchObject({ code: 0 });
   expect(await alerts('ack', id, '--for', '2h', 'making', 'room')).toMatchObject({ code: 0 });

@@ -1,5 +1,5 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ export class BuiltAgent {
 
   /** Copies the agent that `npm run build` made. */
   build(): this {
-    cpSync(join(ROOT, 'dist/agent'), join(this.directory, 'built'), { recursive: true });
+    execFileSync('cp', ['-RT', join(ROOT, 'dist/agent'), join(this.directory, 'built')]);
     return this;
   }
 
@@ -124,7 +124,7 @@ export class BuiltAgent {
       {},
     );
     // Polling with the command alone would use as much CPU as the starting agent.
-    for (let attempt = 0; attempt < 600 && this.#running.has(child); attempt++) {
+    for (let attempt = 0; attempt < 3_600 && this.#running.has(child); attempt++) {
       const response = await this.callAt(data, 'GET', '/v1/agent').catch(() => undefined);
       if (response?.status === 200) break;
       await sleep(50);

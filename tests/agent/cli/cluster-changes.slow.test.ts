@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
-import { BuiltAgent, exitOf } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
+import { exitOf } from './built-agent';
 
 /** `watcher` runs throughout; each test starts the agents that it observes. */
-let built: BuiltAgent;
+let built: AgentWithCli;
 beforeAll(async () => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   built.collector('fine', `return { kind: 'data', data: { value: 1 } };`);
   built.check('full', 'summary: Full\nif_group: shop\ncritical_if: "True"\ninterval: 1s');
   built.definition('roles', 'shop', 'summary: The shop\ngroup: shop\nhealthy_if: "True"');
@@ -86,6 +87,7 @@ describe('keys without a server', () => {
     }
     expect(await client('late').joinMembers(address)).toMatchObject({ joined: false });
     await step('late', 'import', '--key-file', next, '--erase');
+    await built.gossipSettled(data('late'));
     expect(await client('late').joinMembers(address)).toMatchObject({ joined: true });
   });
 

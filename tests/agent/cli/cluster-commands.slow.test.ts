@@ -2,10 +2,11 @@ import { randomInt } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { BuiltAgent, type Ended, exitOf } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
+import { type Ended, exitOf } from './built-agent';
 
 /** Three local agents: `one` and `two` start immediately, `three` on demand. */
-let built: BuiltAgent;
+let built: AgentWithCli;
 const data = (name: string) => join(built.directory, name);
 const on = (name: string, ...words: string[]): Promise<Ended> =>
   built.run([...words, '--data', data(name)]);
@@ -25,7 +26,7 @@ const addressOf = async (name: string) => {
 
 let first: Awaited<ReturnType<typeof start>>;
 beforeAll(async () => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   built.collector('fine', `return { kind: 'data', data: { value: 41.25 } };`);
   first = await start('one', '--groups', 'web,prod');
   await start('two', '--groups', 'db', '--gossip-seeds', await addressOf('one'));
@@ -56,7 +57,7 @@ describe('waiting', () => {
 describe('the list of members', () => {
   test('has one row per member and marks the local one, under both command names', async () => {
     for (const words of [['gossip', 'members'], ['members']]) {
-      const { code, stdout } = await on('one', ...words);
+      const { code, stdout } = await built.runProcess([...words, '--data', data('one')]);
       expect(code).toBe(0);
       expect(stdout).toMatch(/^one \(here\) +● alive .* prod, web /m);
       expect(stdout).toMatch(/^two +● alive .* db /m);
@@ -249,6 +250,7 @@ describe('keys and zones', () => {
       stdout: expect.stringContaining('Applied to the running agent.'),
     });
     expect(readFileSync(join(data('three'), 'agent.yaml'), 'utf8')).toBe('zone: paris\n');
+    await built.gossipSettled(data('three'));
     await vi.waitUntil(
       async () => (await json('three', 'gossip', 'zone', 'list'))[0]?.members === 1,
       {
@@ -284,7 +286,7 @@ describe('departures', () => {
     expect(waited.code).toBe(0);
     const { stdout } = await on('two', 'gossip', 'members');
     expect(stdout).toMatch(/^one +▲ dead .*two (could not reach it|got connection refused)/m);
-    first = await start('one', '--groups', 'web,prod');
+    first = await start('one', '--groups', 'web,prod', '--gossip-seeds', await addressOf('two'));
     expect(
       (await on('two', 'gossip', 'wait-members', '--name', 'one', '--timeout', '30')).code,
     ).toBe(0);
@@ -293,6 +295,7 @@ describe('departures', () => {
   });
 
   test('leave requires the master key only for another member', async () => {
+    await on('one', 'gossip', 'wait-members', '--name', 'two');
     const refused = await on('one', 'gossip', 'leave', 'two');
     expect(refused).toMatchObject({
       code: 2,

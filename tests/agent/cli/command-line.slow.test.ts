@@ -9,11 +9,11 @@ import { printHelp } from '@/agent/cli/help';
 import { buildCommit } from '@/scripts/lib/build-commit.mjs';
 import manifest from '../../../package.json' with { type: 'json' };
 import { freePort } from '../api/http-port/port-rig';
-import { BuiltAgent } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 beforeAll(() => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   built.collector('fine', `return { kind: 'data', data: { value: 41.25, os: { name: 'x' } } };`);
   built.collector('bad', `throw new Error('cannot read /proc/bad');`);
 });
@@ -33,12 +33,12 @@ test('every file below commands/ is a command of that path, and the other way ro
 }, 120_000);
 
 test('runs without node_modules and prints its version', async () => {
-  const { version, commit } = JSON.parse((await built.run(['version', '--json'])).stdout);
+  const { version, commit } = JSON.parse((await built.runProcess(['version', '--json'])).stdout);
   expect(version).toBe(manifest.version);
   // The build can be older than HEAD.
   expect(commit).toHaveLength(buildCommit('.').length);
   expect(existsSync(join(built.directory, 'node_modules'))).toBe(false);
-  expect(await built.run(['version'])).toEqual({
+  expect(await built.runProcess(['version'])).toEqual({
     code: 0,
     stdout: `${manifest.version}\n`,
     stderr: '',
@@ -50,7 +50,14 @@ test('"agent join" retries an unreachable server and then fails', async () => {
   const server = `127.0.0.1:${await freePort()}`;
   writeFileSync(file, `ops1.aaaaaaaa.${'A'.repeat(43)}.${'A'.repeat(22)}@${server}`);
   const data = join(built.directory, 'joining');
-  const { code, stderr } = await built.run(['agent', 'join', '--join-file', file, '--data', data]);
+  const { code, stderr } = await built.runProcess([
+    'agent',
+    'join',
+    '--join-file',
+    file,
+    '--data',
+    data,
+  ]);
   expect(code).toBe(1);
   const retry = expect.stringContaining('Retrying enrolment.');
   const failure = expect.stringContaining(`opsbro: Cannot reach the server wss://${server}`);
@@ -69,7 +76,7 @@ test('an invalid data directory gives an error message', async () => {
 
 describe('help', () => {
   test('lists every command group without arguments', async () => {
-    const { code, stdout } = await built.run([]);
+    const { code, stdout } = await built.runProcess([]);
     expect(code).toBe(0);
     for (const path of Object.keys(COMMANDS)) expect(stdout).toContain(` ${path.split(' ')[0]}`);
     expect(stdout).not.toContain('  server ');
@@ -196,7 +203,7 @@ describe('without an agent', () => {
 
   test('OPSBRO_DATA sets the data directory, and the flag overrides it', async () => {
     const variables = { OPSBRO_DATA: '/tmp/of-the-variable' };
-    expect((await built.run(['agent', 'info'], variables)).stderr).toContain(
+    expect((await built.runProcess(['agent', 'info'], variables)).stderr).toContain(
       '/tmp/of-the-variable',
     );
     const { stderr } = await built.run(['agent', 'info', '--data', '/tmp/of-the-flag'], variables);
@@ -241,7 +248,7 @@ describe('without an agent', () => {
 
 describe('completion', () => {
   test('the bash script completes topics, commands and options', async () => {
-    const { stdout } = await built.run(['completion', 'bash']);
+    const { stdout } = await built.runProcess(['completion', 'bash']);
     const file = join(built.directory, 'completion.bash');
     writeFileSync(file, stdout);
     const complete = (...words: string[]) =>

@@ -1,12 +1,12 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { BuiltAgent } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 let file: string;
 beforeAll(() => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   // File content is hidden unless its directory is world-readable.
   chmodSync(built.directory, 0o755);
   file = join(built.directory, 'greeting');
@@ -28,7 +28,7 @@ function pack(text: string): string {
 }
 
 test('rules are checked without an agent, with an exit code and a CI report', async () => {
-  expect(await built.run(['compliance', 'check', pack(rules('hello'))])).toMatchObject({
+  expect(await built.runProcess(['compliance', 'check', pack(rules('hello'))])).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('● 1 compliant'),
   });

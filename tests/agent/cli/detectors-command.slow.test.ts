@@ -2,13 +2,14 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { BuiltAgent, exitOf } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
+import { exitOf } from './built-agent';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 let ready: string;
 let child: ChildProcess;
 beforeAll(async () => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   ready = join(built.directory, 'ready');
   built.collector('fine', `return { kind: 'data', data: { value: 41.25, os: 'linux' } };`);
   built.definition(

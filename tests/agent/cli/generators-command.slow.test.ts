@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { BuiltAgent } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 let file: string;
 beforeAll(() => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   file = join(built.directory, 'greeting');
   writeFileSync(file, 'hello linux\n');
   const generator = {

@@ -1,11 +1,12 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { BuiltAgent, type Ended, exitOf } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
+import { type Ended, exitOf } from './built-agent';
 
 /** Two agents on this machine, with a generator that reads the store. */
-let built: BuiltAgent;
-let second: Awaited<ReturnType<BuiltAgent['startAt']>>;
+let built: AgentWithCli;
+let second: Awaited<ReturnType<AgentWithCli['startAt']>>;
 let seed: string;
 const data = (name: string) => join(built.directory, name);
 const on = (name: string, ...words: string[]): Promise<Ended> =>
@@ -26,7 +27,7 @@ const start = (name: string, ...words: string[]) =>
   );
 
 beforeAll(async () => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   built.collector('fine', `return { kind: 'data', data: { value: 41.25 } };`);
   await start('one');
   const { body } = await built.callAt(data('one'), 'GET', '/v1/cluster');

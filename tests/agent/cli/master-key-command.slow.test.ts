@@ -6,11 +6,11 @@ import { readKeyFile } from '@/agent/cluster/transport/key-file';
 import { ZoneStore } from '@/agent/uplink/zone-store';
 import type { RingKey } from '@/common/protocol/zone-config';
 import { QuietLog } from '../../support/quiet-log';
-import { BuiltAgent } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 beforeAll(() => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   built.collector('fine', `return { kind: 'data', data: { value: 1 } };`);
 });
 afterAll(() => built.end());
@@ -61,7 +61,7 @@ test('a zone with server-managed keys gets a master key that outlasts them and e
     }
   }
   const waited = ['gossip', 'wait-members', '--name', 'three', '--timeout', '20'];
-  expect((await on('one', ...waited)).code).toBe(0);
+  for (const name of ['one', 'two']) expect((await on(name, ...waited)).code).toBe(0);
   expect((await on('one', 'leave', 'three', '--master-key', master)).code).toBe(0);
   expect((await on('two', ...waited, '--state', 'left')).code).toBe(0);
 }, 90_000);
@@ -89,6 +89,7 @@ test('leave fails if the target lacks the master key and keeps gossiping', async
   const { body } = await built.callAt(data('four'), 'GET', '/v1/cluster');
   await on('five', 'join', (body as { address: string }).address);
   const master = ['--master-key', data('other.master.key')];
+  await on('four', 'gossip', 'wait-members', '--name', 'five');
   await on('four', 'zone', 'key', 'master', ...master);
   const { code, stderr } = await on('four', 'leave', 'five', ...master);
   expect(stderr).toContain('five ignored the leave request');

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { BuiltAgent } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 let name: string;
 const atSeconds = Math.floor(Date.now() / 60_000) * 60 - 300;
 
 beforeAll(async () => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   const panels = [{ title: 'Orders', series: [{ metric: 'shop.orders' }] }];
   built.definition('dashboards', 'shop', JSON.stringify({ title: 'The shop', panels }));
   await built.start();
@@ -43,6 +43,9 @@ test('a pack dashboard is listed and rendered', async () => {
   expect((await built.on('dashboards', 'list', ...packs)).stdout).toMatch(
     /test\.shop .*yes .*The shop/,
   );
-  const { stdout } = await built.on('dashboards', 'show', 'shop', '--from', '-10min', ...packs);
+  const { stdout } = await built.runProcess(
+    ['dashboards', 'show', 'shop', '--from', '-10min', ...packs],
+    { OPSBRO_DATA: built.data },
+  );
   expect(stdout).toMatch(/The shop.*Orders.*█.* 7 .* 3 .* 7/s);
 });

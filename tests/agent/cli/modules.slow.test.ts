@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
+import { AgentWithCli } from './agent-with-cli';
 import { AgentZone } from './agent-zone';
 import { exitOf } from './built-agent';
 
@@ -17,7 +18,7 @@ let hub: string;
 const daemons: ChildProcess[] = [];
 
 beforeAll(async () => {
-  zone = new AgentZone();
+  zone = new AgentZone(new AgentWithCli());
   zone.built.check(
     'shop',
     `summary: Shop.\ncritical_if: is_in_group("broken")\ninterval: 1s\ncritical_output: "down; a|b"\n`,

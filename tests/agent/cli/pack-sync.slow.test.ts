@@ -2,13 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openMasterKey } from '@/agent/cluster/master-key';
+import { AgentWithCli } from './agent-with-cli';
 import { AgentZone } from './agent-zone';
 
 let zone: AgentZone;
 let key: string;
 
 beforeAll(async () => {
-  zone = new AgentZone();
+  zone = new AgentZone(new AgentWithCli());
   zone.built.check('fine', 'summary: Fine.\ncritical_if: "False"\n');
   key = zone.path('master.key');
   zone.masterKey = openMasterKey(key);

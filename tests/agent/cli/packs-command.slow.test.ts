@@ -4,14 +4,14 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { systemClock } from '@/common/node/system-clock';
 import { NO_HOST_DEFINITIONS } from '@/common/packs/pack-validation';
 import { ValidationThread } from '@/server/packs/validation/validation-thread';
-import { BuiltAgent } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
 import { runHere } from './run-here';
 
 const MEMORY_CHECK = '# Full?\nsummary: Memory of redis\nwarning_if: 1 > 2\n';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 beforeAll(async () => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   write(join(built.packs, 'redis/pack.yaml'), 'name: redis\nversion: 1.2.0\nsummary: A store.\n');
   write(
     join(built.packs, 'redis/parameters.yaml'),

@@ -1,6 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { AgentWithCli } from './agent-with-cli';
 import { AgentZone } from './agent-zone';
 import { exitOf } from './built-agent';
 
@@ -8,7 +9,7 @@ const NODES = ['a', 'b', 'c', 'd'];
 let zone: AgentZone;
 
 beforeAll(async () => {
-  zone = new AgentZone();
+  zone = new AgentZone(new AgentWithCli());
   zone.built.check('fine', 'summary: Fine.\ncritical_if: "False"\n');
   for (const name of NODES) await zone.add(name, { raft: { enabled: true } });
   await zone.converged();

@@ -11,11 +11,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createLocalClient } from '@/agent/api/local/local-client';
 import { rawRequest } from '../../hostile/support/raw-request';
-import { BuiltAgent, exitOf } from './built-agent';
+import { AgentWithCli } from './agent-with-cli';
+import { exitOf } from './built-agent';
 
-let built: BuiltAgent;
+let built: AgentWithCli;
 beforeAll(() => {
-  built = new BuiltAgent().build();
+  built = new AgentWithCli().build();
   built.collector('fine', `return { kind: 'data', data: { value: 41.25, os: 'linux' } };`);
   built.collector('bad', `throw new Error('cannot read /proc/bad');`);
   built.collector('hangs', 'return new Promise(() => undefined);');

@@ -1,11 +1,13 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { readCompliance } from '@/common/compliance/read-compliance';
+import { copyPacks } from './copy-packs';
 import { runHere } from './run-here';
 
 const root = mkdtempSync(join(tmpdir(), 'opsbro-specification-'));
+const packs = copyPacks(root, ['system/collectors/system.mjs']);
 afterAll(() => rmSync(root, { recursive: true }));
 
 function write(path: string, text: string) {
@@ -20,7 +22,7 @@ async function audit(text: string, file = 'compliance/rule.yml') {
   write(join(folder, 'shop/pack.yaml'), 'name: shop\nversion: 1.0.0\nsummary: Shop.\n');
   write(join(folder, 'shop', file), text);
   const words = ['compliance', 'check', join(folder, 'shop'), '--data', join(folder, 'data')];
-  const { code, stdout, stderr } = await runHere(words, resolve('dist/agent/packs'));
+  const { code, stdout, stderr } = await runHere(words, packs);
   return { code, output: stdout + stderr };
 }
 

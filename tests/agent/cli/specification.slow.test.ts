@@ -7,10 +7,17 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { until } from '@/tests/scripts/launched';
 import { recordedAnswer } from '../../support/recorded-answer';
 import { BuiltAgent, exitOf } from './built-agent';
+import { copyPacks } from './copy-packs';
 import { runHere } from './run-here';
 
 const built = new BuiltAgent().build();
-const packs = join(built.directory, 'built/packs');
+const packs = copyPacks(built.directory, [
+  'system',
+  'docker',
+  'sshd',
+  'linux/checks/memory.yaml',
+  'linux/collectors/loadaverage.mjs',
+]);
 const engineAnswers = {
   ...JSON.parse(recordedAnswer('docker-20.10.json')),
   // Written from the Docker Engine API reference.
@@ -60,7 +67,7 @@ beforeAll(async () => {
     `generator:\n  generate_if: "False"\n  path: ${built.directory}/motd\n  template: motd.tpl\n`,
   );
   write('packs/global/legacy/generators/templates/motd.tpl', 'Hello\n');
-  agent = await built.start('--packs', packs);
+  agent = await built.start();
   expect(await run('agent wait-initialized --timeout 100')).toMatchObject({ code: 0 });
   address = (await built.call('GET', '/v1/cluster')).body.advertised[0];
   // The first collection can time out on a loaded machine.
@@ -264,8 +271,10 @@ describe('commands', () => {
     expect(await built.call('GET', '/stop')).toEqual({ status: 200, body: 'OK' });
     expect(await exitOf(agent)).toBe(0);
     try {
-      expect((await built.on('agent', 'start', '--daemon')).stdout).toMatch(/running with pid \d+/);
-      expect(await built.on('agent', 'start', '--daemon')).toMatchObject({
+      expect((await built.on('agent', 'start', '--daemon', '--packs', packs)).stdout).toMatch(
+        /running with pid \d+/,
+      );
+      expect(await built.on('agent', 'start', '--daemon', '--packs', packs)).toMatchObject({
         code: 1,
         stderr: expect.stringContaining('is in use'),
       });
