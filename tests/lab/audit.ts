@@ -1,7 +1,7 @@
+import { NO_LOG } from '@/agent/collectors/no-log';
 import { systemClock } from '@/common/node/system-clock';
 import type { Database } from '@/server/db/database';
 import { openDatabase } from '@/server/db/open-database';
-import { quietLog } from '../support/test-database';
 import { type LedgerEntry, readLedger } from './ledger';
 import { StoredSamples } from './stored-samples';
 
@@ -46,7 +46,7 @@ export interface AuditResult {
 /** Compares the ledgers with the database of a stopped server. */
 export async function auditLedgers(options: AuditOptions): Promise<AuditResult> {
   const { databaseDirectory: directory, databaseUrl: url } = options;
-  const database = await openDatabase({ directory, url, clock: systemClock, log: quietLog });
+  const database = await openDatabase({ directory, url, clock: systemClock, log: NO_LOG });
   try {
     return await audit(database, options);
   } finally {

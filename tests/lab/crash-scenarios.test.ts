@@ -1,7 +1,16 @@
 // Covers: agent/uplink, server/ingest, server/db, server/metrics/storage
 import { SMALL, testShortRun } from './support/short-run';
 
-testShortRun('process-kills', 'kills cause no data loss or duplicates', ['--kills', '4', ...SMALL]);
+testShortRun('process-kills', 'kills cause no data loss or duplicates', [
+  '--kills',
+  '4',
+  '--processes',
+  '2',
+  '--agents',
+  '3',
+  '--series',
+  '20',
+]);
 testShortRun('server-power-loss', 'acknowledged data survives power loss', [
   '--cuts',
   '2',

@@ -1,5 +1,19 @@
 import { type Random, seededRandom } from '@/common/base/random';
 import { timeLimit } from '../support/time-limit';
+import type { Namespace } from './own-namespace';
+
+export interface Goal {
+  readonly summary: string;
+  /** The private namespace that the scenario needs, because it modifies it. */
+  readonly own?: Namespace;
+  /** Why it cannot run here. */
+  lacks(): string | undefined;
+  /** @param numberOf returns a numeric command-line option or the given default */
+  run(
+    options: GoalOptions,
+    numberOf: (name: string, otherwise: number) => number,
+  ): Promise<Finding[]>;
+}
 
 /** Options for a scenario run. */
 export interface GoalOptions {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bareEnvironment, PROJECT } from '../scripts/launched';
 import { endProcess } from './end-process';
+import { INHERITED_FLAGS } from './inherited-flags';
 
 interface Told {
   readonly kind: string;
@@ -13,8 +14,6 @@ interface Told {
 }
 
 const PATIENCE_MS = 300_000;
-/** In a short run, optimising the database's WebAssembly costs more CPU time than it saves. */
-const INHERITED_FLAGS = process.execArgv.filter((flag) => flag === '--liftoff-only');
 
 /** The built server in a process of its own, which may be killed and started again. */
 export class LabServer {

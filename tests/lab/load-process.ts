@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { bareEnvironment, PROJECT } from '../scripts/launched';
 import { endProcess } from './end-process';
+import { INHERITED_FLAGS } from './inherited-flags';
 
 export interface LoadOptions {
   readonly server: string;
@@ -91,10 +92,14 @@ export class LoadProcess {
   }
 
   async start(): Promise<void> {
-    const child = spawn(process.execPath, [this.#program, JSON.stringify(this.options)], {
-      env: { ...bareEnvironment(), ...this.#environment },
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    });
+    const child = spawn(
+      process.execPath,
+      [...INHERITED_FLAGS, this.#program, JSON.stringify(this.options)],
+      {
+        env: { ...bareEnvironment(), ...this.#environment },
+        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      },
+    );
     this.#child = child;
     await once(child, 'message', { signal: AbortSignal.timeout(ANSWER_MS_MAX) });
   }

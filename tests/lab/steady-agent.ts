@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { createLocalClient, type LocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
 import { openIdentity } from '@/agent/cluster/identity';
+import { copyPacks } from '../agent/cli/copy-packs';
 import { bareEnvironment, PROJECT, until } from '../scripts/launched';
 import { endProcess } from './end-process';
+import { INHERITED_FLAGS } from './inherited-flags';
 import type { LabServer } from './lab-server';
 
 const AGENT = join(PROJECT, 'dist/agent/opsbro.mjs');
@@ -43,12 +45,17 @@ export class SteadyAgent {
     await server.enrol(openIdentity(this.#folder).publicKey, 'steady');
     const steady = ['--collector', `${COLLECTOR}.interval=${INTERVAL_MS / 1_000}s`];
     const key = server.serverKey === '' ? [] : ['--server-key', server.serverKey];
-    const words = ['agent', 'start', '--server', server.url, ...key, ...steady];
-    this.#child = spawn(process.execPath, [AGENT, ...words, '--data', this.#folder], {
-      cwd: PROJECT,
-      env: { ...bareEnvironment(), ...this.#environment },
-      stdio: 'ignore',
-    });
+    const packs = copyPacks(`${this.#folder}-packs`, [`linux/collectors/${COLLECTOR}.mjs`]);
+    const words = ['agent', 'start', '--server', server.url, '--packs', packs, ...key, ...steady];
+    this.#child = spawn(
+      process.execPath,
+      [...INHERITED_FLAGS, AGENT, ...words, '--data', this.#folder],
+      {
+        cwd: PROJECT,
+        env: { ...bareEnvironment(), ...this.#environment },
+        stdio: 'ignore',
+      },
+    );
     await until('the agent runs its collector', async () => (await this.#runs()) > 2);
     this.#first = await this.#beat();
   }
