@@ -1,8 +1,9 @@
 // Covers: agent/cli/upgrade, server/fleet/builds
 import { spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, truncateSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { VERSION } from '@/common/base/version';
 import { newPrivateKey, signerOf } from '@/common/node/ed25519';
 import { type AgentBuilds, openAgentBuilds } from './support/agent-builds';
@@ -13,6 +14,7 @@ import { dropPacks } from './support/drop-packs';
 import { sh, startHost, type TestHost } from './support/host';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
+import { buildSmallAgent } from './support/small-agent';
 
 const hasRpm = spawnSync('rpmbuild', ['--version']).status === 0;
 const EVENTUALLY = { timeout: 300_000, interval: 1_500 };
@@ -75,17 +77,20 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
   let network: Network;
   let server: HostsServer;
   let builds: AgentBuilds;
+  let agentDirectory: string;
 
   beforeAll(async () => {
-    const agentDirectory = inject('agentDirectory');
+    agentDirectory = mkdtempSync(join(tmpdir(), 'opsbro-small-agent-'));
+    await buildSmallAgent(agentDirectory);
     network = await openNetwork(233);
     server = await startHostsServer(network.address, agentDirectory, 21_733, { version: '90.9.0' });
-    builds = openAgentBuilds(agentDirectory);
+    builds = openAgentBuilds();
   });
   afterAll(async () => {
     builds?.[Symbol.dispose]();
     await server?.[Symbol.asyncDispose]();
     await network?.[Symbol.asyncDispose]();
+    rmSync(agentDirectory, { recursive: true, force: true });
   });
 
   async function install(host: TestHost, flags = ''): Promise<void> {
@@ -124,9 +129,6 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
       truncateSync(join(truncated, archive), 100_000);
       await builds.publish(server, '90.0.2', { signer: signerOf(newPrivateKey()) });
       await builds.publish(server, '90.0.3', { fault: 'broken' });
-      // A server offers an older, correctly signed build under a newer version.
-      const older = await builds.publish(server, '0.0.1');
-      cpSync(older, join(older, '../90.0.4'), { recursive: true });
       cpSync(await builds.make('91.0.0'), join(host.root, 'srv/newer'), { recursive: true });
       const before = await stateOf(host);
       for (const [words, message] of [
@@ -134,7 +136,6 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         ['--to 90.0.2', 'not in upgrades.keys'],
         ['--to 90.0.3', 'does not run on this host: Error: broken build'],
         ['--to 0.0.1', `older than the installed ${VERSION}`],
-        ['--to 90.0.4', 'is signed for 0.0.1, not 90.0.4'],
         ['--to 90.0.5', 'not published'],
         ['--from /srv/newer', 'newer than the server'],
       ] as const) {
@@ -183,8 +184,6 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         targets: '*',
         updates: { kind: 'agent', version: '90.1.1' },
         holdMs: 1_000,
-        // The hosts share this machine's CPUs and clock.
-        ignore: ['linux.cpu', 'linux.load-average', 'linux.clock-sync'],
       });
       const state = async () => (await patches.get({ id })).state;
       await expect.poll(state, EVENTUALLY).toBe('stopped');

@@ -1,11 +1,13 @@
 // Covers: agent/cli/deploy
-import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { VERSION } from '@/common/base/version';
+import { packAgent } from '@/scripts/lib/agent-manifest.mjs';
 import { canRunHosts } from './support/can-run-hosts';
 import { startHost, type TestHost } from './support/host';
 import { type Network, openNetwork } from './support/network';
+import { buildSmallAgent, copySmallAgent } from './support/small-agent';
 
 describe.skipIf(!canRunHosts)('opsbro deploy', () => {
   let network: Network;
@@ -17,22 +19,14 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
   const current = async () => (await target.sh('readlink /usr/local/lib/opsbro/current')).output;
 
   /** A copy of the agent whose archive has a changed entry file. */
-  function release(name, change) {
+  async function release(name, change) {
     const directory = join(source.root, 'opt', name);
-    cpSync(inject('agentDirectory'), directory, {
-      recursive: true,
-      filter: (path) => !path.includes('opsbro-linux-'),
-    });
-    const archive = join(
-      directory,
-      readdirSync(directory).find((file) => file.endsWith('.tar.gz')),
-    );
-    const work = join(directory, 'work');
-    mkdirSync(work);
-    execFileSync('tar', ['-xzf', archive, '-C', work]);
-    writeFileSync(join(work, 'opsbro.mjs'), change(readFileSync(join(work, 'opsbro.mjs'), 'utf8')));
-    execFileSync('tar', ['-czf', archive, '-C', work, '.']);
-    rmSync(work, { recursive: true });
+    await copySmallAgent(directory);
+    const entry = join(directory, 'opsbro.mjs');
+    const text = readFileSync(entry, 'utf8');
+    writeFileSync(entry, change(text));
+    await packAgent(directory, VERSION);
+    writeFileSync(entry, text);
   }
 
   beforeAll(async () => {
@@ -40,8 +34,11 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
     source = await startHost({ network, name: 'source', kind: 'ssh' });
     target = await startHost({ network, name: 'target', kind: 'ssh' });
     bare = await startHost({ network, name: 'bare', kind: 'ssh', hasNode: false });
-    cpSync(inject('agentDirectory'), join(source.root, 'opt/a'), { recursive: true });
+    await buildSmallAgent(join(source.root, 'opt/a'));
     await source.sh('ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519');
+    // The default key exchange costs far more CPU time.
+    for (const host of [source, target])
+      await host.sh('echo KexAlgorithms curve25519-sha256 >/etc/ssh/ssh_config.d/test.conf');
     const key = readFileSync(join(source.root, 'root/.ssh/id_ed25519.pub'), 'utf8').trim();
     for (const host of [target, bare]) {
       const prepared = await host.sh(`set -e
@@ -93,15 +90,15 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
 
   test('upgrades, and rolls back an agent that does not start', async () => {
     const [first, id] = [await current(), (await target.sh('opsbro agent print id')).output];
-    release('b', (text) => `${text}\n// Another build.\n`);
+    await release('b', (text) => `${text}\n// Another build.\n`);
     expect((await opsbro(`deploy root@${target.address}`, 'b')).output).toContain('● upgraded');
     const second = await current();
     expect(second).not.toBe(first);
 
-    release('c', (text) =>
+    await release('c', (text) =>
       text.replace('\n', "\nif(process.argv.includes('start'))process.exit(9);\n"),
     );
-    const broken = await opsbro(`deploy root@${target.address} --timeout 30`, 'c');
+    const broken = await opsbro(`deploy root@${target.address} --timeout 20`, 'c');
     expect(broken).toMatchObject({
       code: 1,
       output: expect.stringMatching(/Rolled back to .*, which is running/),

@@ -1,12 +1,13 @@
 // Covers: agent/cli/service, server/api/install, server/ingest/enrolment
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { canRunHosts } from './support/can-run-hosts';
 import { startHost, type TestHost } from './support/host';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
+import { buildSmallAgent, copySmallAgent } from './support/small-agent';
 
 const NODE = '/usr/local/bin/node';
 
@@ -18,7 +19,7 @@ describe.skipIf(!canRunHosts)('the install command', () => {
 
   beforeAll(async () => {
     agentDirectory = join(mkdtempSync(join(tmpdir(), 'opsbro-hosts-copy-')), 'agent');
-    cpSync(inject('agentDirectory'), agentDirectory, { recursive: true });
+    await buildSmallAgent(agentDirectory);
     network = await openNetwork(221);
     server = await startHostsServer(network.address, agentDirectory, 21_620);
     host = await startHost({ network, name: 'h-221', kind: 'init' });
@@ -228,7 +229,7 @@ describe.skipIf(!canRunHosts)('the install command', () => {
 
   test('a two-use token enrols two nodes at once and rejects a third', async () => {
     const { joinString } = await server.issue({ usesMax: 2, addressRange: '10.231.221.0/24' });
-    cpSync(agentDirectory, join(host.root, 'srv/agent'), { recursive: true });
+    await copySmallAgent(join(host.root, 'srv/agent'));
     const enrol = (data: string) =>
       host.sh(
         `mkdir -m 700 ${data} && echo '${joinString}' | node /srv/agent/opsbro.mjs agent join --data ${data}`,

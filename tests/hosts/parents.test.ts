@@ -37,7 +37,7 @@ test.skipIf(lacksSwitch() !== undefined)(
     await api.zones.switchGossip({ name: 'default', isOn: true });
     for (const place of [office, ...branch]) {
       const program = join(agents, 'opsbro.mjs');
-      const host = new GossipHost({ ...place, folder, program, hasPacks: place === office });
+      const host = new GossipHost({ ...place, folder, program, hasPacks: false });
       onTestFinished(() => host.kill('SIGKILL'));
       await startJoined(host, server, '');
     }

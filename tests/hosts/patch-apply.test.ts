@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { SHORT_RUN_FLAGS } from '../support/short-run-flags';
 import { canRunHosts } from './support/can-run-hosts';
 import { debianRoot } from './support/debian-root';
@@ -13,16 +13,18 @@ import { otherRoot } from './support/other-root';
 import { PackageArchive } from './support/package-archive';
 import { RpmArchive } from './support/rpm-archive';
 import { must, run } from './support/run';
+import { copySmallAgent } from './support/small-agent';
 import { unmountRoot } from './support/unmount-root';
+
+const COLLECTORS = ['package_updates', 'reboot', 'stale_programs'].map(
+  (name) => `linux/collectors/${name}.mjs`,
+);
 
 /** A root with the agent. Each script runs in new mount, network and PID namespaces. */
 async function openRoot(lower: string) {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-patch-'));
   const root = await mountRoot(directory, lower);
-  cpSync(inject('agentDirectory'), join(root, 'opt/agent'), {
-    recursive: true,
-    filter: (path) => !path.endsWith('.gz'),
-  });
+  await copySmallAgent(join(root, 'opt/agent'), COLLECTORS);
   cpSync(process.execPath, join(root, 'usr/local/bin/node'));
   const sh = (script: string) =>
     run(
@@ -73,10 +75,12 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
 
   beforeAll(async () => {
     host = await openRoot(await debianRoot('systemd'));
+    // Debian's keys sign nothing here, and apt would convert each of them at every refresh.
+    await host.sh('rm /etc/apt/trusted.gpg.d/*');
     const archive = (name: string) =>
       PackageArchive.open(join(host.root, 'srv', name), join(host.directory, name));
     [main, security] = [await archive('main'), await archive('debian-security')];
-    for (const name of ['tool', 'library', 'held', 'pinned', 'phased', 'asks'])
+    for (const name of ['tool', 'library', 'held', 'pinned', 'phased', 'asks', 'agent', 'plain'])
       await main.publish(name, '1');
     await main.publish('conf', '1', { conffile: 'one\n' });
     await security.publish('ssl', '1');
@@ -85,7 +89,7 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     );
     writeFileSync(join(host.root, 'etc/apt/sources.list'), sources.join(''));
     const { code, output } =
-      await host.sh(`apt-get update; apt-get install -y tool library held pinned phased asks conf ssl
+      await host.sh(`apt-get update; apt-get install -y tool library held pinned phased asks agent plain conf ssl
       echo 0123456789abcdef0123456789abcdef >/etc/machine-id
       apt-mark hold held; apt-mark auto library; echo edited >/etc/conf.conf
       printf 'Package: pinned\\nPin: version 1\\nPin-Priority: 1001\\n' >/etc/apt/preferences`);
@@ -223,8 +227,6 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
   });
 
   test("an update that removes the agent's own packs is still scanned afterwards", async () => {
-    await main.publish('agent', '1');
-    await host.sh('apt-get update; apt-get install -y agent');
     await main.publish('agent', '2', { postinst: 'mount -t tmpfs none /opt/agent/packs' });
     expect((await host.opsbro('apply agent')).json).toMatchObject({
       outcome: 'updated',
@@ -238,12 +240,10 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     ['type', 'packs: {}'],
     ['missing', 'packs: /nowhere'],
     ['file', 'packs: /etc/passwd'],
-  ])('an unusable configuration (%s) prevents only the scan', async (name, text) => {
-    await main.publish(`with-${name}`, '1');
-    await host.sh(`apt-get update; apt-get install -y with-${name}`);
-    await main.publish(`with-${name}`, '2');
+  ])('an unusable configuration (%s) prevents only the scan', async (_, text) => {
+    await main.publish('plain', String(Number(await versionOf('plain')) + 1));
     const configure = `export OPSBRO_CONFIG=/root/agent.yaml; (umask 077; echo '${text}' >$OPSBRO_CONFIG)`;
-    expect((await host.opsbro(`apply with-${name}`, configure)).json).toMatchObject({
+    expect((await host.opsbro('apply plain', configure)).json).toMatchObject({
       outcome: 'updated',
       stale: [{ name: expect.stringMatching(/^unknown/) }],
     });
@@ -383,10 +383,7 @@ describe.skipIf(!canRunHosts)('restarts with systemd', () => {
   beforeAll(async () => {
     network = await openNetwork(167);
     host = await startHost({ network, name: 'restarts', kind: 'balancer' });
-    cpSync(inject('agentDirectory'), join(host.root, 'opt/agent'), {
-      recursive: true,
-      filter: (path) => !path.endsWith('.gz'),
-    });
+    await copySmallAgent(join(host.root, 'opt/agent'), COLLECTORS);
     await sh(
       host,
       `set -e; rm -f /var/lib/apt/lists/*_*; cd /etc/systemd/system

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest';
 import { agentOn } from './support/agent-on';
 import { canRunHosts } from './support/can-run-hosts';
+import { dropPacks } from './support/drop-packs';
 import { sh, startHost, type TestHost } from './support/host';
 import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
@@ -151,6 +152,8 @@ describe.skipIf(!canRunHosts)('under the default unit', () => {
   );
 
   test('an opt-in applies to its program only', async () => {
+    // The remaining tests restart the agent, and need only the host's own pack.
+    await dropPacks(host);
     await sh(host, 'opsbro agent allow --plugin sudo');
     expect(await check('sudo')).toMatchObject({ state: 'ok', output: "OK: $HOME-%h-it's" });
     expect((await check('etc')).output).toContain('Read-only file system');

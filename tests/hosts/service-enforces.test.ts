@@ -1,10 +1,11 @@
 // Covers: agent/compliance, agent/cli/service
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { canRunHosts } from './support/can-run-hosts';
 import { startHost, type TestHost } from './support/host';
 import { type Network, openNetwork } from './support/network';
+import { copySmallAgent } from './support/small-agent';
 
 const OPSBRO = 'node /opt/opsbro/opsbro.mjs';
 const DATA = '--data /var/lib/opsbro';
@@ -52,7 +53,7 @@ describe.skipIf(!canRunHosts)('an agent that systemd runs', () => {
   beforeAll(async () => {
     network = await openNetwork(222);
     host = await startHost({ network, name: 'h-222' });
-    cpSync(inject('agentDirectory'), join(host.root, 'opt/opsbro'), { recursive: true });
+    await copySmallAgent(join(host.root, 'opt/opsbro'));
     put('/etc/opsbro/packs/site/pack.yaml', 'name: site\nversion: 1.0.0\nsummary: A site.\n');
     for (const [name, rule] of Object.entries(RULES)) {
       const text = `summary: ${name}\nmode: enforce\ninterval: 1h\n${rule}`;

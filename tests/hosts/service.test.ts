@@ -78,6 +78,8 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
   beforeAll(async () => {
     host = await startHost({ network, name: `h-216-${machine.kind}`, ...machine });
     before = host.files();
+    // One start with the built-in packs shows whether their collectors leave files behind.
+    if (machine.kind !== 'systemd') await dropPacks(host);
   });
   afterAll(() => host?.[Symbol.asyncDispose]());
 
@@ -98,7 +100,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     );
     // Without Node a hundred megabytes are fetched and unpacked.
     expect(appearedS).toBeLessThan(timeLimit(machine.hasNode ? APPEARS_S_MAX : 3 * APPEARS_S_MAX));
-    await dropPacks(host);
+    if (machine.kind === 'systemd') await dropPacks(host);
   });
 
   // On systemd, the package suite and the patch runs of the game day cover the next three tests.

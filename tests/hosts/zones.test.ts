@@ -34,10 +34,11 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
   let zones: StackedZones;
 
   function openHosts(
+    names: readonly string[],
     optionsOf: (index: number) => Pick<GossipHostOptions, 'address' | 'namespace'>,
   ): void {
     const program = join(inject('agentDirectory'), 'opsbro.mjs');
-    const hosts = STACKED_NAMES.map(
+    const hosts = names.map(
       (name, index) =>
         new GossipHost({ name, program, folder, hasPacks: false, ...optionsOf(index) }),
     );
@@ -84,7 +85,7 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
     throw new Error('the cards of the members never stopped changing');
   }
 
-  describe('on one machine, without a key', () => {
+  describe('on one machine, with two zones from a file and without a key', () => {
     const addressOf = (index: number) => `127.0.0.${index + 11}`;
 
     /** Arguments for its zone and a seed in the parent zone. */
@@ -98,13 +99,12 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
 
     beforeAll(async () => {
       await open('obp', '10.74', 1);
-      openHosts((index) => ({
+      openHosts(['world-1', 'world-2', 'world-3', 'europe-1', 'europe-2'], (index) => ({
         address: addressOf(index),
         namespace: network.namespace(0),
       }));
       await forEachHost(async (host) => {
         host.write('zones/world.yaml', 'name: world\nsub-zones: [europe]\n');
-        host.write('zones/europe.yaml', 'name: europe\nsub-zones: [paris, lyon]\n');
         await host.start(...wordsFor(host.name));
       });
     });
@@ -120,7 +120,7 @@ describe.skipIf(lacksSwitch() !== undefined)('nested zones', () => {
 
     beforeAll(async () => {
       await open('obz', '10.76', STACKED_NAMES.length);
-      openHosts((port) => ({
+      openHosts(STACKED_NAMES, (port) => ({
         address: network.address(port),
         namespace: network.namespace(port),
       }));

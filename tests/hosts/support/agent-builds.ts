@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import {
   cpSync,
   mkdirSync,
@@ -10,23 +11,21 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { gunzipSync, gzipSync } from 'node:zlib';
 import { describeRelease } from '@/agent/cli/upgrade/release-files';
+import { VERSION } from '@/common/base/version';
 import { type BuildKind, SIGNED_BUILD_FILE } from '@/common/fleet/agent-build';
 import { newPrivateKey, type Signer, signerOf } from '@/common/node/ed25519';
 import { signBuild } from '@/common/node/signed-build';
-import { packAgent } from '@/scripts/lib/agent-manifest.mjs';
-import { TAR_END_BYTES } from '@/scripts/lib/tar.mjs';
 import {
   buildDeb,
   buildRpm,
   DOCUMENTATION,
   EXECUTABLE,
 } from '@/scripts/package/linux-packages.mjs';
-import { type AgentFiles, createAgentFiles } from '@/server/api/install/agent-files';
 import { buildsDirectory, UPLOAD_PREFIX } from '@/server/fleet/builds/agent-build-service';
 import type { HostsServer } from './hosts-server';
 import { must } from './run';
+import { copySmallAgent, packWithNode } from './small-agent';
 
 export interface BuildOptions {
   /** Default: `archive`, for hosts with Node.js. */
@@ -57,25 +56,22 @@ const FAULTS = {
   broken: "throw new Error('broken build');",
 } as const;
 
-/** @param agentDirectory from `inject('agentDirectory')` */
-export function openAgentBuilds(agentDirectory: string): AgentBuilds {
+export function openAgentBuilds(): AgentBuilds {
   const root = mkdtempSync(join(tmpdir(), 'opsbro-agent-builds-'));
-  const original = createAgentFiles(agentDirectory)();
   const ownSigner = signerOf(newPrivateKey());
 
   async function make(version: string, options: BuildOptions = {}): Promise<string> {
     const { kinds = ['archive'], fault, signer = ownSigner } = options;
     const work = mkdtempSync(join(root, 'build-'));
     const [program, out] = [join(work, 'program'), join(work, 'out')];
-    mkdirSync(program);
     mkdirSync(out);
-    await must('tar', '-xzf', original.pathOf(original.manifest.archive), '-C', program);
-    rewrite(program, original.manifest.version, version, fault && FAULTS[fault]);
+    await copySmallAgent(program);
+    await rewrite(program, VERSION, version, fault && FAULTS[fault]);
     const input = { work, out, version, release: '1' };
-    if (kinds.includes('deb')) await buildDeb({ ...input, payload: payloadOf(program) });
-    if (kinds.includes('rpm')) await buildRpm({ ...input, payload: payloadOf(program) });
-    if (kinds.includes('bundle')) await packAgent(program, version, runtimesOf(original));
-    else if (kinds.includes('archive')) await packAgent(program, version);
+    if (kinds.includes('deb')) await buildDeb({ ...input, payload: await payloadOf(program) });
+    if (kinds.includes('rpm')) await buildRpm({ ...input, payload: await payloadOf(program) });
+    if (kinds.includes('bundle')) await packWithNode(program, version);
+    else if (kinds.includes('archive')) await packQuickly(program, out, version);
     for (const name of archivesIn(program, kinds)) renameSync(join(program, name), join(out, name));
     writeFileSync(join(out, SIGNED_BUILD_FILE), signBuild(await describeRelease(out), signer));
     return out;
@@ -105,29 +101,28 @@ function archivesIn(program: string, kinds: readonly BuildKind[]): string[] {
     .filter((name) => kinds.includes(name.startsWith('opsbro-agent-') ? 'archive' : 'bundle'));
 }
 
-function rewrite(program: string, from: string, to: string, fault = ''): void {
+async function rewrite(program: string, from: string, to: string, fault = ''): Promise<void> {
   const edit = (path: string, change: (text: string) => string) =>
     writeFileSync(path, change(readFileSync(path, 'utf8')));
-  for (const name of readdirSync(join(program, 'chunks')))
-    edit(join(program, 'chunks', name), (text) => text.replaceAll(`"${from}"`, `"${to}"`));
+  const paths = await must('grep', '-rlF', `"${from}"`, join(program, 'chunks'));
+  for (const path of paths.trim().split('\n'))
+    edit(path, (text) => text.replaceAll(`"${from}"`, `"${to}"`));
   edit(join(program, 'opsbro.mjs'), (text) => text.replace('\n', () => `\n${fault}\n`));
 }
 
 /** A script that runs on the host's Node.js replaces the executable, which is slow to build. */
-function payloadOf(program: string): string {
+async function payloadOf(program: string): Promise<string> {
   const payload = join(dirname(program), 'payload');
-  cpSync(program, join(payload, DOCUMENTATION), { recursive: true });
+  mkdirSync(dirname(join(payload, DOCUMENTATION)), { recursive: true });
+  await must('cp', '-alfT', program, join(payload, DOCUMENTATION));
   mkdirSync(dirname(join(payload, EXECUTABLE)), { recursive: true });
   const script = `#!/usr/local/bin/node\nimport('${DOCUMENTATION}/opsbro.mjs');\n`;
   writeFileSync(join(payload, EXECUTABLE), script, { mode: 0o755 });
   return payload;
 }
 
-/** A bundle is the compressed agent followed by the compressed Node.js, which is reused. */
-function runtimesOf({ manifest, pathOf }: AgentFiles): Map<string, Buffer> {
-  const agent = gunzipSync(readFileSync(pathOf(manifest.archive))).subarray(0, -TAR_END_BYTES);
-  const start = gzipSync(agent).length;
-  return new Map(
-    manifest.executables.map((file) => [file.platform, readFileSync(pathOf(file)).subarray(start)]),
-  );
+/** As `packAgent`, with the fastest compression and without a manifest. */
+async function packQuickly(program: string, out: string, version: string): Promise<void> {
+  const archive = join(out, `opsbro-agent-${version}-${randomBytes(6).toString('hex')}.tar.gz`);
+  await must('tar', '-I', 'gzip -1', '-cf', archive, '-C', program, ...readdirSync(program));
 }

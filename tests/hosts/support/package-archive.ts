@@ -15,6 +15,8 @@ interface PackageParts {
 export class PackageArchive {
   readonly #folder: string;
   readonly #home: string;
+  /** The control fields of each package, by its checksum. */
+  readonly #controls = new Map<string, string>();
 
   private constructor(folder: string, home: string) {
     this.#folder = folder;
@@ -67,9 +69,11 @@ export class PackageArchive {
     const files = readdirSync(this.#folder).filter((name) => name.endsWith('.deb'));
     const stanzas = files.map(async (name) => {
       const path = join(this.#folder, name);
-      const control = await must('dpkg-deb', '--field', path);
+      const sum = sha256(path);
+      const control = this.#controls.get(sum) ?? (await must('dpkg-deb', '--field', path));
+      this.#controls.set(sum, control);
       const { length } = readFileSync(path);
-      return `${control}Filename: ./${name}\nSize: ${length}\nSHA256: ${sha256(path)}\n`;
+      return `${control}Filename: ./${name}\nSize: ${length}\nSHA256: ${sum}\n`;
     });
     const packages = join(this.#folder, 'Packages');
     writeFileSync(packages, (await Promise.all(stanzas)).join('\n'));

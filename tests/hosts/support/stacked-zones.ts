@@ -77,10 +77,11 @@ export class StackedZones {
   /** Describes violations of the visibility rules; empty if there are none. */
   async faults(): Promise<string[]> {
     const relays = new Map<StackedZone, readonly string[]>();
-    for (const zone of STACKED_ZONES) relays.set(zone, await this.relays(zone));
+    const zones = new Set(this.hosts.map(({ name }) => zoneOf(name)));
+    for (const zone of zones) relays.set(zone, await this.relays(zone));
     const few = [...relays].filter(([, names]) => names.length !== 2);
     const faults = few.map(([zone, names]) => `${zone} has the relays ${names.join()}`);
-    for (const zone of STACKED_ZONES) {
+    for (const zone of zones) {
       const whole = [zone, ...STACK[zone].below].flatMap((each) => this.of(each));
       const above = STACK[zone].above.flatMap((each) => relays.get(each) ?? []);
       const due = [...whole.map(({ name }) => name), ...above];

@@ -1,4 +1,6 @@
+import { dirname } from 'node:path';
 import { expect } from 'vitest';
+import { runHere } from '../../agent/cli/run-here';
 import type { GossipHost } from '../../lab/support/gossip-hosts';
 import type { HostsServer } from './hosts-server';
 
@@ -10,7 +12,11 @@ export async function startJoined(
 ): Promise<void> {
   const { joinString } = await server.issue({ zone });
   const file = host.write('join', joinString);
-  const { code, output } = await host.run('agent', 'join', '--join-file', file);
-  expect(code, output).toBe(0);
+  const data = dirname(file);
+  const { code, stderr } = await runHere(
+    ['agent', 'join', '--join-file', file, '--data', data],
+    data,
+  );
+  expect(code, stderr).toBe(0);
   await host.start();
 }
