@@ -49,8 +49,15 @@ export default suiteConfig({
     'tests/support/short-run-children.ts',
     'tests/support/leaks/guard.ts',
   ],
-  // These workers run the database for long enough to profit from optimising it.
-  execArgv: [],
+  // These workers run the database for long enough to profit from optimising it, but not
+  // from inlining or from frequent garbage collections.
+  execArgv: [
+    '--no-turbo-inlining',
+    '--no-flush-bytecode',
+    '--single-threaded-gc',
+    '--min-semi-space-size=32',
+    '--max-semi-space-size=32',
+  ],
   sequence: { sequencer: ShuffledFiles },
   // Many tests wait for the disk, so one extra worker keeps the cores busy.
   maxWorkers: availableParallelism() + 1,

@@ -26,6 +26,12 @@ if [ -d "$lists" ]; then
     find . -maxdepth 1 -type f -size -5M -exec cp -pt "$lists" {} +)
 fi
 
+# Databases write and delete thousands of files, which costs CPU time on a virtual disk.
+if [ -n "${OPSBRO_TEST_IN_MEMORY:-}" ]; then
+  mount -t tmpfs tmpfs /dev/shm
+  export OPSBRO_TEST_CACHE_DIR=${TMPDIR:-/tmp} TMPDIR=/dev/shm
+fi
+
 code=0
 "$@" || code=$?
 

@@ -1,7 +1,7 @@
 // Everything that CI runs, as jobs for the queue.
 import { dirname } from 'node:path';
 import { batches, batchSecondsMax } from './batches.mjs';
-import { PACKAGES, QUICK_PROJECTS } from './suites.mjs';
+import { IN_MEMORY, PACKAGES, QUICK_PROJECTS } from './suites.mjs';
 import { timingOf, totalTiming } from './timings.mjs';
 
 /** @typedef {import('./schedule.mjs').Job} Job */
@@ -74,7 +74,7 @@ export function completeRunSteps() {
     {
       name: 'postgres',
       command: ['npm', 'run', 'test:postgres'],
-      environment: ONE_WORKER,
+      environment: { ...ONE_WORKER, ...IN_MEMORY },
       needs: ['build'],
       isIsolated: true,
       isSensitive: true,

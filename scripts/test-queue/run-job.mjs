@@ -49,6 +49,8 @@ export async function runJob(job, directory, signal) {
       ...process.env,
       // Node.js parses these certificates at every start, which triples its start time.
       NODE_EXTRA_CA_CERTS: undefined,
+      // TypeScript and esbuild are Go programs, which collect garbage often by default.
+      GOGC: '400',
       ...job.environment,
       GROUPS_TO_ENTER: cgroup?.directories.join(' '),
       OPSBRO_TEST_CGROUP: cgroup?.directory,

@@ -8,6 +8,7 @@ import { root } from '../lib/set-up.mjs';
  * @property {string} name
  * @property {string} config
  * @property {string} [project]
+ * @property {RegExp} [only] the files that it takes over from an earlier entry
  * @property {readonly string[]} needs
  * @property {boolean} [isOneJob] its files share a server
  * @property {Readonly<Record<string, string>>} [environment]
@@ -19,11 +20,35 @@ export const QUICK_PROJECTS = ['unit', 'unit-isolated'];
 /** Artifacts that several suites share. The queue deletes them before a run. */
 export const PACKAGES = { OPSBRO_TEST_PACKAGES: join(root, 'var/test-packages') };
 
+/** Puts the temporary directory of an isolated job in memory. */
+export const IN_MEMORY = { OPSBRO_TEST_IN_MEMORY: '1' };
+
 /** @type {readonly Suite[]} */
 const SUITES = [
-  { name: 'server', config: 'vitest.config.ts', project: 'server', needs: [] },
+  {
+    name: 'server',
+    config: 'vitest.config.ts',
+    project: 'server',
+    needs: [],
+    environment: IN_MEMORY,
+  },
   { name: 'slow', config: 'vitest.config.ts', project: 'slow', needs: ['build'] },
-  { name: 'e2e', config: 'tests/e2e/vitest.config.ts', project: 'own-server', needs: ['build'] },
+  // Separate, so that fewer workers load the server.
+  {
+    name: 'slow',
+    config: 'vitest.config.ts',
+    project: 'slow',
+    only: /^tests.(?:server|integration|hostile)\b/,
+    needs: ['build'],
+    environment: IN_MEMORY,
+  },
+  {
+    name: 'e2e',
+    config: 'tests/e2e/vitest.config.ts',
+    project: 'own-server',
+    needs: ['build'],
+    environment: IN_MEMORY,
+  },
   {
     name: 'e2e',
     config: 'tests/e2e/vitest.config.ts',
@@ -33,7 +58,12 @@ const SUITES = [
   },
   { name: 'lab', config: 'tests/lab/vitest.config.ts', needs: ['build'] },
   { name: 'hosts', config: 'tests/hosts/vitest.config.ts', needs: ['build', 'roots'] },
-  { name: 'upgrade', config: 'tests/upgrade/vitest.config.ts', needs: ['build', 'releases'] },
+  {
+    name: 'upgrade',
+    config: 'tests/upgrade/vitest.config.ts',
+    needs: ['build', 'releases'],
+    environment: IN_MEMORY,
+  },
   {
     name: 'services',
     config: 'tests/services/vitest.config.ts',
@@ -59,7 +89,8 @@ const SUITES = [
 export async function suiteFiles() {
   const files = new Map();
   for (const suite of SUITES)
-    for (const file of await filesOf(suite.config, suite.project)) files.set(file, suite);
+    for (const file of await filesOf(suite.config, suite.project))
+      if (suite.only?.test(file) ?? true) files.set(file, suite);
   return files;
 }
 

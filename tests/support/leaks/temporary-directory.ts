@@ -24,7 +24,7 @@ export function setup({ name, config }: TestProject): void {
   const isInMemory = name !== 'slow' && canUseMemory();
   config.env = {
     ...config.env,
-    OPSBRO_TEST_CACHE_DIR: tmpdir(),
+    OPSBRO_TEST_CACHE_DIR: cacheDirectory(),
     OPSBRO_TEST_RUN_DIR: directory,
     OPSBRO_TEST_DATABASE_DIR: isInMemory ? directoryOfRun('/dev/shm') : directory,
   };
