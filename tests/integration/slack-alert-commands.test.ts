@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { replyToUser, type SlackSource } from '@/agent/api/slack/slack-commands';
 import { serverCall } from '@/agent/uplink/server-api/server-call';
-import { addNodes } from '../../../server/fleet/nodes/fleet';
-import { apiToken } from '../../../support/api-token';
-import { admin, startTestServer, type TestServer } from '../../../support/test-server';
+import { addNodes } from '../server/fleet/nodes/fleet';
+import { apiToken } from '../support/api-token';
+import { admin, startTestServer, type TestServer } from '../support/test-server';
 
 const SOON = { timeout: 30_000, interval: 250 };
 const agent = { info: () => ({ name: 'web-1' }) } as SlackSource;
