@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { linkedPacks } from '@/tests/support/linked-packs';
 import { endProcess } from '../lab/end-process';
 import { bareEnvironment, PROJECT } from '../scripts/launched';
 import { SHORT_RUN_FLAGS } from '../support/short-run-flags';
@@ -22,6 +23,7 @@ export class FleetOfOne {
     this.#folder = folder;
     // One collector runs each second.
     this.#agent = new AgentProcess(join(folder, 'agent'), [
+      ...['--packs', linkedPacks(['linux', 'system'], 'dist/agent/packs')],
       '--collector',
       'loadaverage.interval=1s',
     ]);

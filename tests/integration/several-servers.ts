@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bareEnvironment, PROJECT } from '../scripts/launched';
+import { linkedPacks } from '../support/linked-packs';
 import { SHORT_RUN_FLAGS } from '../support/short-run-flags';
 
 const SERVER = 'dist/server/main.mjs';
@@ -85,6 +86,7 @@ export class AgentProcess {
   start({ ready: { url, serverKey } }: ServerProcess): void {
     const server = ['--server', url.replace(/^http/, 'ws'), '--server-key', serverKey];
     const steady = ['--collector', 'loadaverage.interval=1s'];
+    steady.push('--packs', linkedPacks(['linux', 'system'], 'dist/agent/packs'));
     this.#child = spawn(
       process.execPath,
       [...SHORT_RUN_FLAGS, AGENT, 'agent', 'start', ...server, ...steady, '--data', this.#folder],

@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { Agent } from '@/agent/agent';
 import { openIdentity } from '@/agent/cluster/identity';
 import { systemGossip } from '@/agent/cluster/system-gossip';
@@ -22,6 +22,7 @@ import { createChannelSender } from '@/common/node/delivery/channel-sender';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
 import { deploymentApplied } from '../support/deployment-applied';
+import { runDirectory } from '../support/leaks/temporary-directory';
 import { QuietLog } from '../support/quiet-log';
 import type { TestServer } from '../support/test-server';
 
@@ -74,14 +75,13 @@ export class SmallFleet implements AsyncDisposable {
 
   async join(hostname: string, { url = this.#server.url, ...before }: Joining = {}) {
     const directory = before.directory ?? mkdtempSync(join(tmpdir(), 'opsbro-fleet-'));
-    if ((before.directory ?? before.packsDirectory) === undefined) switchOff(directory);
     const identity = openIdentity(directory);
     const { nodeId, publicKey } = identity;
     if (before.directory === undefined) {
       await this.#server.services?.nodes.enrol({ id: nodeId, hostname, publicKey });
     }
     const [clock, random, log] = [systemClock, systemRandom(), before.log ?? this.log];
-    const { packsDirectory = join(process.cwd(), 'packs') } = before;
+    const { packsDirectory = packsWithoutChecks() } = before;
     const places = { dataDirectory: directory, packsDirectory };
     const usual = resolveConfig([], places);
     // With a zone key it would otherwise listen on all interfaces.
@@ -153,13 +153,13 @@ export class SmallFleet implements AsyncDisposable {
 }
 
 /** Built-in checks would evaluate the test host, which may be busy or full. */
-function switchOff(directory: string): void {
-  const shipped = join(process.cwd(), 'packs');
-  const isDefinition = /^[^/]+\/(?:checks|compliance)\/.+\.yaml$/;
-  for (const path of readdirSync(shipped, { recursive: true, encoding: 'utf8' })) {
-    if (!isDefinition.test(path)) continue;
-    const file = join(directory, 'packs/local', path);
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, 'enabled: false\n');
+function packsWithoutChecks(): string {
+  const directory = mkdtempSync(join(runDirectory(), 'opsbro-packs-'));
+  for (const pack of ['linux', 'system', 'snmp', 'redis']) {
+    mkdirSync(join(directory, pack));
+    for (const name of readdirSync(join('packs', pack)))
+      if (name !== 'checks' && name !== 'compliance')
+        symlinkSync(resolve('packs', pack, name), join(directory, pack, name));
   }
+  return directory;
 }

@@ -103,10 +103,12 @@ describe.runIf(isLinux).sequential('npm start', () => {
     expect([...children.map(({ pid }) => pid), launched.pid].filter(isRunning)).toEqual([]);
   });
 
-  test('a restart prints no setup link and holds the port and the data exclusively', async () => {
-    const launched = new Launched(['--port', '0', '--data', data]);
+  test('a restart with environment variables prints no setup link and holds the port and the data exclusively', async () => {
+    const launched = new Launched([], { OPSBRO_PORT: '0', OPSBRO_DATA: data, OPSBRO_HOST: '' });
     await using _ = launched;
     const url = await launched.running();
+    expect(url).toMatch(/^http:\/\/127\.0\.0\.1:/);
+    expect(launched.stderr).toBe('');
     expect(launched.stdout).not.toContain('First visit');
     const cookie = await signIn(url);
     await liveNode(url, cookie);
@@ -139,18 +141,5 @@ describe.runIf(isLinux).sequential('npm start', () => {
     } finally {
       for (const { pid } of children.filter((child) => isRunning(child.pid))) process.kill(pid);
     }
-  });
-
-  test('falls back to environment variables', async () => {
-    const environment = {
-      OPSBRO_PORT: '0',
-      OPSBRO_DATA: join(folder, 'environment'),
-      OPSBRO_HOST: '',
-    };
-    const launched = new Launched([], environment);
-    await using _ = launched;
-    const url = await launched.running();
-    expect(url).toMatch(/^http:\/\/127\.0\.0\.1:/);
-    expect(launched.stderr).toBe('');
   });
 });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { findDeploymentProblems } from '@/server/packs/status/node-status-queries';
 import { SmallFleet } from '../integration/small-fleet';
+import { linkedPacks } from '../support/linked-packs';
 import { admin, startTestServer } from '../support/test-server';
 import { freePort, hasPrograms, startService, succeeds } from './support/service-program';
 
@@ -55,7 +56,7 @@ test.runIf(hasPrograms(SERVER, CLIENT))(
     await using server = await startTestServer();
     await using fleet = new SmallFleet(server);
     const { packs } = server.as(admin);
-    const packsDirectory = join(process.cwd(), 'packs');
+    const packsDirectory = linkedPacks(['linux', 'system', 'redis']);
     const one = await fleet.join('one', { packsDirectory });
     const two = await fleet.join('two');
     const key = { pack: 'redis', name: 'password' };
@@ -122,6 +123,8 @@ test.runIf(hasPrograms(SERVER, CLIENT))(
 
     await fleet.end(one);
     await server.stop();
-    expect(await collect(await fleet.join('one', { directory: one.directory }))).toBe('ok');
+    expect(
+      await collect(await fleet.join('one', { directory: one.directory, packsDirectory })),
+    ).toBe('ok');
   },
 );

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { RULE_TYPES } from '@/agent/compliance/rule-types';
 import { LastGoodCache } from '@/agent/packs/last-good-cache';
@@ -6,10 +5,11 @@ import { loadPackTree } from '@/agent/packs/pack-loader';
 import { packValidators } from '@/agent/runtime/pack-validators';
 import { readCompliance } from '@/common/compliance/read-compliance';
 import { createLanguage } from '@/common/expression/function-table';
+import { linkedPacks } from '@/tests/support/linked-packs';
 import { SmallMachine } from '../../agent/compliance/small-machine';
 
 const { packs, faults } = loadPackTree({
-  places: [{ level: 'core', path: join(import.meta.dirname, '../../../packs') }],
+  places: [{ level: 'core', path: linkedPacks(['baseline']) }],
   memory: new LastGoodCache(),
   validators: packValidators(createLanguage()),
 });

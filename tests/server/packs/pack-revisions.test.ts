@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { packLocations, pushedDirectory } from '@/agent/packs/pack-locations';
 import { PackStore, type Packs } from '@/agent/packs/pack-store';
@@ -9,6 +8,7 @@ import { readServerFile } from '@/agent/uplink/server-file';
 import type { User } from '@/common/admin/user';
 import { systemClock } from '@/common/node/system-clock';
 import type { PackDraft } from '@/common/packs/pack-revision';
+import { linkedPacks } from '@/tests/support/linked-packs';
 import { clockOfTest } from '../../support/clock-of-test';
 import { deploymentApplied } from '../../support/deployment-applied';
 import { admin, startTestServer, type TestServer, viewer } from '../../support/test-server';
@@ -31,7 +31,7 @@ beforeAll(async () => {
   machine = new Machine();
   await machine.join((await server.as(admin).enrolment.create({ zone: '' })).joinString);
   const { directory: dataDirectory, log } = machine;
-  const places = packLocations({ dataDirectory, packsDirectory: join(process.cwd(), 'packs') });
+  const places = packLocations({ dataDirectory, packsDirectory: linkedPacks(['linux', 'system']) });
   store = new PackStore({ clock: systemClock, log, places, validators: packValidators });
   packs = await store.open();
   store.watch((present) => {

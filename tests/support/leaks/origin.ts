@@ -22,7 +22,7 @@ export class Origin {
       .split('\n')
       .slice(1)
       .filter(
-        (frame) => !/leaks\/(origin|resources)\.ts|node:(internal\/)?async_hooks/.test(frame),
+        (frame) => !/leaks\/(origin|owner|resources)\.ts|node:(internal\/)?async_hooks/.test(frame),
       );
     return this.#frames;
   }

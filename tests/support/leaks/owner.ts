@@ -12,8 +12,9 @@ export function setOwner(next: Owner | undefined): void {
   owner = next;
 }
 
-export function addToOwner(resource: Resource): void {
-  if (exemptions === 0) owner?.add(resource);
+/** @param describe captures a stack, so it is not called for an exempt resource */
+export function addToOwner(describe: () => Resource): void {
+  if (exemptions === 0) owner?.add(describe());
 }
 
 /** Whether this process is running a test file under the leak guard. */

@@ -26,12 +26,12 @@ export interface Resource {
  * `detectAsyncLeaks` fails no test, ignores sockets and unreferenced timers, and captures a stack
  * for every promise.
  */
-export function watchResources(created: (resource: Resource) => void): void {
+export function watchResources(created: (describe: () => Resource) => void): void {
   const callbacks = {
     init(id: number, type: string, _trigger: number, resource: object) {
       if (type === 'PROMISE') return;
       const describe = TYPES[type];
-      if (describe !== undefined) created(describe(resource as never, new Origin(), id));
+      if (describe !== undefined) created(() => describe(resource as never, new Origin(), id));
     },
     before: (id: number) => void unanswered.delete(id),
     // Saves a call per promise, on versions of Node.js that have this option.
@@ -39,7 +39,7 @@ export function watchResources(created: (resource: Resource) => void): void {
   };
   createHook(callbacks).enable();
   subscribe('child_process', (message) => {
-    created(childProcess((message as { process: ChildProcess }).process, new Origin()));
+    created(() => childProcess((message as { process: ChildProcess }).process, new Origin()));
   });
   const kill = process.kill.bind(process);
   process.kill = (pid, signal) => {

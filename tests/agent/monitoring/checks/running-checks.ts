@@ -81,19 +81,18 @@ export class RunningChecks {
     const [random, log] = [seededRandom(1), new QuietLog()];
     const stateOf = (name) =>
       typeof this.data[name] === 'object' ? 'ok' : (this.data[name] ?? 'not-eligible');
+    const parsed = new Map();
     const collector = collectorScope(
       {
         names: () => [],
         report: (name) => ({ state: stateOf(name), reason: 'test', intervalMs: 30_000, pack: '' }),
-        data: (name) =>
-          stateOf(name) === 'ok'
-            ? {
-                atMs: this.dataMs ?? clock.wallMs(),
-                samples: [],
-                facts: JSON.parse(JSON.stringify(this.data[name])),
-                factsJson: JSON.stringify(this.data[name]),
-              }
-            : undefined,
+        data: (name) => {
+          if (stateOf(name) !== 'ok') return undefined;
+          const factsJson = JSON.stringify(this.data[name]);
+          if (!parsed.has(factsJson)) parsed.set(factsJson, JSON.parse(factsJson));
+          const atMs = this.dataMs ?? clock.wallMs();
+          return { atMs, samples: [], facts: parsed.get(factsJson), factsJson };
+        },
       },
       clock,
     );

@@ -1,9 +1,7 @@
-import { join } from 'node:path';
 import { offlineEvaluator } from '@/agent/cli/offline-evaluator';
 import { type PollDeviceDeps, pollDevice } from '@/agent/monitoring/devices/poll-device';
-import { LastGoodCache } from '@/agent/packs/last-good-cache';
-import { loadPackTree } from '@/agent/packs/pack-loader';
 import { type DeviceReading, pollResult } from '@/common/monitoring/devices/device-reading';
+import { shippedPack } from '@/tests/support/pack-parameters';
 import {
   counter64,
   type Fault,
@@ -19,11 +17,7 @@ export const STORAGE = '1.3.6.1.2.1.25.2.3.1';
 export const SENSOR = '1.3.6.1.2.1.99.1.1.1';
 
 const evaluator = offlineEvaluator();
-export const packs = loadPackTree({
-  places: [{ level: 'core', path: join(process.cwd(), 'packs') }],
-  memory: new LastGoodCache(),
-  validators: {},
-}).packs.filter(({ name }) => name === 'snmp');
+export const packs = [shippedPack('snmp')];
 
 /** @param values by column */
 export function row(entry: string, index: number, values: Objects): Objects {

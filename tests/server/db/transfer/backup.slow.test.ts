@@ -81,11 +81,19 @@ describe('a backup', () => {
 });
 
 describe('a restore', () => {
-  test('recovers every row and sequence of every table', async () => {
+  test('recovers every row and sequence, keeps the previous database, and changes nothing if the backup is damaged', async () => {
     const directory = folder.file('restored');
+    const before = await openEmbedded(directory);
+    await before.script(`INSERT INTO "LoginTry" (key) VALUES ('mine')`);
+    await before.close();
+    const cut = folder.file('cut.gz');
+    writeFileSync(cut, readFileSync(file).subarray(0, 5_000));
+    await expect(restore(cut, directory)).rejects.toThrow(/Nothing was changed/);
     const { rows, kept } = await restore(file, directory);
     expect(rows).toBe(7 * digests.size);
-    expect(kept).toEqual([]);
+    const old = await openPgliteSession(folder.file(kept[0] ?? ''));
+    expect((await old.query(`SELECT key FROM "LoginTry"`, [])).rows).toEqual([['mine']]);
+    await old.close();
     const session = await openPgliteSession(directory);
     const found = await digestDatabase(session);
     const { rows: next } = await session.query(`SELECT nextval('"TimelineEntry_id_seq"')`, []);
@@ -110,7 +118,8 @@ describe('a restore', () => {
     await writeBackup(old, readDatabase(session, moving));
     await session.close();
     const directory = folder.file('from-old-level');
-    await restoreDirectory({ ...moving, file: old, directory });
+    const { kept } = await restoreDirectory({ ...moving, file: old, directory });
+    expect(kept).toEqual([]);
     const restored = await openPgliteSession(directory);
     const { rows: applied } = await restored.query(
       'SELECT migration_name FROM _prisma_migrations ORDER BY 1',
@@ -120,19 +129,5 @@ describe('a restore', () => {
     const { rows: users } = await restored.query(`SELECT count(*), min(role) FROM "User"`, []);
     expect(users[0]?.[0]).toBe('2');
     await restored.close();
-  });
-
-  test('keeps the database that was there before, and leaves it alone when the backup is damaged', async () => {
-    const directory = folder.file('in-use');
-    const before = await openEmbedded(directory);
-    await before.script(`INSERT INTO "LoginTry" (key) VALUES ('mine')`);
-    await before.close();
-    const cut = folder.file('cut.gz');
-    writeFileSync(cut, readFileSync(file).subarray(0, 5_000));
-    await expect(restore(cut, directory)).rejects.toThrow(/Nothing was changed/);
-    const { kept } = await restore(file, directory);
-    const old = await openPgliteSession(folder.file(kept[0] ?? ''));
-    expect((await old.query(`SELECT key FROM "LoginTry"`, [])).rows).toEqual([['mine']]);
-    await old.close();
   });
 });

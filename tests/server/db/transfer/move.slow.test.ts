@@ -15,36 +15,39 @@ import { moving, openEmbedded, testFolder } from './transfer-rig';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-test('a database moves only into one that is empty, and the source stays as it was', async () => {
-  using folder = testFolder();
-  const source = await openEmbedded(folder.file('source'));
-  await fillEveryTable(source, 2);
-  const before = await digestDatabase(source);
-  const target = await openEmbedded(folder.file('target'));
-  await target.script(`INSERT INTO "LoginTry" (key) VALUES ('mine')`);
-  await expect(moveDatabase(source, target, moving)).rejects.toThrow(
-    /not empty: its table LoginTry/,
-  );
-  expect(await digestDatabase(source)).toEqual(before);
-  await source.close();
-  await target.close();
-});
+// These use no external database, so the PostgreSQL suite would only repeat them.
+describe.skipIf(onPostgres)('on embedded databases', () => {
+  test('a database moves only into one that is empty, and the source stays as it was', async () => {
+    using folder = testFolder();
+    const source = await openEmbedded(folder.file('source'));
+    await fillEveryTable(source, 2);
+    const before = await digestDatabase(source);
+    const target = await openEmbedded(folder.file('target'));
+    await target.script(`INSERT INTO "LoginTry" (key) VALUES ('mine')`);
+    await expect(moveDatabase(source, target, moving)).rejects.toThrow(
+      /not empty: its table LoginTry/,
+    );
+    expect(await digestDatabase(source)).toEqual(before);
+    await source.close();
+    await target.close();
+  });
 
-test('a move into a directory that fails leaves nothing there', async () => {
-  using folder = testFolder();
-  const source = await openEmbedded(folder.file('source'));
-  await fillEveryTable(source, 2);
-  const options = {
-    ...moving,
-    folder: folder.path,
-    template: await findTestTemplate(),
-    migrationsDirectory: folder.path,
-  };
-  await expect(moveToDirectory(source, folder.file('target'), options)).rejects.toThrow(
-    /is unknown to this version/,
-  );
-  expect(existsSync(folder.file('target'))).toBe(false);
-  await source.close();
+  test('a move into a directory that fails leaves nothing there', async () => {
+    using folder = testFolder();
+    const source = await openEmbedded(folder.file('source'));
+    await fillEveryTable(source, 2);
+    const options = {
+      ...moving,
+      folder: folder.path,
+      template: await findTestTemplate(),
+      migrationsDirectory: folder.path,
+    };
+    await expect(moveToDirectory(source, folder.file('target'), options)).rejects.toThrow(
+      /is unknown to this version/,
+    );
+    expect(existsSync(folder.file('target'))).toBe(false);
+    await source.close();
+  });
 });
 
 describe.skipIf(!onPostgres)('with a PostgreSQL (set OPSBRO_TEST_DATABASE_URL)', () => {

@@ -34,70 +34,63 @@ async function found(session: TransferSession, folder: string) {
 const whole = (entries: number) => ({ ok: true, headMatches: true, entries });
 const byConsole = { actorId: 'console', actorName: 'root', door: 'console', target: 'server' };
 
-test('a restore is the last audit entry and matches the recorded log head', async () => {
-  using folder = testFolder();
-  const template = await findTestTemplate();
-  const directory = folder.file('pg');
-  const file = folder.file('backup.gz');
-  const before = await openEmbedded(directory);
-  await change(before, folder.path);
-  await writeBackup(file, readDatabase(before, moving));
-  await change(before, folder.path);
-  await change(before, folder.path);
-  await before.close();
-
-  await restoreDirectory({ ...moving, file, directory, template });
-
-  const after = await openPgliteSession(directory);
-  const { verdict, newest } = await found(after, folder.path);
-  await after.close();
-  expect(verdict).toMatchObject(whole(2));
-  expect(newest).toMatchObject({
-    ...byConsole,
-    action: 'server.restore',
-    after: { backup: 'backup.gz', madeAt: expect.stringContaining('2026-11-22') },
-  });
-  const kept = readdirSync(folder.path).filter((name) => name.startsWith('audit.head.'));
-  expect(kept).toEqual([expect.stringContaining('before-transfer')]);
-});
-
-test('a restore revokes all API tokens and audits their count', async () => {
-  using folder = testFolder();
-  const directory = folder.file('pg');
-  const file = folder.file('backup.gz');
-  const before = await openEmbedded(directory);
-  await before.query(`INSERT INTO "User" (id, name, email) VALUES ('u1', 'Ada', 'a@x.org')`, []);
-  await before.query(
-    `INSERT INTO "ApiToken" (id, name, "secretHash", "userId", scopes, "expiresAt", "revokedAt")
+// These use no external database, so the PostgreSQL suite would only repeat them.
+describe.skipIf(onPostgres)('on embedded databases', () => {
+  test('a restore revokes API tokens, is the last audit entry and matches the recorded log head', async () => {
+    using folder = testFolder();
+    const template = await findTestTemplate();
+    const directory = folder.file('pg');
+    const file = folder.file('backup.gz');
+    const before = await openEmbedded(directory);
+    await change(before, folder.path);
+    await before.query(`INSERT INTO "User" (id, name, email) VALUES ('u1', 'Ada', 'a@x.org')`, []);
+    await before.query(
+      `INSERT INTO "ApiToken" (id, name, "secretHash", "userId", scopes, "expiresAt", "revokedAt")
      VALUES ('open', 'ci', '\\x01', 'u1', '{*:read}', now() + interval '1 day', NULL),
        ('shut', 'old', '\\x02', 'u1', '{*:read}', now() + interval '1 day', '2026-01-01')`,
-    [],
-  );
-  await writeBackup(file, readDatabase(before, moving));
-  await before.close();
-  await restoreDirectory({ ...moving, file, directory, template: await findTestTemplate() });
-  const after = await openPgliteSession(directory);
-  const { rows } = await after.query('SELECT id FROM "ApiToken" WHERE "revokedAt" IS NULL', []);
-  const { newest } = await found(after, folder.path);
-  await after.close();
-  expect(rows).toEqual([]);
-  expect(newest?.after).toMatchObject({ apiTokensRevoked: 1 });
-});
+      [],
+    );
+    await writeBackup(file, readDatabase(before, moving));
+    await change(before, folder.path);
+    await change(before, folder.path);
+    await before.close();
 
-test('a move is the last audit entry of the destination only', async () => {
-  using there = testFolder();
-  using here = testFolder();
-  const source = await openEmbedded(there.file('pg'));
-  await change(source, there.path);
-  const options = { ...moving, folder: here.path, template: await findTestTemplate() };
-  await moveToDirectory(source, here.file('pg'), options);
-  expect((await found(source, there.path)).verdict).toMatchObject(whole(1));
-  await source.close();
-  const target = await openPgliteSession(here.file('pg'));
-  const { verdict, newest } = await found(target, here.path);
-  await target.close();
-  expect(verdict).toMatchObject(whole(2));
-  expect(newest).toMatchObject({ ...byConsole, action: 'server.move' });
+    await restoreDirectory({ ...moving, file, directory, template });
+
+    const after = await openPgliteSession(directory);
+    const { verdict, newest } = await found(after, folder.path);
+    const { rows } = await after.query('SELECT id FROM "ApiToken" WHERE "revokedAt" IS NULL', []);
+    await after.close();
+    expect(rows).toEqual([]);
+    expect(verdict).toMatchObject(whole(2));
+    expect(newest).toMatchObject({
+      ...byConsole,
+      action: 'server.restore',
+      after: {
+        backup: 'backup.gz',
+        madeAt: expect.stringContaining('2026-11-22'),
+        apiTokensRevoked: 1,
+      },
+    });
+    const kept = readdirSync(folder.path).filter((name) => name.startsWith('audit.head.'));
+    expect(kept).toEqual([expect.stringContaining('before-transfer')]);
+  });
+
+  test('a move is the last audit entry of the destination only', async () => {
+    using there = testFolder();
+    using here = testFolder();
+    const source = await openEmbedded(there.file('pg'));
+    await change(source, there.path);
+    const options = { ...moving, folder: here.path, template: await findTestTemplate() };
+    await moveToDirectory(source, here.file('pg'), options);
+    expect((await found(source, there.path)).verdict).toMatchObject(whole(1));
+    await source.close();
+    const target = await openPgliteSession(here.file('pg'));
+    const { verdict, newest } = await found(target, here.path);
+    await target.close();
+    expect(verdict).toMatchObject(whole(2));
+    expect(newest).toMatchObject({ ...byConsole, action: 'server.move' });
+  });
 });
 
 describe.skipIf(!onPostgres)('on PostgreSQL (set OPSBRO_TEST_DATABASE_URL)', () => {

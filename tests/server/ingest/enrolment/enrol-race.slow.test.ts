@@ -24,6 +24,8 @@ const NONCES = {
   binding: new Uint8Array(),
 };
 
+const factsJson = JSON.stringify(machineFacts(recordedHost('debian-12-vm')));
+
 let server: TestServer;
 const clock = new FakeClock(Date.now());
 let admitter: NodeAdmitter;
@@ -41,7 +43,6 @@ afterAll(() => server[Symbol.asyncDispose]());
 function requestOf(joinString: string): EnrolmentRequest {
   const { tokenId, seed } = parseJoinString(joinString);
   const own = signerOfSeed(new Uint8Array(randomBytes(32)));
-  const factsJson = JSON.stringify(machineFacts(recordedHost('debian-12-vm')));
   const claim = { tokenId, publicKey: own.publicKey, factsJson };
   const said = enrolmentTranscript(NONCES, claim);
   return {
