@@ -226,6 +226,25 @@ describe.skipIf(!canRunHosts)('patch runs', () => {
     TEST_MS,
   );
 
+  test(
+    'a host that stays down stops the run and keeps its turn',
+    async () => {
+      const id = await start('node::h2 --all --reboot always --timeout 20s');
+      await fleet.host('h2').followReboot({ staysDown: true });
+      expect(states(await ended(id))).toEqual(['h2 failed']);
+      await expect
+        .poll(() => notified(id)[0]?.message, WAIT)
+        .toMatch(/h2. The host has not come back/);
+      const other = await start('node::h1 --all --reboot always');
+      await expect
+        .poll(() => onServer(`opsbro patch show ${other}`), WAIT)
+        .toContain(`Waiting for h2 in patch run ${id}`);
+      expect(await backends()).toBe('h1');
+      expect(traffic.failures).toEqual([]);
+    },
+    TEST_MS,
+  );
+
   async function serverPort(): Promise<string> {
     const { joinString } = await fleet.call('enrolment.create', {});
     return joinString.split(':').at(-1);

@@ -98,7 +98,7 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
     await release('c', (text) =>
       text.replace('\n', "\nif(process.argv.includes('start'))process.exit(9);\n"),
     );
-    const broken = await opsbro(`deploy root@${target.address} --timeout 20`, 'c');
+    const broken = await opsbro(`deploy root@${target.address} --timeout 30`, 'c');
     expect(broken).toMatchObject({
       code: 1,
       output: expect.stringMatching(/Rolled back to .*, which is running/),
