@@ -9,7 +9,7 @@ import { timingOf, totalTiming } from './timings.mjs';
  * @param {Timings} timings
  */
 export function batchSecondsMax(files, timings) {
-  return Math.min(Math.max(totalTiming(files, timings).seconds / 8, 90), 1_000);
+  return Math.min(Math.max(totalTiming(files, timings).seconds / 8, 90), 1_200);
 }
 
 /**
