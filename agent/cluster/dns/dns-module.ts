@@ -46,7 +46,10 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
   const catalog = () =>
     buildCatalog(cluster.requireGossip().gossip.members(), {
       ignoreChecks,
-      isPassing: (member, role) => health.isPassing(member, role),
+      isPassing: (member, role) =>
+        member.zone === peers.zone && !health.hasResult(member)
+          ? undefined
+          : health.isPassing(member, role),
     });
   let builtFrom = '';
 

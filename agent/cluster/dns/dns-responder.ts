@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import dns, { type Answer, type DecodedPacket, type OptAnswer, type Question } from 'dns-packet';
 import type { Random } from '@/common/base/random';
-import type { NameTable } from './name-table';
+import type { NameEntry, NameTable } from './name-table';
 import type { CatalogNode } from './service-catalog';
 
 export type DnsTransport = 'udp' | 'tcp';
@@ -125,6 +125,18 @@ export class DnsResponder {
     const entry =
       table.names.get(name) ?? table.names.get(name.replace(/^(_[\w-]+\.)?_(tcp|udp)\./, ''));
     if (entry === undefined) return { rcode: RCODE.nxDomain, authorities };
+    // A resolver would cache an empty answer instead of trying another server.
+    if (entry.isPending && entry.nodes.size === 0) return { rcode: RCODE.servFail };
+    return this.#records(entry, { name: asked, type }, domain, order);
+  }
+
+  #records(
+    entry: NameEntry,
+    { name: asked, type }: Question,
+    domain: string,
+    order: number,
+  ): Result {
+    const record = { name: asked, ttl: this.#ttl };
     const all = [...entry.nodes];
     const first = Math.floor((order * all.length) / ORDERS);
     const nodes = [...all.slice(first), ...all.slice(0, first)];
@@ -141,7 +153,8 @@ export class DnsResponder {
     const answers = this.#addresses(asked, nodes).filter(
       (answer) => answer.type === type || String(type) === 'ANY',
     );
-    return answers.length > 0 ? { rcode: RCODE.ok, answers } : { rcode: RCODE.ok, authorities };
+    if (answers.length > 0) return { rcode: RCODE.ok, answers };
+    return { rcode: RCODE.ok, authorities: [this.#soa(domain)] };
   }
 
   /** The preferred IPv4 and IPv6 address of each node. */

@@ -6,6 +6,8 @@ import type { CatalogNode } from './service-catalog';
 export interface NameEntry {
   /** Healthy nodes only. A name without any exists and has no records. */
   nodes: Set<CatalogNode>;
+  /** A role with a member whose health is not known yet. */
+  isPending: boolean;
   /** Port of its SRV records. `gossip` stands for each node's gossip port. */
   port: number | 'gossip' | undefined;
 }
@@ -36,6 +38,7 @@ export class NameTable {
       for (const scope of label === undefined ? [] : scopes) {
         const entry = this.#entry(`${label}.${kind}${scope}.${this.domain}`);
         entry.port ??= port;
+        entry.isPending ||= kind === 'role' && node.isPending;
         if (isListed) entry.nodes.add(node);
       }
     };
@@ -59,7 +62,7 @@ export class NameTable {
   #entry(name: string): NameEntry {
     let entry = this.names.get(name);
     if (entry === undefined) {
-      entry = { nodes: new Set(), port: undefined };
+      entry = { nodes: new Set(), isPending: false, port: undefined };
       this.names.set(name, entry);
       if (name !== this.domain) this.#entry(name.slice(name.indexOf('.') + 1));
     }

@@ -11,11 +11,14 @@ export interface CatalogNode {
   /** Up, and without critical checks unless checks are ignored. */
   readonly isHealthy: boolean;
   readonly passingRoles: readonly string[];
+  /** Up, but the health of its roles is not known yet. */
+  readonly isPending: boolean;
 }
 
 export interface CatalogOptions {
   readonly ignoreChecks: boolean;
-  isPassing(member: MemberMetadata, role: string): boolean;
+  /** @returns undefined until the member's health has been fetched */
+  isPassing(member: MemberMetadata, role: string): boolean | undefined;
 }
 
 /** The members that have not left, with their health: the data behind DNS and HTTP discovery. */
@@ -35,6 +38,7 @@ export function buildCatalog(
         isUp,
         isHealthy: isUp && (ignoreChecks || member.checks.critical === 0),
         passingRoles: isUp ? member.roles.filter((role) => isPassing(member, role)) : [],
+        isPending: isUp && member.roles.some((role) => isPassing(member, role) === undefined),
       };
     });
 }

@@ -10,6 +10,9 @@ const PARALLEL_MAX = 16;
 interface Entry {
   readonly incarnation: number;
   readonly fetchedMs: number;
+  readonly firstRequestMs: number;
+  /** Its first requests failed, perhaps because it does not know this node yet. */
+  readonly isRetrying: boolean;
   /** Undefined if the member has never responded. */
   readonly passing: readonly string[] | undefined;
 }
@@ -32,12 +35,19 @@ export class RoleHealthCache {
     return this.#entries.get(member.id)?.passing?.includes(role) ?? member.checks.critical === 0;
   }
 
+  /** Whether the member has responded, or is no longer expected to. */
+  hasResult({ id }: MemberMetadata): boolean {
+    return this.#entries.get(id)?.isRetrying === false;
+  }
+
   async refresh(): Promise<void> {
     const members = this.#peers.alive().filter(({ roles }) => roles.length > 0);
     const due = members.filter(({ id, incarnation }) => {
       const entry = this.#entries.get(id);
       return (
-        entry?.incarnation !== incarnation || this.#clock.nowMs() - entry.fetchedMs >= REFRESH_MS
+        entry?.incarnation !== incarnation ||
+        entry.isRetrying ||
+        this.#clock.nowMs() - entry.fetchedMs >= REFRESH_MS
       );
     });
     await mapConcurrently(PARALLEL_MAX, due, (member) => this.#fetch(member));
@@ -47,13 +57,19 @@ export class RoleHealthCache {
     }
   }
 
-  async #fetch({ id, incarnation }: MemberMetadata): Promise<void> {
-    const before = this.#entries.get(id)?.passing;
+  async #fetch({ id, incarnation, agentVersion }: MemberMetadata): Promise<void> {
+    const before = this.#entries.get(id);
+    const firstRequestMs = before?.firstRequestMs ?? this.#clock.nowMs();
     const passing = await this.#peers
       .request(id, HEALTH_TOPIC, { withChecks: false })
       .then((response) => nodeHealth.parse(response).passingRoles)
-      .catch(() => before);
-    this.#entries.set(id, { incarnation, fetchedMs: this.#clock.nowMs(), passing });
-    if (passing?.join() !== before?.join()) this.version += 1;
+      .catch(() => before?.passing);
+    const fetchedMs = this.#clock.nowMs();
+    // Not every agent of 0.1 serves the request.
+    const isExpected = !agentVersion.startsWith('0.1.') && fetchedMs - firstRequestMs < REFRESH_MS;
+    const isRetrying = passing === undefined && isExpected;
+    this.#entries.set(id, { incarnation, fetchedMs, firstRequestMs, isRetrying, passing });
+    if (isRetrying !== before?.isRetrying || passing?.join() !== before.passing?.join())
+      this.version += 1;
   }
 }
