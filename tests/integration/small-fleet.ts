@@ -155,7 +155,7 @@ export class SmallFleet implements AsyncDisposable {
 /** Built-in checks would evaluate the test host, which may be busy or full. */
 function packsWithoutChecks(): string {
   const directory = mkdtempSync(join(runDirectory(), 'opsbro-packs-'));
-  for (const pack of ['linux', 'system', 'snmp', 'redis']) {
+  for (const pack of ['linux', 'system', 'snmp', 'redis', 'mail']) {
     mkdirSync(join(directory, pack));
     for (const name of readdirSync(join('packs', pack)))
       if (name !== 'checks' && name !== 'compliance')

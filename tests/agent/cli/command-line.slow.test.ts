@@ -90,7 +90,8 @@ describe('help', () => {
   });
 
   test('a topic lists its commands', async () => {
-    const { code, stdout } = await built.run(['collectors']);
+    // This loads every command of the build.
+    const { code, stdout } = await built.runProcess(['collectors']);
     expect(code).toBe(0);
     expect(stdout).toContain('collectors wait-ok NAME');
     expect(stdout).not.toContain('agent start');

@@ -210,8 +210,10 @@ test('SIGHUP reloads packs, keeps collector state and exposes parameters to expr
   const before = await sinceMs();
   built.collector('second', `return { kind: 'data', data: { value: 2 } };`);
   child.kill('SIGHUP');
-  const waited = await built.on('collectors', 'wait-ok', 'second', '--timeout', '4s');
-  expect(waited.code).toBe(0);
+  // The command fails at once until the reload has added the collector.
+  await expect
+    .poll(() => built.on('collectors', 'wait-ok', 'second'), { timeout: 4_500 })
+    .toMatchObject({ code: 0 });
   expect(before).toBeGreaterThan(0);
   expect(await sinceMs()).toBe(before);
 

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, onTestFailed, test } from 'vitest';
 import { AgentZone } from '../../agent/cli/agent-zone';
+import { load } from '../support/browser';
 import { consoleApi } from '../support/console-api';
 import { ada } from '../support/dashboard';
 import type { Launched } from '../support/launched';
@@ -31,6 +32,8 @@ beforeAll(async () => {
   ({ launched, browser, session } = currentSite());
   await grantExec();
   await startNodes();
+  // The page caches group names for a minute.
+  await load(page, page.url());
 });
 
 afterAll(async () => {
@@ -96,6 +99,7 @@ async function runCommand(command: string, batchSize: number): Promise<void> {
   const groups = page.getByRole('combobox', { name: 'Target groups' });
   // Suggestions appear only after hydration.
   await until(async () => {
+    await groups.blur();
     await groups.fill('');
     await groups.fill('sho');
     return page.getByRole('option', { name: /shop/ }).isVisible();

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { inject, vi } from 'vitest';
-import { createConsoleClient } from '@/server/api/console/console-client';
+import { callServer } from '@/tests/package/support/call-server';
 import type { RootKind } from '../../hosts/support/debian-root';
 import { sh, startHost, type TestHost } from '../../hosts/support/host';
 import { openNetwork } from '../../hosts/support/network';
@@ -97,10 +97,8 @@ export class Fleet {
   }
 
   /** The result of `opsbro server call`, without the cost of its process. */
-  async call(procedure: string, input?: object) {
-    const directory = join(this.host('h1').root, 'var/lib/opsbro-server/server');
-    const result = await createConsoleClient(directory, 'root').call(procedure, input);
-    return JSON.parse(JSON.stringify(result ?? null));
+  call(procedure: string, input?: object) {
+    return callServer(join(this.host('h1').root, 'var/lib/opsbro-server'), procedure, input);
   }
 
   async #installServer(address: string): Promise<void> {
