@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { expect, inject, test } from 'vitest';
 import { installedServer } from './support/built-packages';
 import { exec } from './support/commands';
-import { ADMIN, liveNodes, testFirstRun } from './support/first-run';
+import { ADMIN, liveNodes, testFirstRun, testRestore } from './support/first-run';
 
 const MODULES = 'lib/node_modules';
 const LICENCES = 'opsbro/dist/package/dist/server/LICENSES.txt';
@@ -78,11 +78,8 @@ test.each([
   });
 });
 
-test('after a clean shutdown, --demo keeps the data and starts additional agents', async () => {
-  const installation = installed();
-  expect(await installation.stop()).toBe(0);
-  await installation.start('--demo', '2');
-  expect(await installation.opsbro('server', 'users', 'list')).toContain(ADMIN.email);
-  expect(installation.stderr).toBe('');
-  await expect.poll(() => liveNodes(installation)).toHaveLength(3);
+testRestore(installed, '--demo', '2');
+
+test('--demo starts additional agents', async () => {
+  await expect.poll(() => liveNodes(installed())).toHaveLength(3);
 });

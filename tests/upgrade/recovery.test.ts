@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { startPostgres } from '@/scripts/lib/postgres.mjs';
@@ -148,12 +148,8 @@ describe('recovery', () => {
       .toContain('web-2');
   });
 
-  test('PostgreSQL is restored in place after a key rotation, but never overwritten', async () => {
+  test('PostgreSQL is restored in place, but never overwritten', async () => {
     await host.run(...manual('backup', 'Create a backup'));
-    await agent.stop();
-    await server.cli('keys', 'rotate');
-    await agent.start();
-    await rename('after-rotation');
     const restore = () =>
       server.cli('restore', join(host.home, 'fleet.backup'), '--data', host.data);
     await expect(restore()).rejects.toThrow('stop the server first');
@@ -164,8 +160,22 @@ describe('recovery', () => {
     await expectRestored();
   });
 
-  test('an agent fails over to a second server, and the data moves to the embedded database', async () => {
+  test('a lost PostgreSQL server recovers on the embedded database, after a key rotation', async () => {
     await agent.stop();
+    await server.cli('keys', 'rotate');
+    await agent.start();
+    await rename('after-rotation');
+    await host.destroy();
+    expect(await host.run(...manual('backup', 'Recover on a new host'))).toContain(
+      'Database: embedded',
+    );
+    await expectRestored();
+  });
+
+  test('data moves to PostgreSQL, fails over to a second server and moves back', async () => {
+    await agent.stop();
+    await host.setUpPostgres();
+    await host.run(...manual('postgresql', 'Move existing data'));
     const second = await newHost(CURRENT, 'second');
     const balancer = `127.0.0.1:${await reservePort()}`;
     const [onFirst = '', onSecond = ''] = manual('postgresql', 'Run multiple servers');
@@ -197,8 +207,6 @@ describe('recovery', () => {
     await expect.poll(() => connectedTo(second.server), RECONNECTION).toBe(1);
 
     await Promise.all([balanced.stop(), second.server.stop()]);
-    // The manual expects the directory that a move to PostgreSQL leaves.
-    mkdirSync(join(host.data, 'server/pg'));
     await host.run(...manual('postgresql', 'Move back to the embedded database'));
     expect(await server.cli('call', 'nodes.list', '{}')).toMatchObject({ total: 3 });
     await server.stop();

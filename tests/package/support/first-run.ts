@@ -4,16 +4,15 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { NodeRow } from '@/common/fleet/node';
 import { load, openBrowser, openPage } from '../../e2e/support/browser';
-import { callServer } from './call-server';
 import { Installation, type InstallOptions } from './installation';
 
 export const ADMIN = { email: 'admin@example.org', password: 'correct horse battery' };
 
-const DATA = '.local/share/opsbro';
 const PAGES = ['/', '/alerts', '/checks', '/compliance', '/packs', '/settings/health'];
 
 export async function liveNodes(installation: Installation): Promise<NodeRow[]> {
-  return (await callServer(join(installation.home, DATA), 'nodes.list', { state: 'live' })).rows;
+  return JSON.parse(await installation.opsbro('server', 'call', 'nodes.list', '{"state":"live"}'))
+    .rows;
 }
 
 /**
@@ -34,7 +33,7 @@ export function testFirstRun(options: InstallOptions): () => Installation {
     );
     await vi.waitUntil(
       async () => typeof (await liveNodes(installation))[0]?.vitals.cpuPercent === 'number',
-      { timeout: 300_000, interval: 1_000 },
+      { timeout: 300_000, interval: 5_000 },
     );
   });
   afterAll(() => installation.remove());
@@ -70,7 +69,7 @@ export function testFirstRun(options: InstallOptions): () => Installation {
     expect(info.nodeId).toBe(node?.id);
     // This command edits files instead of calling the agent.
     await installation.opsbro('agent', 'parameters', 'add', 'groups', 'packaged');
-    const data = join(installation.home, DATA);
+    const data = join(installation.home, '.local/share/opsbro');
     expect(existsSync(join(data, 'agent/agent.yaml'))).toBe(true);
     expect(readdirSync(data).sort()).toEqual(['agent', 'server']);
     expect(readdirSync(installation.home)).toEqual(['.local']);
@@ -79,8 +78,11 @@ export function testFirstRun(options: InstallOptions): () => Installation {
   return () => installation;
 }
 
-/** Declares a test of backup, shutdown and restore for an installation of `testFirstRun`. */
-export function testRestore(installed: () => Installation): void {
+/**
+ * Declares a test of backup, shutdown and restore for an installation of `testFirstRun`.
+ * @param flags for the start after the restore
+ */
+export function testRestore(installed: () => Installation, ...flags: string[]): void {
   test('a backup can be restored after a clean shutdown', async () => {
     const installation = installed();
     const file = join(installation.home, 'backup');
@@ -88,7 +90,7 @@ export function testRestore(installed: () => Installation): void {
     expect(await installation.stop()).toBe(0);
     expect(installation.stderr).toBe('');
     await installation.opsbro('server', 'restore', file);
-    await installation.start();
+    await installation.start(...flags);
     expect(await installation.opsbro('server', 'users', 'list')).toContain(ADMIN.email);
     expect(installation.stderr).toBe('');
   });
