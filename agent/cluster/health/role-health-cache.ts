@@ -11,6 +11,9 @@ interface Entry {
   readonly incarnation: number;
   readonly fetchedMs: number;
   readonly firstRequestMs: number;
+  /** The member's check problems at its last response. */
+  readonly problems: string | undefined;
+  readonly hasResult: boolean;
   /** Its first requests failed, perhaps because it does not know this node yet. */
   readonly isRetrying: boolean;
   /** Undefined if the member has never responded. */
@@ -35,9 +38,9 @@ export class RoleHealthCache {
     return this.#entries.get(member.id)?.passing?.includes(role) ?? member.checks.critical === 0;
   }
 
-  /** Whether the member has responded, or is no longer expected to. */
+  /** Whether its last response still applies, or it is too old to respond. */
   hasResult({ id }: MemberMetadata): boolean {
-    return this.#entries.get(id)?.isRetrying === false;
+    return this.#entries.get(id)?.hasResult === true;
   }
 
   async refresh(): Promise<void> {
@@ -57,19 +60,24 @@ export class RoleHealthCache {
     }
   }
 
-  async #fetch({ id, incarnation, agentVersion }: MemberMetadata): Promise<void> {
+  async #fetch({ id, incarnation, agentVersion, checks }: MemberMetadata): Promise<void> {
     const before = this.#entries.get(id);
     const firstRequestMs = before?.firstRequestMs ?? this.#clock.nowMs();
-    const passing = await this.#peers
+    const reported = await this.#peers
       .request(id, HEALTH_TOPIC, { withChecks: false })
       .then((response) => nodeHealth.parse(response).passingRoles)
-      .catch(() => before?.passing);
+      .catch(() => undefined);
     const fetchedMs = this.#clock.nowMs();
+    const passing = reported ?? before?.passing;
+    const current = `${checks.critical} ${checks.warning} ${checks.unknown}`;
+    const problems = reported === undefined ? before?.problems : current;
     // Not every agent of 0.1 serves the request.
-    const isExpected = !agentVersion.startsWith('0.1.') && fetchedMs - firstRequestMs < REFRESH_MS;
-    const isRetrying = passing === undefined && isExpected;
-    this.#entries.set(id, { incarnation, fetchedMs, firstRequestMs, isRetrying, passing });
-    if (isRetrying !== before?.isRetrying || passing?.join() !== before.passing?.join())
+    const isOlder = passing === undefined && agentVersion.startsWith('0.1.');
+    const hasResult = isOlder || problems === current;
+    const isRetrying = !hasResult && fetchedMs - firstRequestMs < REFRESH_MS;
+    const times = { fetchedMs, firstRequestMs };
+    this.#entries.set(id, { ...times, incarnation, isRetrying, passing, problems, hasResult });
+    if (hasResult !== before?.hasResult || passing?.join() !== before.passing?.join())
       this.version += 1;
   }
 }

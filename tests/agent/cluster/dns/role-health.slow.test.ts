@@ -37,6 +37,7 @@ async function start(agentVersion = '0.3.0') {
   await clock.advance(1_000);
   return {
     module,
+    views,
     clock,
     lookUp(name = NAME, type = 'A') {
       const resolver = new Resolver({ tries: 1, timeout: 60_000 });
@@ -86,7 +87,7 @@ test('critical checks decide for an older agent', async () => {
   expect(await lookUp()).toEqual(['192.0.2.1']);
 });
 
-test('a failed first request is repeated for 15 seconds before critical checks decide', async () => {
+test('a failed first request is repeated, and a member that never responds is not listed', async () => {
   const { clock, lookUp, respond } = await start();
   await respond(1);
   await respond(2);
@@ -95,7 +96,23 @@ test('a failed first request is repeated for 15 seconds before critical checks d
   expect(await lookUp()).toEqual(['192.0.2.1']);
   await clock.advance(15_000);
   await respond(2);
-  expect(await lookUp()).toHaveLength(2);
+  expect(await lookUp()).toEqual(['192.0.2.1']);
+});
+
+test.each([
+  ['ok', 2],
+  ['critical', 1],
+  ['warning', 1],
+  ['unknown', 1],
+])('a failed request after a new %s check leaves %i members', async (state, count) => {
+  const { clock, views, lookUp, respond } = await start();
+  await respond(1, [ROLE]);
+  await respond(2, [ROLE]);
+  const { metadata } = views[1];
+  Object.assign(metadata, { incarnation: 4, checks: { ...metadata.checks, [state]: 1 } });
+  await clock.advance(1_000);
+  await respond(2);
+  expect(await lookUp()).toHaveLength(count);
 });
 
 test('groups and other zones do not wait for role health', async () => {
