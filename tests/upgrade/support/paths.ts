@@ -24,7 +24,8 @@ function release(number: number, commit: string): Release {
 export const RELEASE_1 = release(1, 'eaac8416');
 export const RELEASE_2 = release(2, '0e43cffc');
 export const RELEASE_3 = release(3, 'dfa1dc3d');
-export const RELEASES = [RELEASE_1, RELEASE_2, RELEASE_3];
+export const RELEASE_4 = release(4, 'c0d6745a');
+export const RELEASES = [RELEASE_1, RELEASE_2, RELEASE_3, RELEASE_4];
 export const NEWEST_RELEASE = RELEASES.at(-1) as Release;
 
 /** A custom pack that every version loads. */
