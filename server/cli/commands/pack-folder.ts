@@ -1,7 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import { readPackFolder } from '@/common/node/pack-folder';
 import { roleOf } from '@/common/packs/pack-file-role';
-import type { FileDifference, PackDraft } from '@/common/packs/pack-revision';
+import type { FileDifference, PackDraft, TextDifference } from '@/common/packs/pack-revision';
 import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { CliOutput } from '../cli-output';
 import { pulledPaths } from './pull-record';
@@ -53,11 +53,11 @@ export async function planPush(
   // Revision 0 is empty, so before the first push of a folder every file is a server edit.
   const edits = await api.packs.differences.query({ scope, from: sourced, to: base });
   const pulled = pulledPaths(folder, stored);
-  // A pulled file that is missing or back at its pushed version has lost the edit, as after a checkout.
+  // After a push, a pulled file that is missing or back at its pushed version suggests a checkout.
+  const isReverted = ({ path, before }: TextDifference): boolean =>
+    sourced > 0 && (texts.get(path) ?? before) === before;
   const edited = new Set(
-    edits
-      .filter(({ path, before }) => !pulled.has(path) || (texts.get(path) ?? before) === before)
-      .map(({ path }) => path),
+    edits.filter((edit) => !pulled.has(edit.path) || isReverted(edit)).map(({ path }) => path),
   );
   const files = changes.map(
     ({ path, text }): PlannedFile => ({
@@ -82,7 +82,7 @@ export function fileLines(files: readonly PlannedFile[]): string[] {
 export function replaceRefusal({ draft, files }: PushPlan): string | undefined {
   const edited = files.filter(({ isServerEdit }) => isServerEdit).map(({ path }) => path);
   if (edited.length === 0) return undefined;
-  return `Edited on the server since the last push of a folder: ${edited.join(', ')}. Download the edits with "opsbro packs pull${scopeFlag(draft.scope)} FOLDER", or overwrite them with --replace.`;
+  return `Edited on the server since the last push of a folder: ${edited.join(', ')}. Download the edits with "opsbro packs pull${scopeFlag(draft.scope)} FOLDER", or remove or overwrite them with --replace.`;
 }
 
 export function scopeFlag(scope: string): string {

@@ -136,6 +136,35 @@ describe('edits made on the server', () => {
     expect(await pushing(62)).toBe(1);
   });
 
+  test.each([() => path(), () => 'monitors/targets', () => 'monitors'])(
+    'can be pulled and removed by the first push: %#',
+    async (removed) => {
+      await save();
+      const folder = rig.folder(NOTES);
+      await rig.run('packs', 'pull', folder);
+      rmSync(join(folder, removed()), { recursive: true });
+      expect(await push(folder)).toMatchObject({
+        code: 0,
+        stdout: expect.stringContaining(`remove ${path()}`),
+      });
+    },
+  );
+
+  test.each([{ replace: true }, { name: 'later' }])(
+    'are not removed if made after the pull: %j',
+    async (more) => {
+      await save();
+      const folder = rig.folder(NOTES);
+      await rig.run('packs', 'pull', folder);
+      rmSync(join(folder, path()));
+      await save({ ...HEARTBEAT, period: '2d' }, more);
+      expect(await push(folder)).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining(`${more.name ?? name}.yaml`),
+      });
+    },
+  );
+
   test('need no flag once they are in the folder', async () => {
     await save();
     const folder = rig.folder(NOTES);
