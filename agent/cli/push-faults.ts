@@ -5,6 +5,7 @@ import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import { readPackFolder } from '@/common/node/pack-folder';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import { NO_HOST_DEFINITIONS } from '@/common/packs/pack-validation';
+import { serverFileWarnings } from '@/common/packs/server-file-warnings';
 import { validateText } from '@/common/packs/validate-text';
 import { errorOf } from '../packs/with-location';
 
@@ -13,6 +14,8 @@ export interface PushFaults {
   readonly serverFiles: readonly string[];
   /** The folder may still be valid on a host. */
   readonly others: readonly string[];
+  /** For the files that only a server reads. */
+  readonly warnings: readonly string[];
 }
 
 /** Why a server would reject a push of the folder to the global scope. */
@@ -21,16 +24,18 @@ export async function findPushFaults(folder: string, packsDirectory: string): Pr
     const { files, codeFiles } = readPackFolder(folder);
     const serverFiles: string[] = [];
     const others: string[] = [];
+    const warnings: string[] = [];
     for (const file of files) {
       const isForServer = monitorNameOf(file.path) !== undefined || isRuleFile(file.path);
       const fault = errorOf(() => validateText(file, GLOBAL_SCOPE));
-      if (fault !== undefined) (isForServer ? serverFiles : others).push(fault);
+      if (fault === undefined) warnings.push(...serverFileWarnings(file));
+      else (isForServer ? serverFiles : others).push(fault);
     }
     const validate = createDeploymentValidator(packsDirectory);
-    others.push(...(await validate({ global: files, hosts: NO_HOST_DEFINITIONS, codeFiles })));
-    return { serverFiles, others };
+    const { faults } = await validate({ global: files, hosts: NO_HOST_DEFINITIONS, codeFiles });
+    return { serverFiles, others: [...others, ...faults], warnings };
   } catch (error) {
     if (!AppError.is(error)) throw error;
-    return { serverFiles: [], others: [error.message] };
+    return { serverFiles: [], others: [error.message], warnings: [] };
   }
 }

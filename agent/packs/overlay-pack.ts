@@ -52,7 +52,13 @@ export function overlayPack(
     (file) => !laying.node && file.level !== 'local',
   )) {
     const message = `${entry.path}: ignored, because it needs a server of version 0.2.0 or later.`;
-    laying.warnings.push({ pack: name, level, path: entry.path, message });
+    laying.warnings.push({
+      pack: name,
+      level,
+      path: entry.path,
+      message,
+      code: 'no-node-settings',
+    });
   }
   faults.push(...parameters.faults);
   const definitions = PACK_FILE_KINDS.map((kind) => [kind, layKind(kind, name, files, laying)]);

@@ -143,7 +143,7 @@ function lostPack(
   if (reason === undefined && first !== undefined) {
     const { level, directory } = first;
     reason = `${directory.path}: no pack ${name} to override; ${didYouMean(name, known)}. A new pack needs a pack.yaml.`;
-    faults.push({ pack: name, level, path: directory.path, message: reason });
+    faults.push({ pack: name, level, path: directory.path, message: reason, code: 'missing-pack' });
   }
   const collectors = parts.flatMap(({ directory }) =>
     directory.files

@@ -122,6 +122,8 @@ export interface PackError {
   readonly path: string;
   /** A sentence that begins with `file:line:column`. */
   readonly message: string;
+  /** Set for a problem that depends on the host, which a server cannot judge from the files. */
+  readonly code?: 'missing-pack' | 'no-node-settings';
 }
 
 /**

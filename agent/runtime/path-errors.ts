@@ -33,12 +33,12 @@ export function pathErrors(
 ): readonly string[] {
   const ofCollectors = collectorProblem(tree.packs, collectors, hosts);
   const ofChecks = checkProblem(tree.packs, hosts);
+  const checksNames = !hosts.assumed?.includes('references');
   return packs.flatMap((pack) => {
     const own = withHostNames(pack, hosts);
     const problems: Readonly<Record<string, PathProblem>> = {
       collector: ofCollectors,
-      parameters: parameterProblem(own),
-      [CHECKS_ROOT]: ofChecks,
+      ...(checksNames && { parameters: parameterProblem(own), [CHECKS_ROOT]: ofChecks }),
     };
     const pathProblem: PathProblem = (path) =>
       Object.hasOwn(problems, path.root) ? problems[path.root]?.(path) : undefined;
@@ -52,11 +52,20 @@ export function pathErrors(
     return [
       ...new Set([
         ...inFiles,
-        ...overrideErrors(own),
-        ...templateErrors({ packs: [pack] }, strict),
+        ...(checksNames ? overrideErrors(own) : []),
+        ...templateErrors({ packs: [withHostTemplates(pack, hosts)] }, strict),
       ]),
     ];
   });
+}
+
+/** Adds an empty template for each one that hosts are assumed to have. */
+function withHostTemplates(pack: Pack, { assumed }: HostDefinitions): Pack {
+  if (!assumed?.includes('templates')) return pack;
+  const onHosts = pack.files.generators
+    .map(({ document }) => ({ name: String(Object(document).template), text: () => '' }))
+    .filter(({ name }) => !pack.templates.some((own) => own.name === name));
+  return { ...pack, templates: [...pack.templates, ...onHosts] };
 }
 
 /** Adds the parameters and checks that hosts define for the pack. */
@@ -98,7 +107,7 @@ function collectorProblem(
     if (hosts.collectors.includes(name)) return undefined;
     const shape = shapes.get(name);
     if (shape !== undefined) return shapeProblem(shape, rest, `collector.${name}`);
-    if (unreadable.has(name)) return undefined;
+    if (unreadable.has(name) || hosts.assumed?.includes('references')) return undefined;
     return sentence(`collector ${name.slice(0, 64)} not found`, name, [...shapes.keys()]);
   };
 }

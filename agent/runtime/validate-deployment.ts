@@ -25,8 +25,14 @@ export function createDeploymentValidator(packsDirectory: string): ValidateDeplo
     loading ??= validatePacks([builtIn]);
     const core = await loading;
     const places = [builtIn, placeOf('global', files.global), placeOf('zone', files.zone ?? [])];
-    const { faults } = await validatePacks(places, { hosts: hostsOf(files), core });
-    return faults.map((fault) => fault.replace(ROOTS, ''));
+    const { faults, tree } = await validatePacks(places, { hosts: hostsOf(files), core });
+    const relative = (message: string): string => message.replace(ROOTS, '');
+    return {
+      faults: faults.map(relative),
+      warnings: tree.warnings
+        .filter(({ code }) => code !== 'no-node-settings')
+        .map(({ message }) => relative(message)),
+    };
   };
 }
 

@@ -35,8 +35,9 @@ export async function validatePacks(
   places: readonly PackLocation[],
   { hosts = NO_HOST_DEFINITIONS, core }: ValidationOptions = {},
 ): Promise<PackValidation> {
-  const isFault = (fault: string): boolean =>
-    !hosts.functions.includes(unknownFunctionOf(fault) ?? '');
+  const isOnHosts = (kind: 'functions' | 'packs', name: string | undefined): boolean =>
+    name !== undefined && (hosts.assumed?.includes(kind) || hosts[kind].includes(name));
+  const isFault = (fault: string): boolean => !isOnHosts('functions', unknownFunctionOf(fault));
   const code = await loadFunctions(places, core?.functions);
   const cache = new ParseCache(core?.cache);
   const language = createLanguage(code.functions.map((each) => each.function));
@@ -44,9 +45,9 @@ export async function validatePacks(
   const loaded = loadPackTree({ places, memory: new LastGoodCache(), validators, cache });
   // Only its hosts can validate the overrides of a pack that is installed there.
   const onHosts = new Set(
-    loaded.lost
-      .filter(({ name, reason }) => hosts.packs.includes(name) && reason.includes(' to override; '))
-      .map(({ name }) => name),
+    loaded.faults
+      .filter((fault) => fault.code === 'missing-pack' && isOnHosts('packs', fault.pack))
+      .map(({ pack }) => pack),
   );
   const tree = {
     ...loaded,

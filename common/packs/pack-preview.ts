@@ -65,6 +65,8 @@ export interface FleetPreview {
   readonly faults: readonly string[];
   /** Errors that are already deployed, and do not block it. */
   readonly storedFaults: readonly string[];
+  /** Doubtful input that a push would accept. */
+  readonly warnings: readonly string[];
 }
 
 /** Whether the preview is complete and shows no change. */

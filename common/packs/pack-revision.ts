@@ -139,6 +139,14 @@ export interface PackDraftCheck {
   /** The validating node; null if only the server validated it. */
   readonly by: string | null;
   readonly faults: readonly string[];
+  /** Doubtful input that was accepted. Absent if there is none. */
+  readonly warnings?: readonly string[];
+}
+
+export interface PushedRevision {
+  readonly revision: number;
+  /** Doubtful input that was accepted. Absent if there is none. */
+  readonly warnings?: readonly string[];
 }
 
 /** A draft with the options of its validation, which nodes do not receive. */

@@ -1,5 +1,8 @@
 import type { PackFileText } from './pack-revision';
 
+/** `references` are the names of collectors, parameters and checks. A node loads a file without them. */
+export type HostDefinitionKind = 'references' | 'functions' | 'packs' | 'templates';
+
 /** What exists only on hosts. References to it are accepted unchecked. */
 export interface HostDefinitions {
   readonly packs: readonly string[];
@@ -9,6 +12,8 @@ export interface HostDefinitions {
   readonly parameters: readonly string[];
   /** Each as `pack.name`. */
   readonly checks: readonly string[];
+  /** The kinds of which any name is assumed to exist. */
+  readonly assumed?: readonly HostDefinitionKind[];
 }
 
 export const NO_HOST_DEFINITIONS: HostDefinitions = {
@@ -28,8 +33,13 @@ export interface DeployedFiles {
   readonly codeFiles: readonly string[];
 }
 
-/** @returns the errors, each with its file and line */
-export type ValidateDeployment = (files: DeployedFiles) => Promise<readonly string[]>;
+/** Each message starts with its file. */
+export interface PackFindings {
+  readonly faults: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+export type ValidateDeployment = (files: DeployedFiles) => Promise<PackFindings>;
 
 /** The function that an error reports as unknown, if any. */
 export function unknownFunctionOf(fault: string): string | undefined {

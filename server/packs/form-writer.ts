@@ -51,7 +51,7 @@ export function createFormWriter({ database, clock, revisions }: FormWriterDeps)
       skipValidation: true,
       ...(pending !== '' && { rollout: ONE_WAVE }),
     };
-    return { revision: await revisions.push(push, by), pending };
+    return { revision: (await revisions.push(push, by)).revision, pending };
   };
 }
 

@@ -102,9 +102,9 @@ export const revisionRouter = router({
     .query(({ ctx, input }) => ctx.services.revisions.record(input.nodeId, input.pack)),
 
   /** Validate and deploy file changes, immediately or in waves. */
-  push: operatorProcedure.input(packPush).mutation(async ({ ctx, input }) => ({
-    revision: await ctx.services.revisions.push(input, ctx.actor),
-  })),
+  push: operatorProcedure
+    .input(packPush)
+    .mutation(({ ctx, input }) => ctx.services.revisions.push(input, ctx.actor)),
 
   /** Set a check's thresholds, or disable it, for all nodes, a zone, a group, a node or a mount. */
   setThresholds: operatorProcedure

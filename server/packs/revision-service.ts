@@ -15,10 +15,12 @@ import {
   type PackNodeRow,
   type PackPush,
   type PackRestore,
+  type PushedRevision,
   type RevisionFile,
   type TextDifference,
   type ValidatedDraft,
 } from '@/common/packs/pack-revision';
+import { serverFileWarnings } from '@/common/packs/server-file-warnings';
 import { validateText } from '@/common/packs/validate-text';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -126,13 +128,14 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * @throws {AppError} FORBIDDEN for rules without the `enforce` grant, since plans reveal files
      */
     async preview(draft: ValidatedDraft, by: Actor): Promise<FleetPreview> {
-      const { faults, storedFaults } = await faultsOf(deps, draft);
+      const { faults, storedFaults, warnings } = await faultsOf(deps, draft);
       authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
       const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
       const forNodes = await draftForNodes(database, await maskDraft(database, deps, draft));
       return {
         faults: [...(await dryRunFaults(deps, draft, by)), ...faults],
         storedFaults,
+        warnings,
         ...(await previewPush(forNodes, nodes, deps.requests)),
       };
     },
@@ -168,11 +171,10 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     },
 
     /**
-     * @returns the new revision number
      * @throws {AppError} CONFLICT after a concurrent push; INVALID for an invalid file
      */
-    async push({ follows, source, ...wanted }: PackPush, by: Actor): Promise<number> {
-      const { faults } = await faultsOf(deps, wanted);
+    async push({ follows, source, ...wanted }: PackPush, by: Actor): Promise<PushedRevision> {
+      const { faults, warnings } = await faultsOf(deps, wanted);
       const filesAfter = nextFiles(deps, wanted.changes, by);
       const next = async (sql: Sql, before: StoredRevision) => ({
         ...(source === undefined ? before : { source, sourced: null }),
@@ -180,7 +182,8 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       });
       const mark = (sql: Sql, changed: readonly FileDifference[]) =>
         markOrigins(sql, changed, { follows, shipped: deps.shipped() });
-      return push(deps, by, { ...wanted, next, mark, faults, former: null });
+      const revision = await push(deps, by, { ...wanted, next, mark, faults, former: null });
+      return { revision, ...(warnings.length > 0 && { warnings }) };
     },
 
     /** Restores earlier files as a new revision, because history is append-only. They are not validated again. */
@@ -265,12 +268,14 @@ async function faultsOf(
   { scope, base, changes, codeFiles, skipValidation }: ValidatedDraft,
 ): Promise<DraftFaults> {
   await validateTexts(deps.database, { scope, changes });
-  if (skipValidation) return NO_FAULTS;
-  return validateDraft(
-    deps,
-    await maskDraft(deps.database, deps, { scope, base, changes }),
-    codeFiles,
-  );
+  const found = skipValidation
+    ? NO_FAULTS
+    : await validateDraft(
+        deps,
+        await maskDraft(deps.database, deps, { scope, base, changes }),
+        codeFiles,
+      );
+  return { ...found, warnings: [...found.warnings, ...changes.flatMap(serverFileWarnings)] };
 }
 
 function rejectFaults(faults: readonly string[] = []): void {
@@ -377,16 +382,18 @@ async function checkDraft(
     if (!AppError.is(error)) throw error;
     return { by: null, faults: [error.message] };
   }
-  const { faults } = await validateDraft(deps, masked);
-  if (faults.length > 0) return { by: null, faults };
+  const { faults, ...found } = await validateDraft(deps, masked);
+  const warnings = [...found.warnings, ...draft.changes.flatMap(serverFileWarnings)];
+  const warned = warnings.length > 0 && { warnings };
+  if (faults.length > 0) return { by: null, faults, ...warned };
   const forNodes = await draftForNodes(deps.database, masked);
   const asked = nodes.filter(({ revision }) => revision === draft.base).slice(0, TRIED_MAX);
   for (const node of asked) {
     const { answers } = await previewPush(forNodes, [node], deps.requests);
     const [answer] = answers;
-    if (answer !== undefined) return { by: node.name, faults: answer.preview.faults };
+    if (answer !== undefined) return { by: node.name, faults: answer.preview.faults, ...warned };
   }
-  return { by: null, faults: [] };
+  return { by: null, faults: [], ...warned };
 }
 
 interface Marking {

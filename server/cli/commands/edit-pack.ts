@@ -161,7 +161,7 @@ async function deploy(tools: CliTools, draft: PackEditDraft, options: Options): 
  * @throws {AppError} CONFLICT if conflicts need manual resolution
  */
 async function push(
-  { client }: CliTools,
+  { client, out }: CliTools,
   { scope, base, changes, follows, conflicts }: PackEditDraft,
   options: Options,
 ): Promise<number> {
@@ -171,7 +171,7 @@ async function push(
       `Merge conflict in ${conflicts.join(', ')}. Resolve it on the pack page, or edit and push the files. Nothing was deployed.`,
     );
   }
-  const { revision } = await client(options).api.packs.push.mutate({
+  const { revision, warnings = [] } = await client(options).api.packs.push.mutate({
     scope,
     base,
     changes: [...changes],
@@ -179,6 +179,7 @@ async function push(
     reason: options.reason ?? '',
     rollout: planOf(options),
   });
+  if (!options.json) for (const warning of warnings) out.line(`Warning: ${warning}`);
   return revision;
 }
 

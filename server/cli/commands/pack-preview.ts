@@ -27,6 +27,7 @@ export async function previewFolder(
     const lines = [
       ...fileLines(plan.files),
       ...linesOf(preview),
+      ...preview.warnings.map((warning) => `Warning: ${warning}`),
       ...preview.storedFaults.map((fault) => `Warning: already deployed: ${fault}`),
       ...(refusal === undefined ? [] : [`A push without --replace would be refused. ${refusal}`]),
     ];

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { ValuesOf } from '@/common/node/cli/command';
 import { keepReplaced } from '@/common/node/keep-replaced';
+import type { PushedRevision } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
 import { awaitDeployment } from './await-deployment';
@@ -125,8 +126,7 @@ async function rollback(
   await awaitDeployment(tools, options);
 }
 
-interface Deployed {
-  readonly revision: number;
+interface Deployed extends PushedRevision {
   readonly base: number;
   readonly files: readonly PlannedFile[];
 }
@@ -134,13 +134,14 @@ interface Deployed {
 function printRevision(
   { out }: CliTools,
   { json, scope, ...plan }: PushOptions | RollbackOptions,
-  { revision, base, files }: Deployed,
+  { revision, base, files, warnings }: Deployed,
   what: string,
 ): void {
   if (json) {
-    out.json({ scope, revision, base, files });
+    out.json({ scope, revision, base, files, warnings });
     return;
   }
+  for (const warning of warnings ?? []) out.line(`Warning: ${warning}`);
   const hasWaves = planOf(plan) !== undefined;
   const next = hasWaves ? 'Progress: opsbro packs rollout status' : 'Status: opsbro packs nodes';
   out.line(`Revision ${revision} of ${scope}, ${what}. ${next}`);

@@ -1,27 +1,23 @@
-import { nearest } from '@/common/base/nearest';
+import type { Clock } from '@/common/base/clock';
 import { reportedFunctions } from '@/common/expression/reported-functions';
 import { withoutMonitors } from '@/common/monitoring/monitor-path';
+import { GLOBAL_SCOPE, type PackDraft, type PackFileText } from '@/common/packs/pack-revision';
 import {
-  GLOBAL_SCOPE,
-  type PackDraft,
-  type PackFileText,
-  scopeOfZone,
-} from '@/common/packs/pack-revision';
-import {
-  type DeployedFiles,
+  type HostDefinitionKind,
   NO_HOST_DEFINITIONS,
+  type PackFindings,
   unknownFunctionOf,
   type ValidateDeployment,
 } from '@/common/packs/pack-validation';
 import type { Database } from '@/server/db/database';
-import { listZones } from '@/server/fleet/zones/zone-store';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import { textsOf } from '../pack-editor';
-import { shippedNames } from '../shipped-packs';
+import { listNodes } from '../status/node-status-queries';
 import { findHostDefinitions, findNodesWithHostPacks } from './host-definition-queries';
 
 export interface DraftValidationDeps {
   readonly database: Database;
+  readonly clock: Clock;
   readonly requests: RequestService;
   readonly validateDeployment: ValidateDeployment;
 }
@@ -31,16 +27,17 @@ export interface DraftFaults {
   readonly faults: readonly string[];
   /** Errors that are already deployed. They do not block it. */
   readonly storedFaults: readonly string[];
+  readonly warnings: readonly string[];
 }
 
-export const NO_FAULTS: DraftFaults = { faults: [], storedFaults: [] };
+export const NO_FAULTS: DraftFaults = { faults: [], storedFaults: [], warnings: [] };
 
 /**
  * Validates a scope's files as they would be after a draft.
  * @param draft without secrets, since an error may quote a value
  */
 export async function validateDraft(
-  { database, requests, validateDeployment }: DraftValidationDeps,
+  { database, clock, requests, validateDeployment }: DraftValidationDeps,
   { scope, changes }: PackDraft,
   codeFiles: readonly string[] = [],
 ): Promise<DraftFaults> {
@@ -52,53 +49,49 @@ export async function validateDraft(
     ...changes.flatMap(({ path, text }) => (text === null ? [] : [{ path, text }])),
   ]);
   const global = scope === GLOBAL_SCOPE ? undefined : await filesOf(database, GLOBAL_SCOPE);
-  let hosts = {
-    ...NO_HOST_DEFINITIONS,
-    ...((await findHostDefinitions(database)) ?? { packs: possibleHostPacks(after) }),
-  };
-  const validate = (files: readonly PackFileText[], more: Partial<DeployedFiles> = {}) =>
+  const reported = await findHostDefinitions(database);
+  let hosts = { ...NO_HOST_DEFINITIONS, ...reported };
+  const validate = (
+    files: readonly PackFileText[],
+    assumed: readonly HostDefinitionKind[] = [],
+  ): Promise<PackFindings> =>
     validateDeployment({
       ...(global ? { global, zone: files } : { global: files }),
-      hosts,
+      hosts: { ...hosts, assumed },
       codeFiles,
-      ...more,
     });
 
   let found = await validate(after);
-  if (found.some((fault) => unknownFunctionOf(fault) !== undefined)) {
-    hosts = { ...hosts, functions: await requestFunctions(database, requests) };
-    if (hosts.functions.length > 0) found = await validate(after);
+  // A host that enrols later may supply a reference, and nodes do not report their templates.
+  const assumed: HostDefinitionKind[] =
+    hosts.packs.length > 0 ? ['references', 'templates'] : ['references'];
+  if (found.faults.some((fault) => unknownFunctionOf(fault) !== undefined)) {
+    const { functions, isComplete } = await requestFunctions(database, requests);
+    hosts = { ...hosts, functions };
+    if (!isComplete) assumed.push('functions');
+    if (functions.length > 0) found = await validate(after);
   }
-  if (global === undefined && found.length > 0)
-    found = await withoutZoneReferences(database, found, (zone) => validate(after, { zone }));
-  if (found.length === 0) return NO_FAULTS;
-  const stored = new Set((await validate(before)).map(identityOf));
+  const warnings = found.warnings.filter((warning) => touched.has(warning.split(':', 1)[0] ?? ''));
+  if (found.faults.length === 0) return { ...NO_FAULTS, warnings };
+  if (reported === undefined || (await listNodes(database, scope, clock.wallMs())).length === 0)
+    assumed.push('functions', 'packs', 'templates');
+  const certain = (await validate(after, assumed)).faults;
+  const added = without(found.faults, (await validate(before)).faults);
   return {
-    faults: found.filter((fault) => !stored.has(identityOf(fault))),
-    storedFaults: found.filter((fault) => stored.has(identityOf(fault))),
+    faults: certain.length === 0 ? [] : without(certain, (await validate(before, assumed)).faults),
+    storedFaults: without(found.faults, added),
+    warnings: [
+      ...without(added, certain).map(
+        (fault) => `${fault} Correct the name, unless it is installed on the hosts.`,
+      ),
+      ...warnings,
+    ],
   };
 }
 
-/** A global file may refer to a parameter or check that only a zone defines. */
-async function withoutZoneReferences(
-  database: Database,
-  faults: readonly string[],
-  validateWith: (zone: readonly PackFileText[]) => Promise<readonly string[]>,
-): Promise<readonly string[]> {
-  let left = faults;
-  for (const { name } of await listZones(database)) {
-    const zone = await filesOf(database, scopeOfZone(name));
-    if (zone.length === 0 || !left.some(isMissingReference)) continue;
-    const inZone = new Set((await validateWith(zone)).map(identityOf));
-    left = left.filter((fault) => !isMissingReference(fault) || inZone.has(identityOf(fault)));
-  }
-  return left;
-}
-
-/** Before the first node enrols, any pack may be installed on it, unless the name is a near miss. */
-function possibleHostPacks(files: readonly PackFileText[]): string[] {
-  const names = new Set(files.map(({ path }) => path.split('/', 1)[0] ?? ''));
-  return [...names].filter((name) => nearest(name, shippedNames()) === undefined);
+function without(faults: readonly string[], others: readonly string[]): string[] {
+  const identities = new Set(others.map(identityOf));
+  return faults.filter((fault) => !identities.has(identityOf(fault)));
 }
 
 async function filesOf(database: Database, scope: string): Promise<PackFileText[]> {
@@ -106,19 +99,19 @@ async function filesOf(database: Database, scope: string): Promise<PackFileText[
   return withoutMonitors([...texts].map(([path, text]) => ({ path, text })));
 }
 
-/** A node that does not respond contributes none. */
-async function requestFunctions(database: Database, { ask }: RequestService): Promise<string[]> {
+/** The list is incomplete if a node does not respond. */
+async function requestFunctions(
+  database: Database,
+  { ask }: RequestService,
+): Promise<{ functions: string[]; isComplete: boolean }> {
   const nodeIds = await findNodesWithHostPacks(database);
   const responses = await Promise.allSettled(nodeIds.map((id) => ask(id, { ask: 'functions' })));
-  return responses.flatMap((response) =>
+  const functions = responses.flatMap((response) =>
     response.status === 'fulfilled'
       ? (reportedFunctions.safeParse(response.value).data ?? []).map(({ name }) => name)
       : [],
   );
-}
-
-function isMissingReference(fault: string): boolean {
-  return /has no parameter |(?:check|parameter) \S+ not found/.test(fault);
+  return { functions, isComplete: responses.every(({ status }) => status === 'fulfilled') };
 }
 
 /** Without the position and the suggestion, which an unrelated edit can change. */

@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import { projectDirectoryOf } from '@/common/node/project-directory';
-import type { DeployedFiles } from '@/common/packs/pack-validation';
+import type { DeployedFiles, PackFindings } from '@/common/packs/pack-validation';
 
 const TIMEOUT_MS = 60_000;
 /** Starting takes about a second, and a running thread holds all built-in packs in memory. */
@@ -25,7 +25,7 @@ export class ValidationThread {
   }
 
   /** @throws {AppError} UNREACHABLE if the thread fails */
-  validate(files: DeployedFiles): Promise<readonly string[]> {
+  validate(files: DeployedFiles): Promise<PackFindings> {
     const result = this.#queue.then(() => this.#run(files));
     this.#queue = result.catch(() => undefined);
     return result;
@@ -36,12 +36,12 @@ export class ValidationThread {
     await this.#end();
   }
 
-  async #run(files: DeployedFiles): Promise<readonly string[]> {
+  async #run(files: DeployedFiles): Promise<PackFindings> {
     this.#cancelIdle();
     try {
-      const faults = await this.#request(files);
+      const findings = await this.#request(files);
       this.#cancelIdle = this.#clock.after(IDLE_MS, () => void this.#end());
-      return faults;
+      return findings;
     } catch (error) {
       await this.#end();
       throw new AppError(
@@ -51,11 +51,11 @@ export class ValidationThread {
     }
   }
 
-  #request(files: DeployedFiles): Promise<readonly string[]> {
+  #request(files: DeployedFiles): Promise<PackFindings> {
     this.#worker ??= new Worker(this.#program, { execArgv: [], name: 'pack validation' });
     const worker = this.#worker;
     let cancel: Cancel = () => undefined;
-    return new Promise<readonly string[]>((resolve, reject) => {
+    return new Promise<PackFindings>((resolve, reject) => {
       cancel = this.#clock.after(TIMEOUT_MS, () => reject(new Error('timed out')));
       worker.removeAllListeners('error').on('error', reject).once('message', resolve);
       worker.postMessage(files);

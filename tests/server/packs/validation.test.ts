@@ -17,9 +17,9 @@ const withCheck = (name: string, text: string) => pack(name, { 'checks/a.yaml': 
 /** Each has its own pack, so that one run of `packs check` covers all. */
 const BAD: readonly [what: string, files: Texts, error: RegExp][] = [
   [
-    'a collector',
-    withCheck('b1', check('{{collector.memry.phys_used}} > 1')),
-    /b1\/checks\/a\.yaml:2.*collector memry not found/,
+    'a value path after an unknown collector',
+    withCheck('b1', check('{{collector.queue.depth}} > {{collector.memory.phys_usd}}')),
+    /b1\/checks\/a\.yaml:2/,
   ],
   [
     'a value path',
@@ -31,14 +31,8 @@ const BAD: readonly [what: string, files: Texts, error: RegExp][] = [
     withCheck('b3', check('True', 'critical_output: "{{collector.memory.phys_usd}}"\n')),
     /b3\/.*has no field phys_usd/,
   ],
-  [
-    'a parameter reference',
-    withCheck('b4', check('{{parameters.nope}} > 1')),
-    /b4\/.*has no parameter nope/,
-  ],
   ['the syntax', withCheck('b5', check('1 <')), /b5\/checks\/a\.yaml:2/],
   ['a key', withCheck('b6', check('True', 'atempts: 3\n')), /b6\/.*atempts/],
-  ['a function', withCheck('b7', check('roud(1) > 1')), /b7\/.*unknown function roud/],
   [
     'a rule type',
     pack('b8', { 'compliance/a.yaml': 'summary: A\nrules:\n  - { name: a, type: fille }\n' }),
@@ -54,7 +48,6 @@ const BAD: readonly [what: string, files: Texts, error: RegExp][] = [
     { 'redis/parameters.yaml': 'port: many\n' },
     /redis\/parameters\.yaml:1.*port/,
   ],
-  ['a pack name', { 'ngnix/checks/a.yaml': check('True') }, /no pack ngnix to override/],
   [
     'a value path in a detector',
     pack('b9', {
@@ -70,6 +63,32 @@ const BAD: readonly [what: string, files: Texts, error: RegExp][] = [
   ['the YAML', withCheck('b10', 'a: [1'), /b10\/checks\/a\.yaml:1/],
   ['a monitor', { 'monitors/targets/a.yaml': 'type: htp\n' }, /monitors\/targets\/a\.yaml/],
   ['a rule file', { 'prometheus/rules/a.yaml': 'groups: 5\n' }, /prometheus\/rules\/a\.yaml/],
+];
+
+/** Names that a host may have, including some that resemble built-in ones. */
+const ON_HOSTS: readonly [files: Texts, warning: RegExp][] = [
+  [withCheck('h1', check('{{collector.queue.depth}} > 1')), /collector queue not found/],
+  [withCheck('h2', check('{{collector.mssql.a}} > 1')), /mssql not found; did you mean mysql/],
+  [withCheck('h3', check('{{parameters.limit}} > 1')), /has no parameter limit/],
+  [withCheck('h4', check('twice(1) > 1')), /unknown function twice/],
+  [{ 'nfs/checks/a.yaml': check('True') }, /no pack nfs to override/],
+  [
+    pack('h5', {
+      'roles/a.yaml': 'summary: A\ngroup: a\nhealthy_if: "{{checks.site.port.state}} == 1"',
+    }),
+    /check site.port not found/,
+  ],
+  [
+    pack('h6', { 'generators/a.yaml': 'summary: A\nif: "True"\npath: /etc/a\ntemplate: site.tpl' }),
+    /site\.tpl/,
+  ],
+  [
+    {
+      'linux/parameters.yaml':
+        'check_overrides: { type: strings, help: A., default: [own enabled=false] }',
+    },
+    /check own not found/,
+  ],
 ];
 
 const GOOD: readonly [what: string, files: Texts][] = [
@@ -158,6 +177,46 @@ describe('check, preview, push and the editor agree', () => {
   });
 });
 
+async function expectWarning(files: Texts, warning: RegExp): Promise<void> {
+  const changes = Object.entries(files).map(([path, text]) => ({ path, text }));
+  expect(
+    await rig.api.packs.check({ scope: 'global', base: await rig.revision(), changes }),
+  ).toMatchObject({ faults: [], warnings: [expect.stringMatching(warning)] });
+  const folder = rig.folder(files);
+  for (const result of [await rig.run('packs', 'preview', folder), await push(folder)])
+    expect(result).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(`Warning: .*${warning.source}`),
+    });
+}
+
+test.each(ON_HOSTS)('before hosts enrol, %j is pushed with a warning', expectWarning);
+
+test.each<[Texts, RegExp]>([
+  [withCheck('w1', 'check: { critical_if: "False", owner: bob }'), /w1.checks.a.yaml.*owner/],
+  [
+    {
+      'monitors/targets/a.yaml':
+        'type: http\ntarget: http://127.0.0.1:1\npaused: true\ntimeout: 2s\nslow: 5s',
+    },
+    /a.yaml: slow/,
+  ],
+])('the warning for %j fails only a strict check', async (files, warning) => {
+  await expectWarning(files, warning);
+  const folder = rig.folder(files);
+  const stdout = expect.stringMatching(warning);
+  expect(await checkFolder(folder, '--for-push')).toMatchObject({ code: 0, stdout });
+  expect(await checkFolder(folder, '--strict')).toMatchObject({ code: 1, stdout });
+});
+
+test('values for a group raise no warning', async () => {
+  const folder = rig.folder({
+    'linux/parameter-overrides.yaml': 'groups: { a: { memory_warning: 80 } }',
+  });
+  expect(await checkFolder(folder, '--strict')).toMatchObject({ code: 0 });
+  expect(JSON.parse((await push(folder, '--json')).stdout)).not.toHaveProperty('warnings');
+});
+
 test('check, preview and push name the same files that no node loads', async () => {
   const paths = ['check/a.yaml', 'Checks/b.yaml', 'c.yaml', 'parameter.yaml', 'monitors/d.yml'];
   const folder = rig.folder(
@@ -202,14 +261,14 @@ test('copies of all built-in checks, rules and dashboards can be pushed', async 
 });
 
 test('a stored error blocks neither other edits nor a rollback, and hides no new one', async () => {
-  const faulty = withCheck('old', check('{{collector.memry.phys_used}} > 1'));
+  const faulty = withCheck('old', check('{{collector.memory.phys_usd}} > 1'));
   expect(await outcome(rig.folder(faulty), '--skip-validation')).toBe('accepted');
   const revision = await rig.revision();
   const definition = { summary: 'Cron', running: { processes: ['cron'] } };
   await rig.api.packs.saveWatch({ name: 'cron', definition });
   const moved = { ...faulty, 'old/checks/a.yaml': `# Moved\n${faulty['old/checks/a.yaml']}` };
   expect((await rig.run('packs', 'preview', rig.folder(moved))).stdout).toMatch(
-    /already deployed: .*memry/,
+    /already deployed: .*phys_usd/,
   );
   expect(await outcome(rig.folder(moved))).toBe('accepted');
   const again = { ...moved, 'old/checks/b.yaml': faulty['old/checks/a.yaml'] ?? '' };
@@ -239,14 +298,6 @@ test('what a node has installed can be used without a flag', async () => {
     'depot/parameters.yaml': 'limit: 5\n',
     'linux/checks/own.yaml': check('{{parameters.own}} > 1'),
   };
-  const refusal = await outcome(rig.folder(files));
-  for (const word of ['twice', 'parameter own', '--skip-validation'])
-    expect(refusal).toContain(word);
-
-  // Before any node has reported, the server cannot know their packs.
-  expect(await outcome(rig.folder({ 'depot/parameters.yaml': 'limit: 4\n' }))).toBe('accepted');
-  await rig.clear();
-
   await addNodes(rig.server, [{ id: 'n1', name: 'db-1' }], Date.now());
   const local = { level: 'local', path: '/etc/opsbro/packs/a', place: '/etc/opsbro/packs/a:1:1' };
   const own = ['orders', 'memory'].map((name) => ({ ...local, kind: 'collectors', name }));
@@ -261,9 +312,9 @@ test('what a node has installed can be used without a flag', async () => {
       `INSERT INTO "NodeDocument" VALUES ('n1', 'pack', $1, $2::jsonb, now(), '', 0)`,
       [key, JSON.stringify(json)],
     );
-  expect(await outcome(rig.folder(files))).toMatch(
-    /^shop\/.*unknown function twice.*\nNothing was deployed/,
-  );
+  // The node is offline, so its functions are unknown.
+  await expectWarning(files, /unknown function twice/);
+  await rig.clear();
   const { 'shop/checks/a.yaml': text = '' } = files as Texts;
   expect(
     await outcome(rig.folder({ ...files, 'shop/checks/a.yaml': text.replace('twice', 'abs') })),
@@ -288,11 +339,17 @@ test('what a node has installed can be used without a flag', async () => {
   const ask = vi.fn(async () => [twice]);
   const deps = {
     database: rig.server.database,
+    clock: { wallMs: Date.now },
     requests: { ask },
     validateDeployment: createDeploymentValidator(PACKS),
   };
   expect(await validateDraft(deps as never, { scope: 'global', base: 0, changes })).toMatchObject({
     faults: [],
+    warnings: [],
+  });
+  ask.mockResolvedValue([]);
+  expect(await validateDraft(deps as never, { scope: 'global', base: 0, changes })).toMatchObject({
+    faults: [expect.stringContaining('unknown function twice')],
   });
   expect(ask).toHaveBeenCalledWith('n1', { ask: 'functions' });
 });

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { PackLocation } from '@/agent/packs/pack-locations';
 import { validatePacks } from '@/agent/runtime/validate-packs';
 import { overrideWarnings } from '@/common/monitoring/override-errors';
+import type { PackFindings } from '@/common/packs/pack-validation';
 import { defineCommand } from '../../define-command';
 import { jsonOption } from '../../json-option';
 import { findPushFaults } from '../../push-faults';
@@ -21,6 +22,10 @@ export default defineCommand({
       .describe(
         'With --folder: also fail on what only a host accepts, such as checks that run programs.',
       ),
+    strict: z
+      .boolean()
+      .default(false)
+      .describe('Also exit 1 on warnings and on files that are not loaded.'),
     json: jsonOption,
   },
   arguments: {},
@@ -37,15 +42,19 @@ export default defineCommand({
       ...tree.packs.flatMap((pack) => overrideWarnings(pack, mounts)),
       ...push.warnings,
     ];
+    const notices = [
+      ...warnings.map((warning) => `Warning: ${warning}`),
+      ...notLoaded.map((path) => `${path}: not loaded.`),
+    ];
+    const failures = options.strict ? [...faults, ...notices] : faults;
     if (options.json) out.json({ faults, warnings, notLoaded });
     else {
       for (const fault of faults) out.line(fault);
-      for (const warning of warnings) out.line(out.paint('yellow', `Warning: ${warning}`));
-      for (const path of notLoaded) out.line(out.paint('yellow', `${path}: not loaded.`));
-      const wrong = faults.length === 0 ? 'nothing' : String(faults.length);
+      for (const notice of notices) out.line(out.paint('yellow', notice));
+      const wrong = failures.length === 0 ? 'nothing' : String(failures.length);
       out.line(`${tree.packs.length} packs, ${collectors.length} collectors, ${wrong} wrong.`);
     }
-    return faults.length === 0 ? 0 : 1;
+    return failures.length === 0 ? 0 : 1;
   },
 });
 
@@ -54,19 +63,19 @@ async function pushFindings(
   options: { readonly folder?: string | undefined; readonly forPush: boolean },
   [core, folder]: readonly PackLocation[],
   onHost: readonly string[],
-): Promise<Record<'faults' | 'warnings', readonly string[]>> {
+): Promise<PackFindings> {
   if (options.folder === undefined || core === undefined || folder === undefined) {
     if (options.forPush)
       throw new UsageError('--for-push needs --folder, the folder that you push.');
     return { faults: [], warnings: [] };
   }
-  const { serverFiles, others } = await findPushFaults(folder.path, core.path);
+  const { serverFiles, others, warnings } = await findPushFaults(folder.path, core.path);
   // They would mostly repeat the errors on a host.
-  if (onHost.length > 0) return { faults: serverFiles, warnings: [] };
-  if (options.forPush) return { faults: [...serverFiles, ...others], warnings: [] };
+  if (onHost.length > 0) return { faults: serverFiles, warnings };
+  if (options.forPush) return { faults: [...serverFiles, ...others], warnings };
   return {
     faults: serverFiles,
-    warnings: others.map((fault) => `A push would be rejected: ${fault}`),
+    warnings: [...warnings, ...others.map((fault) => `A push would be rejected: ${fault}`)],
   };
 }
 

@@ -1,5 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { useEffect } from 'react';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { PackDraft } from '@/common/packs/pack-revision';
 
@@ -28,6 +29,7 @@ export function DraftErrors({ draft }: { readonly draft: PackDraft }) {
           </p>
         ))
       )}
+      {!isOld && <WarningList warnings={data?.warnings ?? []} />}
       {!isOld && data !== undefined && faults.length === 0 && (
         <p className="text-ink-3">
           {data.by === null

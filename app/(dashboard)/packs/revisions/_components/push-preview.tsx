@@ -1,6 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
 import { stateLabel } from '@/common/compliance/compliance';
@@ -30,7 +31,7 @@ export function PushPreview({ draft, disabled }: PushPreviewProps) {
 }
 
 function FleetPreviewResult({
-  preview: { answers, silent, faults },
+  preview: { answers, silent, faults, warnings },
 }: {
   readonly preview: FleetPreview;
 }) {
@@ -41,6 +42,11 @@ function FleetPreviewResult({
           Cannot be deployed: {fault}
         </li>
       ))}
+      {warnings.length > 0 && (
+        <li>
+          <WarningList warnings={warnings} />
+        </li>
+      )}
       {answers.map(({ nodes, preview }) => (
         <li key={nodes[0]?.nodeId} className="rounded-md border border-line p-3">
           <p className="font-medium [overflow-wrap:anywhere]">
