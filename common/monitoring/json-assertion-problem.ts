@@ -32,7 +32,28 @@ const WORD_OPERATOR =
 /** As literal values, these would make `=` always false and `!=` always true. */
 const FOREIGN_VALUE = /^[!=]=*(?:[~<>]|\s*(?:(?:pat|any)\(|[^\s"'].*\s(?:and|or)\s.*[=<>]))/i;
 
-/** Why an assertion cannot be evaluated as its author means it. Loads the JSONPath library. */
+/**
+ * The problem of an assertion that no release could evaluate. A plain path has none, because a
+ * response can have any key and any text.
+ */
+export function jsonAssertionError(text: string): string | undefined {
+  const { place, query } = parseJsonAssertion(text);
+  if (query === undefined) return undefined;
+  const hasSelector = /\[\s*[*?"']/.test(place);
+  return hasSelector || jsonPathProblem(query) ? jsonAssertionProblem(text) : undefined;
+}
+
+/** For a path that version 0.2.0, which had no JSONPath, read differently. */
+export function changedPathWarning(text: string): string | undefined {
+  const { place } = parseJsonAssertion(text);
+  if (place === 'count(*)')
+    return 'count(*) counts the entries of the response; write count($[*]) to confirm this, or ["count(*)"] for the field that OpsBro 0.2.0 checked';
+  if (!/\.\.[^.[]/.test(place) || /[*?"'(]/.test(place)) return undefined;
+  const explicit = place.replace(/\.\.([^.[]+)/g, "..['$1']");
+  return `${place} checks every match at any depth; write ${explicit} to confirm this, or ${place.replaceAll('..', '.')} for the one field that OpsBro 0.2.0 checked`;
+}
+
+/** Why an assertion probably does not do what its author means. Loads the JSONPath library. */
 export function jsonAssertionProblem(text: string): string | undefined {
   try {
     const problem = problemOf(parseJsonAssertion(text));

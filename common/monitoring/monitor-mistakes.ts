@@ -1,7 +1,11 @@
 import { z } from 'zod';
+import { isUrl } from '@/common/base/parse-url';
 import type { ProbeDefinition, ProbeOfType } from './probe-definition';
+import { parseStatuses } from './probe-expectations';
 import { durationMs } from './probe-fields';
 import { secretsIn, splitHeader } from './probe-secrets';
+
+const IPV4_EXPECTED = 'expected four numbers from 0 to 255 without leading zeros';
 
 /** Joiners and variation selectors are part of the spelling in Persian, Indic scripts and emoji. */
 const INVISIBLE =
@@ -16,10 +20,24 @@ export function targetProblem({ type, target }: ProbeDefinition): string | undef
   if (type === 'http' && secretsIn(target).length > 0)
     return 'a secret is not replaced in a URL; send it in a header or the body, or write $ as %24';
   // Resolvers read 010 as 8, and 192.0.2 as 192.0.0.2.
-  const [, address] = /^(?:https?:\/\/)?(\d+\.[\d.]+)(?::\d+)?(?:[/?#]|$)/i.exec(target) ?? [];
-  return address === undefined || z.ipv4().safeParse(address).success
+  const address = numericHostOf(target);
+  if (address === undefined || z.ipv4().safeParse(address).success) return undefined;
+  return (
+    addressError(target) ??
+    `the IPv4 address ${address} is read as ${new URL(`http://${address}`).hostname}; ${IPV4_EXPECTED}`
+  );
+}
+
+/** The problem of a numeric host that is no address in any notation. */
+export function addressError(target: string): string | undefined {
+  const address = numericHostOf(target);
+  return address === undefined || isUrl(`http://${address}`)
     ? undefined
-    : `invalid IPv4 address ${address}; expected four numbers from 0 to 255 without leading zeros`;
+    : `invalid IPv4 address ${address}; ${IPV4_EXPECTED}`;
+}
+
+function numericHostOf(target: string): string | undefined {
+  return /^(?:https?:\/\/)?(\d+\.[\d.]+)(?::\d+)?(?:[/?#]|$)/i.exec(target)?.[1];
 }
 
 export function slowProblem({ slow, timeout }: ProbeDefinition): string | undefined {
@@ -38,4 +56,13 @@ export function contentLengthProblem({ headers, body }: ProbeOfType<'http'>): st
   return length.value.trim() === String(sizeBytes)
     ? undefined
     : `Content-Length differs from the body, which has ${sizeBytes} bytes; ${advice}`;
+}
+
+/** Version 0.2.0 did not follow status 300. */
+export function redirectProblem({ follow, expect }: ProbeOfType<'http'>): string | undefined {
+  if (!follow || expect === '') return undefined;
+  const isExpected = parseStatuses(expect);
+  return isExpected(300) && !isExpected(200)
+    ? 'status 300 with a Location header is followed; set follow: false to check that response itself'
+    : undefined;
 }

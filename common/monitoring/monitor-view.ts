@@ -65,7 +65,7 @@ export interface MonitorRow {
   readonly handling: Handling | null;
   /** The name of the failed parent that makes it unreachable; absent otherwise. */
   readonly unreachableBehind?: string;
-  /** Mistakes in its file that a new monitor could not have; absent if there are none. */
+  /** Settings that may not work as intended; absent if there are none. */
   readonly warnings?: readonly string[];
   /** States over the last day. */
   readonly spans: readonly CheckSpan[];

@@ -5,8 +5,18 @@ import { isKnownTimeZone, timeZoneProblem } from '@/common/base/time-zone';
 import { parentRefs } from '@/common/fleet/parent';
 import { nextCronRunMs } from './cron-schedule';
 import { groupSetText } from './group-set-text';
-import { jsonAssertionProblem } from './json-assertion-problem';
-import { contentLengthProblem, slowProblem, targetProblem } from './monitor-mistakes';
+import {
+  changedPathWarning,
+  jsonAssertionError,
+  jsonAssertionProblem,
+} from './json-assertion-problem';
+import {
+  addressError,
+  contentLengthProblem,
+  redirectProblem,
+  slowProblem,
+  targetProblem,
+} from './monitor-mistakes';
 import { MONITORS_MAX } from './monitor-path';
 import { normalizeMonitor } from './monitor-spelling';
 import { PROBE_SCHEMAS, PROBE_TIMEOUT_MS_LIMIT } from './probe-definition';
@@ -132,24 +142,35 @@ export const enteredMonitor = monitorDefinition.superRefine((monitor, context) =
     context.addIssue({ code: 'custom', path: [key], message });
 });
 
-/** Mistakes with which a stored monitor still runs. */
+/** Settings that worked in no release. A stored monitor with one still loads. */
 export function monitorMistakes(monitor: MonitorDefinition): { key: string; message: string }[] {
+  if (monitor.type === 'heartbeat') return [];
   const found = (key: string, message: string | undefined) => (message ? [{ key, message }] : []);
-  if (monitor.type === 'heartbeat') return found('timezone', timeZoneProblem(monitor.timezone));
-  const general = found('target', targetProblem(monitor));
-  if (monitor.type !== 'http') return general;
+  const assertions = monitor.type === 'http' ? monitor.json : [];
   return [
-    ...general,
-    ...found('headers', contentLengthProblem(monitor)),
-    ...monitor.json.flatMap((assertion) => found('json', jsonAssertionProblem(assertion))),
+    ...found('target', addressError(monitor.target)),
+    ...assertions.flatMap((assertion) => found('json', jsonAssertionError(assertion))),
   ];
 }
 
-/** The mistakes, and settings that have no effect. */
+/** The mistakes, and settings that may not do what their author means. */
 export function monitorWarnings(monitor: MonitorDefinition): string[] {
-  const slow = monitor.type === 'heartbeat' ? undefined : slowProblem(monitor);
-  const idle = slow === undefined ? [] : [{ key: 'slow', message: slow }];
-  return [...monitorMistakes(monitor), ...idle].map(({ key, message }) => `${key}: ${message}.`);
+  const found = (key: string, message: string | undefined): string[] =>
+    message ? [`${key}: ${message}.`] : [];
+  if (monitor.type === 'heartbeat') return found('timezone', timeZoneProblem(monitor.timezone));
+  const general = [
+    ...found('target', targetProblem(monitor)),
+    ...found('slow', slowProblem(monitor)),
+  ];
+  if (monitor.type !== 'http') return general;
+  return [
+    ...general,
+    ...found('expect', redirectProblem(monitor)),
+    ...found('headers', contentLengthProblem(monitor)),
+    ...monitor.json.flatMap((text) =>
+      found('json', jsonAssertionProblem(text) ?? changedPathWarning(text)),
+    ),
+  ];
 }
 
 export type MonitorDefinition = z.output<typeof monitorDefinition>;

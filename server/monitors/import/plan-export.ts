@@ -1,5 +1,5 @@
 import { AppError, messageOf } from '@/common/base/errors';
-import type { MonitorDefinition } from '@/common/monitoring/monitor';
+import { type MonitorDefinition, monitorWarnings } from '@/common/monitoring/monitor';
 import { secretValues } from '@/common/monitoring/monitor-input';
 import { MONITORS_MAX } from '@/common/monitoring/monitor-path';
 import type { ImportedLine } from '@/common/monitoring/monitor-view';
@@ -88,7 +88,13 @@ function outcomeOf(
   names: ImportNames,
 ): Pick<ImportedLine, 'outcome' | 'name' | 'definition' | 'notes'> {
   const same = names.find(definition);
-  if (same === undefined) return { outcome: 'add', name: names.add(definition), definition, notes };
+  if (same === undefined)
+    return {
+      outcome: 'add',
+      name: names.add(definition),
+      definition,
+      notes: [...notes, ...monitorWarnings(definition)],
+    };
   const key = differingKey(Object.keys(definition), definition, same.definition);
   const differences = key === undefined ? [] : [`Its ${key} differs, and stays as it is here.`];
   if (differingKey(['imported_token'], definition, same.definition) !== undefined)

@@ -1,5 +1,5 @@
 import { AppError, messageOf } from '@/common/base/errors';
-import type { MonitorDefinition } from '@/common/monitoring/monitor';
+import { type MonitorDefinition, monitorWarnings } from '@/common/monitoring/monitor';
 import { titleOfTarget } from '@/common/monitoring/monitor-label';
 import { MONITORS_MAX } from '@/common/monitoring/monitor-path';
 import type { ImportedLine } from '@/common/monitoring/monitor-view';
@@ -34,7 +34,15 @@ export function planImport(text: string, existing: readonly NamedDefinition[]): 
         return { line, outcome: 'exists', ...same, error: '' };
       }
       if (names.size >= MONITORS_MAX) throw new Error(`the limit is ${MONITORS_MAX} monitors`);
-      return { line, outcome: 'add', name: names.add(definition), definition, error: '' };
+      const notes = monitorWarnings(definition);
+      return {
+        line,
+        outcome: 'add',
+        name: names.add(definition),
+        definition,
+        error: '',
+        ...(notes.length > 0 && { notes }),
+      };
     } catch (error) {
       return { line, outcome: 'error', name: '', definition: null, error: messageOf(error) };
     }

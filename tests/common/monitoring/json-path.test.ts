@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { jsonProblem, parseJsonAssertion } from '@/common/monitoring/json-assertion';
-import { enteredMonitor, monitorDefinition } from '@/common/monitoring/monitor';
+import { enteredMonitor, monitorDefinition, monitorWarnings } from '@/common/monitoring/monitor';
 import { runMonitor } from '../../agent/monitoring/probes/run-monitor';
 import { smallServer } from '../../support/small-server';
 
@@ -160,11 +160,26 @@ test.each([
   'db?.status = UP',
   '{.status} = UP',
   'parts[“db”] = UP',
-])('%s is refused when entered, but a stored one loads', (assertion) => {
-  expect(enteredMonitor.safeParse(monitor(assertion)).error?.issues).toMatchObject([
-    { path: ['json'], message: expect.stringMatching(/^expected/) },
+])('%s loads with a warning', (assertion) => {
+  expect(monitorWarnings(monitorDefinition.parse(monitor(assertion)))).toEqual([
+    expect.stringMatching(/^json: expected/),
   ]);
-  expect(monitorDefinition.safeParse(monitor(assertion)).success).toBe(true);
+});
+
+test.each([
+  ['dataDir = /var/lib/shop/', { dataDir: '/var/lib/shop/' }],
+  ['regions = EU,US', { regions: 'EU,US' }],
+  ['listen = [::]:443', { listen: '[::]:443' }],
+  ['origin != *', { origin: 'shop' }],
+  ['home = C:\\shop', { home: 'C:\\shop' }],
+  ['roles != ["a"]', { roles: ['b'] }],
+  ['/data.free > 5', { '/data': { free: 6 } }],
+  ['count(id) = 5', { 'count(id)': 5 }],
+  ['logged in', { 'logged in': true }],
+  ['$..dir = /srv/', { dir: '/srv/' }],
+])('%s is accepted and holds, as in 0.2.0', async (assertion, document) => {
+  expect(enteredMonitor.safeParse(monitor(assertion)).error).toBeUndefined();
+  expect(await run(assertion, document)).toMatch(/^ok/);
 });
 
 test.each([

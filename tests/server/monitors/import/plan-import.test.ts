@@ -48,7 +48,6 @@ test.each([
   ['a.example interval=5s interval=6s', 1, /duplicate option/],
   ['a.example bearer=hush', 1, /reference to a secret/],
   [`a.example bearer=\${TOKEN}`, 1, /cannot set secrets/],
-  [`https://a.example/?key=\${KEY}`, 1, /not replaced in a URL/],
   ['https://me:hush@a.example', 1, /credentials/],
   ['a.example\na.example contains=ok', 2, /contains differs from the monitor a-example/],
   ['name,url\nA,a.example,extra', 2, /expected 2 columns/],
@@ -109,4 +108,10 @@ test.each([
   ['::ffff:192.0.2.1', { type: 'ping' }],
 ])('%s is one target', (text, definition) => {
   expect(planImport(text, [])).toMatchObject([{ outcome: 'add', definition }]);
+});
+
+test('a doubtful line is added with its warning', () => {
+  expect(planImport(`https://a.example/?key=\${KEY}`, [])).toMatchObject([
+    { outcome: 'add', notes: [expect.stringContaining('not replaced in a URL')] },
+  ]);
 });
