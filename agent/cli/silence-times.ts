@@ -1,7 +1,7 @@
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
 import type { SilenceEdit } from '@/common/alerting/silence';
 import { readTime } from '@/common/base/read-time';
-import { requireTimeZone } from '@/common/base/time-zone';
+import { requireTimeZone, timeZoneWarnings } from '@/common/base/time-zone';
 import { UsageError } from './usage-error';
 
 export interface SilenceTimes {
@@ -23,14 +23,23 @@ interface TimeOptions {
  * A silence's start and recurrence. The server validates the recurrence rule.
  * @throws {UsageError} for an invalid time; {AppError} INVALID for an unknown time zone
  */
-export function silenceTimes({ from, repeat, timeZone }: TimeOptions): SilenceTimes {
+export function silenceTimes({
+  from,
+  repeat,
+  timeZone,
+}: TimeOptions): SilenceTimes & { readonly warnings: readonly string[] } {
   requireTimeZone(timeZone);
   const usual: Readonly<Record<string, string>> = RECURRENCE_PRESETS;
   const rule = repeat === undefined ? undefined : (usual[repeat.toLowerCase()] ?? repeat);
-  const start = from === undefined ? undefined : readTime(from, timeZone);
+  const start =
+    from === undefined ? undefined : readTime(from, timeZone, rule ? 'refuse' : 'shift');
   if (start?.problem !== undefined) throw new UsageError(`--from: ${start.problem}.`);
   return {
     startsMs: start?.atMs,
     recurrence: rule === undefined ? null : { rule, timeZone },
+    warnings:
+      start === undefined
+        ? []
+        : [...timeZoneWarnings(timeZone), ...(start.warning ? [`--from: ${start.warning}.`] : [])],
   };
 }

@@ -62,7 +62,12 @@ export function configLayers(inputs: ConfigInputs): ConfigLayers {
     return layer('file', isStrict ? settingsFromFile(path) : validSettingsFromFile(path, warnings));
   });
   const routes = fromFiles.flatMap(({ settings }) => settings.alerts?.routes ?? []);
-  for (const warning of routes.flatMap(({ hours }) => timeZoneWarnings(hours?.timeZone)))
+  const zoned = routes.flatMap(({ hours, rota, steps }) => [
+    hours,
+    rota,
+    ...steps.map((step) => step.rota),
+  ]);
+  for (const warning of zoned.flatMap((one) => timeZoneWarnings(one?.timeZone)))
     warnings.push(`alerts.routes: ${warning}`);
   return { layers: [...layers, ...fromFiles], dataDirectory, warnings };
 }

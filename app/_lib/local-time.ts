@@ -13,6 +13,6 @@ export function zoneName(): string {
 
 /** Reads the value of a `datetime-local` input. */
 export function readLocalTime(text: string): ReadTime {
-  const { atMs, problem } = readTime(text, localTimeZone());
+  const { atMs, problem } = readTime(text, localTimeZone(), 'shift');
   return problem === undefined ? { atMs } : { atMs, problem: `Invalid time: ${problem}.` };
 }

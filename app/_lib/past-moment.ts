@@ -1,5 +1,5 @@
 import { WALL_MS_MAX } from '@/common/base/moment';
-import { readTime } from '@/common/base/read-time';
+import { readTimeLeniently } from '@/common/base/read-time';
 import { localTimeZone } from '@/common/base/time-zone';
 
 type Param = string | readonly string[] | undefined;
@@ -11,6 +11,8 @@ type Param = string | readonly string[] | undefined;
  */
 export function pastMoment(text: Param, nowMs: number): number | undefined {
   if (typeof text !== 'string' || text === '') return undefined;
-  const atMs = /^\d{1,15}$/.test(text) ? Number(text) : readTime(text, localTimeZone()).atMs;
+  const atMs = /^\d{1,15}$/.test(text)
+    ? Number(text)
+    : readTimeLeniently(text, localTimeZone()).atMs;
   return atMs >= 0 && atMs <= Math.min(nowMs, WALL_MS_MAX) ? atMs : undefined;
 }

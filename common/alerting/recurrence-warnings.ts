@@ -1,9 +1,8 @@
-import { AppError } from '@/common/base/errors';
 import { calendarTime } from '@/common/base/read-time';
 import { timeZoneWarnings } from '@/common/base/time-zone';
 import type { SilenceEdit } from './silence';
 
-/** Mistakes that are refused in a new recurrence, and with which a stored one still runs. */
+/** Probable mistakes with which a recurrence still runs. */
 export function recurrenceWarnings(recurrence: SilenceEdit['recurrence'] | undefined): string[] {
   const until = /UNTIL=(\d{4})(\d\d)(\d\d)(?:T(\d\d)(\d\d)(\d\d))?/i.exec(recurrence?.rule ?? '');
   const problem = until && calendarTime(until.slice(1).map((part) => Number(part ?? 0))).problem;
@@ -11,10 +10,4 @@ export function recurrenceWarnings(recurrence: SilenceEdit['recurrence'] | undef
     ...timeZoneWarnings(recurrence?.timeZone),
     ...(problem ? [`Invalid ${until[0]}: ${problem}.`] : []),
   ];
-}
-
-/** @throws {AppError} INVALID with a suggestion */
-export function requireRecurrence(recurrence: SilenceEdit['recurrence'] | undefined): void {
-  const [warning] = recurrenceWarnings(recurrence);
-  if (warning !== undefined) throw new AppError('INVALID', warning);
 }

@@ -1,6 +1,6 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './duration';
 import { AppError } from './errors';
-import { timeZoneProblem } from './time-zone';
+import { isKnownTimeZone, timeZoneProblem } from './time-zone';
 import { isSkippedWallTime, momentOf, wallTimeOf } from './zoned-time';
 
 export interface ReadTime {
@@ -8,6 +8,8 @@ export interface ReadTime {
   readonly atMs: number;
   /** A phrase with a suggestion. */
   readonly problem?: string;
+  /** How a doubtful time was read. */
+  readonly warning?: string;
 }
 
 const MONTHS = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');
@@ -34,8 +36,13 @@ const SEASONAL: Readonly<Record<string, readonly [offsetHours: number, zone: str
 /**
  * Reads a date and time that a user typed. A time that a clock change repeats is the first one.
  * @param timeZone applies unless the text has its own zone or offset
+ * @param skipped what to do with a time that a clock change skips; `shift` reads 02:30 as 03:30
  */
-export function readTime(text: string, timeZone: string): ReadTime {
+export function readTime(
+  text: string,
+  timeZone: string,
+  skipped: 'refuse' | 'shift' = 'refuse',
+): ReadTime {
   const { atMs: wallMs, problem, zone: typedZone } = readWallTime(text);
   if (problem !== undefined) return refused(problem);
   const zone = typedZone ?? timeZone;
@@ -45,14 +52,34 @@ export function readTime(text: string, timeZone: string): ReadTime {
     const offsetMs = (Number(hours) * 60 + Number(minutes)) * MINUTE_MS;
     return { atMs: sign === '-' ? wallMs + offsetMs : wallMs - offsetMs };
   }
-  const unknown = timeZoneProblem(zone) ?? seasonProblem(wallMs, typedZone);
+  // After a time, an abbreviation names an offset, which may not be that of the zone on this date.
+  const isUsable = typedZone === undefined && isKnownTimeZone(zone);
+  const unknown = isUsable
+    ? undefined
+    : (timeZoneProblem(zone) ?? seasonProblem(wallMs, typedZone));
   if (unknown !== undefined) return refused(unknown);
   const atMs = momentOf(wallMs, zone);
   if (!isSkippedWallTime(wallMs, zone)) return { atMs };
   const [typed, later] = [wallMs, wallTimeOf(atMs, zone)].map(wallText);
-  return refused(
-    `${typed} does not exist in ${zone} because of a clock change; use another day, or ${later}`,
-  );
+  const missing = `${typed} does not exist in ${zone} because of a clock change`;
+  return skipped === 'shift'
+    ? { atMs, warning: `${missing}, and is read as ${later}` }
+    : refused(`${missing}; use another day, or ${later}`);
+}
+
+/** Also reads the other forms of `Date.parse`, such as `12/24/2027` and `24 Dec 2027 12:00 PST`. */
+export function readTimeLeniently(text: string, timeZone: string): ReadTime {
+  const read = readTime(text, timeZone, 'shift');
+  const atMs = Date.parse(text);
+  const isImpossible = partsOf(text) !== undefined && readWallTime(text).problem !== undefined;
+  if (read.problem === undefined || isImpossible || Number.isNaN(atMs)) return read;
+  const exact = new Date(atMs).toISOString();
+  return { atMs, warning: `"${text}" is read as ${exact}; write it in that form to be exact` };
+}
+
+function partsOf(text: string): Record<string, string> | undefined {
+  const words = text.trim().replace(/\s+/g, ' ');
+  return FORMATS.map((format) => format.exec(words)?.groups).find(Boolean);
 }
 
 function seasonProblem(wallMs: number, abbreviation = ''): string | undefined {
@@ -74,8 +101,7 @@ export function requireTime(source: string, text: string, timeZone: string): num
 
 /** The date and time as a UTC timestamp, and the zone or offset if the text has one. */
 export function readWallTime(text: string): ReadTime & { readonly zone?: string } {
-  const words = text.trim().replace(/\s+/g, ' ');
-  const parts = FORMATS.map((format) => format.exec(words)?.groups).find(Boolean);
+  const parts = partsOf(text);
   if (parts === undefined) return refused('expected a date and a time such as "2027-01-03 22:00"');
   const { year, month = '', day, hour = '0', minute = '0', second = '0', half, zone } = parts;
   if (half !== undefined && (Number(hour) < 1 || Number(hour) > 12))

@@ -32,12 +32,11 @@ const UNAMBIGUOUS = /^(?:UTC|UCT|GMT|[CEMW]ET|HST|JST|[CE]AT|PRC|RO[CK])$/i;
 /** Node.js reads these as a zone that is hours away from their usual meaning. */
 const MISREAD = /^(?:[ABNS]ST|ART|[AE]CT)$/i;
 
-/**
- * Why a typed time zone is refused, with a suggestion. A stored one keeps the meaning that it had.
- */
+/** Why a time zone is unknown or doubtful, with a suggestion. */
 export function timeZoneProblem(name: string): string | undefined {
-  // Browsers and Node.js 22 accept an offset, but an agent on Node.js 20 does not.
-  const zone = /^[a-z]/i.test(name) ? resolved(name) : undefined;
+  const zone = resolved(name);
+  if (zone !== undefined && !/^[a-z]/i.test(name))
+    return `agents on Node.js 20 cannot use the time zone ${name}; expected a name such as ${similarZone(name)}`;
   const isAbbreviation = /^[a-z]{3}$/i.test(name) && !UNAMBIGUOUS.test(name);
   if (zone !== undefined && !isAbbreviation) return undefined;
   const meanings = MEANINGS.find(([names]) => names.split(' ').includes(name.toUpperCase()))?.[1];
@@ -45,22 +44,21 @@ export function timeZoneProblem(name: string): string | undefined {
   const expected = `expected a name such as ${meanings ?? zone ?? similarZone(name)}`;
   return zone === undefined
     ? `unknown time zone ${found}; ${expected}`
-    : `ambiguous time zone ${found}, which can mean ${zone}; ${expected}`;
+    : `ambiguous time zone ${found}, which OpsBro reads as ${zone}; ${expected}`;
 }
 
-/** @throws {AppError} INVALID with a suggestion */
+/** @throws {AppError} INVALID for an unknown zone, with a suggestion */
 export function requireTimeZone(name: string): void {
-  const problem = timeZoneProblem(name);
-  if (problem !== undefined) throw new AppError('INVALID', sentenceOf(problem));
+  if (!isKnownTimeZone(name)) throw new AppError('INVALID', timeZoneWarnings(name).join(''));
 }
 
-/** The warning about a stored zone that would now be refused, if it is one. */
+/** The problem of a zone as a sentence, if it has one. */
 export function timeZoneWarnings(name: string | undefined): string[] {
   const problem = name === undefined ? undefined : timeZoneProblem(name);
   return problem === undefined ? [] : [sentenceOf(problem)];
 }
 
-/** Whether a stored zone can be evaluated, even if it would be refused now. */
+/** Whether a zone can be evaluated, even if it is ambiguous. */
 export function isKnownTimeZone(name: string): boolean {
   return resolved(name) !== undefined;
 }

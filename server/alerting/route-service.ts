@@ -19,7 +19,7 @@ import type {
 } from '@/common/alerting/route-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import { requireTimeZone } from '@/common/base/time-zone';
+import { requireTimeZone, timeZoneWarnings } from '@/common/base/time-zone';
 import type { Sql, Transactional } from '@/server/db/database';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import type { Actor } from '@/server/platform/actor';
@@ -300,7 +300,7 @@ async function countMatching(sql: Sql, routing: Routing): Promise<ReadonlyMap<Al
   return counts;
 }
 
-/** Whether the edited route is shadowed or newly shadows others, and what changes in its rotas. */
+/** Whether the edited route is shadowed or newly shadows others, its doubtful zones, and rota changes. */
 async function editWarnings(
   sql: Sql,
   stored: readonly StoredRoute[],
@@ -319,7 +319,12 @@ async function editWarnings(
     wasShadowed.has(one) ? [] : (fresh[place] ?? []),
   );
   const names = new Map((await listChannels(sql)).map(({ id, name }) => [id, name]));
-  return [...shadows, ...rotaWarnings(before, route, (id) => names.get(id) ?? id, nowMs)];
+  const zones = new Set([route.hours?.timeZone, ...route.steps.map(({ rota }) => rota?.timeZone)]);
+  return [
+    ...shadows,
+    ...[...zones].flatMap(timeZoneWarnings),
+    ...rotaWarnings(before, route, (id) => names.get(id) ?? id, nowMs),
+  ];
 }
 
 /** The route that an edit produces, and all routes as they would be saved. */

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { machineText } from '@/common/base/text';
 import { targetExpression } from '@/common/fleet/exec-view';
 import { patchPlan } from '@/common/patching/patch-run';
@@ -19,11 +18,6 @@ const ofRun = z.strictObject({
 const ofHost = ofRun.extend({ /** A node ID or name. */ node: machineText(255, 1) });
 
 /** Patch runs: package updates, reboots and agent upgrades, in waves. */
-const enteredPlan = patchPlan.superRefine(({ window }, context) => {
-  for (const message of recurrenceWarnings(window?.recurrence))
-    context.addIssue({ code: 'custom', path: ['window'], message });
-});
-
 export const patchRouter = router({
   /** List nodes with their numbers of pending updates. `inventory.list` lists them by package. */
   pending: viewerProcedure
@@ -32,12 +26,12 @@ export const patchRouter = router({
 
   /** Preview the hosts, order and packages of a run. */
   preview: operatorProcedure
-    .input(enteredPlan)
+    .input(patchPlan)
     .query(({ ctx, input }) => ctx.services.patches.preview(input, ctx.actor)),
 
   /** Start a run, or schedule it if it has a window. Requires the `enforce` permission. */
   start: enforcerProcedure
-    .input(enteredPlan)
+    .input(patchPlan)
     .mutation(({ ctx, input }) => ctx.services.patches.start(input, ctx.actor)),
 
   /** List schedules and open runs, then recent runs. */

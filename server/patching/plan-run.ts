@@ -1,4 +1,5 @@
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { chunked } from '@/common/base/chunked';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { ExecTarget } from '@/common/fleet/exec';
@@ -55,7 +56,11 @@ export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPre
   const hold = await data.findHold(database, clock.wallMs());
   const holds = hold === undefined ? [] : [`${hold}. No host starts until that ends.`];
   const own = candidates.filter(({ isLeftOut }) => !isLeftOut);
-  const warnings = [...holds, ...(await findPlanWarnings(plan, own, roles, deps))];
+  const warnings = [
+    ...holds,
+    ...recurrenceWarnings(plan.window?.recurrence),
+    ...(await findPlanWarnings(plan, own, roles, deps)),
+  ];
   const singleRoles =
     plan.updates.kind === 'agent'
       ? []

@@ -87,6 +87,8 @@ export async function applyRoutes(context: ApplyContext): Promise<void> {
         : await locating(located.at(), () => service.save({ ...edit, id: stored?.id }, by));
     ids.push(id);
     context.changes.warn(located.at('hours', 'timezone'), timeZoneWarnings(route.hours?.timeZone));
+    for (const { rota } of route.steps)
+      changes.warn(located.at('steps'), timeZoneWarnings(rota?.timeZone));
   }
   for (const { id, route } of routes.filter((one) => !ids.includes(one.id))) {
     if (changes.needsDelete({ kind: 'route', name: route.name })) await service.remove(id, by);

@@ -108,10 +108,8 @@ async function compare(
       (one) => one.silence.reason === silence.reason && differences(one.entry, entry).length === 0,
     );
     if (same === undefined) changed.push({ silence, entry, position: located.at() });
-    else {
-      unpaired.delete(same);
-      context.changes.warn(located.at(), recurrenceWarnings(silence.recurrence));
-    }
+    else unpaired.delete(same);
+    context.changes.warn(located.at(), recurrenceWarnings(silence.recurrence));
   }
   return { changed, unpaired };
 }

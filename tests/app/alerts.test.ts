@@ -109,9 +109,9 @@ describe('silence form', () => {
     });
   });
 
-  test('rejects a start in a daylight saving gap', () => {
+  test('shifts a start in a daylight saving gap, unless it recurs', () => {
     const gap = { ...typed, starts: '2027-03-28T02:30', timeZone: 'Europe/Paris' };
-    expect(silenceOf(gap, NOW_MS).errors.starts).toMatch(/or 2027-03-28 03:30/);
+    expect(silenceOf(gap, NOW_MS).edit?.startsMs).toBe(Date.UTC(2027, 2, 28, 1, 30));
     expect(silenceOf({ ...gap, repeat: 'daily' }, NOW_MS).errors.starts).toContain(
       'because of a clock change',
     );

@@ -2,6 +2,7 @@ import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import { compileMatcher } from '@/common/alerting/engine/matcher';
 import { previewSilence } from '@/common/alerting/engine/preview';
 import { readCalendar } from '@/common/alerting/engine/silence-calendar';
+import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import type { SilenceEdit } from '@/common/alerting/silence';
 import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view';
 import type { Sql } from '@/server/db/database';
@@ -66,7 +67,7 @@ export async function previewOf(
     conditions: held.slice(0, CONDITIONS_SHOWN),
     conditionsTotal: held.length,
     windows: spans,
-    warnings: await fleet.unmatched(edit.matcher),
+    warnings: [...(await fleet.unmatched(edit.matcher)), ...recurrenceWarnings(edit.recurrence)],
   };
 }
 

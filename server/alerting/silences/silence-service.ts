@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { readCalendar, type SilenceSpan } from '@/common/alerting/engine/silence-calendar';
-import { requireRecurrence } from '@/common/alerting/recurrence-warnings';
 import type { FormerDuration, SilenceEdit } from '@/common/alerting/silence';
 import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view';
 import type { Clock } from '@/common/base/clock';
@@ -72,7 +71,6 @@ export function createSilenceService(
 
     /** @throws {AppError} INVALID for an invalid recurrence or group expression */
     async preview(edit: SilenceEdit): Promise<SilencePreview> {
-      requireRecurrence(edit.recurrence);
       return previewOf(database, edit, clock.wallMs(), { sources });
     },
 
@@ -128,7 +126,6 @@ function silenceChanges(deps: SilenceServiceDeps) {
       newId: string = randomUUID(),
       formerly: readonly FormerDuration[] = [],
     ): Promise<{ readonly id: string; readonly warnings: readonly string[] }> {
-      requireRecurrence(given.recurrence);
       const nowMs = clock.wallMs();
       const fleet = new FleetNames(database);
       const edit = { ...given, matcher: await fleet.resolve(given.matcher) };

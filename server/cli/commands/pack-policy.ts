@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { formatDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
-import { requireTime } from '@/common/base/read-time';
-import { localTimeZone, requireTimeZone } from '@/common/base/time-zone';
+import { readTimeLeniently } from '@/common/base/read-time';
+import { localTimeZone, requireTimeZone, timeZoneWarnings } from '@/common/base/time-zone';
 import type { ValuesOf } from '@/common/node/cli/command';
 import { frozenBy, type RolloutPolicy } from '@/common/packs/rollout-policy';
 import type { LocationOptions } from '../cli-locations';
@@ -51,7 +51,9 @@ export const POLICY_COMMANDS = [
     options: FREEZE_OPTIONS,
     arguments: { name: z.string().describe('Name of the change freeze.') },
     async run({ options, arguments: { name }, ...tools }) {
-      await change(tools, options, (before) => frozen(before, name, options, tools.clock.wallMs()));
+      const { startsMs, warnings } = freezeStart(options, tools.clock.wallMs());
+      for (const warning of warnings) tools.out.error(`Warning: ${warning}`);
+      await change(tools, options, (before) => frozen(before, name, options, startsMs));
     },
   }),
   defineCommand({
@@ -70,16 +72,36 @@ export const POLICY_COMMANDS = [
   }),
 ];
 
+/** @throws {AppError} INVALID for an unknown zone or an impossible time */
+function freezeStart(
+  { from, rule, timeZone }: FreezeOptions,
+  nowMs: number,
+): { startsMs: number; warnings: string[] } {
+  if (timeZone !== undefined) requireTimeZone(timeZone);
+  // The warnings of a recurrence are printed with the policy.
+  const warnings = rule === undefined ? timeZoneWarnings(timeZone) : [];
+  if (from === undefined) return { startsMs: nowMs, warnings };
+  const defaultZone = from.includes(':') ? localTimeZone() : 'UTC';
+  const { atMs, problem, warning } = readTimeLeniently(from, timeZone ?? defaultZone);
+  if (problem !== undefined) throw new AppError('INVALID', `--from: ${problem}.`);
+  if (warning !== undefined) warnings.push(`--from: ${warning}.`);
+  const formerMs = Date.parse(from);
+  if (Number.isFinite(formerMs) && formerMs !== atMs) {
+    const [current, former] = [atMs, formerMs].map((ms) => new Date(ms).toISOString());
+    warnings.push(
+      `--from is read in ${timeZone ?? defaultZone}, as ${current}. For the start that OpsBro 0.2.0 used, write --from ${former}.`,
+    );
+  }
+  return { startsMs: atMs, warnings };
+}
+
 function frozen(
   before: RolloutPolicy,
   name: string,
-  { from, for: durationMs, rule, timeZone }: FreezeOptions,
-  nowMs: number,
+  { for: durationMs, rule, timeZone }: FreezeOptions,
+  startsMs: number,
 ): RolloutPolicy {
-  if (timeZone !== undefined) requireTimeZone(timeZone);
   const recurrence = rule === undefined ? null : { rule, timeZone: timeZone ?? 'UTC' };
-  const startZone = timeZone ?? (from?.includes(':') ? localTimeZone() : 'UTC');
-  const startsMs = from === undefined ? nowMs : requireTime('--from', from, startZone);
   const others = before.freezes.filter((each) => each.name !== name);
   const freeze = { name, startsMs, durationMs, recurrence };
   return { ...before, freezes: [...others, freeze] };

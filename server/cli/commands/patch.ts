@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { AppError } from '@/common/base/errors';
+import { timeZoneWarnings } from '@/common/base/time-zone';
 import { shownCounts } from '@/common/patching/patch-gaps';
 import { isActive, outlookOf } from '@/common/patching/patch-halt';
 import {
@@ -10,6 +11,7 @@ import {
   hostNamesText,
   hostsText,
   type PatchHost,
+  type PatchPlan,
   type PatchRunRow,
   type PatchRunView,
   pendingNote,
@@ -70,6 +72,7 @@ export const PATCH_COMMANDS: readonly Command[] = [
       const { out, client, clock } = tools;
       const { patches } = client(options).api;
       const plan = planOf({ ...options, ...given }, clock.wallMs());
+      warnOfStartZone(tools, plan, options.timeZone);
       const preview = await patches.preview.query(plan);
       if (options.json && options.dryRun) return out.json(preview);
       if (!options.json) {
@@ -225,4 +228,10 @@ function print(view: PatchRunView, out: CliTools['out']): void {
     ['wave', 'host', 'status', 'detail'],
     hosts.map((host) => [waveText(host.wave), host.name, hostStateText(host), host.reason]),
   );
+}
+
+/** The server sees only the zone of a recurrence. */
+function warnOfStartZone({ out }: CliTools, { window }: PatchPlan, timeZone: string): void {
+  if (window?.recurrence !== null) return;
+  for (const warning of timeZoneWarnings(timeZone)) out.error(`Warning: ${warning}`);
 }

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { requireRecurrence } from '@/common/alerting/recurrence-warnings';
 import { AppError } from '@/common/base/errors';
 import {
   ROLLOUT_STATE_LABELS,
@@ -118,9 +117,6 @@ function changePolicy(
       const message = 'Another user changed the deployment policy. Review it and try again.';
       throw new AppError('CONFLICT', message);
     }
-    const stored = before.freezes.map(({ recurrence }) => JSON.stringify(recurrence));
-    for (const { recurrence } of policy.freezes)
-      if (!stored.includes(JSON.stringify(recurrence))) requireRecurrence(recurrence);
     await savePolicy(sql, policy);
     const target = { target: 'packs:policy', targetName: 'deployment policy' };
     await audit.record(sql, { by, action: 'rollout.policy', ...target, before, after: policy });

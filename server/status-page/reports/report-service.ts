@@ -3,7 +3,7 @@ import type { SilenceSpan } from '@/common/alerting/engine/silence-calendar';
 import { chunked } from '@/common/base/chunked';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import { requireTimeZone } from '@/common/base/time-zone';
+import { requireTimeZone, timeZoneWarnings } from '@/common/base/time-zone';
 import { momentOf } from '@/common/base/zoned-time';
 import { availabilityBetween, availablePercent } from '@/common/monitoring/availability';
 import {
@@ -75,6 +75,7 @@ export function createReportService(deps: ReportServiceDeps): ReportService {
           `History is retained for ${REPORT_MONTHS} months.`,
         withGaps > 0 &&
           `Data is missing in ${withGaps} of ${rows.length} rows; see their coverage.`,
+        ...timeZoneWarnings(timeZone),
       ].filter((warning) => warning !== false);
       return {
         month,

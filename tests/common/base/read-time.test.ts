@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
-import { readTime } from '@/common/base/read-time';
+import { readTime, readTimeLeniently } from '@/common/base/read-time';
 import { timeZoneProblem } from '@/common/base/time-zone';
-import { enteredMonitor, monitorDefinition } from '@/common/monitoring/monitor';
+import { enteredMonitor, monitorWarnings } from '@/common/monitoring/monitor';
 import { validateText } from '@/common/packs/validate-text';
 
 test.runIf(process.platform === 'linux').each([
@@ -67,7 +67,7 @@ test.each([
   ['UTC-5', 'Etc/GMT+5'],
   ['New York', 'America/New_York'],
   ['Europe/Londn', 'Europe/London'],
-])('the zone %s is refused in favour of %s', (name, suggestion) => {
+])('the zone %s has the suggestion %s', (name, suggestion) => {
   expect(timeZoneProblem(name)).toContain(suggestion);
 });
 
@@ -83,12 +83,36 @@ test('a recurrence that ends on an impossible date has a warning', () => {
   expect(until('20270431')).toEqual([expect.stringContaining('2027-04-30')]);
 });
 
-test('a heartbeat in an ambiguous zone is refused, but a stored one loads and can be paused', () => {
-  const heartbeat = { type: 'heartbeat', schedule: '0 3 * * *', timezone: 'BST' };
-  expect(enteredMonitor.safeParse(heartbeat).error?.message).toContain('Europe/London');
-  expect(monitorDefinition.parse(heartbeat)).toMatchObject(heartbeat);
-  const text = JSON.stringify({ ...heartbeat, paused: true });
-  const change = { path: 'monitors/targets/job.yaml', text };
-  expect(() => validateText(change, 'global')).toThrow(/Europe\/London/);
-  expect(() => validateText(change, 'global', JSON.stringify(heartbeat))).not.toThrow();
+test.each(['PST', 'EST', 'ist', 'CST', 'BST'])('a heartbeat in %s has a warning', (timezone) => {
+  const heartbeat = { type: 'heartbeat', schedule: '0 3 * * *', timezone };
+  expect(monitorWarnings(enteredMonitor.parse(heartbeat))).toEqual([
+    expect.stringMatching(/^timezone: ambiguous/),
+  ]);
+  const change = { path: 'monitors/targets/job.yaml', text: JSON.stringify(heartbeat) };
+  expect(() => validateText(change, 'global')).not.toThrow();
 });
+
+test('the zone PST has the summer time of Los Angeles', () => {
+  expect(readTime('2027-07-01 00:00', 'PST').atMs).toBe(Date.UTC(2027, 6, 1, 7));
+});
+
+test.each([
+  ['2027-07-03 12:00 PST', '2027-07-03T20:00Z'],
+  ['Jul 3 2027 12:00 EDT', '2027-07-03T16:00Z'],
+  ['12/24/2027 12:00 UTC', '2027-12-24T12:00Z'],
+  ['Fri Dec 24 2027 12:00:00 GMT+0100 (Central European Standard Time)', '2027-12-24T11:00Z'],
+  ['2027-12', '2027-12-01T00:00Z'],
+  ['2027-03-28 02:30', '2027-03-28T01:30Z'],
+])('%s is leniently read as %s, with a warning', (text, exact) => {
+  expect(readTimeLeniently(text, 'Europe/Paris')).toEqual({
+    atMs: Date.parse(exact),
+    warning: expect.stringContaining('is read as'),
+  });
+});
+
+test.each(['2027-04-31 02:00', 'tomorrow', '2027-07-03 02:00 BST'])(
+  '%s is always refused',
+  (text) => {
+    expect(readTimeLeniently(text, 'UTC').atMs).toBeNaN();
+  },
+);

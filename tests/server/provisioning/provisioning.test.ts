@@ -60,17 +60,14 @@ test('a dry run predicts the changes, which are audited and made only once', asy
   expect(JSON.stringify([plan, await exported(), await auditLog()])).not.toContain('hunter2');
 });
 
-test('an ambiguous time zone is refused, unless it is already stored', async () => {
-  const ambiguous = EXAMPLE.replace('Europe/Paris', 'BST');
-  await expect(apply(ambiguous)).rejects.toThrow(/^a.yaml:\d+: Ambiguous .* Europe\/London/);
-  await apply(EXAMPLE.replace('Europe/Paris', 'Asia/Dhaka'));
-  await server.database.query(
-    `UPDATE "AlertSilence" SET silence = replace(silence::text, 'Asia/Dhaka', 'BST')::jsonb`,
-  );
+test('an ambiguous time zone is applied with a warning, the first time and later', async () => {
+  const ambiguous = EXAMPLE.replaceAll('Europe/Paris', 'PST');
+  const warnings = expect.arrayContaining([expect.stringMatching(/"PST".* America\/Los_Angeles/)]);
   expect(await apply(ambiguous)).toMatchObject({
-    changes: [],
-    warnings: expect.arrayContaining([expect.stringContaining('Ambiguous time zone "BST"')]),
+    changes: expect.objectContaining({ length: 6 }),
+    warnings,
   });
+  expect(await apply(ambiguous)).toMatchObject({ changes: [], warnings });
 });
 
 test('concurrent applies create each entry once', async () => {

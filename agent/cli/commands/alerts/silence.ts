@@ -63,7 +63,7 @@ export default defineCommand({
       unplanned,
       json,
     } = options;
-    const times = silenceTimes({ from, repeat, timeZone });
+    const { warnings: timeWarnings, ...times } = silenceTimes({ from, repeat, timeZone });
     const client = openAlertClient(tools);
     const hasFilter = role.length > 0 || group !== '';
     const node = options.node ?? (hasFilter || (await haveNoNode(check, client)) ? undefined : '.');
@@ -79,7 +79,8 @@ export default defineCommand({
       times,
       reason: reason.join(' '),
     } as const;
-    const { id, warnings = [] } = await client.silence(request);
+    const { id, warnings: serverWarnings = [] } = await client.silence(request);
+    const warnings = [...new Set([...timeWarnings, ...serverWarnings])];
     if (json) {
       out.json({ id, ...(warnings.length > 0 && { warnings }) });
       return 0;

@@ -3,7 +3,7 @@ import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
 import { type SilenceEdit, silenceEdit } from '@/common/alerting/silence';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
-import { readTime } from '@/common/base/read-time';
+import { type ReadTime, readTime } from '@/common/base/read-time';
 import { ITEMS_EXPECTED, itemsOf, namesOf, ROLES_EXPECTED } from './matcher-text';
 
 export const REPEATS = [
@@ -180,14 +180,18 @@ function matcherOf({
   };
 }
 
-export function startOf({ starts, timeZone }: TimeFields, nowMs: number): number | undefined {
-  if (starts === '') return nowMs;
-  const { atMs, problem } = readTime(starts, timeZone.trim());
+export function readStart({ starts, timeZone, repeat }: TimeFields): ReadTime {
+  return readTime(starts, timeZone.trim(), repeat === 'never' ? 'shift' : 'refuse');
+}
+
+export function startOf(fields: TimeFields, nowMs: number): number | undefined {
+  if (fields.starts === '') return nowMs;
+  const { atMs, problem } = readStart(fields);
   return problem === undefined ? atMs : undefined;
 }
 
 /** Why `startOf` has no result. */
-export function startProblem({ starts, timeZone }: TimeFields): string {
-  const { problem = 'expected a date after 1970' } = readTime(starts, timeZone.trim());
+export function startProblem(fields: TimeFields): string {
+  const { problem = 'expected a date after 1970' } = readStart(fields);
   return `Invalid start: ${problem}.`;
 }

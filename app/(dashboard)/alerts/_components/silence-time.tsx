@@ -1,7 +1,7 @@
 import { Chip } from '@/app/_components/ui/chip';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
-import { REPEATS } from './silence-form';
+import { REPEATS, readStart } from './silence-form';
 import type { SilencePartProps } from './silence-matchers';
 import { TimeZoneField } from './time-zone-field';
 
@@ -40,7 +40,7 @@ export function SilenceTime({ fields, errors, onChange }: SilencePartProps) {
         type="datetime-local"
         value={starts}
         error={errors.starts}
-        hint="Default: now."
+        hint={`${readStart(fields).warning ?? 'Default: now'}.`}
         onChange={({ target }) => onChange({ starts: target.value })}
       />
       <SelectField

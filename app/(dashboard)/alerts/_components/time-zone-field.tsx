@@ -1,6 +1,6 @@
 import { useId } from 'react';
 import { TextField } from '@/app/_components/ui/text-field';
-import { timeZoneWarnings } from '@/common/base/time-zone';
+import { isKnownTimeZone, timeZoneWarnings } from '@/common/base/time-zone';
 
 interface TimeZoneFieldProps {
   readonly name: string;
@@ -12,6 +12,7 @@ interface TimeZoneFieldProps {
 /** Time zone input with autocompletion from the browser's zone list. */
 export function TimeZoneField({ name, value, error, onChange }: TimeZoneFieldProps) {
   const id = useId();
+  const [warning] = isKnownTimeZone(value.trim()) ? timeZoneWarnings(value.trim()) : [];
   return (
     <div>
       <TextField
@@ -23,7 +24,7 @@ export function TimeZoneField({ name, value, error, onChange }: TimeZoneFieldPro
         value={value}
         validate={zoneError}
         error={error}
-        hint="Keeps the same local time across daylight saving changes."
+        hint={warning ?? 'Keeps the same local time across daylight saving changes.'}
         onChange={({ target }) => onChange(target.value)}
       />
       <datalist id={id}>
@@ -36,5 +37,5 @@ export function TimeZoneField({ name, value, error, onChange }: TimeZoneFieldPro
 }
 
 function zoneError(zone: string): string | undefined {
-  return timeZoneWarnings(zone.trim())[0];
+  return isKnownTimeZone(zone.trim()) ? undefined : timeZoneWarnings(zone.trim())[0];
 }

@@ -3,7 +3,7 @@ import { weekdayOf } from '@/common/alerting/engine/recurrence';
 import { fromCurrentTurn, handoverWallMs } from '@/common/alerting/engine/rota-calendar';
 import type { RouteEdit } from '@/common/alerting/route-view';
 import { DAY_MS } from '@/common/base/duration';
-import { isKnownTimeZone, timeZoneProblem } from '@/common/base/time-zone';
+import { isKnownTimeZone } from '@/common/base/time-zone';
 
 /** The form lists the current turn first, so that editing the others never shifts it. */
 export interface RotaFields {
@@ -36,7 +36,7 @@ export function rotaFieldsOf(
 
 /** The latest handover; undefined while the time or zone is invalid. */
 export function currentStart({ weekday, time, timeZone, nowMs }: RotaFields): string | undefined {
-  if (!/^\d\d:\d\d$/.test(time) || timeZoneProblem(timeZone.trim()) !== undefined) return undefined;
+  if (!/^\d\d:\d\d$/.test(time) || !isKnownTimeZone(timeZone.trim())) return undefined;
   // 1 January 2024 was a Monday.
   const rota = { start: `2024-01-0${weekday + 1} ${time}`, timeZone: timeZone.trim() };
   return fromCurrentTurn([], rota, nowMs).start;

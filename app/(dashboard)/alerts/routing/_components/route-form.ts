@@ -3,7 +3,7 @@ import { DEFAULT_GROUP_WAIT_MS } from '@/common/alerting/alert-route';
 import type { RouteHours } from '@/common/alerting/route-hours';
 import { type RouteEdit, type RouteRow, routeEdit } from '@/common/alerting/route-view';
 import { DURATION_FORM, parseDuration } from '@/common/base/duration';
-import { timeZoneProblem } from '@/common/base/time-zone';
+import { isKnownTimeZone } from '@/common/base/time-zone';
 import { durationText } from '../../_components/duration-text';
 import { ITEMS_EXPECTED, itemsOf, namesOf, ROLES_EXPECTED } from '../../_components/matcher-text';
 import { type RotaFields, rotaFieldsOf, rotaStepOf } from './rota-form';
@@ -115,7 +115,7 @@ export function routeOf(
 }
 
 function isPlaced(hours: RouteHours | null): boolean {
-  return hours === null || timeZoneProblem(hours.timeZone.trim()) === undefined;
+  return hours === null || isKnownTimeZone(hours.timeZone.trim());
 }
 
 /** @param wrong paths of the invalid fields */
