@@ -178,6 +178,8 @@ export interface PatchRunRow extends PatchRun {
   readonly isIncomplete: boolean;
   /** Its state is `running`, but a fleet pause or a change freeze lets no further change start. */
   readonly isPaused: boolean;
+  /** What a schedule does that its author may not expect; absent if there is nothing. */
+  readonly warnings?: readonly string[];
 }
 
 export interface PatchRunView extends PatchRunRow {

@@ -34,13 +34,19 @@ export type PatchService = ReturnType<typeof createPatchService>;
 
 const OPEN_MAX = 100;
 const LISTED_MAX = 150;
+const RESTART_WARNING =
+  'This schedule is from version 0.2.0, and now also restarts services that use replaced files. If it may reboot, it does so for those that cannot be restarted, unless they are in linux.restart_excluded. Recreate it with --restart never to opt out of restarts, or with --restart if-needed to confirm them.';
 
 export function createPatchService(deps: PatchServiceDeps) {
   const { database, data, clock, audit } = deps;
   const limit = createRateLimit(clock, { turns: 60, windowMs: 60_000 });
   const findHold = () => data.findHold(database, clock.wallMs());
-  const rowOf = (run: CountedRun, hold: string | undefined): PatchRunRow => ({
+  const rowOf = (
+    { lacksRestartPolicy, ...run }: CountedRun,
+    hold: string | undefined,
+  ): PatchRunRow => ({
     ...run,
+    ...(lacksRestartPolicy && isUpdateSchedule(run) && { warnings: [RESTART_WARNING] }),
     nextMs: nextMsOf(run, clock.wallMs()),
     isIncomplete: isIncomplete(run),
     isPaused: run.state === 'running' && hold !== undefined,
@@ -221,6 +227,10 @@ function isIncomplete(run: CountedRun): boolean {
   const { state, reason, counts } = run;
   if (isSchedule(run) || (state !== 'done' && state !== 'cancelled')) return false;
   return reason !== '' || (counts.skipped ?? counts.released) !== undefined;
+}
+
+function isUpdateSchedule({ state, plan }: PatchRun): boolean {
+  return state === 'scheduled' && plan.updates.kind !== 'agent';
 }
 
 function nextMsOf({ state, plan, untilMs }: PatchRun, nowMs: number): number | null {

@@ -9,7 +9,10 @@ import {
 import type { Sql, SqlValue } from '@/server/db/database';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
-export type CountedRun = Omit<PatchRunRow, 'nextMs' | 'isIncomplete' | 'isPaused'>;
+export interface CountedRun extends Omit<PatchRunRow, 'nextMs' | 'isIncomplete' | 'isPaused'> {
+  /** Version 0.2.0 stored its plan, so its author has not chosen a restart policy. */
+  readonly lacksRestartPolicy?: boolean;
+}
 
 export interface HostOfRun extends StoredHost {
   readonly runId: number;
@@ -101,7 +104,8 @@ async function findCounted(sql: Sql, clause: string, values: readonly SqlValue[]
     `SELECT ${RUN}, (SELECT coalesce(jsonb_object_agg(state, count), '{}') FROM (
        SELECT state, count(*) FROM "PatchHost" WHERE "runId" = id GROUP BY state) counted) AS counts,
        ARRAY(SELECT status ->> 'name' FROM "PatchHost" host WHERE "runId" = id
-         ORDER BY host.state <> 'failed', position LIMIT 3) AS "hostNames"
+         ORDER BY host.state <> 'failed', position LIMIT 3) AS "hostNames",
+       plan -> 'restart' IS NULL AS "lacksRestartPolicy"
      FROM "PatchRun" ${clause}`,
     [...values],
   );

@@ -117,6 +117,8 @@ export const PATCH_COMMANDS: readonly Command[] = [
           hostNamesText({ ...status, counts }),
         ]),
       );
+      for (const { id, warnings = [] } of runs)
+        for (const warning of warnings) out.error(`Warning: ${id}: ${warning}`);
     },
   }),
   defineCommand({
@@ -221,7 +223,7 @@ function print(view: PatchRunView, out: CliTools['out']): void {
     for (const text of hosts.flatMap((host) => outlookOf(host) ?? [])) out.line(text);
   if (nextMs !== null && plan.window !== null)
     out.line(`Next window: ${new Date(nextMs).toISOString()}, ${windowText(plan.window)}.`);
-  for (const warning of recurrenceWarnings(plan.window?.recurrence))
+  for (const warning of [...recurrenceWarnings(plan.window?.recurrence), ...(view.warnings ?? [])])
     out.error(`Warning: ${warning}`);
   if (hosts.length === 0) return;
   out.table(

@@ -568,6 +568,20 @@ describe('a schedule', () => {
   const runs = async () =>
     (await fleet.service.list()).filter(({ scheduleId }) => scheduleId !== null);
 
+  test('warns about restarts while it is open, if it was stored without a restart policy', async () => {
+    await open();
+    const schedule = (plan = {}) => fleet.start({ window: weekly(), ...plan });
+    const [old, cancelled] = [await schedule(), await schedule()];
+    await fleet.service.cancel(cancelled, fleet.by);
+    await fleet.start();
+    await database.query(`UPDATE "PatchRun" SET plan = plan - 'restart'`);
+    await schedule();
+    await schedule({ restart: 'never' });
+    const warned = { id: old, warnings: [expect.stringContaining('--restart never')] };
+    expect((await fleet.service.list()).filter(({ warnings }) => warnings)).toMatchObject([warned]);
+    expect(await fleet.service.get(old)).toMatchObject(warned);
+  });
+
   test('starts one run in each window, and no host after it', async () => {
     await open();
     const window = weekly();

@@ -107,7 +107,9 @@ function Summary({ run }: { run: PatchRunView }): ReactElement {
           Next window: <ExactTime atMs={nextMs} />, {windowText(plan.window)}.
         </p>
       )}
-      <WarningList warnings={recurrenceWarnings(plan.window?.recurrence)} />
+      <WarningList
+        warnings={[...recurrenceWarnings(plan.window?.recurrence), ...(run.warnings ?? [])]}
+      />
     </div>
   );
 }
