@@ -176,6 +176,7 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
     for (const name of names)
       await security.publish(name, '2', { control: name === 'c-broken' ? 'Depends: x\n' : '' });
     const { code, json } = await host.opsbro('apply --security --download-only');
+    const allowed = await host.opsbro('apply --security --download-only --allow-incomplete');
     await host.sh(`dpkg --purge --force-hold user ${names.join(' ')}`);
     expect(json).toMatchObject({ outcome: 'downloaded', packages: [{ name: 'e-fine' }] });
     expect(json.unapplied).toEqual([
@@ -185,6 +186,7 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
       unapplied('d-pinned', /^Pinned/),
     ]);
     expect(code).toBe(1);
+    expect(allowed).toMatchObject({ code: 0, json: { unapplied: json.unapplied } });
   });
 
   test('a new kernel needs room in /boot, and only unused kernels make way for it', async () => {

@@ -41,6 +41,9 @@ const targets = z.string().describe('Group expression. Also accepts *, node::NAM
 const wait = flag(
   'Wait until the run ends and no host is active. Exits 1 if it stops or is incomplete.',
 );
+const allowIncomplete = flag(
+  'With --wait: exit 0 if every host finished its turn, even if updates, restarts or reboots remain.',
+);
 
 export const PATCH_COMMANDS: readonly Command[] = [
   defineCommand({
@@ -63,7 +66,13 @@ export const PATCH_COMMANDS: readonly Command[] = [
   defineCommand({
     path: 'patch run',
     summary: 'Start or schedule a patch run or an agent upgrade.',
-    options: { ...SERVER_OPTIONS, ...PLAN_OPTIONS, dryRun: flag('Only show the preview.'), wait },
+    options: {
+      ...SERVER_OPTIONS,
+      ...PLAN_OPTIONS,
+      dryRun: flag('Only show the preview.'),
+      wait,
+      allowIncomplete,
+    },
     arguments: {
       targets,
       packages: z.array(z.string()).default([]).describe('Packages to update.'),
@@ -124,7 +133,7 @@ export const PATCH_COMMANDS: readonly Command[] = [
   defineCommand({
     path: 'patch show',
     summary: "Show a patch run, or one host's packages and output.",
-    options: { ...SERVER_OPTIONS, wait },
+    options: { ...SERVER_OPTIONS, wait, allowIncomplete },
     arguments: { run, node: node.optional() },
     async run({ options, arguments: { run: id, node: name }, ...tools }) {
       if (name === undefined) return show(tools, options, id);
@@ -178,7 +187,7 @@ export const PATCH_COMMANDS: readonly Command[] = [
 
 async function show(
   { client, out, clock }: CliTools,
-  options: Options & { wait?: boolean },
+  options: Options & { wait?: boolean; allowIncomplete?: boolean },
   id: number,
 ) {
   const { patches } = client(options).api;
@@ -193,12 +202,18 @@ async function show(
   out.done();
   if (options.json) out.json(view);
   else print(view, out);
+  if (options.wait) requireComplete(view, options.allowIncomplete === true);
+}
+
+/** @throws {AppError} CONFLICT */
+function requireComplete(view: PatchRunView, allowsGaps: boolean): void {
   const isWhole = view.hosts.every(({ state }) => state === 'updated' || state === 'current');
-  if (options.wait && (!isWhole || view.isIncomplete || view.reason !== ''))
-    throw new AppError(
-      'CONFLICT',
-      `Patch run ${id} is ${view.state === 'cancelled' ? 'cancelled' : 'incomplete'}.`,
-    );
+  if (isWhole && !view.isIncomplete && view.reason === '') return;
+  const hasOnlyGaps = isWhole && view.state === 'done' && view.isIncomplete;
+  if (hasOnlyGaps && allowsGaps) return;
+  const outcome = view.state === 'cancelled' ? 'cancelled' : 'incomplete';
+  const hint = hasOnlyGaps ? ' To exit with 0 in this case, add --allow-incomplete.' : '';
+  throw new AppError('CONFLICT', `Patch run ${view.id} is ${outcome}.${hint}`);
 }
 
 /** Servers of version 0.2.0 send only `state`. */

@@ -59,9 +59,29 @@ test('--wait fails for an incomplete run whose hosts are all updated', async () 
   const { lines, error } = await run('patch show', { wait: true }, [view]);
   expect([lines[0], error]).toEqual([
     expect.stringContaining('done, incomplete'),
-    'Patch run 7 is incomplete.',
+    'Patch run 7 is incomplete. To exit with 0 in this case, add --allow-incomplete.',
   ]);
 });
+
+test.each([
+  ['done', 'updated', undefined],
+  ['done', 'current', undefined],
+  ['done', 'skipped', 'Patch run 7 is incomplete.'],
+  ['done', 'released', 'Patch run 7 is incomplete.'],
+  ['stopped', 'failed', 'Patch run 7 is incomplete.'],
+  ['cancelled', 'updated', 'Patch run 7 is cancelled.'],
+])(
+  'with --allow-incomplete, a %s run whose host is %s gives the error %s',
+  async (state, host, expected) => {
+    const view = {
+      ...cancelled({ state: host, isOut: false }),
+      state,
+      reason: 'It needs a reboot.',
+    };
+    const { error } = await run('patch show', { wait: true, allowIncomplete: true }, [view]);
+    expect(error).toBe(expected);
+  },
+);
 
 test('a paused run is not shown as running', async () => {
   const view = { ...cancelled({ state: 'waiting' }), state: 'running', isPaused: true };

@@ -31,6 +31,10 @@ export default defineCommand({
     all: z.boolean().default(false).describe('Install all updates.'),
     downloadOnly: z.boolean().default(false).describe('Download the updates without installing.'),
     restart: z.boolean().default(false).describe('Restart the services that use replaced files.'),
+    allowIncomplete: z
+      .boolean()
+      .default(false)
+      .describe('Exit 0 even if a selected update is held, pinned or kept back.'),
     skipRefresh: z.boolean().default(false).describe('Use the current package lists.'),
     lockWait: timeoutOption(120_000).describe('Time to wait for the package lock. Default: 2m.'),
     json: jsonOption,
@@ -71,7 +75,14 @@ export default defineCommand({
     );
     if (options.json) out.json(result);
     else print(result, given);
-    return result.outcome === 'failed' || result.unapplied.length > 0 ? 1 : 0;
+    if (result.outcome === 'failed') return 1;
+    if (result.unapplied.length === 0 || options.allowIncomplete) return 0;
+    // With --json, standard error is the output of a patch run's job.
+    if (!options.json)
+      out.error(
+        'Some updates were not installed. To exit with 0 in this case, add --allow-incomplete.',
+      );
+    return 1;
   },
 });
 
