@@ -2,7 +2,14 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Deployment } from './support/deployment';
-import { CURRENT, FIXTURE_PACKS, RELEASE_1, RELEASE_2, RELEASE_3 } from './support/paths';
+import {
+  CURRENT,
+  FIXTURE_PACKS,
+  RELEASE_1,
+  RELEASE_2,
+  RELEASE_3,
+  RELEASE_4,
+} from './support/paths';
 import { cliJson, eventually, runCli, type Untyped } from './support/processes';
 import { writeFiles } from './support/write-files';
 
@@ -99,18 +106,36 @@ describe('packs that release 1 accepts', () => {
   });
 });
 
-test('watches written for release 3 load beside the built-in packs', async () => {
-  const variables = { OPSBRO_DATA: join(deployment.directory, 'watches') };
-  const packs = join(variables.OPSBRO_DATA, 'packs/local');
-  mkdirSync(packs, { recursive: true, mode: 0o700 });
-  cpSync(join(RELEASE_3.fixtures, 'local'), packs, { recursive: true });
-  expect(await cliJson(CURRENT, ['packs', 'check'], variables)).toMatchObject({
-    faults: [],
-    warnings: [],
-    notLoaded: [],
-  });
-  const { stdout } = await runCli(CURRENT, ['packs', 'show', 'services'], variables);
-  for (const name of ['cron-errors', 'daemons']) expect(stdout).toContain(name);
+test.each([
+  { release: RELEASE_3, watches: ['cron-errors', 'daemons'] },
+  { release: RELEASE_4, watches: ['job-errors', 'shop-errors'] },
+])(
+  'watches written for release $release.number load beside the built-in packs',
+  async ({ release, watches }) => {
+    const variables = { OPSBRO_DATA: join(deployment.directory, `watches-${release.number}`) };
+    const packs = join(variables.OPSBRO_DATA, 'packs/local');
+    mkdirSync(packs, { recursive: true, mode: 0o700 });
+    cpSync(join(release.fixtures, 'local'), packs, { recursive: true });
+    expect(await cliJson(CURRENT, ['packs', 'check'], variables)).toMatchObject({
+      faults: [],
+      warnings: [],
+      notLoaded: [],
+    });
+    const { stdout } = await runCli(CURRENT, ['packs', 'show', 'services'], variables);
+    for (const name of watches) expect(stdout).toContain(name);
+  },
+);
+
+test('agent.yaml with the keys of release 4 loads without a warning', async () => {
+  const data = join(deployment.directory, 'settings');
+  writeFiles(data, { 'agent.yaml': readFileSync(join(RELEASE_4.fixtures, 'agent.yaml'), 'utf8') });
+  for (const installation of [RELEASE_4.installation, CURRENT]) {
+    expect(await runCli(installation, ['agent', 'print', 'name'], { OPSBRO_DATA: data })).toEqual({
+      code: 0,
+      stdout: 'web-9\n',
+      stderr: '',
+    });
+  }
 });
 
 test.each([
@@ -133,6 +158,7 @@ test.each([
   { release: RELEASE_1, dormant: ['if', 'installer', 'linked/rule', 'unit', 'variable'] },
   { release: RELEASE_2, dormant: [] },
   { release: RELEASE_3, dormant: [] },
+  { release: RELEASE_4, dormant: [] },
 ])(
   'only rules that release $release.number did not run stop at auditing',
   async ({ release, dormant }) => {

@@ -11,6 +11,7 @@ import { CURRENT, RELEASE_3 } from './support/paths';
 import { ADMIN, type Populated, populate } from './support/populate';
 import { populateRelease2 } from './support/populate-release-2';
 import { populateRelease3 } from './support/populate-release-3';
+import { KUMA_FILE, populateRelease4 } from './support/populate-release-4';
 import { cliJson, eventually } from './support/processes';
 import type { ServerUnderTest } from './support/server-under-test';
 import { expectNothingRemoved, fixtureLines, released } from './support/snapshot';
@@ -35,10 +36,12 @@ beforeAll(async () => {
   data = await populate(server, agent, await deployment.receiveWebhooks());
   await populateRelease2(server, agent);
   const { version, device } = await populateRelease3(deployment, server, agent);
+  await populateRelease4(deployment, server, agent);
   writeFileSync(join(deployment.directory, 'community'), COMMUNITY, { mode: 0o600 });
   placeholders = {
     TMP: deployment.directory,
     FIXTURES: RELEASE_3.fixtures,
+    KUMA: KUMA_FILE,
     DEVICE: device.address,
     VERSION: version,
   };
@@ -114,4 +117,16 @@ test('webhook payload and the environment of notification programs', async () =>
     ...keysOf('stdin $', JSON.parse(readFileSync(`${notifier}.json`, 'utf8'))),
     ...deployment.webhooks.flatMap(({ body }) => keysOf('webhook $', JSON.parse(body))),
   ]);
+});
+
+test.each(['OPSBRO_JOIN', 'OPSBRO_JOIN_FILE'])('%s enrols an agent at its start', async (name) => {
+  const joining = deployment.agent(CURRENT, name.toLowerCase());
+  await joining.configure();
+  const file = `${joining.directory}.join`;
+  writeFileSync(file, data.joinString, { mode: 0o600 });
+  Object.assign(joining.variables, { [name]: name === 'OPSBRO_JOIN' ? data.joinString : file });
+  await joining.start();
+  const { nodeId } = await joining.api('/v1/agent');
+  const { rows } = await server.query('nodes.list', {});
+  expect(rows).toContainEqual(expect.objectContaining({ id: nodeId }));
 });

@@ -20,8 +20,10 @@ import {
   PACK_SECRET,
   type PopulatedRelease3,
 } from './populate-release-3';
+import { type PopulatedRelease4, REMOVED_SECRET } from './populate-release-4';
 import type { Untyped } from './processes';
 import { itemStates, release3State } from './release-3-state';
+import { testRelease4State } from './release-4-state';
 import { expectRollback } from './rollback';
 import { PASSWORD, type ServerUnderTest } from './server-under-test';
 import { expectNothingRemoved } from './snapshot';
@@ -78,11 +80,12 @@ function describeDeployment(
   let original: ServerUnderTest;
   let data: Populated;
   let data3: PopulatedRelease3;
+  let data4: PopulatedRelease4;
   let before: Untyped;
   const since = (number: number) => (title: string, run: () => unknown) => {
     if (release.number >= number) test(title, run);
   };
-  const [sinceRelease2, sinceRelease3] = [since(2), since(3)];
+  const [sinceRelease2, sinceRelease3, sinceRelease4] = [since(2), since(3), since(4)];
   const describeAgents = (title: string, declare: () => void) => {
     if (parts.includes('agents')) describe(title, declare);
   };
@@ -92,6 +95,7 @@ function describeDeployment(
   beforeAll(() => {
     ({ deployment, backup, agent, oldAgent, original, data, before } = written());
     data3 = written().data3 as PopulatedRelease3;
+    data4 = written().data4 as PopulatedRelease4;
   });
   afterAll(() => deployment.close());
 
@@ -228,9 +232,8 @@ function describeDeployment(
     sinceRelease2('keeps overrides, monitors, heartbeat URLs and the status page', async () => {
       expect(before.release2.levels).toMatchObject([{}, { values: { limit: 7 }, applies: true }]);
       expect(await release2State(server, data.nodeId)).toMatchObject(before.release2);
-      expect((await fetch(server.url + before.release2.monitors[0].heartbeatPath)).status).toBe(
-        200,
-      );
+      const nightly = before.release2.monitors.find(({ name }: Untyped) => name === 'nightly');
+      expect((await fetch(server.url + nightly.heartbeatPath)).status).toBe(200);
       await expect.poll(() => monitorState(server, 'nightly')).toBe('ok');
     });
 
@@ -336,6 +339,14 @@ function describeDeployment(
       },
     );
 
+    if (release.number >= 4)
+      testRelease4State(() => ({
+        server,
+        nodeId: data.nodeId,
+        data: data4,
+        before: before.release4,
+      }));
+
     if (release.number >= 3) {
       describe('sends a new node', () => {
         let newNode: AgentUnderTest;
@@ -346,6 +357,7 @@ function describeDeployment(
           await newNode.join(token.joinString);
           addSecretPack(newNode);
           data3.probes.length = 0;
+          if (release.number >= 4) data4.removed.probes.length = 0;
           await newNode.start();
         });
         afterAll(() => newNode?.stop());
@@ -363,6 +375,12 @@ function describeDeployment(
           await expect
             .poll(() => data3.probes.at(-1)?.headers.authorization)
             .toBe(`Bearer ${MONITOR_SECRET}`);
+        });
+
+        sinceRelease4('the secret of the restored monitor', async () => {
+          await expect
+            .poll(() => data4.removed.probes.at(-1)?.headers.authorization)
+            .toBe(`Bearer ${REMOVED_SECRET}`);
         });
 
         test('the credentials of the device', async () => {

@@ -8,8 +8,10 @@ import { addRedisPack, PLAIN_PASSWORD } from './plain-password';
 import { populate } from './populate';
 import { populateRelease2, release2State } from './populate-release-2';
 import { populateRelease3 } from './populate-release-3';
+import { populateRelease4 } from './populate-release-4';
 import { eventually, type Untyped } from './processes';
 import { release3State } from './release-3-state';
+import { release4State } from './release-4-state';
 import type { ServerUnderTest } from './server-under-test';
 import { agentState, outboxLength, serverState, storedSamples } from './stored-state';
 
@@ -30,13 +32,15 @@ export async function writeReleaseData(
   const host = new ManualHost(original, deployment.directory, postgresUrl);
   // A rollback follows the manual, whose database has an owner of the same name.
   if (release === NEWEST_RELEASE && original.variables.DATABASE_URL) await host.setUpPostgres();
-  if (release === RELEASE_2) for (const each of [agent, oldAgent]) addRedisPack(each);
+  if (release === RELEASE_2) [agent, oldAgent].forEach(addRedisPack);
   const data = await populate(original, agent, await deployment.receiveWebhooks());
   const samples = (selector: string) => storedSamples(original, data.token, selector);
   if (release === RELEASE_2) await original.push([PLAIN_PASSWORD]);
   if (release.number >= 2) await populateRelease2(original, agent);
   const data3 =
     release.number >= 3 ? await populateRelease3(deployment, original, agent) : undefined;
+  const data4 =
+    release.number >= 4 ? await populateRelease4(deployment, original, agent) : undefined;
   await oldAgent.join(data.joinString);
   await eventually(async () =>
     expect(await samples('shop_online')).toEqual([[expect.any(Number), 12.5]]),
@@ -54,6 +58,7 @@ export async function writeReleaseData(
   before.server = await serverState(original, data);
   if (release.number >= 2) before.release2 = await release2State(original, data.nodeId);
   if (data3 !== undefined) before.release3 = await release3State(original, data.nodeId, data3);
+  if (data4 !== undefined) before.release4 = await release4State(original, data.nodeId);
   // The agent still adds to the last interval.
   before.collected = (await samples('queue_depth')).slice(0, -1);
   before.audit = (await original.query('audit.list', { limit: 100 })).entries;
@@ -69,7 +74,19 @@ export async function writeReleaseData(
   before.checkHistory = await agent.api('/v1/history/checks');
   before.outboxLength = await outboxLength(agent);
   await agent.stop();
-  return { deployment, postgresUrl, host, backup, agent, oldAgent, original, data, data3, before };
+  return {
+    deployment,
+    postgresUrl,
+    host,
+    backup,
+    agent,
+    oldAgent,
+    original,
+    data,
+    data3,
+    data4,
+    before,
+  };
 }
 
 /** Copies a stopped server, and has the release move the copy to the other kind of database. */
