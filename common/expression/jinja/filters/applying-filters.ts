@@ -3,7 +3,7 @@ import { defineFunction, type ExpressionFunction, type FunctionTools } from '../
 import { OperationError } from '../../errors';
 import { TESTS } from '../../functions/template';
 import { isTrue, type List, Missing, type Value } from '../../values';
-import { attribute, findPart, items, itemsFor, required } from './items';
+import { attribute, findPart, items, itemsFor, presentParts, required } from './items';
 
 const rest = {
   name: 'arguments',
@@ -57,11 +57,15 @@ export function mapFilter(filters: ReadonlyMap<string, ExpressionFunction>): Exp
     ],
     run({ arguments: [name = '', ...more], ...given }, tools) {
       const filter = filters.get(String(name));
-      return itemsFor(given.items, tools.meter).map((item) => {
-        if (filter !== undefined) return required(applyByName(filter, [item, ...more], tools));
-        // Release 1 read a positional name as an attribute.
-        const part = findPart(item, given.attribute || String(name));
-        return required(part instanceof Missing ? (given.default ?? part) : part);
+      const list = itemsFor(given.items, tools.meter);
+      if (filter !== undefined)
+        return list.map((item) => required(applyByName(filter, [item, ...more], tools)));
+      // Release 1 read a positional name as an attribute.
+      const path = given.attribute || String(name);
+      if (given.default === null) return presentParts(list, path);
+      return list.map((item) => {
+        const part = findPart(item, path);
+        return required(part instanceof Missing ? given.default : part);
       });
     },
   });

@@ -2,7 +2,7 @@ import { characters } from '../../code-points';
 import { OperationError } from '../../errors';
 import type { Meter } from '../../limits';
 import { findIn } from '../../scope';
-import { Dict, itemsOf, kindOf, Missing, type Value } from '../../values';
+import { Dict, itemsOf, kindOf, type List, Missing, type Value } from '../../values';
 
 export const items = {
   name: 'items',
@@ -37,4 +37,20 @@ export function required(value: Value): Value {
 
 export function partOf(item: Value, path: string): Value {
   return required(findPart(item, path));
+}
+
+/**
+ * The attribute of each item, which may be missing in some.
+ * @throws {OperationError} if no item has it, because its name is probably mistyped
+ */
+export function optionalParts(list: List, path: string): Value[] {
+  const parts = list.map((item) => findPart(item, path));
+  return parts.every((part) => part instanceof Missing) ? parts.map(required) : parts;
+}
+
+/** Like `optionalParts`. If an item lacks the attribute, all items without a value are skipped. */
+export function presentParts(list: List, path: string): Value[] {
+  const parts = optionalParts(list, path);
+  const present = parts.filter((part) => !(part instanceof Missing));
+  return present.length === parts.length ? parts : present.filter((part) => part !== null);
 }

@@ -4,7 +4,7 @@ import { hashKey } from '../../hash-key';
 import { numericOf } from '../../numbers';
 import { textOf } from '../../show';
 import { isTrue, type List, Missing, Tuple, type Value } from '../../values';
-import { attribute, items, itemsFor, partOf } from './items';
+import { attribute, items, itemsFor, optionalParts, partOf, presentParts } from './items';
 
 const caseSensitive = {
   name: 'case_sensitive',
@@ -59,8 +59,8 @@ export const LIST_FILTERS = [
     returns: 'a string',
     examples: [["['a', 1] | join(', ')", "'a, 1'"]],
     run(given, { meter }) {
-      const texts = itemsFor(given.items, meter).map((item) =>
-        textOf(partOf(item, given.attribute), meter),
+      const texts = presentParts(itemsFor(given.items, meter), given.attribute).map((part) =>
+        textOf(part, meter),
       );
       meter.text(texts.reduce((sum, text) => sum + text.length + given.d.length, 0));
       return texts.join(given.d);
@@ -113,8 +113,10 @@ export const LIST_FILTERS = [
     examples: [['[2, 1, 2] | unique', '[2, 1]']],
     run(given, { meter }) {
       const seen = new Set<unknown>();
-      return itemsFor(given.items, meter).filter((item) => {
-        const key = hashKey(keyOf(item, given), meter);
+      const list = itemsFor(given.items, meter);
+      const parts = optionalParts(list, keyPath(given));
+      return list.filter((item, at) => {
+        const key = hashKey(parts[at] instanceof Missing ? null : keyOf(item, given), meter);
         return !seen.has(key) && seen.add(key);
       });
     },
@@ -144,9 +146,18 @@ function firstOf([first = new Missing('the list is empty')]: List): Value {
   return first;
 }
 
-function keyOf(item: Value, given: { attribute: string; case_sensitive: Value }): Value {
-  // In release 1 the attribute came at this position.
-  if (typeof given.case_sensitive === 'string') return folded(partOf(item, given.case_sensitive));
-  const part = partOf(item, given.attribute);
-  return isTrue(given.case_sensitive) ? part : folded(part);
+interface KeyArguments {
+  readonly attribute: string;
+  /** In release 1 the attribute came at this position. */
+  readonly case_sensitive: Value;
+}
+
+function keyPath(given: KeyArguments): string {
+  return typeof given.case_sensitive === 'string' ? given.case_sensitive : given.attribute;
+}
+
+function keyOf(item: Value, given: KeyArguments): Value {
+  const part = partOf(item, keyPath(given));
+  const isExact = typeof given.case_sensitive !== 'string' && isTrue(given.case_sensitive);
+  return isExact ? part : folded(part);
 }

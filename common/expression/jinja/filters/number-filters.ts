@@ -81,14 +81,16 @@ export const NUMBER_FILTERS = [
     summary: 'Adds up the items, or an attribute of each.',
     parameters: [
       items,
-      attribute,
+      { ...attribute, kind: 'any' },
       { name: 'start', kind: 'any', default: 0, help: 'The initial value.' },
     ],
     returns: 'a number',
     examples: [["[{'a': 1}, {'a': 2}] | sum(attribute='a')", '3']],
     run(given, tools) {
-      const parts = itemsFor(given.items, tools.meter).map((item) => partOf(item, given.attribute));
-      return builtIn('sum', [parts, given.start], tools);
+      const [list, path] = [itemsFor(given.items, tools.meter), given.attribute];
+      // In release 1 the initial value came at this position.
+      if (typeof path !== 'string') return builtIn('sum', [list, path], tools);
+      return builtIn('sum', [list.map((item) => partOf(item, path)), given.start], tools);
     },
   }),
   defineFunction({

@@ -88,7 +88,11 @@ describe.runIf(hasOracle)('against Jinja2 and Ansible', () => {
       suffixes.flatMap((suffix) => VALUES.map((value) => `{{ ${value}${suffix} }}`)),
     );
     const rendered = results.filter(({ jinja, ours }) => jinja !== null && ours !== null);
-    expect(rendered.filter(({ jinja, ours }) => jinja !== ours)).toEqual([]);
+    // The one documented difference: items without the attribute are skipped.
+    expect(rendered.filter(({ jinja, ours }) => jinja !== ours)).toMatchObject([
+      { source: "{{ [{'a': 1}, {}]|join(',', attribute='a') }}", ours: '1' },
+      { source: "{{ [{'a': 1}, {}]|map(attribute='a')|list }}", ours: '[1]' },
+    ]);
     expect(
       suffixes.filter((suffix) => !rendered.some(({ source }) => source.endsWith(`${suffix} }}`))),
     ).toEqual([]);

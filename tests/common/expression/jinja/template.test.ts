@@ -104,3 +104,38 @@ test('filter examples give their documented results', () => {
   expect(examples.length).toBeGreaterThanOrEqual(FILTERS.length);
   expect(results).toEqual(examples);
 });
+
+describe('an attribute that only some items have', () => {
+  const data = {
+    hosts: [{ alias: 'a', tls: { port: 443 } }, { name: 'b' }, { alias: null }, { alias: 'c' }],
+  };
+
+  // The results are those of release 1.
+  test.each([
+    ["map(attribute='alias')", "['a', 'c']"],
+    ["map('alias')", "['a', 'c']"],
+    ["map(attribute='tls.port')", '[443]'],
+    ["join(',', attribute='alias')", 'a,c'],
+    ["join(',', 'name')", 'b'],
+    ["unique(attribute='alias') | length", '3'],
+    ["unique('alias') | length", '3'],
+  ])('%s gives %s', (filter, text) => {
+    expect(render(`{{ hosts | ${filter} }}`, data)).toEqual({ text, missing: [] });
+  });
+
+  test.each(["map(attribute='ailas')", "join(',', 'ailas')", "unique(attribute='ailas')"])(
+    '%s is an error, because no item has it',
+    (filter) => {
+      expect(() => render(`{{ hosts | ${filter} }}`, data)).toThrow('has no value “ailas”');
+    },
+  );
+});
+
+test.each([
+  ['[1, 2] | sum(10)', '13'],
+  ['[] | sum(0.5)', '0.5'],
+  ['[1, 2] | sum(start=10)', '13'],
+  ["[{'a': 1}] | sum('a', 10)", '11'],
+])('%s starts at the initial value', (expression, text) => {
+  expect(render(`{{ ${expression} }}`).text).toBe(text);
+});
