@@ -27,14 +27,19 @@ export const nodeQuery = z.strictObject({
 export type NodeQuery = z.infer<typeof nodeQuery>;
 
 /**
- * Selects the nodes that an overview lists. Its totals and problems do not depend on it. Unknown
- * fields are ignored, as released versions ignore any input.
+ * Selects what an overview lists. Its totals do not depend on it. Unknown fields are ignored, as
+ * released versions ignore any input.
  */
 export const overviewQuery = z.object({
   /** Default: all nodes up to 500, and 200 of a larger fleet. */
   limit: z.number().int().min(1).max(200).optional(),
   /** Selects the first by name, the least healthy or the highest values. Default: `health`. */
   sort: z.enum(OVERVIEW_SORTS).optional(),
+  /**
+   * What `attention` lists. `unhandled`, the default: problems of every source that are neither
+   * acknowledged nor suppressed. `nodes`: problems of nodes and their checks, also handled ones.
+   */
+  attention: z.enum(['unhandled', 'nodes']).optional(),
 });
 
 export type OverviewQuery = z.infer<typeof overviewQuery>;

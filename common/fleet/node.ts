@@ -277,7 +277,7 @@ export interface Overview {
   readonly agents: number;
   /** Up to 50 failing checks of reporting nodes, most severe first. */
   readonly problems: readonly CheckProblem[];
-  /** The problems of every source that need attention, most severe first. */
+  /** By default, the problems of every source that need attention, most severe first. */
   readonly attention: readonly Attention[];
   /** Those that are acknowledged or suppressed. */
   readonly handled: readonly Attention[];

@@ -179,10 +179,8 @@ async function overviewOf(
     ...(await withoutAlerted(sql, serverProblems)),
     ...(await findDeliveryProblems(sql, await findAlertedChannels(sql))),
   ];
-  const ofNodes = [
-    ...impaired.flatMap((node) => attentionOfNode(node, moment.nowMs)),
-    ...fleet.problemsByHandling.map(withOutput).map(attentionOfCheck),
-  ];
+  const ofAgents = impaired.flatMap((node) => attentionOfNode(node, moment.nowMs));
+  const ofNodes = [...ofAgents, ...fleet.problemsByHandling.map(withOutput).map(attentionOfCheck)];
   const alerted = await findAlerted(sql, [...new Set(ofNodes.map((one) => one.nodeId))], listed);
   const alertOfKeys = (keys: readonly string[]): Pick<Attention, 'alert'> => {
     const alert = alerted.find(({ key }) => keys.includes(key))?.alert;
@@ -206,9 +204,24 @@ async function overviewOf(
   return {
     ...{ nodes, leftOut, collectorsFailing, counts, agents },
     problems: fleet.problems.map(withOutput).map(({ handling: _, ...problem }) => problem),
-    attention: all.filter(needsAttention),
+    attention:
+      query.attention === 'nodes'
+        ? nodeAttention(ofAgents, fleet.problems.map(withOutput).map(attentionOfCheck))
+        : all.filter(needsAttention),
     handled: all.filter(({ handling }) => handling !== null),
   };
+}
+
+/** Keeps handled problems and orders by severity alone. Only a planned outage is omitted. */
+function nodeAttention(
+  ofAgents: readonly Attention[],
+  ofChecks: readonly Attention[],
+): Attention[] {
+  const isPlannedOutage = ({ kind, handling }: Attention): boolean =>
+    handling === 'maintenance' && ['node-down', 'node-stale', 'node-unreporting'].includes(kind);
+  return [...ofAgents.filter((one) => !isPlannedOutage(one)), ...ofChecks].sort((one, other) =>
+    byAttention({ ...one, handling: null }, { ...other, handling: null }),
+  );
 }
 
 /** @param alerted the open problems of the item's node */

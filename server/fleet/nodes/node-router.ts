@@ -22,7 +22,7 @@ export const nodeRouter = router({
   /** List nodes. */
   list: viewerProcedure.input(nodeQuery).query(({ ctx, input }) => ctx.services.nodes.list(input)),
 
-  /** Get fleet totals, nodes and problems. By default, above 500 nodes only the 200 most severe are listed. */
+  /** Get fleet totals, nodes and problems. By default, above 500 nodes only the 200 most severe are listed. With `attention: 'nodes'`, that list has only the problems of nodes and checks, including acknowledged and suppressed ones. */
   overview: viewerProcedure
     .input(overviewQuery.nullish())
     .query(({ ctx, input }) => ctx.services.summary.overview(input ?? {})),

@@ -86,6 +86,7 @@ test('the summary, the alert list and node health agree on a monitor and a metri
     { kind: 'metric-rule' },
   ]);
   expect(handled).toMatchObject([{ kind: 'monitor', handling: 'acknowledged' }]);
+  expect((await api().nodes.overview({ attention: 'nodes' })).attention).toEqual([]);
   expect(await api().monitors.page({ status: 'down' })).toMatchObject({
     names: ['backup'],
     counts: { down: 1 },

@@ -310,3 +310,27 @@ test('budget: database work per Overview, after a change of state and after a me
   await addNodes(server, silent, clock.wallMs());
   expect(await measure()).toMatchObject(budget);
 });
+
+test('attention can list the problems of nodes and checks, whether handled or not', async () => {
+  await write(
+    setCheck('a', 'disk', CRITICAL),
+    setCheck('b', 'load', `state = 'warning', rank = 1`),
+  );
+  const listed = async () =>
+    (await server.as(viewer).nodes.overview({ attention: 'nodes' })).attention;
+  const others = [
+    { kind: 'check-critical', check: 'disk', nodes: 2 },
+    { kind: 'check-warning', check: 'load', nodes: 1 },
+    { kind: 'collectors-failing', nodeId: 'e' },
+  ];
+  expect(await listed()).toMatchObject([{ kind: 'node-stale', nodeId: 'd' }, ...others]);
+  await server.as(admin).silences.create({
+    kind: 'maintenance',
+    matcher: { nodeIds: ['d'] },
+    reason: 'Move',
+    startsMs: clock.wallMs(),
+    durationMs: 3_600_000,
+  });
+  await write('DELETE FROM "AlertMember" WHERE "incidentId" = 2');
+  expect(await listed()).toMatchObject(others);
+});
