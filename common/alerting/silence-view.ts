@@ -10,6 +10,8 @@ export interface SilenceRow extends Silence {
   readonly holding: number;
   /** Names of the matcher's nodes that still exist. */
   readonly nodeNames: readonly string[];
+  /** Items that it names, but no check has; absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 /** What a silence would do. */

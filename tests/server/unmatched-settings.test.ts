@@ -80,6 +80,19 @@ describe('selectors', () => {
     await expect(silence({ nodeIds: [name] })).rejects.toThrow(text);
   });
 
+  test('a stored silence warns about an item that no check has, until it ends', async () => {
+    const renamed = '/dev/da0s1a, mounted on: /data';
+    const [current, outdated] = [
+      await silence({ items: ['/data'] }),
+      await silence({ items: ['cron', renamed] }),
+    ];
+    expect(await stored(current)).not.toHaveProperty('warnings');
+    expect((await stored(outdated)).warnings).toEqual([`Item ${renamed} not found.`]);
+    await api().silences.end({ id: outdated.id });
+    const all = await api().silences.list({ all: true });
+    expect(all.find(({ id }) => id === outdated.id)).not.toHaveProperty('warnings');
+  });
+
   test('a silence accepts a duration and items as people type them', async () => {
     const matcher = {
       items: ['/data/', 'cron'],

@@ -39,6 +39,18 @@ export async function silenceRows(
   });
 }
 
+/** An item can be renamed after its silence was created, which then suppresses nothing. */
+export function withItemWarnings(sql: Sql, rows: readonly SilenceRow[]): Promise<SilenceRow[]> {
+  const fleet = new FleetNames(sql);
+  return Promise.all(
+    rows.map(async (row) => {
+      const { items = [] } = row.matcher;
+      const warnings = row.state === 'over' ? [] : await fleet.unmatched({ items });
+      return warnings.length === 0 ? row : { ...row, warnings };
+    }),
+  );
+}
+
 /**
  * Previews a silence's effect.
  * @throws {AppError} INVALID for an invalid recurrence or group expression

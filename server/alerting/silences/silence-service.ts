@@ -12,7 +12,7 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { ProblemSource } from '@/server/platform/problem-source';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
-import { previewOf, silenceRows } from './silence-preview';
+import { previewOf, silenceRows, withItemWarnings } from './silence-preview';
 import {
   addSilence,
   countSilences,
@@ -65,7 +65,7 @@ export function createSilenceService(
       const found = await (all
         ? findPastSilences(database, nowMs - YEAR_MS)
         : findSilences(database, nowMs));
-      const rows = await silenceRows(database, found, nowMs);
+      const rows = await withItemWarnings(database, await silenceRows(database, found, nowMs));
       return all ? rows : rows.filter(({ state }) => state !== 'over').sort(soonestFirst);
     },
 

@@ -40,8 +40,8 @@ export default defineCommand({
           reason,
         ]),
       });
-      for (const { id, recurrence } of rows)
-        for (const warning of recurrenceWarnings(recurrence))
+      for (const { id, recurrence, warnings = [] } of rows)
+        for (const warning of [...recurrenceWarnings(recurrence), ...warnings])
           out.error(`Warning: ${id}: ${warning}`);
     }
     return 0;

@@ -101,6 +101,7 @@ function About({ silence }: { readonly silence: SilenceRow }) {
         {reason}
       </p>
       <p className="text-ink-2 [overflow-wrap:anywhere]">{matcherText(matcher, nodeNames)}</p>
+      <WarningList warnings={silence.warnings ?? []} />
       <p className="flex flex-wrap gap-x-3 text-small text-ink-3">
         <span>
           {createdBy}, <RelativeTime atMs={createdMs} />
