@@ -45,6 +45,11 @@ export const settings = z.strictObject({
   dataDirectory: text('a path')
     .optional()
     .describe('Directory for the key, outbox, logs and socket.'),
+  createMissingKey: yesOrNo
+    .optional()
+    .describe(
+      'Let the installed service start as a new node if its key is missing. Default: false.',
+    ),
   server: serverAddress.optional().describe('Server URL. Default: the joined server.'),
   serverKey: text('a fingerprint')
     .optional()
@@ -105,6 +110,7 @@ export type Settings = z.infer<typeof settings>;
 /** The agent's configuration: read once, passed down and immutable. */
 export interface AgentConfig extends ModuleConfig {
   readonly dataDirectory: string;
+  readonly createMissingKey: boolean;
   /** `ws://…`, `wss://…`, or empty for a standalone agent. */
   readonly server: string;
   /** The fingerprint of a server key to trust besides the stored ones, or empty. */
@@ -166,6 +172,7 @@ export function resolveConfig(layers: readonly Settings[], defaults: ConfigDefau
     layers.map(pick).find((value) => value !== undefined);
   return {
     dataDirectory: resolve(first(({ dataDirectory }) => dataDirectory) ?? defaults.dataDirectory),
+    createMissingKey: first(({ createMissingKey }) => createMissingKey) === true,
     server: first(({ server }) => server) ?? DEFAULT_SETTINGS.server,
     serverKey: first(({ serverKey }) => serverKey) ?? DEFAULT_SETTINGS.serverKey,
     name: first(({ name }) => name) ?? DEFAULT_SETTINGS.name,

@@ -131,6 +131,9 @@ const updates = z.strictObject({
   allow: listOf('actions: install or reboot', (item) => ['install', 'reboot'].includes(item))
     .default([])
     .describe('What patch runs may do: install updates of installed packages, reboot, or both.'),
+  refresh: yesOrNo
+    .default(true)
+    .describe('Refresh the package lists daily, if installing is allowed.'),
 });
 
 const raft = z.strictObject({

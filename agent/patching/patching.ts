@@ -40,7 +40,7 @@ export class Patching {
   /** A host that does not allow updates never contacts its repositories. */
   start(): void {
     const { clock, config, log } = this.#deps;
-    if (!config.updates.allow.includes('install')) return;
+    if (!config.updates.allow.includes('install') || !config.updates.refresh) return;
     this.#refreshJob = new Job({
       clock,
       pauseMs: 300_000,

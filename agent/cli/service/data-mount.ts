@@ -1,6 +1,7 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { columnsOf, effectiveOptions } from '@/agent/compliance/formats/fstab';
+import type { AgentConfig } from '@/agent/config/config';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 import type { Machine } from '@/common/node/machine';
@@ -30,13 +31,16 @@ export function requireDataMount(machine: Machine, dataDirectory: string): void 
  * installed with its key. Other files prove nothing: an agent that loses its mount writes them anew.
  * @throws {AppError} CONFLICT
  */
-export function requireServiceData(machine: Machine, dataDirectory: string): void {
+export function requireServiceData(
+  machine: Machine,
+  { dataDirectory, createMissingKey }: Pick<AgentConfig, 'dataDirectory' | 'createMissingKey'>,
+): void {
   if (isWindows || !isAbsent(dataDirectory, 'identity/agent.key')) return;
   requireDataMount(machine, dataDirectory);
-  if (installedService(machine)?.paths?.data !== resolve(dataDirectory)) return;
+  if (createMissingKey || installedService(machine)?.paths?.data !== resolve(dataDirectory)) return;
   throw new AppError(
     'CONFLICT',
-    `${dataDirectory} does not contain the key of the installed agent. Mount its file system, or restore it. To make this host a new node instead, run "opsbro agent rekey".`,
+    `${dataDirectory} does not contain the key of the installed agent. Mount its file system, or restore it. To make this host a new node instead, run "opsbro agent rekey". For a machine image, set "createMissingKey: true" in agent.yaml.`,
   );
 }
 

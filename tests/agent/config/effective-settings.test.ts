@@ -30,6 +30,7 @@ function inForce(file: string, variables: Record<string, string> = {}, flags: Co
 test('unset settings show their defaults in configuration syntax', () => {
   expect(inForce('')).toEqual({
     dataDirectory: [directory, 'flag', 'the flag --data'],
+    createMissingKey: [false, 'default', ''],
     server: [null, 'default', ''],
     serverKey: [null, 'default', ''],
     name: [null, 'default', ''],
@@ -73,6 +74,7 @@ test('unset settings show their defaults in configuration syntax', () => {
     'upgrades.keys': [null, 'default', ''],
     'plugins.privileged': [null, 'default', ''],
     'updates.allow': [null, 'default', ''],
+    'updates.refresh': [true, 'default', ''],
     'raft.enabled': [false, 'default', ''],
     'exec.allow': [null, 'default', ''],
     'exec.masterKeyFile': [null, 'default', ''],

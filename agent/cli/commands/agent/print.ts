@@ -12,9 +12,9 @@ import { requireServiceData } from '../../service/data-mount';
 
 /** Values available from the configuration, without a running agent. */
 const THINGS = {
-  id: async ({ dataDirectory }) => (await identity(dataDirectory)).nodeId,
-  'public-key': async ({ dataDirectory }) =>
-    Buffer.from((await identity(dataDirectory)).publicKey).toString('base64'),
+  id: async (config) => (await identity(config)).nodeId,
+  'public-key': async (config) =>
+    Buffer.from((await identity(config)).publicKey).toString('base64'),
   name: async ({ name }) => name || hostname(),
   hostname: async () => hostname(),
   'data-directory': async ({ dataDirectory }) => dataDirectory,
@@ -64,8 +64,8 @@ export default defineCommand({
 });
 
 /** Creates the node's key if needed, so that it can be enrolled before its first start. */
-async function identity(dataDirectory: string) {
-  requireServiceData(systemMachine(), dataDirectory);
+async function identity(config: AgentConfig) {
+  requireServiceData(systemMachine(), config);
   const { openIdentity } = await import('@/agent/cluster/identity');
-  return openIdentity(dataDirectory);
+  return openIdentity(config.dataDirectory);
 }

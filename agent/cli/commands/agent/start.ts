@@ -62,7 +62,7 @@ export default defineCommand({
     const { config, warnings } = isContainerAgent
       ? containerConfig(loaded)
       : { config: loaded, warnings: [] };
-    requireServiceData(systemMachine(), config.dataDirectory);
+    requireServiceData(systemMachine(), config);
     if (options.daemon) {
       const { startDaemon } = await import('../../start-daemon');
       out.line(`The agent is running with pid ${await startDaemon(config.dataDirectory)}.`);

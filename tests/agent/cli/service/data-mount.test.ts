@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { requireDataMount, requireServiceData } from '@/agent/cli/service/data-mount';
+import { resolveConfig, settings } from '@/agent/config/config';
 import { recordedMachine } from './recorded-machine';
 
 let root: string;
@@ -23,7 +24,12 @@ function write(path: string, text = '') {
 
 const installService = (path = data) =>
   write('etc/systemd/system/opsbro-agent.service', `ExecStart=/opsbro agent start --data ${path}`);
-const start = () => requireServiceData(recordedMachine(root), data);
+const start = (yaml = {}) =>
+  requireServiceData(
+    recordedMachine(root),
+    resolveConfig([settings.parse(yaml)], { dataDirectory: data, packsDirectory: root }),
+  );
+const startImage = () => start({ createMissingKey: true });
 const enrol = () => requireDataMount(recordedMachine(root), data);
 
 test.each([
@@ -36,6 +42,7 @@ test.each([
   symlinkSync(join(root, 'srv'), join(root, 'link'));
   write('etc/fstab', line);
   expect(start).toThrow('is not mounted');
+  expect(startImage).toThrow('is not mounted');
   expect(enrol).toThrow('is not mounted');
   write('proc/self/mounts', 'a @/srv ext4 rw 0 0\nb @/srv/opsbro ext4 rw 0 0');
   expect(start).not.toThrow();
@@ -63,6 +70,8 @@ test.each([
   installService();
   prepare();
   expect(start).toThrow('opsbro agent rekey');
+  expect(start).toThrow('createMissingKey');
+  expect(startImage).not.toThrow();
   expect(enrol).not.toThrow();
 });
 
