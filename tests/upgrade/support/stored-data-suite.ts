@@ -121,6 +121,8 @@ function describeDeployment(
     const restored = await server.cli('restore', backup);
     // The output lists the backup's tables, and only the latest release has all of them.
     if (release === NEWEST_RELEASE) expectNothingRemoved('restore-json', jsonPaths('$', restored));
+    // The API does not show whether definitions are shared.
+    if (release.number >= 4) expect(restored.tables.NodeDocumentSet.rows).toBeGreaterThan(0);
     await server.start();
     server.cookie = await server.signIn(ADMIN);
     await server.mutate('account.prove', { password: PASSWORD });
