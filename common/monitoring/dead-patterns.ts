@@ -30,15 +30,26 @@ const OP = { alternative: 1, alternativeMatch: 2, assertion: 4, fail: 5, match: 
 const [BEGINS, ENDS] = [1 | 4, 2 | 8];
 /** Patterns that can match, but almost certainly not what was meant. */
 const MISTAKES: readonly (readonly [RegExp, string])[] = [
-  [/^\/.+\/(?:i|gi|ig)$/, 'searches for its slashes and flags. Remove them and set ignore_case'],
-  [/(?<![A-Za-z])[A-Z]:\\[a-z]{3}/, 'reads the backslashes of its path as escapes. Double them'],
+  [
+    /^\/.+\/(?:i|gi|ig)$/,
+    'searches for its slashes and flags. Remove them and set ignore_case, or write [/] for a slash',
+  ],
+  [
+    /(?<![A-Za-z])[A-Z]:\\[a-z]{3}/,
+    'reads the backslashes of its path as escapes. Double them, or write [:] if it is no path',
+  ],
 ];
+
+const CHARACTERS = Array.from({ length: 224 }, (_, at) => String.fromCharCode(32 + at));
+/** An exclusion that matches all of these is taken to match every line. */
+const SAMPLE_LINES = ['', ...CHARACTERS, CHARACTERS.join('').repeat(5)];
 
 /** Finds why a valid pattern, or one of its alternatives, can never raise its alert. */
 export function deadPattern(filter: LogFilter): DeadPattern | undefined {
   const alternatives = alternativesOf(filter.pattern);
   const causes = alternatives.map((each) => causeOf(each, filter));
-  const cause = causes.find((each) => each !== undefined);
+  const cause =
+    causes.find((each) => each?.key === 'pattern') ?? causes.find((each) => each !== undefined);
   if (cause !== undefined) return { ...cause, isTotal: !causes.includes(undefined) };
   const [, advice] =
     MISTAKES.find(([form]) => [filter.pattern, ...alternatives].some((each) => form.test(each))) ??
@@ -70,9 +81,9 @@ function causeOf(pattern: string, filter: LogFilter): Omit<DeadPattern, 'isTotal
 
 function excludesAll(exclusion: string, pattern: string, ignoreCase: boolean): boolean {
   const matcher = logMatcher(exclusion, ignoreCase);
-  if (['', ' ', 'a', '0 - Z'].every((line) => matcher.test(line))) return true;
+  if ([...SAMPLE_LINES, pattern].every((line) => matcher.test(line))) return true;
   const isLiteral = /^[\w :=-]+$/.test(pattern);
-  return isLiteral && !/[$^]|\\[bBAz]/.test(exclusion) && matcher.test(pattern);
+  return isLiteral && !/[$^]|\\[bBAz<>]|\(\?\w*-/.test(exclusion) && matcher.test(pattern);
 }
 
 /** Splits `a|b` and `(a|b)`, but not `(a|b)c`. */
@@ -80,7 +91,8 @@ function alternativesOf(pattern: string): string[] {
   const parts = [''];
   let depth = 0;
   let groups = 0;
-  const body = pattern.replace(/^\(\?[a-z]+\)/, '');
+  const [flags = ''] = /^\(\?[a-z]+\)/.exec(pattern) ?? [];
+  const body = pattern.slice(flags.length);
   for (const [token] of body.matchAll(PATTERN_TOKENS)) {
     groups += Number(depth === 0);
     depth += Number(token === '(') - Number(token === ')');
@@ -88,8 +100,8 @@ function alternativesOf(pattern: string): string[] {
     else parts[parts.length - 1] += token;
   }
   const inner = groups === 1 ? /^\((?:\?:)?(?!\?)(.*)\)$/s.exec(body)?.[1] : undefined;
-  if (inner !== undefined) return alternativesOf(inner);
-  return parts.length === 1 ? [pattern] : parts;
+  if (inner !== undefined) return alternativesOf(flags + inner);
+  return parts.length === 1 ? [pattern] : parts.map((part) => flags + part);
 }
 
 /** Searches the automaton for a path to its final state. */

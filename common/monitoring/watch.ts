@@ -50,32 +50,26 @@ const pattern = text(
     }),
 );
 
-const logWatch = z
-  .strictObject({
-    source: z
-      .string()
-      .max(500)
-      .regex(
-        /^(?:(?:\/(?!\.\.?\/)[^/*\p{Cc}]+)*\/(?!\.\.?$|.*\*\*)[^/\p{Cc}]+|\w[\w@.:-]*)$/u,
-        'expected a systemd unit, container:NAME or an absolute path, with * only in the file name',
-      )
-      .refine((source) => containerOf(source) !== '', 'expected a name after container:'),
-    pattern,
-    exclude: list(pattern, 20),
-    ignore_case: z.preprocess(coerceBoolean, z.boolean()).default(false),
-    /** Matching lines within the window that raise the alert. */
-    count: z
-      .preprocess(coerceNumber, z.int('expected a whole number').min(1, 'expected at least 1'))
-      .default(1),
-    window: duration(30).default('5m'),
-    /** The file is overwritten on purpose, so that is no gap. Agents before 0.3.0 reject the key. */
-    allow_truncation: z.preprocess(coerceBoolean, z.boolean()).exactOptional(),
-  })
-  .superRefine((log, context) => {
-    const dead = context.issues.length === 0 ? deadPattern(log) : undefined;
-    if (dead?.isTotal)
-      context.addIssue({ code: 'custom', path: [dead.key], message: dead.message });
-  });
+const logWatch = z.strictObject({
+  source: z
+    .string()
+    .max(500)
+    .regex(
+      /^(?:(?:\/(?!\.\.?\/)[^/*\p{Cc}]+)*\/(?!\.\.?$|.*\*\*)[^/\p{Cc}]+|\w[\w@.:-]*)$/u,
+      'expected a systemd unit, container:NAME or an absolute path, with * only in the file name',
+    )
+    .refine((source) => containerOf(source) !== '', 'expected a name after container:'),
+  pattern,
+  exclude: list(pattern, 20),
+  ignore_case: z.preprocess(coerceBoolean, z.boolean()).default(false),
+  /** Matching lines within the window that raise the alert. */
+  count: z
+    .preprocess(coerceNumber, z.int('expected a whole number').min(1, 'expected at least 1'))
+    .default(1),
+  window: duration(30).default('5m'),
+  /** The file is overwritten on purpose, so that is no gap. Agents before 0.3.0 reject the key. */
+  allow_truncation: z.preprocess(coerceBoolean, z.boolean()).exactOptional(),
+});
 
 const runningWatch = z
   .strictObject({
@@ -115,10 +109,10 @@ export const watch = z
     'expected either log or running',
   );
 
-/** A watch that is being saved. A deployed one keeps alerting if only a part of its pattern is dead. */
+/** A watch that is being saved. A file that can never alert still loads, and its check is unknown. */
 export const enteredWatch = watch.superRefine(({ log }, context) => {
   const dead = log !== undefined && context.issues.length === 0 ? deadPattern(log) : undefined;
-  if (dead !== undefined)
+  if (dead?.isTotal)
     context.addIssue({ code: 'custom', path: ['log', dead.key], message: dead.message });
 });
 
@@ -131,6 +125,8 @@ export interface WatchRow {
   readonly name: string;
   /** Null if the form cannot represent the file. */
   readonly definition: Watch | null;
+  /** Doubtful patterns. Absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 export function isWatch(document: unknown): boolean {

@@ -175,10 +175,10 @@ function missingText(source: string): string {
   return `${fault}. Create it or correct the source.`;
 }
 
-/** A deployed pattern stays in use for its other alternatives. */
+/** A deployed pattern stays in use for its other alternatives. Excluding one of them hides nothing else. */
 function deadText(watch: LogWatch): string {
   const dead = deadPattern(watch);
-  return dead === undefined ? '' : `Invalid pattern: ${dead.message}.`;
+  return dead?.isTotal || dead?.key === 'pattern' ? `Invalid pattern: ${dead.message}.` : '';
 }
 
 function countMatches(

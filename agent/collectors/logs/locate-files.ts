@@ -81,7 +81,7 @@ function keptCursor(
 }
 
 function lossText(path: string): string {
-  return `${path} was truncated, deleted or replaced, and no copy with its last lines was found. Rotate it within its directory, or set allow_truncation in the log alert.`;
+  return `${path} was truncated, deleted or replaced, and no copy with its last lines was found. Rotate it within its directory. If a job overwrites it with >, append with >> or set allow_truncation: true in the log alert.`;
 }
 
 async function regularFiles(source: string, reading: LogReading): Promise<DiskFile[]> {

@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import type { Watch, WatchRow } from '@/common/monitoring/watch';
+import { watchWarnings } from '@/common/monitoring/watch-warnings';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
 import { GLOBAL_SCOPE, type SavedRevision } from '@/common/packs/pack-revision';
 import type { Actor } from '@/server/platform/actor';
@@ -25,7 +26,7 @@ export interface WatchService {
   save(
     edit: { name: string; definition: Watch; isNew: boolean },
     by: Actor,
-  ): Promise<SavedRevision>;
+  ): Promise<SavedRevision & Pick<WatchRow, 'warnings'>>;
   remove(name: string, by: Actor): Promise<SavedRevision>;
 }
 
@@ -39,11 +40,11 @@ export function createWatchService({ revisions, writeForm }: WatchServiceDeps): 
     async list() {
       return (await revisions.files(GLOBAL_SCOPE)).files.flatMap(({ path, text }) => {
         const name = WATCH_FILE.exec(path)?.[1];
-        return name === undefined ? [] : [{ name, definition: watchIn(text) }];
+        return name === undefined ? [] : [rowOf(name, watchIn(text))];
       });
     },
 
-    save({ name, definition, isNew }, by) {
+    async save({ name, definition, isNew }, by) {
       const path = watchPath(name);
       const changes = (files: PackTexts) => {
         if ((isNew && files.has(path)) || files.has(customCheckPath({ kind: 'node', name })))
@@ -55,7 +56,8 @@ export function createWatchService({ revisions, writeForm }: WatchServiceDeps): 
         );
         return [...manifestChange(files, CUSTOM_PACK, CUSTOM_PACK_SUMMARY), { path, text }];
       };
-      return writeForm({ ...edit, reason: `Save check ${name}`, changes }, by);
+      const saved = await writeForm({ ...edit, reason: `Save check ${name}`, changes }, by);
+      return { ...saved, ...warningsOf(definition) };
     },
 
     remove(name, by) {
@@ -67,4 +69,13 @@ export function createWatchService({ revisions, writeForm }: WatchServiceDeps): 
       return writeForm({ ...edit, reason: `Remove check ${name}`, changes }, by);
     },
   };
+}
+
+function rowOf(name: string, definition: Watch | null): WatchRow {
+  return { name, definition, ...warningsOf(definition) };
+}
+
+function warningsOf(definition: Watch | null): Pick<WatchRow, 'warnings'> {
+  const warnings = watchWarnings(definition?.log).map(({ key, message }) => `${key}: ${message}.`);
+  return warnings.length === 0 ? {} : { warnings };
 }

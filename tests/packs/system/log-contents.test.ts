@@ -1,7 +1,8 @@
 import { closeSync, openSync, truncateSync, writeSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { logMatcher } from '@/common/monitoring/log-matcher';
-import { readCheck } from '@/common/monitoring/read-check';
+import { enteredWatch, watch } from '@/common/monitoring/watch';
+import { watchWarnings } from '@/common/monitoring/watch-warnings';
 import { logAlert } from './log-alert';
 
 const le = (text: string) => Buffer.from(text, 'utf16le');
@@ -123,9 +124,11 @@ test.each([
   ]);
 });
 
+const documentOf = (log: object) => ({ summary: 'A', log: { source: '/a', ...log } });
 const problemOf = (log: object) =>
-  readCheck({ document: { summary: 'A', log: { source: '/a', ...log } }, pack: 'a', name: 'b' })
-    .problem?.message;
+  enteredWatch.safeParse(documentOf(log)).error?.issues[0]?.message;
+const warningsOf = (log: object) =>
+  watchWarnings(watch.parse(documentOf(log)).log).map(({ message }) => message);
 
 test.each([
   [{ pattern: 'Exception.*\\n.*Caused by' }, 'one at a time'],
@@ -139,8 +142,9 @@ test.each([
   [{ pattern: 'ERROR', exclude: ['.*'] }, 'every line'],
   [{ pattern: 'ERROR|FATAL', exclude: ['ERR', 'FATAL'] }, 'every line'],
   [{ pattern: 'ERROR', exclude: ['error'], ignore_case: true }, 'every line'],
-])('%j can never match and is refused', (log, message) => {
+])('%j can never match so a form refuses it and a file warns', (log, message) => {
   expect(problemOf(log)).toContain(message);
+  expect(warningsOf(log)).toEqual([problemOf(log)]);
 });
 
 test.each([
@@ -152,8 +156,33 @@ test.each([
   { pattern: 'a[|$^]b\\|\\$c' },
   { pattern: 'ERROR', exclude: ['^$', '^\\s*$', '^ERROR$', '\\bERROR\\b', 'error'] },
   { pattern: 'Exception.*\\n.*Caused by', source: 'shop' },
+  { pattern: 'ERROR', exclude: ['^.{0,20}$', '^[^E]*$', '^([^[]|$)'] },
+  { pattern: '(?i)error|fatal', exclude: ['error', 'fatal'] },
+  { pattern: 'error', exclude: ['(?-i)error'], ignore_case: true },
+  { pattern: '<error>|\\berror\\b|[\\<]|a\\\\<|\\Q\\<\\E' },
 ])('%j can match and is accepted', (log) => {
   expect(problemOf(log)).toBeUndefined();
+  expect(warningsOf(log)).toEqual([]);
+});
+
+test.each([{ pattern: '\\<error\\>' }, { pattern: 'error', exclude: ['\\<error\\>'] }])(
+  'the warning for %j names both unambiguous spellings',
+  (log) => {
+    expect(warningsOf(log)).toEqual([
+      expect.stringMatching(/'<error>' .* 0\.2\.0, or '\\berror\\b'/),
+    ]);
+  },
+);
+
+test.each([
+  [{ pattern: 'variable $user' }, /^unknown: Invalid pattern/],
+  [{ pattern: 'ERROR', exclude: ['.*'] }, /^unknown: Invalid pattern/],
+  [{ pattern: 'WARN|ERROR|a$b', exclude: ['WARN'] }, /^unknown: Invalid pattern/],
+  [{ pattern: 'WARN|ERROR', exclude: ['WARN'] }, /^ok/],
+])('the check for %j loads and is %s', async (log, result) => {
+  const { rig, path, check } = await logAlert();
+  rig.watch = { log: { source: path, ...log } };
+  expect(await check()).toMatch(result);
 });
 
 test('the line break of a YAML block is no part of a pattern', async () => {

@@ -8,6 +8,7 @@ import { PendingNotice } from '@/app/_components/pending-notice';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
@@ -52,7 +53,7 @@ export function Watches({
       <PendingNotice pending={pending} />
       <Card flush title="Services and logs">
         <ul>
-          {data.map(({ name, definition }) => (
+          {data.map(({ name, definition, warnings = [] }) => (
             <li key={name} className="flex items-center gap-1 border-line border-b py-2 pr-2 pl-4">
               <div className="min-w-0 flex-1 [overflow-wrap:anywhere]">
                 <Link
@@ -65,6 +66,7 @@ export function Watches({
                 <p className="text-small text-ink-2">
                   {definition === null ? 'Edit this file under Packs.' : describe(definition)}
                 </p>
+                <WarningList warnings={warnings} />
               </div>
               {mayEdit && definition !== null && (
                 <IconButton

@@ -1,0 +1,30 @@
+import { deadPattern } from './dead-patterns';
+import { PATTERN_TOKENS } from './grep-syntax';
+import type { LogWatch } from './watch';
+
+export interface WatchWarning {
+  readonly key: 'pattern' | 'exclude';
+  readonly message: string;
+}
+
+/** Finds the valid patterns of a log alert that may not match what their author means. */
+export function watchWarnings(log: LogWatch | undefined): WatchWarning[] {
+  if (log === undefined) return [];
+  const dead = deadPattern(log);
+  return [
+    ...(dead === undefined ? [] : [dead]),
+    ...bracketWarnings('pattern', log.pattern),
+    ...log.exclude.flatMap((pattern) => bracketWarnings('exclude', pattern)),
+  ];
+}
+
+function bracketWarnings(key: WatchWarning['key'], pattern: string): WatchWarning[] {
+  const respelled = (spell: (bracket: string) => string): string =>
+    pattern.replace(PATTERN_TOKENS, (token) =>
+      /^\\[<>]$/.test(token) ? spell(token.slice(1)) : token,
+    );
+  const literal = respelled((bracket) => bracket);
+  if (literal === pattern) return [];
+  const message = `\\< and \\> also match word boundaries. Write '${literal}' for only the characters, as in 0.2.0, or '${respelled(() => '\\b')}' for word boundaries`;
+  return [{ key, message }];
+}
