@@ -61,6 +61,7 @@ export function overlayPack(
     });
   }
   faults.push(...parameters.faults);
+  laying.warnings.push(...parameters.warnings);
   const definitions = PACK_FILE_KINDS.map((kind) => [kind, layKind(kind, name, files, laying)]);
   return {
     name,

@@ -7,7 +7,7 @@ import type { PackEntry } from './pack-source';
 import type { PackError, PackParameter } from './pack-tree';
 import { readLastGood } from './read-last-good';
 import { type ParameterEntry, readParameters } from './read-parameters';
-import { readYaml } from './yaml-text';
+import { readYaml, type YamlText } from './yaml-text';
 
 /** A parameter file and its level. */
 export interface ParameterFile {
@@ -33,13 +33,28 @@ export function overlayParameters(
   files: readonly ParameterFile[],
   memory: LastGoodCache,
   { overrides, node }: NodeValues = { overrides: [], node: undefined },
-): { readonly parameters: PackParameter[]; readonly faults: PackError[] } {
+): {
+  readonly parameters: PackParameter[];
+  readonly faults: PackError[];
+  readonly warnings: PackError[];
+} {
   const definitions = new Map<string, ParameterDefinition>();
   const declared = new Map<string, LevelEntry[]>();
   const faults: PackError[] = [];
+  const warnings: PackError[] = [];
+  const parse = (
+    { path }: PackEntry,
+    level: PackLevel,
+    text: string,
+    isOriginal = false,
+  ): YamlText => {
+    const yaml = readYaml(path, text, isOriginal ? '1.1' : '1.2');
+    warnings.push(...yaml.warnings.map((message) => ({ pack, level, path, message })));
+    return yaml;
+  };
   for (const { level, entry, isOriginal, isPushed } of files) {
     const { read = [], faults: wrong } = readLastGood(entry, memory, (text) => {
-      const yaml = readYaml(entry.path, text, isOriginal ? '1.1' : '1.2');
+      const yaml = parse(entry, level, text, isOriginal);
       const result = readParameters(yaml, { pack, known: definitions, isOriginal });
       const { allowed, refused } = isPushed
         ? withoutPrograms(result.entries, definitions)
@@ -54,7 +69,7 @@ export function overlayParameters(
   }
   for (const { level, entry } of overrides) {
     const { read = [], faults: wrong } = readLastGood(entry, memory, (text) =>
-      readOverrides(readYaml(entry.path, text, '1.2'), { pack, known: definitions }, node),
+      readOverrides(parse(entry, level, text), { pack, known: definitions }, node),
     );
     faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));
     for (const each of read) {
@@ -67,7 +82,7 @@ export function overlayParameters(
     }
   }
   const parameters = [...declared.values()].flatMap(parameterOf).sort(byName);
-  return { parameters: withSecrets(parameters, node?.secrets ?? []), faults };
+  return { parameters: withSecrets(parameters, node?.secrets ?? []), faults, warnings };
 }
 
 /** Naming programs remotely would give full control of this host. */

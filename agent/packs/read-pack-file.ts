@@ -1,13 +1,15 @@
 import type { PackFileKind, PackLevel } from '@/common/base/pack';
 import { coerceBoolean } from '@/common/base/typed-values';
 import { readCheck } from '@/common/monitoring/read-check';
+import { isWatch, watch } from '@/common/monitoring/watch';
+import { watchWarnings } from '@/common/monitoring/watch-warnings';
 import type { LastGoodCache } from './last-good-cache';
 import { unknownOriginalKeys, withoutInvalidKeys } from './original-keys';
 import type { PackEntry } from './pack-source';
 import type { PackFile, PackFileValidator } from './pack-tree';
 import { type GoodRead, readLastGood } from './read-last-good';
 import { shown } from './schema-error';
-import { readYaml } from './yaml-text';
+import { readYaml, type YamlText } from './yaml-text';
 
 /** A file at one level, before merging with lower levels. */
 export interface PackFileVersion extends Omit<PackFile, 'hides'> {
@@ -51,11 +53,17 @@ export function readPackFile(
       : (pushedFault(version, around) ?? around.validator?.({ ...version, hides: [] }));
   let ignored: readonly string[] | undefined;
   const { read, faults } = readLastGood(entry, memory, (text) => {
-    const version = versionOf(entry, text, around);
+    const yaml = readYaml(entry.path, text, around.isOriginal ? '1.1' : '1.2');
+    const version = versionOf(entry, yaml, around);
     if (typeof version === 'string') return { read: undefined, faults: [version] };
     const fault = validate(version);
     const reduced = fault === undefined ? undefined : withoutInvalidKeys(version, fault, validate);
-    ignored ??= [...unknownOriginalKeys(version), ...(reduced ? [reduced.warning] : [])];
+    ignored ??= [
+      ...yaml.warnings,
+      ...patternWarnings(version),
+      ...unknownOriginalKeys(version),
+      ...(reduced ? [reduced.warning] : []),
+    ];
     if (fault !== undefined && reduced === undefined) return { read: undefined, faults: [fault] };
     return { read: reduced?.file ?? version, faults: [] };
   });
@@ -68,6 +76,14 @@ export function readPackFile(
   };
 }
 
+function patternWarnings({ kind, document, at }: PackFileVersion): string[] {
+  const parsed =
+    kind === 'checks' && isWatch(document) ? watch.safeParse(document).data : undefined;
+  return watchWarnings(parsed?.log).map(
+    ({ key, message }) => `${at(['log', key])}: log.${key}: ${message}.`,
+  );
+}
+
 /** A server may define monitoring, but only the host decides which programs run. */
 function pushedFault(version: PackFileVersion, { kind, isPushed }: PackFileContext) {
   if (!isPushed || kind !== 'checks') return undefined;
@@ -78,10 +94,9 @@ function pushedFault(version: PackFileVersion, { kind, isPushed }: PackFileConte
 
 function versionOf(
   { path }: PackEntry,
-  text: string,
+  { value, at }: YamlText,
   { kind, pack, name, level, isOriginal }: PackFileContext,
 ): PackFileVersion | string {
-  const { value, at } = readYaml(path, text, isOriginal ? '1.1' : '1.2');
   const roots = ROOT_KEYS[kind];
   const root = rootOf(value, roots);
   if (root === undefined && isOriginal)

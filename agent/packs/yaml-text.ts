@@ -1,10 +1,13 @@
 import { type Document, isMap, isScalar, isSeq, LineCounter } from 'yaml';
 import { messageOf } from '@/common/base/errors';
 import { parseYaml } from '@/common/base/parse-yaml';
+import { droppedTextWarnings } from '@/common/base/yaml-as-typed';
 
 /** A parsed YAML file. */
 export interface YamlText {
   readonly value: unknown;
+  /** Each starts with its location. */
+  readonly warnings: readonly string[];
   /** The location of a key or its nearest ancestor, such as `/…/pack.yaml:3:1`. */
   at(keys: readonly PropertyKey[]): string;
   /** The comment above a key, as the original documents its parameters; empty without one. */
@@ -32,12 +35,19 @@ export function readYaml(path: string, text: string, version: YamlVersion = '1.2
   const tree = () => held.deref() ?? readTree(path, text, version);
   return {
     value,
+    warnings: warningsOf(read, text),
     at: (keys) => {
       const { document, placeOf } = tree();
       return placeOf(offsetOf(document.contents, keys));
     },
     commentAbove: (key) => commentAbove(tree().document, key),
   };
+}
+
+function warningsOf({ document, placeOf }: Tree, text: string): string[] {
+  return droppedTextWarnings(document, text).map(
+    ({ offset, message }) => `${placeOf(offset)}: ${message}.`,
+  );
 }
 
 function readValue(path: string, text: string, version: YamlVersion) {

@@ -66,6 +66,9 @@ export function parameterMismatch(definition: ParameterBounds, value: unknown): 
   return `${WORDS[type]}${rangeWords(min, max)}`;
 }
 
+/** Under a key such as `user`, the parser keeps these as text. The declared type decides. */
+const YAML_NUMBER = /^(?:[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?|0x[\da-fA-F]+|0o[0-7]+)$/;
+
 /** Converts `yes`, `90%`, `"5"` and `[9100]` to the parameter's type; the result still needs validation. */
 export function coerceParameter(
   { type, unit }: Pick<ParameterDefinition, 'type' | 'unit'>,
@@ -78,6 +81,7 @@ export function coerceParameter(
       ? value.map((item) => (Number.isFinite(item) ? String(item) : item))
       : value;
   }
+  if (typeof value === 'string' && YAML_NUMBER.test(value)) return Number(value);
   const isPercent = typeof value === 'string' && (unit === 'percent' || unit === '%');
   return coerceNumber(isPercent ? value.replace(/%$/, '') : value);
 }

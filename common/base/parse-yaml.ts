@@ -103,11 +103,14 @@ export function parseYamlValue(
   }
 }
 
-/** Adds an error for a value such as `!web`, which YAML reads as a tag and drops. */
-export function rejectLocalTags(document: Document): void {
+/**
+ * Adds an error for a value such as `!web`, which YAML reads as a tag and drops.
+ * @param placeholder matches text that stands for a quoted value, which loses nothing to a tag
+ */
+export function rejectLocalTags(document: Document, placeholder: RegExp): void {
   visit(document, {
-    Scalar(_, { tag, range }) {
-      if (tag?.startsWith('!'))
+    Scalar(_, { type, tag, range, source = '' }) {
+      if (type === 'PLAIN' && tag?.startsWith('!') && source.search(placeholder) !== 0)
         addError(document, 'Quote a value that starts with "!"', range?.[0]);
     },
   });

@@ -7,10 +7,11 @@ import {
   type ParseOptions,
   parseDocument,
   type Scalar,
+  type ScalarTag,
   type SchemaOptions,
   visit,
-  YAMLParseError,
 } from 'yaml';
+import { stringifyString } from 'yaml/util';
 
 /** Keys whose value is text. Other keys that need text refuse a number. */
 const TEXT_KEYS: readonly unknown[] = [
@@ -32,44 +33,90 @@ const PATTERN_KEYS: readonly unknown[] = ['pattern', 'exclude', 'commands'];
 const TEXT_MAPS: readonly unknown[] = ['labels', 'refused', 'settings'];
 /** Everywhere else, the items of a list are text. */
 const NUMBER_LISTS: readonly unknown[] = ['choices', 'for_each', 'variables', 'vars'];
+const NUMBER_TYPES: readonly unknown[] = ['int', 'float'];
 
 type Options = DocumentOptions & ParseOptions & SchemaOptions;
+
+/** Prints restored text without quotes, because a parameter may declare it as a number. */
+const AS_TYPED: ScalarTag = {
+  tag: 'tag:yaml.org,2002:str',
+  format: 'AS_TYPED',
+  default: true,
+  identify: (value) => typeof value === 'string',
+  resolve: (text) => text,
+  stringify: (node, context, ...callbacks) =>
+    node.value === node.source
+      ? String(node.source)
+      : stringifyString(node, { ...context, actualString: true }, ...callbacks),
+};
 
 /** Restores text that YAML changed by reading it as a number, such as `007`, `1.10` and `0x1F`. */
 export function restoreText(document: Document): void {
   const isOriginal = document.directives?.yaml.version === '1.1';
+  document.schema.tags = [...document.schema.tags, AS_TYPED];
   const aliases = new Set<string>();
   visit(document, { Alias: (_, { source }) => void aliases.add(source) });
   visit(document, {
     Scalar(position, node, ancestors) {
       if (position !== 'key' && PATTERN_KEYS.includes(keysOf(ancestors).at(-1)))
-        restorePattern(document, node, aliases);
+        restorePattern(node, aliases);
       if (!isAltered(node)) return;
       const keys = keysOf(ancestors);
       // The original format derives a parameter's type from its value.
       if (position === 'value' && isOriginal && keys.length === 1) return;
-      if (isText(position, keys, ancestors.at(-2))) node.value = node.source;
+      if (isText(position, keys, ancestors.at(-2))) restoreSource(node, position);
     },
   });
+}
+
+export interface YamlWarning {
+  readonly offset: number;
+  /** It quotes no value, which may be a secret. */
+  readonly message: string;
+}
+
+/** Finds comments and tags that may have been meant as part of a value. */
+export function droppedTextWarnings(document: Document, text: string): YamlWarning[] {
+  const warnings: YamlWarning[] = [];
+  if (!/#\d|!/.test(text)) return warnings;
+  visit(document, {
+    Scalar(_, { type, tag, range }, ancestors) {
+      const [start = 0, end = 0] = range ?? [];
+      if (tag?.startsWith('!'))
+        warnings.push({
+          offset: start,
+          message:
+            '"!" starts a YAML tag, which is ignored. Remove the tag, or put it inside quotes with the value',
+        });
+      const isPattern = type === 'PLAIN' && PATTERN_KEYS.includes(keysOf(ancestors).at(-1));
+      if (isPattern && /^[ \t]+#\d/.test(text.slice(end)))
+        warnings.push({
+          offset: end,
+          message:
+            '" #" starts a comment, which is not part of the pattern. Quote the pattern, or put a space after "#". Agents of 0.3.0 reject this spelling',
+        });
+    },
+  });
+  return warnings;
 }
 
 function keysOf(ancestors: readonly unknown[]): unknown[] {
   return ancestors.filter(isPair).map(({ key }) => (isScalar(key) ? key.value : ''));
 }
 
+function restoreSource(node: Scalar, position: unknown): void {
+  node.value = node.source;
+  if (position === 'value') node.format = 'AS_TYPED';
+}
+
 function isAltered({ value, source, tag }: Scalar): boolean {
   return typeof value === 'number' && tag === undefined && String(value) !== source;
 }
 
-/** A pattern may start with `!` or `&`, or contain `#`, which YAML would drop silently. */
-function restorePattern(document: Document, node: Scalar, aliases: ReadonlySet<string>): void {
-  const { type, tag, anchor, comment, range } = node;
+/** A pattern may start with `!` or `&`, which YAML would drop silently. */
+function restorePattern(node: Scalar, aliases: ReadonlySet<string>): void {
+  const { type, tag, anchor } = node;
   if (type !== 'PLAIN') return;
-  if (/^\d/.test(comment ?? '')) {
-    const at = range?.[1] ?? 0;
-    const message = '" #" starts a comment. Quote the pattern, or put a space after "#"';
-    document.errors.push(new YAMLParseError([at, at + 1], 'UNEXPECTED_TOKEN', message));
-  }
   const isIdle = anchor !== undefined && !aliases.has(anchor);
   const prefix = tag?.startsWith('!') ? tag : isIdle && `&${anchor}`;
   if (!prefix) return;
@@ -86,6 +133,8 @@ function isText(position: unknown, keys: readonly unknown[], map: unknown): bool
   if (position === 'key') return true;
   if (keys.some((key) => NUMBER_LISTS.includes(key))) return false;
   if (position !== 'value') return position !== null;
+  // The definition of a number parameter, whatever its name.
+  if (isMap(map) && map.has('default') && NUMBER_TYPES.includes(map.get('type'))) return false;
   const isSysctl = keys.at(-1) === 'value' && isMap(map) && map.has('key');
   return isSysctl || TEXT_KEYS.includes(keys.at(-1)) || TEXT_MAPS.includes(keys.at(-2));
 }

@@ -6,6 +6,7 @@ import { monitorMistakes } from '@/common/monitoring/monitor';
 import { parseMonitorFile } from '@/common/monitoring/monitor-file';
 import { monitorNameOf } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE, type PackFileChange } from '@/common/packs/pack-revision';
+import { SECRET_PLACEHOLDER } from '@/common/packs/parameters/pack-secret';
 import {
   isOverridesPath,
   overridesFile,
@@ -35,7 +36,9 @@ export function validateText({ path, text }: PackFileChange, scope: string, stor
   const value = parseYamlValue(
     path,
     text,
-    packOfParameters(path) === undefined ? undefined : rejectLocalTags,
+    packOfParameters(path) === undefined
+      ? undefined
+      : (document) => rejectLocalTags(document, SECRET_PLACEHOLDER),
   );
   if (/\/parameters\.ya?ml$/.test(path)) validateOverrides(path, value);
   if (isOverridesPath(path)) validateOverridesFile(path, value, scope);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { readParameters } from '@/agent/packs/read-parameters';
 import { readYaml } from '@/agent/packs/yaml-text';
 import { withParameters } from '@/common/packs/edits/level-parameters';
 import { parameterValueOf } from '@/common/packs/edits/parameter-value';
@@ -61,8 +62,46 @@ test('an anchor that is used, and a comment, keep their meaning', () => {
   expect(read(text)).toEqual({ pattern: 'ERROR', exclude: ['ERROR'] });
 });
 
-test.each(['log:\n  pattern: error #1205', 'exclude:\n  - retry #3'])('%j is refused', (text) => {
-  expect(() => read(text)).toThrow(/^a.yaml:2:\d+: .*starts a comment/);
+test.each([
+  ['log:\n  pattern: error #1205', 1],
+  ['exclude:\n  - retry\t#3: noisy', 1],
+  ['commands:\r\n  - worker   #2 of them\r\n', 1],
+  ['exclude: [\n  a #1\n ]', 1],
+  ['exclude:\n  - a\n    #1 on its own line\n', 0],
+  ['log:\n  pattern: "error" #1205', 0],
+  ['log:\n  count: 1 #2', 0],
+])('the comment in %j is dropped, with %i warnings', (text, count) => {
+  expect(readYaml('a.yaml', text)).toMatchObject({
+    value: read(text.replace(/#.*/, '')),
+    warnings: Array(count).fill(expect.stringMatching(/^a.yaml:2:\d+: .*starts a comment/)),
+  });
+});
+
+test.each(['a: !hunter2', 'a: !unsafe "hunter2"'])(
+  'the warning for the tag in %j omits the value',
+  (text) => {
+    expect(readYaml('a.yaml', text).warnings).toEqual([
+      expect.stringMatching(/^a.yaml:1:\d+: "!" starts a YAML tag\D*$/),
+    ]);
+  },
+);
+
+describe.each(['user', 'at_least', 'version', 'labels', 'refused', 'limit'])(
+  'a number parameter named %s',
+  (name) => {
+    test.each(['.5', '1e3', '5.', '0x10', '0o17', '+1E-2'])('accepts %s', (typed) => {
+      const around = { pack: 'a', known: new Map(), isOriginal: false };
+      const definition = `${name}: { type: float, default: ${typed}, max: ${typed}, help: A }`;
+      const [defined] = readParameters(readYaml('a.yaml', definition), around).entries;
+      around.known.set(name, defined?.definition);
+      const [set] = readParameters(readYaml('a.yaml', `${name}: ${typed}`), around).entries;
+      expect([defined?.value, set?.value]).toEqual([Number(typed), Number(typed)]);
+    });
+  },
+);
+
+test('an edit adds no quotes to other values, which older agents would reject', () => {
+  expect(withParameters('user: .5\nname: 007\n', 'name: "1e3"')).toBe('user: .5\nname: "1e3"\n');
 });
 
 test('numbers stay numbers', () => {

@@ -225,6 +225,15 @@ describe('a secret in a file', () => {
     expect(await storedText()).not.toContain('hunter2');
   });
 
+  test('is masked after a tag, and can be pushed back', async () => {
+    await push(FILE, 'password: !unsafe "hunter2"\n');
+    const { files } = await api().files({ scope: 'global' });
+    const { text } = files.find(({ path }) => path === FILE);
+    await push(FILE, `${text}# Edited\n`);
+    expect(text + (await storedText())).not.toContain('hunter2');
+    expect(await api().secrets({})).toMatchObject([{ ...key, isInFile: true }]);
+  });
+
   test('is masked in a file with CR line endings', async () => {
     await push(FILE, 'user: me\rpassword: hunter2\r');
     expect(await shown()).toMatch(/^user: me\rpassword: <secret:\w+>\r$/);

@@ -193,6 +193,12 @@ async function expectWarning(files: Texts, warning: RegExp): Promise<void> {
 test.each(ON_HOSTS)('before hosts enrol, %j is pushed with a warning', expectWarning);
 
 test.each<[Texts, RegExp]>([
+  [
+    withCheck('w2', 'summary: A\nlog:\n  source: /a\n  pattern: a #1'),
+    /a.yaml:4.*starts a comment/,
+  ],
+  [withCheck('w3', 'summary: A\nlog: { source: /a, pattern: \\<a }'), /a.yaml:2.*word boundaries/],
+  [{ 'redis/parameters.yaml': 'user: !unsafe "a"' }, /parameters.yaml:1.*YAML tag/],
   [withCheck('w1', 'check: { critical_if: "False", owner: bob }'), /w1.checks.a.yaml.*owner/],
   [
     {
@@ -207,6 +213,13 @@ test.each<[Texts, RegExp]>([
   const stdout = expect.stringMatching(warning);
   expect(await checkFolder(folder, '--for-push')).toMatchObject({ code: 0, stdout });
   expect(await checkFolder(folder, '--strict')).toMatchObject({ code: 1, stdout });
+});
+
+test('a log alert with one dead alternative is saved and listed with a warning', async () => {
+  const definition = { summary: 'A', log: { source: '/a', pattern: 'ERROR|a$b' } };
+  const warnings = [expect.stringContaining('"a$b" can never match')];
+  expect(await rig.api.packs.saveWatch({ name: 'a', definition })).toMatchObject({ warnings });
+  expect(await rig.api.checks.watches()).toMatchObject([{ warnings }]);
 });
 
 test('values for a group raise no warning', async () => {
