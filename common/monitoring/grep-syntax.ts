@@ -2,7 +2,8 @@
 export const PATTERN_TOKENS =
   /\\Q.*?(?:\\E|$)|\\[pP]\{[^}]*\}|\\.|\[\^?\]?(?:\[:\w+:\]|\\.|[^\]])*\]|\{,\d+\}|./gsu;
 
-const WORD = '\\pL\\pN_';
+/** Ends with a class, so that the dash in `[\w-.]` starts no range. */
+const WORD = '\\pL_\\pN';
 const NON_ASCII_LETTER = /^(?![\0-~])\p{L}$/u;
 const CLASSES: Readonly<Record<string, string>> = {
   '\\w': WORD,

@@ -20,7 +20,7 @@ const PLAIN = /^(?:[\w |:;,=/'"<>@#%&!.^$-]|\\[bdw.()[\]])+$/;
 export function logMatcher(written: string, ignoreCase: boolean): LogMatcher {
   // Errors and limits refer to the pattern as it was written.
   const { size } = compiledPattern(regex, written, ignoreCase);
-  const source = withGrepSyntax(written);
+  const source = sourceOf(written, ignoreCase);
   const pattern = regex.compile(source, { ignoreCase });
   if (PLAIN.test(source)) {
     const native = new RegExp(source, ignoreCase ? 'is' : 's');
@@ -29,4 +29,15 @@ export function logMatcher(written: string, ignoreCase: boolean): LogMatcher {
   if (size > STATES_MAX) throw new Error('the pattern is too complex; use fewer repetitions');
   const lengthMax = Math.floor(WORK_MAX / pattern.size);
   return { lengthMax, test: (line) => pattern.test(line.slice(0, lengthMax)) };
+}
+
+/** What is invalid in grep's syntax keeps its RE2 meaning, such as the literal text `{,3}`. */
+function sourceOf(written: string, ignoreCase: boolean): string {
+  const source = withGrepSyntax(written);
+  try {
+    regex.compile(source, { ignoreCase });
+    return source;
+  } catch {
+    return written;
+  }
 }

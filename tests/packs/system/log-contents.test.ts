@@ -124,6 +124,20 @@ test.each([
   ]);
 });
 
+test.each([
+  ['^[\\w-.]+$', 'é-a.b', 'a b'],
+  ['^[\\w-z]+$', 'a-z', '`'],
+  ['^[^\\w-/]$', '+', '-'],
+  ['^[[:alnum:]-.]+$', 'a-1', '+'],
+  ['{,3}', 'a{,3}', 'a'],
+  ['a{,2000}', 'a{,2000}', 'a'],
+])('the RE2 pattern %s keeps its meaning', (pattern, found, other) => {
+  expect([found, other].map((line) => logMatcher(pattern, false).test(line))).toEqual([
+    true,
+    false,
+  ]);
+});
+
 const documentOf = (log: object) => ({ summary: 'A', log: { source: '/a', ...log } });
 const problemOf = (log: object) =>
   enteredWatch.safeParse(documentOf(log)).error?.issues[0]?.message;
