@@ -30,10 +30,15 @@ function isSelected(value: number): boolean {
   return isNested && owner >= 4 && value !== READ_AS_DECIMAL;
 }
 
+/** YAML and chown read `+33` as the number 33. */
+export function unsignedText(value: string | number): string {
+  return String(value).replace(/^\+(?=\d+$)/, '');
+}
+
 /** Rejects names that a program could parse as an option. */
 export const accountName = z
   .union([z.string(), z.number()])
-  .transform(String)
+  .transform(unsignedText)
   .pipe(
     z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,31}\$?$/, 'expected a name such as www-data'),
   );

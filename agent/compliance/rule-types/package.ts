@@ -6,7 +6,7 @@ import type { CommandChange } from '../change';
 import { compareApkVersions, compareVersions } from '../compare-versions';
 import { COMPLIANT, defineRuleType } from '../define-rule-type';
 import { findPackageManager } from '../package-managers';
-import { yesOrNo } from '../parameter-schemas';
+import { unsignedText, yesOrNo } from '../parameter-schemas';
 
 const COMMAND_MS = 600_000;
 const packageName = z
@@ -25,7 +25,7 @@ export const packageInstalled = defineRuleType({
       .refine((version) => typeof version === 'string' || Number.isInteger(version), {
         error: 'expected the version in quotes: YAML reads an unquoted 1.20 as 1.2',
       })
-      .transform(String)
+      .transform(unsignedText)
       .pipe(z.string().regex(/^[0-9A-Za-z][\w.+~:-]{0,127}$/, 'expected a version, such as "1.22"'))
       .optional()
       .describe('Minimum version. Older versions are upgraded to the latest.'),
