@@ -135,6 +135,8 @@ function isText(position: unknown, keys: readonly unknown[], map: unknown): bool
   if (position !== 'value') return position !== null;
   // The definition of a number parameter, whatever its name.
   if (isMap(map) && map.has('default') && NUMBER_TYPES.includes(map.get('type'))) return false;
+  // Its keys are the names of roles and groups.
+  if (keys[0] === 'dns' && keys[1] === 'ports') return false;
   const isSysctl = keys.at(-1) === 'value' && isMap(map) && map.has('key');
   return isSysctl || TEXT_KEYS.includes(keys.at(-1)) || TEXT_MAPS.includes(keys.at(-2));
 }

@@ -115,5 +115,6 @@ test('numbers stay numbers', () => {
     variables: { a: [2] },
     run: [5],
   });
+  expect(read('dns: { ports: { user: 0x50 } }')).toEqual({ dns: { ports: { user: 80 } } });
   expect(read('version: 1.10', '1.1')).toEqual({ version: 1.1 });
 });
