@@ -27,6 +27,7 @@ const TEXT_KEYS = [
   'proxy_user',
   'contains',
   'json',
+  'failure_pattern',
 ];
 
 /** @throws {AppError} INVALID with the path and the key */

@@ -17,6 +17,8 @@ export function normalizeMonitor(input: unknown): unknown {
 }
 
 function normalizeStructure(key: string, value: unknown): unknown {
+  // A YAML block ends with a line break, whereas a final space is part of the pattern.
+  if (key === 'failure_pattern' && typeof value === 'string') return value.replace(/\r?\n$/, '');
   if (typeof value !== 'object' || value === null) return value;
   if (key === 'expect' && isScalarList(value)) return value.join(', ');
   if (key === 'parents') return [value].flat().flatMap(joinRef);
@@ -95,6 +97,8 @@ function normalizeValue(type: string, key: string, text: string): unknown {
     case 'grace':
       // A capital M alone could mean months.
       return /M(?![a-zA-Z])/.test(text) ? text : text.toLowerCase();
+    case 'read_output':
+      return text.toLowerCase();
     case 'timezone':
       return text;
     default:

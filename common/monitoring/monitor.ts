@@ -4,6 +4,7 @@ import { messageOf } from '@/common/base/errors';
 import { isKnownTimeZone, timeZoneProblem } from '@/common/base/time-zone';
 import { parentRefs } from '@/common/fleet/parent';
 import { nextCronRunMs } from './cron-schedule';
+import { FAILURE_PATTERN_LENGTH_MAX, failurePatternProblem } from './failure-pattern';
 import { groupSetText } from './group-set-text';
 import {
   changedPathWarning,
@@ -105,6 +106,15 @@ const heartbeat = z
       .string()
       .regex(/^pbkdf2:[\w-]{24}$/, 'expected the hash that an import wrote; or remove the key')
       .exactOptional(),
+    /** A regular expression (RE2). A line of the job's output that matches is a failure. */
+    failure_pattern: scalarText(FAILURE_PATTERN_LENGTH_MAX)
+      .superRefine((source, context) => {
+        const message = context.issues.length > 0 ? undefined : failurePatternProblem(source);
+        if (message !== undefined) context.addIssue({ code: 'custom', message });
+      })
+      .exactOptional(),
+    /** Whether only explicit signals count, or also wording such as "Backup failed". Default: guess, unless migrated from 0.2.0 or earlier. */
+    read_output: z.enum(['signals', 'guess'], 'expected signals or guess').exactOptional(),
   })
   .superRefine(({ period, schedule }, context) => {
     const message =

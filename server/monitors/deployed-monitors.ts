@@ -75,3 +75,15 @@ function parse(path: string, sha256: string, text: string): DeployedMonitor {
     return { ...file, definition: null, error: messageOf(error) };
   }
 }
+
+/**
+ * Adds the default of a migrated heartbeat. That is stored beside the monitor's URL and not in its
+ * file, so that it outlasts a rollback or another push of the same file.
+ */
+export function effectiveDefinition(
+  definition: MonitorDefinition | null,
+  stored: { readonly predatesOutputGuess: boolean } | undefined,
+): MonitorDefinition | null {
+  if (definition?.type !== 'heartbeat' || !stored?.predatesOutputGuess) return definition;
+  return { ...definition, read_output: definition.read_output ?? 'signals' };
+}

@@ -1,5 +1,4 @@
 import { parseJson } from '@/common/base/json';
-import { reportsFailure } from './failure-text';
 
 export interface HeartbeatBody {
   readonly text: string;
@@ -11,8 +10,8 @@ export type Field = readonly [name: string, value: string, place?: 'entry' | 'ne
 
 const DEPTH_MAX = 4;
 
-/** The fields of a JSON or form body. Other text is a log, whose last line may report an error. */
-export function bodyFields({ text, isTruncated }: HeartbeatBody): Field[] {
+/** The fields of a JSON or form body. Undefined for other text. */
+export function bodyFields({ text }: HeartbeatBody): Field[] | undefined {
   const body = text.trim();
   const fields = structuredFields(body);
   const reports = fields?.map(([, value]) => value) ?? [body];
@@ -20,8 +19,12 @@ export function bodyFields({ text, isTruncated }: HeartbeatBody): Field[] {
     /^(?:Duplicati \w+ report|[ \t]*ParsedResult: )/m.test(report),
   );
   if (duplicati.length > 0) return [...duplicati.flatMap(duplicatiFields), ...(fields ?? [])];
-  const last = isTruncated ? '' : body.slice(body.lastIndexOf('\n') + 1);
-  return fields ?? (reportsFailure(last) ? [['error', last]] : []);
+  return fields;
+}
+
+/** Whether the field holds a message. */
+export function isText([name, value]: Field): boolean {
+  return /^(?:error|msg|message|text|content)$/.test(name) && value !== '';
 }
 
 export function formFields(text: string): Field[] {

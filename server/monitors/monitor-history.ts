@@ -15,6 +15,7 @@ export const NOTICE_MS = 14 * DAY_MS;
 export interface MonitorHistory {
   readonly status: MonitorStatus;
   readonly token: string;
+  readonly predatesOutputGuess: boolean;
   /** Undefined if it is older than its history. */
   readonly createdMs: number | undefined;
   readonly spans: readonly CheckSpan[];
@@ -36,7 +37,9 @@ export async function readMonitorHistory(
   const silences = await findPastMaintenance(sql, within.startMs);
   const maintenanceOf = monitorMaintenance(silences, within);
   const histories = new Map<string, MonitorHistory>();
-  for (const { name, status, token } of names.flatMap((name) => stored.get(name) ?? [])) {
+  for (const { name, status, token, predatesOutputGuess } of names.flatMap(
+    (name) => stored.get(name) ?? [],
+  )) {
     const isStale = nowMs > status.expiresMs;
     const gap: CheckSpan[] = isStale ? [{ fromMs: status.checkedMs + 1, state: 'stale' }] : [];
     const spans = [...(changes.get(name) ?? []), ...gap];
@@ -46,6 +49,7 @@ export async function readMonitorHistory(
     histories.set(name, {
       status: isStale ? { ...status, state: 'stale' } : status,
       token,
+      predatesOutputGuess,
       createdMs,
       spans,
       maintenance,

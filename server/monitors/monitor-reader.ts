@@ -21,7 +21,11 @@ import { findSilences } from '@/server/alerting/silences/silence-store';
 import type { Database, Sql } from '@/server/db/database';
 import { findHandling, findUnreachable } from '@/server/fleet/nodes/handling-queries';
 import type { Actor } from '@/server/platform/actor';
-import type { DeployedMonitor, DeployedMonitors } from './deployed-monitors';
+import {
+  type DeployedMonitor,
+  type DeployedMonitors,
+  effectiveDefinition,
+} from './deployed-monitors';
 import { HISTORY_DAYS, type MonitorHistory, readMonitorHistory } from './monitor-history';
 import { monitorSubject } from './monitor-problems';
 import type { MonitorSecrets } from './monitor-secrets';
@@ -180,7 +184,7 @@ async function rowReader(
     return {
       name,
       title: definition?.title || name,
-      definition,
+      definition: effectiveDefinition(definition, histories.get(name)),
       status,
       handling: definition?.paused ? null : handlingOf([key], status?.state ?? 'pending'),
       ...(unreachableBehind !== undefined && { unreachableBehind }),

@@ -3,10 +3,12 @@ import type { MonitorTest } from '@/common/monitoring/monitor-input';
 import type { MonitorResult } from '@/common/monitoring/monitor-view';
 import type { Actor } from '@/server/platform/actor';
 import { createRateLimit } from '@/server/platform/rate-limit';
+import { effectiveDefinition } from './deployed-monitors';
+import type { OutputSettings } from './heartbeat-signal';
 import { findImported } from './imported-token';
 import { createMonitorEditor, type MonitorEditor, type MonitorEditorDeps } from './monitor-editor';
 import { createMonitorReader, type MonitorReader, type MonitorReaderDeps } from './monitor-reader';
-import { findMonitors, saveHeartbeat, saveStart } from './monitor-store';
+import { findMonitors, findTokenOwner, saveHeartbeat, saveStart } from './monitor-store';
 import type { Prober } from './prober';
 
 export interface MonitorServiceDeps extends MonitorReaderDeps, MonitorEditorDeps {
@@ -17,6 +19,8 @@ export interface MonitorService extends MonitorReader, MonitorEditor {
   test(test: MonitorTest, by: Actor): Promise<MonitorResult>;
   /** The monitor that has this token in Uptime Kuma or Healthchecks. */
   findImported(token: string): Promise<{ readonly token: string } | 'ambiguous' | undefined>;
+  /** How the monitor with this token reads a job's output. Empty for an unknown token. */
+  outputSettings(token: string): Promise<OutputSettings>;
   /** @returns whether the token is known */
   receiveHeartbeat(token: string, isFailure: boolean, message?: string): Promise<boolean>;
   /** Receives a signal that is not an outcome. @returns whether the token is known */
@@ -45,6 +49,13 @@ export function createMonitorService(deps: MonitorServiceDeps): MonitorService {
       const found = findImported(await deps.deployed.list(), token);
       if (typeof found !== 'object') return found;
       return (await findMonitors(database, [found.name])).get(found.name);
+    },
+
+    async outputSettings(token) {
+      const owner = await findTokenOwner(database, token);
+      const file = owner && (await deps.deployed.list()).find(({ name }) => name === owner.name);
+      const definition = effectiveDefinition(file?.definition ?? null, owner);
+      return definition?.type === 'heartbeat' ? definition : {};
     },
 
     async receiveHeartbeat(token, isFailure, message = '') {

@@ -21,6 +21,8 @@ export interface StoredMonitor {
   readonly token: string;
   /** The hashes of its latest files. */
   readonly versions: readonly string[];
+  /** It was migrated from 0.2.0 or earlier, which did not read a job's output. */
+  readonly predatesOutputGuess: boolean;
 }
 
 export async function findMonitors(
@@ -28,10 +30,20 @@ export async function findMonitors(
   names?: readonly string[],
 ): Promise<Map<string, StoredMonitor>> {
   const { rows } = await sql.query<StoredMonitor>(
-    'SELECT name, status, token, versions FROM "Monitor" WHERE $1::text[] IS NULL OR name = ANY($1)',
+    'SELECT name, status, token, versions, "predatesOutputGuess" FROM "Monitor" WHERE $1::text[] IS NULL OR name = ANY($1)',
     [names ?? null],
   );
   return new Map(rows.map((row) => [row.name, row]));
+}
+
+type TokenOwner = Pick<StoredMonitor, 'name' | 'predatesOutputGuess'>;
+
+export async function findTokenOwner(sql: Sql, token: string): Promise<TokenOwner | undefined> {
+  const { rows } = await sql.query<TokenOwner>(
+    'SELECT name, "predatesOutputGuess" FROM "Monitor" WHERE token = $1',
+    [token],
+  );
+  return rows[0];
 }
 
 /** Current states by name. An expired status is stale. */

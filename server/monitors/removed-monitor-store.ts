@@ -34,8 +34,8 @@ export async function archiveMonitors(
 ): Promise<void> {
   await sql.query(
     `WITH removed AS (DELETE FROM "Monitor" WHERE name = ANY($1::text[]) RETURNING *)
-     INSERT INTO "RemovedMonitor" (token, name, "removedAt", status, versions, "pingAt", "recentProbes", events)
-     SELECT token, name, $2, status, versions, "pingAt", "recentProbes", (
+     INSERT INTO "RemovedMonitor" (token, name, "removedAt", status, versions, "pingAt", "recentProbes", "predatesOutputGuess", events)
+     SELECT token, name, $2, status, versions, "pingAt", "recentProbes", "predatesOutputGuess", (
        SELECT coalesce(jsonb_agg(to_jsonb(event) - 'name'), '[]')
        FROM "MonitorEvent" event WHERE event.name = removed.name)
      FROM removed`,
@@ -47,8 +47,8 @@ export async function restoreMonitors(sql: Sql, tokens: readonly string[]): Prom
   await sql.query(
     `WITH restored AS (DELETE FROM "RemovedMonitor" WHERE token = ANY($1::text[]) RETURNING *),
      monitors AS (
-       INSERT INTO "Monitor" (name, status, token, versions, "pingAt", "recentProbes")
-       SELECT name, status, token, versions, "pingAt", "recentProbes" FROM restored)
+       INSERT INTO "Monitor" (name, status, token, versions, "pingAt", "recentProbes", "predatesOutputGuess")
+       SELECT name, status, token, versions, "pingAt", "recentProbes", "predatesOutputGuess" FROM restored)
      INSERT INTO "MonitorEvent" (name, at, state, output)
      SELECT name, event.* FROM restored,
        jsonb_to_recordset(events) AS event (at timestamptz, state text, output text)`,

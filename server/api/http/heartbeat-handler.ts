@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { GuessLimit } from '@/server/monitors/guess-limit';
-import { readSignal } from '@/server/monitors/heartbeat-signal';
+import { type HeartbeatRequest, readSignal } from '@/server/monitors/heartbeat-signal';
 import { CLIENT_ADDRESS_HEADER } from '@/server/platform/client-address';
 import type { Services } from '../services';
 import { BODY_BYTES_MAX, readHeartbeatBody } from './heartbeat-body';
@@ -71,7 +71,9 @@ export function createHeartbeatHandler(services: Services): Handler {
     const [, written, suffix = ''] = dialect.path.exec(pathOf(request)) ?? [];
     if (written === undefined) return UNKNOWN;
     const token = dialect.isImported ? await ownToken(request, written) : written;
-    return typeof token === 'string' ? receive(services.monitors, request, token, suffix) : token;
+    return typeof token === 'string'
+      ? receive(services.monitors, request, token, { suffix, isKumaUrl: dialect === KUMA })
+      : token;
   }
 
   return async (request, response) => {
@@ -94,15 +96,20 @@ async function receive(
   monitors: Services['monitors'],
   request: IncomingMessage,
   token: string,
-  suffix: string,
+  url: Pick<HeartbeatRequest, 'suffix' | 'isKumaUrl'>,
 ): Promise<Outcome> {
   const query = request.url?.replace(/^[^?]*\??/, '') ?? '';
   const body = await readHeartbeatBody(request);
-  const signal = readSignal({ suffix, query, body: body ?? { text: '', isTruncated: false } });
+  const settings = await monitors.outputSettings(token);
+  const signal = readSignal(
+    { ...url, query, body: body ?? { text: '', isTruncated: false } },
+    settings,
+  );
   if (signal === undefined)
     return [404, 'Not recorded: expected /start, /log, /fail or an exit code after the token.'];
   const { kind, message } = signal;
-  if (body === undefined && kind === 'success')
+  const needsBody = settings.read_output !== 'signals' || settings.failure_pattern !== undefined;
+  if (body === undefined && needsBody && kind === 'success')
     return [415, 'Not recorded: cannot decode the body. Send it plain, or as gzip, deflate or br.'];
   const isKnown = await (kind === 'start' || kind === 'log'
     ? monitors.receiveProgress(token, kind)

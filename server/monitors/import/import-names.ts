@@ -76,7 +76,8 @@ export function differingKey(
 
 /** @throws {Error} with the first problem */
 export function enteredDefinition(fields: Record<string, unknown>): MonitorDefinition {
-  const parsed = enteredMonitor.safeParse(fields);
+  const defaults = fields.type === 'heartbeat' && { read_output: 'signals' };
+  const parsed = enteredMonitor.safeParse({ ...defaults, ...fields });
   if (parsed.success) return parsed.data;
   throw new Error(definitionProblem(parsed.error, `a monitor of type ${fields.type}`).message);
 }

@@ -2,16 +2,26 @@ import { createServer } from 'node:http';
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { createHeartbeatHandler } from '@/server/api/http/heartbeat-handler';
+import type { OutputSettings } from '@/server/monitors/heartbeat-signal';
 import { smallServer } from '../../support/small-server';
 
 /** @returns what was recorded, or else the HTTP status */
-async function send(body: string | Buffer, encoding = '', suffix = ''): Promise<string | number> {
+async function send(
+  body: string | Buffer,
+  encoding = '',
+  suffix = '',
+  settings: OutputSettings = {},
+): Promise<string | number> {
   let outcome: string | undefined;
   const receiveHeartbeat = async (_: string, isFailure: boolean) => {
     outcome = isFailure ? 'failure' : 'success';
     return true;
   };
-  const site = createServer(createHeartbeatHandler({ monitors: { receiveHeartbeat } } as never));
+  const site = createServer(
+    createHeartbeatHandler({
+      monitors: { receiveHeartbeat, outputSettings: async () => settings },
+    } as never),
+  );
   await using server = await smallServer((socket) => site.emit('connection', socket));
   const { status } = await fetch(
     `http://127.0.0.1:${server.port}/api/heartbeat/${'a'.repeat(32)}${suffix}`,
@@ -49,6 +59,7 @@ test('a failure in the URL is recorded even if the body cannot be decoded', asyn
   expect(await send('data', 'zstd', '/fail')).toBe('failure');
 });
 
+// These two tables freeze `read_output: guess`: no row may change sides.
 test.each([
   `[${DOWN}]`,
   `[{"status":"up"},${DOWN}]`,
@@ -78,11 +89,42 @@ test.each([
   'status=down took=5s',
   'rsync exited with code 23',
   'down',
+  "errors: 2 data errors, use '-v' for a list",
+  'Error summary:    csum=5',
+  'ERROR: there are 1 uncorrectable errors',
+  'Backup failed: no errors logged',
+  'errors: no backup due to errors',
+  'Error: no data',
+  'import: no data error',
+  'Pruned 12, failed 3',
+  'deleted 5 failed jobs: 3',
+  'Pruned 12 failed jobs, then crashed',
+  'Failed to prune 12 failed jobs',
+  '12 failed jobs',
+  '{"status":1}',
+  '{"status":500}',
+  '{"status":0,"error":"disk full"}',
+  '{"status":200,"message":"Backup failed"}',
 ])('the body %j is a failure', async (body) => {
   expect(await send(body)).toBe('failure');
 });
 
 test.each([
+  'errors: No known data errors\n',
+  'Error summary:    no errors found\r\n',
+  'Failures: none detected',
+  'tank: no known data errors',
+  'scan: scrub repaired 0B in 09:01:02 with 0 errors on Sat Mar 14 08:30:28 2026',
+  'Pruned 12 failed jobs',
+  '[03:00] Removed 3 old error logs.',
+  'All failed jobs deleted successfully.',
+  '{"message":"Purged 1 failed login"}',
+  '{"errors":"No known data errors"}',
+  '{"status":0}',
+  'status=0',
+  '{"status":200,"rows":12}',
+  '{"status":"200 OK"}',
+  '{"statusCode":204}',
   '0 errors',
   'no errors',
   'failed: 0',
@@ -122,4 +164,33 @@ test.each(['no ', '0 ', 'error: 0 ', '1', 'a', '{a:', '\n', ', 0 a'])(
 test('a failure of Duplicati counts beside a success in the URL', async () => {
   for (const body of [duplicati('ParsedResult: Fatal'), '{"Data":{"ParsedResult":"Fatal"}}'])
     expect(await send(body, '', '?status=up&msg=OK')).toBe('failure');
+});
+
+const SIGNALS = { read_output: 'signals' } as const;
+
+test.each([
+  ['', 'Backup failed', 'success'],
+  ['?msg=Backup+failed', '', 'success'],
+  ['?status=0', '', 'success'],
+  ['', '{"status":"idle","errors":3,"code":7}', 'success'],
+  ['', '{"state":"running"}', 'success'],
+  ['', '{"pruned":[{"status":"failed"}]}', 'success'],
+  ['', `[${DOWN}]`, 'success'],
+  ['/fail', 'done', 'failure'],
+  ['/2', 'done', 'failure'],
+  ['?status=down', 'done', 'failure'],
+  ['?status=degraded', '', 'failure'],
+  ['?success=false', '', 'failure'],
+  ['/0', DOWN, 'failure'],
+  ['', 'status=down&msg=full', 'failure'],
+  ['', '{"exit_code":2}', 'failure'],
+  ['', '{"Data":{"ParsedResult":"Fatal"}}', 'failure'],
+  ['', duplicati('ParsedResult: Error'), 'failure'],
+])('with signals only, "%s" with %j is a %s', async (suffix, body, outcome) => {
+  expect(await send(body, '', suffix, SIGNALS)).toBe(outcome);
+});
+
+test('a body that cannot be decoded is refused only if its text matters', async () => {
+  expect(await send('data', 'zstd', '', SIGNALS)).toBe('success');
+  expect(await send('data', 'zstd', '', { ...SIGNALS, failure_pattern: 'ERROR' })).toBe(415);
 });

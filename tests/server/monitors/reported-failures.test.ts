@@ -168,7 +168,7 @@ test.each<readonly [string, string | FormData]>([
   ['?status=down&msg=disk%20full&ping=', ''],
   ['?Status=DOWN', ''],
   ['?status=degraded', ''],
-  ['?status=0', ''],
+  ['?status=1', ''],
   ['?status=', ''],
   ['?status=up&status=up', ''],
   ['?status=up&msg=OK&ping=?status=down', ''],
@@ -198,6 +198,7 @@ test.each<readonly [string, string | FormData]>([
 
 test.each<readonly [string, string]>([
   ['?status=up&msg=OK&ping=', ''],
+  ['?status=0', ''],
   ['?status=up&msg=copied%203/5', ''],
   ['?status=up&msg=rotated+/var/log', ''],
   ['?success=true&error=&duration=10s', ''],

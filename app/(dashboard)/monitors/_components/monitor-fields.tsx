@@ -118,6 +118,39 @@ function Parents({ form: { parents }, onChange }: MonitorFieldsProps): ReactElem
   );
 }
 
+const OUTPUT_MODES = [
+  { value: 'signals', label: 'Explicit signals only' },
+  { value: 'guess', label: 'Also guess from wording' },
+];
+
+function JobOutput(props: MonitorFieldsProps): ReactElement {
+  const { form, onChange } = props;
+  const isGuessing = form.read_output === 'guess';
+  const mode = isGuessing ? 'Guessed from wording' : 'Explicit signals';
+  return (
+    <Section summary="Job output" note={form.failure_pattern ? `${mode}, pattern` : mode}>
+      <SelectField
+        label="Read output"
+        options={OUTPUT_MODES}
+        value={form.read_output}
+        onChange={(read_output) => onChange({ read_output })}
+        hint={
+          isGuessing
+            ? 'A last line such as “Backup failed” is a failure. This can misread a successful run.'
+            : 'An exit code, /fail and status=down always count.'
+        }
+      />
+      <Field
+        {...props}
+        name="failure_pattern"
+        label="Failure pattern"
+        placeholder="Optional, such as ERROR|FATAL"
+        hint="A case-sensitive regular expression. A matching line is a failure."
+      />
+    </Section>
+  );
+}
+
 const TIMINGS = [
   { value: 'period', label: 'At an interval' },
   { value: 'schedule', label: 'On a cron schedule' },
@@ -156,7 +189,10 @@ function HeartbeatFields(props: MonitorFieldsProps) {
           onChange={(keepsImported) => onChange({ keepsImported })}
         />
       )}
-      <Parents {...props} />
+      <div>
+        <JobOutput {...props} />
+        <Parents {...props} />
+      </div>
     </>
   );
 }

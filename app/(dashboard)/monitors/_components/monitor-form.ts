@@ -40,6 +40,8 @@ const DEFAULTS = {
   schedule: '',
   timezone: 'UTC',
   grace: '5m',
+  read_output: 'signals',
+  failure_pattern: '',
 };
 
 export type MonitorTextField = keyof typeof DEFAULTS;
@@ -91,7 +93,7 @@ const OWN_FIELDS: Readonly<Record<MonitorType, readonly MonitorTextField[]>> = {
   tls: [...PROBED, 'servername', 'ca', 'certificate_days'],
   dns: [...PROBED, 'record', 'server', 'expect'],
   ping: PROBED,
-  heartbeat: ['grace'],
+  heartbeat: ['grace', 'read_output', 'failure_pattern'],
 };
 const AUTH_FIELDS = { none: [], basic: ['user', 'password'], bearer: ['bearer'] } as const;
 
@@ -115,6 +117,8 @@ export function monitorForm(type: MonitorType, definition?: MonitorDefinition | 
     verify: true,
     paused: false,
     keepsImported: true,
+    // What a saved heartbeat without the key does.
+    ...(definition?.type === 'heartbeat' && { read_output: 'guess' }),
     ...definition,
     ...Object.fromEntries(texts),
   };

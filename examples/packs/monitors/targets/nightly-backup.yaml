@@ -2,3 +2,4 @@ type: heartbeat
 schedule: 30 3 * * *
 timezone: Europe/Paris
 grace: 1h
+read_output: signals

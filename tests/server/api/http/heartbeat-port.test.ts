@@ -8,6 +8,7 @@ import { QuietLog } from '../../../support/quiet-log';
 
 const monitors = {
   findImported: async (token: string) => (token === 'Ab3dEf7hIj' ? { token } : undefined),
+  outputSettings: async () => ({}),
   receiveHeartbeat: async () => true,
 };
 

@@ -4,6 +4,7 @@ import { readExport } from '@/server/monitors/import/read-export';
 
 const UUID = '5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278';
 const CHECK = { name: 'Backup', tags: 'prod  db', grace: 3_600, status: 'up', uuid: UUID };
+const FILTERED = { timeout: 60, filter_http_body: true, failure_kw: '[ERROR], rc=1.,' };
 
 const plan = (json: unknown, existing = []) =>
   planExport(readExport(JSON.stringify(json)).monitors, existing).map(({ line }) => line);
@@ -17,6 +18,8 @@ test.each([
   [{ schedule: '5/15 1,2/6 * * *' }, { schedule: '5-59/15 1,2-23/6 * * *' }],
   [{ schedule: '10-40/15 */6 * * *' }, { schedule: '10-40/15 */6 * * *' }],
   [{ timeout: 60, status: 'paused' }, { paused: true }],
+  [{ timeout: 60 }, { read_output: 'signals' }],
+  [FILTERED, { failure_pattern: String.raw`\[ERROR\]|rc=1\.` }],
   [{ timeout: 60, name: '' }, { title: 'Unnamed check' }],
   [{ timeout: 60, uuid: undefined, ping_url: `https://hc.example/ping/${UUID}` }, { period: '1m' }],
 ])('%o becomes %o', (check, definition) => {
@@ -28,7 +31,9 @@ test.each([
 test.each([
   [{ schedule: 'Mon *-*-* 03:00' }, /OnCalendar/],
   [{ timeout: 60, uuid: undefined, unique_key: 'a'.repeat(40) }, /read-only/],
-  [{ timeout: 60, filter_http_body: true, failure_kw: 'ERROR' }, /keywords/],
+  [{ timeout: 60, filter_http_body: true, success_kw: 'OK' }, /keywords/],
+  [{ ...FILTERED, start_kw: 'BEGIN' }, /keywords/],
+  [{ ...FILTERED, filter_default_fail: true }, /keywords/],
   [{ schedule: '0 4 * * *', tz: 'Mars/Olympus' }, /timezone/],
   [{}, /neither a period nor a schedule/],
 ])('%o is left out', (check, error) => {

@@ -115,3 +115,12 @@ test('a doubtful line is added with its warning', () => {
     { outcome: 'add', notes: [expect.stringContaining('not replaced in a URL')] },
   ]);
 });
+
+test('a heartbeat reads only signals, unless its line says otherwise', () => {
+  const text =
+    'heartbeat name=A period=1d\nheartbeat name=B period=1d read_output=guess failure_pattern="disk full"';
+  expect(planImport(text, []).map(({ definition }) => definition)).toMatchObject([
+    { read_output: 'signals' },
+    { read_output: 'guess', failure_pattern: 'disk full' },
+  ]);
+});
