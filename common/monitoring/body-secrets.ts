@@ -35,6 +35,33 @@ export function withEncodedSecrets(
   return { definition: { ...definition, body }, secrets };
 }
 
+const JSON_ESCAPED = /^(?=.*\\)(?:[^"\\]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*$/;
+const FORM_ESCAPED = /%[\da-f]{2}/i;
+const ALREADY_ENCODED: Readonly<Record<Encoding, RegExp>> = {
+  json: JSON_ESCAPED,
+  'json-json': JSON_ESCAPED,
+  form: FORM_ESCAPED,
+  'json-form': FORM_ESCAPED,
+  xml: /&(?:amp|lt|gt|quot|apos|#\d+|#x[\da-f]+);/i,
+  cdata: /\]\]><!\[CDATA\[/,
+};
+
+/** Names the secrets that look encoded and will be encoded again, unless the monitor says which it wants. */
+export function encodingWarnings(definition: ProbeOfType<'http'>, given: ProbeSecrets): string[] {
+  if (definition.encode_secrets !== undefined) return [];
+  const { secrets } = withEncodedSecrets(definition, given);
+  return Object.entries(given)
+    .filter(([name, value]) =>
+      Object.entries(ALREADY_ENCODED).some(
+        ([encoding, form]) => `${name}--${encoding}` in secrets && form.test(value),
+      ),
+    )
+    .map(
+      ([name]) =>
+        `body: the secret ${name} looks encoded already, and is encoded again; set encode_secrets: false to send it as entered, or encode_secrets: true to confirm.`,
+    );
+}
+
 /** Undefined where a secret is not a value but a part of the body's syntax. */
 function encodingAfter(before: string, contentType: string): Encoding | undefined {
   // JSON and XML are often sent with the default content type.

@@ -54,7 +54,12 @@ export interface RecentProbe {
   readonly latencyMs: number | null;
 }
 
-export interface MonitorRow {
+export interface MonitorWarnings {
+  /** Settings that may not work as intended; absent if there are none. */
+  readonly warnings?: readonly string[];
+}
+
+export interface MonitorRow extends MonitorWarnings {
   readonly name: string;
   readonly title: string;
   /** Null if its file is invalid. */
@@ -65,8 +70,6 @@ export interface MonitorRow {
   readonly handling: Handling | null;
   /** The name of the failed parent that makes it unreachable; absent otherwise. */
   readonly unreachableBehind?: string;
-  /** Settings that may not work as intended; absent if there are none. */
-  readonly warnings?: readonly string[];
   /** States over the last day. */
   readonly spans: readonly CheckSpan[];
   /** Up to 50, oldest first. */

@@ -13,6 +13,11 @@ export function printImport(out: Printer, result: MonitorImport): void {
   if (tool === undefined) {
     const rows = lines.map(({ line, outcome, name, error }) => [`${line}`, outcome, error || name]);
     out.table(['line', 'result', 'monitor'], rows);
+    section(
+      out,
+      'Warnings:',
+      lines.flatMap(({ line, notes: own = [] }) => own.map((note) => `Line ${line}: ${note}`)),
+    );
     return;
   }
   out.table(

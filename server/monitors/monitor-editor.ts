@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import { monitorWarnings } from '@/common/monitoring/monitor';
 import { monitorText, withParents, withPaused } from '@/common/monitoring/monitor-file';
 import type { MonitorEdit } from '@/common/monitoring/monitor-input';
 import {
@@ -8,7 +9,7 @@ import {
   monitorNameOf,
   monitorPath,
 } from '@/common/monitoring/monitor-path';
-import type { MonitorImport } from '@/common/monitoring/monitor-view';
+import type { MonitorImport, MonitorWarnings } from '@/common/monitoring/monitor-view';
 import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
 import {
@@ -33,7 +34,7 @@ export interface MonitorEditorDeps extends ImportDeps {
 }
 
 export interface MonitorEditor {
-  save(edit: MonitorEdit, by: Actor): Promise<SavedRevision>;
+  save(edit: MonitorEdit, by: Actor): Promise<SavedRevision & MonitorWarnings>;
   import(text: string, isDryRun: boolean, by: Actor): Promise<MonitorImport>;
   setPaused(names: readonly string[], isPaused: boolean, by: Actor): Promise<SavedRevision>;
   setParents(
@@ -78,7 +79,11 @@ export function createMonitorEditor(deps: MonitorEditorDeps): MonitorEditor {
         by,
       );
       if (Object.keys(secrets).length > 0) await wake(monitor.name);
-      return saved;
+      const warnings = [
+        ...monitorWarnings(monitor.definition),
+        ...(await monitorSecrets.warnings(monitor)),
+      ];
+      return { ...saved, ...(warnings.length > 0 && { warnings }) };
     },
 
     import(text, isDryRun, by) {

@@ -92,8 +92,15 @@ export function createMonitorReader(deps: MonitorReaderDeps): MonitorReader {
       const { definition } = monitor;
       const histories = await readMonitorHistory(database, [name], clock.wallMs());
       const history = histories.get(name);
+      const row = (await rowReader(deps, histories, by))(monitor);
+      // A viewer learns nothing about the form of a secret.
+      const ofSecrets =
+        definition === null || by.user.role === 'viewer'
+          ? []
+          : await monitorSecrets.warnings({ name, definition });
       return {
-        ...(await rowReader(deps, histories, by))(monitor),
+        ...row,
+        ...(ofSecrets.length > 0 && { warnings: [...(row.warnings ?? []), ...ofSecrets] }),
         outages: history === undefined ? [] : await recentOutages(deps, name, history),
         storedSecrets:
           definition === null ? [] : await monitorSecrets.storedNames({ name, definition }),

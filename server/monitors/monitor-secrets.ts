@@ -1,4 +1,5 @@
 import { AppError } from '@/common/base/errors';
+import { encodingWarnings } from '@/common/monitoring/body-secrets';
 import type { MonitorDefinition, ProbedMonitor } from '@/common/monitoring/monitor';
 import { type ProbeSecrets, secretNamesOf, secretsIn } from '@/common/monitoring/probe-secrets';
 import { hashOfText } from '@/common/node/text-hash';
@@ -73,6 +74,22 @@ export class MonitorSecrets {
     for (const secret of secretsIn(definition.body))
       if (await this.#isVerbatim(name, secret)) return { ...definition, encode_secrets: false };
     return definition;
+  }
+
+  /** About the stored secrets of its body. They never quote a value. */
+  async warnings({ name, definition }: NamedMonitor): Promise<string[]> {
+    if (definition.type !== 'http') return [];
+    const { database, secrets } = this.#deps;
+    const values = new Map<string, string>();
+    for (const secret of secretsIn(definition.body)) {
+      if (await this.#isVerbatim(name, secret)) return [];
+      const revealed = await secrets.reveal(
+        database,
+        await this.#keyOf({ name, definition }, secret),
+      );
+      if (revealed.status === 'ok') values.set(secret, revealed.value);
+    }
+    return encodingWarnings(definition, Object.fromEntries(values));
   }
 
   async storedNames(monitor: NamedMonitor): Promise<string[]> {

@@ -1,6 +1,8 @@
 import { AppError } from '@/common/base/errors';
+import { encodingWarnings } from '@/common/monitoring/body-secrets';
+import { monitorWarnings } from '@/common/monitoring/monitor';
 import type { MonitorTest } from '@/common/monitoring/monitor-input';
-import type { MonitorResult } from '@/common/monitoring/monitor-view';
+import type { MonitorResult, MonitorWarnings } from '@/common/monitoring/monitor-view';
 import type { Actor } from '@/server/platform/actor';
 import { createRateLimit } from '@/server/platform/rate-limit';
 import { effectiveDefinition } from './deployed-monitors';
@@ -16,7 +18,7 @@ export interface MonitorServiceDeps extends MonitorReaderDeps, MonitorEditorDeps
 }
 
 export interface MonitorService extends MonitorReader, MonitorEditor {
-  test(test: MonitorTest, by: Actor): Promise<MonitorResult>;
+  test(test: MonitorTest, by: Actor): Promise<MonitorResult & MonitorWarnings>;
   /** The monitor that has this token in Uptime Kuma or Healthchecks. */
   findImported(token: string): Promise<{ readonly token: string } | 'ambiguous' | undefined>;
   /** How the monitor with this token reads a job's output. Empty for an unknown token. */
@@ -39,10 +41,13 @@ export function createMonitorService(deps: MonitorServiceDeps): MonitorService {
         throw new AppError('INVALID', 'To test a heartbeat monitor, request its URL.');
       }
       tests.take(user.id);
-      return prober.run(
-        await monitorSecrets.withEncoding(name, definition),
-        await monitorSecrets.resolve({ name, definition }, secrets),
-      );
+      const probed = await monitorSecrets.withEncoding(name, definition);
+      const values = await monitorSecrets.resolve({ name, definition }, secrets);
+      const warnings = [
+        ...monitorWarnings(probed),
+        ...(probed.type === 'http' ? encodingWarnings(probed, values) : []),
+      ];
+      return { ...(await prober.run(probed, values)), ...(warnings.length > 0 && { warnings }) };
     },
 
     async findImported(token) {

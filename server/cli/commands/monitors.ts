@@ -66,6 +66,8 @@ export const MONITOR_COMMANDS: readonly Command[] = [
     async run({ options, arguments: { name, secret }, out, client }) {
       const value = await readSecret();
       await client(options).api.monitors.setSecrets.mutate({ name, secrets: { [secret]: value } });
+      const { warnings = [] } = await client(options).api.monitors.get.query({ name });
+      for (const warning of warnings) out.error(`Warning: ${warning}`);
       if (options.json) return out.json({ name, secret });
       out.line(`Stored ${secret} for monitor ${name}.`);
       for (const warning of secretWarnings(value)) out.line(warning);

@@ -10,6 +10,7 @@ import { Button } from '@/app/_components/ui/button';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { Segmented } from '@/app/_components/ui/segmented';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { formErrors } from '@/app/_lib/field-errors';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { MonitorDefinition } from '@/common/monitoring/monitor';
@@ -108,6 +109,7 @@ export function MonitorDialog({ type, monitor, copy, onClose }: MonitorDialogPro
             </Button>
             <div role="status" className="w-full">
               {test.data !== undefined && <ProbeResults result={test.data} />}
+              <WarningList warnings={test.data?.warnings ?? []} />
             </div>
           </div>
         )}
