@@ -62,7 +62,7 @@ export function contentLengthProblem({ headers, body }: ProbeOfType<'http'>): st
 export function redirectProblem({ follow, expect }: ProbeOfType<'http'>): string | undefined {
   if (!follow || expect === '') return undefined;
   const isExpected = parseStatuses(expect);
-  return isExpected(300) && !isExpected(200)
+  return isExpected?.(300) && !isExpected(200)
     ? 'status 300 with a Location header is followed; set follow: false to check that response itself'
     : undefined;
 }
