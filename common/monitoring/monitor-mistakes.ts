@@ -11,25 +11,25 @@ const IPV4_EXPECTED = 'expected four numbers from 0 to 255 without leading zeros
 const INVISIBLE =
   /(?!(?<=\P{ASCII})(?:[\u200c\u200d]\P{ASCII}|\ufe0f))[\p{Cc}\p{Default_Ignorable_Code_Point}]/u;
 
-export function targetProblem({ type, target }: ProbeDefinition): string | undefined {
+export function targetProblem(definition: ProbeDefinition): string | undefined {
+  const error = targetError(definition);
+  if (error !== undefined) return error;
+  const { target } = definition;
   const [invisible] = INVISIBLE.exec(target) ?? [];
   if (invisible !== undefined) {
     const code = invisible.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0');
     return `contains the invisible character U+${code}; type the target again, or write it as ${encodeURIComponent(invisible)}`;
   }
-  if (type === 'http' && secretsIn(target).length > 0)
-    return 'a secret is not replaced in a URL; send it in a header or the body, or write $ as %24';
   // Resolvers read 010 as 8, and 192.0.2 as 192.0.0.2.
   const address = numericHostOf(target);
   if (address === undefined || z.ipv4().safeParse(address).success) return undefined;
-  return (
-    addressError(target) ??
-    `the IPv4 address ${address} is read as ${new URL(`http://${address}`).hostname}; ${IPV4_EXPECTED}`
-  );
+  return `the IPv4 address ${address} is read as ${new URL(`http://${address}`).hostname}; ${IPV4_EXPECTED}`;
 }
 
-/** The problem of a numeric host that is no address in any notation. */
-export function addressError(target: string): string | undefined {
+/** The problem of a target that worked in no release. */
+export function targetError({ type, target }: ProbeDefinition): string | undefined {
+  if (type === 'http' && secretsIn(target).length > 0)
+    return 'a secret is not replaced in a URL; send it in a header or the body, or write $ as %24';
   const address = numericHostOf(target);
   return address === undefined || isUrl(`http://${address}`)
     ? undefined

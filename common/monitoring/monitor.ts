@@ -12,10 +12,10 @@ import {
   jsonAssertionProblem,
 } from './json-assertion-problem';
 import {
-  addressError,
   contentLengthProblem,
   redirectProblem,
   slowProblem,
+  targetError,
   targetProblem,
 } from './monitor-mistakes';
 import { MONITORS_MAX } from './monitor-path';
@@ -158,7 +158,7 @@ export function monitorMistakes(monitor: MonitorDefinition): { key: string; mess
   const found = (key: string, message: string | undefined) => (message ? [{ key, message }] : []);
   const assertions = monitor.type === 'http' ? monitor.json : [];
   return [
-    ...found('target', addressError(monitor.target)),
+    ...found('target', targetError(monitor)),
     ...assertions.flatMap((assertion) => found('json', jsonAssertionError(assertion))),
   ];
 }

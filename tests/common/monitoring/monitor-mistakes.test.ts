@@ -18,7 +18,6 @@ test.each<[object, RegExp]>([
   [http({ expect: '300' }), /follow: false/],
   [http({ json: ['count(*) = 5'] }), /\["count\(\*\)"\]/],
   [http({ target: 'http://127.1/' }), /read as 127.0.0.1/],
-  [http({ target: `https://shop.example/?key=\${KEY}` }), /not replaced in a URL/],
   [http({ json: ['$..status = UP'] }), /write \$..\['status'\] .* or \$.status /],
 ])('%j is accepted with a warning', (monitor, message) => {
   expect(monitorWarnings(enteredMonitor.parse(monitor))).toEqual([expect.stringMatching(message)]);

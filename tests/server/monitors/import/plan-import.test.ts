@@ -48,6 +48,7 @@ test.each([
   ['a.example interval=5s interval=6s', 1, /duplicate option/],
   ['a.example bearer=hush', 1, /reference to a secret/],
   [`a.example bearer=\${TOKEN}`, 1, /cannot set secrets/],
+  [`https://a.example/?key=\${KEY}`, 1, /not replaced in a URL/],
   ['https://me:hush@a.example', 1, /credentials/],
   ['a.example\na.example contains=ok', 2, /contains differs from the monitor a-example/],
   ['name,url\nA,a.example,extra', 2, /expected 2 columns/],
@@ -111,8 +112,8 @@ test.each([
 });
 
 test('a doubtful line is added with its warning', () => {
-  expect(planImport(`https://a.example/?key=\${KEY}`, [])).toMatchObject([
-    { outcome: 'add', notes: [expect.stringContaining('not replaced in a URL')] },
+  expect(planImport('https://a.example/ json=regions=EU,US', [])).toMatchObject([
+    { outcome: 'add', notes: [expect.stringContaining('straight quotes')] },
   ]);
 });
 
