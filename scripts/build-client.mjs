@@ -53,13 +53,15 @@ function declare() {
       declaration: true,
       emitDeclarationOnly: true,
       noCheck: true,
+      // Their exports are annotated, and following the imports would load the whole server.
+      noResolve: true,
       incremental: false,
       rootDir: root,
       outDir: scratch,
       plugins: [],
       typeRoots: [join(root, 'node_modules/@types')],
     },
-    files: [join(root, 'server/api/client/create-client.ts')],
+    files: DECLARED.map((name) => join(root, `server/api/client/${name}.ts`)),
     include: [],
   };
   try {

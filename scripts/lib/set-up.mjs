@@ -146,10 +146,10 @@ export async function setUp() {
   warnWithoutRuntime();
 }
 
-/** Like `setUp`, without test and lint tools, the API client and compressed dashboard assets. */
+/** Like `setUp`, without test and lint tools and compressed dashboard assets. */
 export async function setUpForStart() {
   await install({ needsTools: false });
-  await makeTogether([databaseClient, agent, server, pages]);
+  await makeTogether([databaseClient, agent, server, client, pages]);
   warnWithoutRuntime();
 }
 

@@ -122,9 +122,9 @@ const installed = () =>
   readdirSync(join(root, 'node_modules')).filter((name) => !name.startsWith('.'));
 const isCompressed = () => existsSync(join(root, '.next/static/chunks/page.js.br'));
 
-test('a first start builds only what runs, and a full build adds only the rest', async () => {
+test('a first start builds the programs and the client, and a full build adds only the rest', async () => {
   const first = await call('setUpForStart');
-  expect(first.toSorted()).toEqual(['agent', 'dashboard', 'database client', 'server']);
+  expect(first.toSorted()).toEqual(['agent', 'client', 'dashboard', 'database client', 'server']);
   expect(first.indexOf('database client')).toBeLessThan(first.indexOf('server'));
   expect(installed()).toEqual(['next', 'pg']);
   expect(requests.splice(0).sort()).toEqual(['next', 'pg'].map(tarballPath));
@@ -132,7 +132,7 @@ test('a first start builds only what runs, and a full build adds only the rest',
   expect(await call('setUpForStart')).toEqual([]);
 
   write('node_modules/pg/kept', '');
-  expect(await call('setUp')).toEqual(['client']);
+  expect(await call('setUp')).toEqual([]);
   expect(installed()).toEqual(['next', 'pg', 'vitest']);
   expect(requests).toEqual([tarballPath('vitest')]);
   expect(isCompressed()).toBe(true);
