@@ -2,6 +2,9 @@ import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
+/** It mostly waits, so it starts first and runs beside the other files. */
+const FIRST = 'main-job.test.ts';
+
 /**
  * Shuffles the files of each project. Vitest's own shuffle mixes projects, and a worker restarts
  * whenever the next file belongs to another one. Any subset of the files keeps its order.
@@ -12,7 +15,7 @@ export class ShuffledFiles extends BaseSequencer {
     const seed = sequence.seed ?? Date.now();
     this.ctx.logger.log(`Files are shuffled. Repeat this order with --sequence.seed=${seed}\n`);
     const keyOf = ({ project, moduleId }: TestSpecification) =>
-      `${project.name} ${createHash('sha256')
+      `${project.name} ${moduleId.endsWith(FIRST) ? 0 : 1} ${createHash('sha256')
         .update(`${seed} ${relative(root, moduleId)}`)
         .digest('hex')}`;
     return files

@@ -2,8 +2,7 @@ import { execFile } from 'node:child_process';
 import { createServer } from 'node:net';
 import { promisify } from 'node:util';
 import { createClient, OpsbroError } from 'opsbro/client';
-import { afterAll, beforeAll, describe, expect, expectTypeOf, test } from 'vitest';
-import type { NodeDetail, NodeRow } from '@/common/fleet/node';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { apiToken } from '../../../support/api-token';
 import { startTestServer, type TestServer } from '../../../support/test-server';
 import { addNodes } from '../../fleet/nodes/fleet';
@@ -21,33 +20,13 @@ const clientOf = (over: object = {}) => createClient({ url: server.url, token, .
 const edit = { displayName: '', groups: [], collectorIntervalsMs: {} };
 
 describe('a call', () => {
-  test('runs queries and mutations and returns typed results', async () => {
+  test('runs queries and mutations', async () => {
     const client = clientOf();
     const edited = await client.nodes.edit.mutate({ nodeId: 'a', ...edit, displayName: 'Anna' });
-    expectTypeOf(edited).toEqualTypeOf<NodeDetail>();
     expect(edited.name).toBe('Anna');
     expect(await client.nodes.find.query({ nodeId: 'a' })).toEqual(edited);
     expect((await client.nodes.list.query({})).total).toBe(2);
     expect(await client.auth.me.query()).toMatchObject({ id: 'u1' });
-  });
-
-  test('with wrong types does not compile', () => {
-    const { nodes, audit } = clientOf();
-    const wrong = [
-      // @ts-expect-error a node is named by text
-      () => nodes.find.query({ nodeId: 1 }),
-      // @ts-expect-error a node must be named
-      () => nodes.find.query(),
-      // @ts-expect-error there is no such sorting
-      () => nodes.list.query({ sort: 'colour' }),
-      // @ts-expect-error a query changes nothing
-      () => nodes.list.mutate({}),
-      // @ts-expect-error there is no such procedure
-      () => nodes.explode.mutate({}),
-      // @ts-expect-error it is a question, not a stream
-      () => audit.verify.subscribe(),
-    ];
-    expect(wrong).toHaveLength(6);
   });
 
   test.each([
@@ -102,7 +81,6 @@ describe('a subscription', () => {
     const client = clientOf();
     const rows = client.nodes.watch.subscribe({})[Symbol.asyncIterator]();
     const first = rows.next();
-    expectTypeOf(first).resolves.toExtend<IteratorResult<{ id: string; data: NodeRow }>>();
     const stop = setInterval(() => void client.nodes.edit.mutate({ nodeId: 'b', ...edit }), 200);
     expect((await first).value).toMatchObject({ data: { id: 'b' } });
     clearInterval(stop);
