@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { startPostgres } from './lib/postgres.mjs';
 import { checkNode, root, setUp } from './lib/set-up.mjs';
 import { run } from './lib/stages.mjs';
-import { testFilesMatching } from './lib/test-files.mjs';
+import { postgresOnlyFiles } from './lib/test-files.mjs';
 
 /** Locks, races and crash recovery. */
 const DIFFERING = ['db/migrate', 'journal-', 'enrol-race'];
@@ -16,10 +16,7 @@ run(async () => {
   const given = process.env.OPSBRO_TEST_DATABASE_URL;
   const postgres = given ? { url: given, stop: () => undefined } : await startPostgres();
   const chosen = process.argv.slice(2);
-  const tests =
-    chosen.length > 0
-      ? chosen
-      : [...testFilesMatching(/!onPostgres|runIf\(onPostgres/), ...DIFFERING];
+  const tests = chosen.length > 0 ? chosen : [...postgresOnlyFiles(), ...DIFFERING];
   const { status } = spawnSync(
     process.execPath,
     ['node_modules/vitest/vitest.mjs', 'run', ...tests],

@@ -4,6 +4,9 @@ on:
   pull_request:
   push:
     tags: ["v*"]
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -21,6 +24,7 @@ env:
   NODE_VERSION: "24"
 
 jobs:
+  # Without root or Debian packages.
   check:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -37,15 +41,44 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: npm run build
-      - run: npm run check
-      - run: npm run migrate -- --check
       - run: npm test
       - run: npm run test:server
 
+  # The gate for a pull request; everything at night, on request and before a release.
+  suites:
+    runs-on: ubuntu-24.04
+    # The longest that a hosted runner allows.
+    timeout-minutes: 360
+    container:
+      # .ci/run installs Debian 12 packages. Its test hosts need namespaces, cgroups and loop
+      # devices, and their overlays cannot be on the container's own overlay.
+      image: node:20-bookworm
+      options: --privileged --init --cgroupns=host --shm-size=4g --volume /dev:/dev --volume /tmp --volume /var/tmp
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The upgrade suite builds the earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: chown -R root:root . "$HOME"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - if: github.event_name == 'pull_request'
+        run: .ci/run
+      - if: github.event_name != 'pull_request'
+        run: .ci/run --full
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: |
+            var/test-results
+            var/full-run
+
   release:
     if: github.ref_type == 'tag'
-    needs: check
+    needs: [check, suites]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

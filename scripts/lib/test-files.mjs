@@ -17,3 +17,8 @@ export function testFilesMatching(pattern) {
     .filter((path) => path.endsWith('.test.ts'))
     .filter((path) => pattern.test(readFileSync(join(root, path), 'utf8')));
 }
+
+/** @returns {string[]} the files with tests that run only on PostgreSQL */
+export function postgresOnlyFiles() {
+  return testFilesMatching(/!onPostgres|runIf\(onPostgres/);
+}

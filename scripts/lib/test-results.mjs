@@ -4,6 +4,7 @@
  * @property {string} name
  * @property {string} state `passed`, `failed`, `skipped`, `pending` or `retried`
  * @property {number} durationMs
+ * @property {string} [reason] why it was skipped
  */
 
 /** @param {TestResult} result */
@@ -23,7 +24,9 @@ export function summarize(results) {
     (result) => result.state !== 'retried' && !ran.has(titleOf(result)),
   );
   const lines = [
-    ...skipped.map((result) => `Skipped: ${titleOf(result)}`),
+    ...skipped.map(
+      (result) => `Skipped: ${titleOf(result)}${result.reason ? ` (${result.reason})` : ''}`,
+    ),
     ...retried.map((result) => `Retried: ${titleOf(result)}`),
     ...failed.map((result) => `Failed: ${titleOf(result)}`),
     `${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`,

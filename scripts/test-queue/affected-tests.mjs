@@ -1,5 +1,6 @@
 // Chooses the tests for a change.
-import { dependentsOf } from './dependents.mjs';
+import { dependentsOf, isWithin } from './dependents.mjs';
+import { PATH_TABLE } from './path-table.mjs';
 import { estimateSeconds } from './schedule.mjs';
 import { timingOf } from './timings.mjs';
 
@@ -19,10 +20,11 @@ const NOT_ONLY_IMPORTED =
  */
 
 /**
- * All affected quick tests, and of the other affected files the nearest that fit in the time.
+ * All affected quick tests, the changed tests and those that the path table requires, and of the
+ * other affected files the nearest that fit in the time.
  * @param {Change} change
  * @param {{ seconds: number, cores: number }} budget
- * @returns {{ quick: string[] | 'all', chosen: string[], omitted: string[] }}
+ * @returns {{ quick: string[] | 'all', chosen: string[], omitted: string[], runsPostgres: boolean }}
  */
 export function affectedTests({ changed, sources, quickFiles, otherFiles, timings }, budget) {
   const distances = dependentsOf(changed, sources);
@@ -33,18 +35,32 @@ export function affectedTests({ changed, sources, quickFiles, otherFiles, timing
     ? quickFiles.filter((file) => distances.has(file) || READERS.test(file))
     : 'all';
 
+  const rules = PATH_TABLE.filter(({ paths }) => changed.some((file) => isInAny(file, paths)));
+  const required = otherFiles.filter(
+    (file) => changed.includes(file) || rules.some(({ runs }) => isInAny(file, runs)),
+  );
+  const optional = otherFiles
+    .filter((file) => distances.has(file) || rules.some(({ affects }) => isInAny(file, affects)))
+    .filter((file) => !required.includes(file));
+
+  /** @type {(file: string) => number} */
+  const distance = (file) => distances.get(file) ?? Number.MAX_SAFE_INTEGER;
   /** @type {(a: string, b: string) => number} */
   const nearestFirst = (a, b) =>
-    (distances.get(a) ?? 0) - (distances.get(b) ?? 0) ||
-    timingOf(a, timings).cpuSeconds - timingOf(b, timings).cpuSeconds;
+    distance(a) - distance(b) || timingOf(a, timings).cpuSeconds - timingOf(b, timings).cpuSeconds;
   /** @type {string[]} */
-  const chosen = [];
+  const fitting = [];
   /** @type {string[]} */
   const omitted = [];
-  for (const file of otherFiles.filter((each) => distances.has(each)).sort(nearestFirst)) {
-    const costs = [...chosen, file].map((each) => timingOf(each, timings));
-    const fits = estimateSeconds(costs, budget.cores) <= budget.seconds;
-    (fits || changed.includes(file) ? chosen : omitted).push(file);
+  for (const file of optional.sort(nearestFirst)) {
+    const costs = [...fitting, file].map((each) => timingOf(each, timings));
+    (estimateSeconds(costs, budget.cores) <= budget.seconds ? fitting : omitted).push(file);
   }
-  return { quick, chosen, omitted };
+  const runsPostgres = rules.some((rule) => rule.runsPostgres);
+  return { quick, chosen: [...required, ...fitting], omitted, runsPostgres };
+}
+
+/** @type {(file: string, paths?: readonly string[]) => boolean} */
+function isInAny(file, paths = []) {
+  return paths.some((path) => isWithin(file, path));
 }

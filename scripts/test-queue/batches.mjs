@@ -4,12 +4,13 @@ import { timingOf, totalTiming } from './timings.mjs';
 /** @typedef {Readonly<Record<string, import('./schedule.mjs').Timing>>} Timings */
 
 /**
- * The longest useful batch: a small run needs short ones to use more than one core.
+ * The longest useful batch: a small run needs short ones to use more than one core, and an
+ * interruption loses the running ones.
  * @param {readonly string[]} files all of the run
  * @param {Timings} timings
  */
 export function batchSecondsMax(files, timings) {
-  return Math.min(Math.max(totalTiming(files, timings).seconds / 8, 90), 1_200);
+  return Math.min(Math.max(totalTiming(files, timings).seconds / 8, 90), 600);
 }
 
 /**

@@ -17,7 +17,7 @@ export function coveredPaths(text) {
 }
 
 /** @type {(file: string, path: string) => boolean} */
-function isWithin(file, path) {
+export function isWithin(file, path) {
   return file === path || file.startsWith(`${path}/`);
 }
 

@@ -12,6 +12,7 @@ import { timingOf, totalTiming } from './timings.mjs';
 const VITEST = ['node', 'node_modules/vitest/vitest.mjs', 'run'];
 /** Each worker loads and compiles the product again. Unlike --maxWorkers, this applies to projects. */
 const ONE_WORKER = { VITEST_MAX_WORKERS: '1' };
+const REGISTRY_ACCESS = { NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '' };
 
 /** Files that race against the product's own timeouts. */
 const SENSITIVE = [
@@ -28,7 +29,8 @@ const PREPARATIONS = [
   { name: 'build', command: ['npm', 'run', 'build'] },
   preparation('roots', []),
   preparation('releases', []),
-  preparation('packages', ['build']),
+  preparation('tarball', ['build']),
+  preparation('packages', ['tarball']),
 ];
 
 /** @type {(name: string, needs: readonly string[]) => Step} */
@@ -37,8 +39,7 @@ function preparation(name, needs) {
     name,
     command: ['node', '--import', 'tsx', 'tests/support/prepare.ts', name],
     needs,
-    // These may need a registry.
-    environment: { ...PACKAGES, NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '' },
+    environment: { ...PACKAGES, ...REGISTRY_ACCESS },
   };
 }
 
@@ -59,26 +60,66 @@ export function quickSuite(files = []) {
   return { name: 'quick', command: ['npm', 'test', '--', ...files] };
 }
 
-/** What only a complete run includes. .ci/run installs the programs. @returns {Step[]} */
-export function completeRunSteps() {
+/** @type {Step} */
+export const WHOLE_QUICK_SUITE = { ...quickSuite(), environment: ONE_WORKER };
+
+/** @type {Step} */
+export const WORKFLOW_CHECK = {
+  name: 'workflows',
+  command: [process.env.OPSBRO_TEST_ACTIONLINT ?? 'actionlint'],
+};
+
+/**
+ * @param {string} [file] default: all that need PostgreSQL
+ * @returns {Step}
+ */
+export function postgresSuite(file) {
+  return {
+    name: file ? 'one file on postgres' : 'postgres',
+    command: ['npm', 'run', 'test:postgres', '--', ...(file ? [file] : [])],
+    environment: { ...ONE_WORKER, ...IN_MEMORY },
+    needs: ['build'],
+    isIsolated: true,
+    isSensitive: true,
+  };
+}
+
+/** Creates a network namespace, which needs root. @type {Step} */
+const WINDOWS_AGENT = {
+  name: 'windows agent',
+  command: ['npm', 'run', 'test:windows'],
+  needs: ['build'],
+  isIsolated: true,
+  isSensitive: true,
+};
+
+/** What only a full run includes. .ci/run installs the programs. @returns {Step[]} */
+export function fullRunSteps() {
   const node24 = process.env.OPSBRO_TEST_NODE_24 ?? 'OPSBRO_TEST_NODE_24-is-not-set';
   return [
-    { name: 'workflows', command: [process.env.OPSBRO_TEST_ACTIONLINT ?? 'actionlint'] },
-    { ...quickSuite(), environment: ONE_WORKER },
     {
       name: 'quick on Node.js 24',
       // `npm test` would install the dependencies again for another version.
       command: [node24, ...VITEST.slice(1), ...QUICK_PROJECTS.map((name) => `--project=${name}`)],
       environment: { ...ONE_WORKER, PATH: `${dirname(node24)}:${process.env.PATH}` },
     },
+    postgresSuite(),
     {
-      name: 'postgres',
-      command: ['npm', 'run', 'test:postgres'],
-      environment: { ...ONE_WORKER, ...IN_MEMORY },
-      needs: ['build'],
+      name: 'whole game day',
+      // The file's own job runs the container faults.
+      command: ['npm', 'run', 'test:game-day', '--', 'game-day.test.ts', '-t', '^game day'],
+      environment: { ...PACKAGES, OPSBRO_GAME_DAY: '' },
+      needs: ['packages', 'roots'],
       isIsolated: true,
       isSensitive: true,
     },
+    {
+      name: 'package matrix',
+      command: ['npm', 'run', 'test:package:matrix'],
+      environment: { ...PACKAGES, ...REGISTRY_ACCESS },
+      needs: ['tarball'],
+    },
+    ...(process.getuid?.() === 0 ? [WINDOWS_AGENT] : []),
   ];
 }
 

@@ -14,10 +14,10 @@ const LOG_LINES = 120;
 
 /**
  * @param {readonly Outcome[]} outcomes
- * @param {{ allowsSkips: boolean }} options
+ * @param {{ allowsSkips: boolean, maySkip?: readonly string[], omissions?: string }} options
  * @returns {{ text: string, hasPassed: boolean }}
  */
-export function report(outcomes, { allowsSkips }) {
+export function report(outcomes, { allowsSkips, maySkip = [], omissions }) {
   const failed = outcomes.filter(({ failure }) => failure !== undefined);
   // A job can fail without a failed test: a linter, a crash, the deadline.
   const jobFailures = failed
@@ -29,10 +29,12 @@ export function report(outcomes, { allowsSkips }) {
       durationMs: 0,
     }));
   const { text, skipped } = summarize([...outcomes.flatMap(({ tests }) => tests), ...jobFailures]);
+  const expected = [...MAY_SKIP, ...maySkip];
   const unexpected = new Set(
-    skipped.map(({ file }) => file).filter((file) => !allowsSkips && !MAY_SKIP.includes(file)),
+    skipped.map(({ file }) => file).filter((file) => !allowsSkips && !expected.includes(file)),
   );
   const lines = [...failed.flatMap(endOfLog), '', ...costTable(outcomes), ''];
+  if (omissions) lines.push(omissions, '');
   if (unexpected.size > 0)
     lines.push(
       `Unexpected skips in ${[...unexpected].join(', ')}. Install what they need in .ci/run.`,

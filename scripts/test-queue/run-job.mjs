@@ -1,7 +1,7 @@
 // Runs one job as a process, with its own log.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../lib/set-up.mjs';
 import { createCgroup, readUsage, usageSince } from './cgroup.mjs';
@@ -10,11 +10,11 @@ import { weightOf } from './schedule.mjs';
 /**
  * @typedef {object} Outcome
  * @property {import('./schedule.mjs').Job} job
- * @property {string} [failure] undefined if the job passed
+ * @property {string | undefined} [failure] undefined if the job passed
  * @property {string} [log] path
  * @property {import('../lib/test-results.mjs').TestResult[]} tests
  * @property {Record<string, import('./schedule.mjs').Timing>} timings by file or job name
- * @property {import('./schedule.mjs').Timing} [usage] of the whole job
+ * @property {import('./schedule.mjs').Timing | undefined} [usage] of the whole job
  */
 
 const ISOLATED = [
@@ -37,6 +37,8 @@ export function canIsolate() {
 export async function runJob(job, directory, signal) {
   const stem = job.name.replace(/\W+/g, '-');
   const [log, results] = [join(directory, `${stem}.log`), join(directory, `${stem}.json`)];
+  // An interrupted run may have left some.
+  rmSync(results, { force: true });
   const cgroup = createCgroup(`opsbro-${process.pid}-${stem}`, weightOf(job));
   const before = cgroup && readUsage(cgroup.directory);
   const output = openSync(log, 'w');

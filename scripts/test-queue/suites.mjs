@@ -59,6 +59,12 @@ const SUITES = [
   { name: 'lab', config: 'tests/lab/vitest.config.ts', needs: ['build'] },
   { name: 'hosts', config: 'tests/hosts/vitest.config.ts', needs: ['build', 'roots'] },
   {
+    name: 'hosts',
+    config: 'tests/hosts/vitest.config.ts',
+    only: /coordination\.test/,
+    needs: ['build'],
+  },
+  {
     name: 'upgrade',
     config: 'tests/upgrade/vitest.config.ts',
     needs: ['build', 'releases'],
@@ -75,6 +81,14 @@ const SUITES = [
     config: 'tests/package/vitest.config.ts',
     project: 'package',
     needs: ['packages', 'roots'],
+    environment: PACKAGES,
+  },
+  {
+    name: 'package',
+    config: 'tests/package/vitest.config.ts',
+    project: 'package',
+    only: /tarball\.test/,
+    needs: ['tarball'],
     environment: PACKAGES,
   },
   {

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fingerprint } from '../lib/fingerprint.mjs';
 import { ScriptError } from '../lib/stages.mjs';
 
 /**
@@ -37,6 +38,17 @@ export function readSources(root) {
       .filter((path) => existsSync(join(root, path)))
       .map((path) => [path, readFileSync(join(root, path), 'utf8')]),
   );
+}
+
+/**
+ * Covers what decides the result of a run: the files, the Node.js version and the user.
+ * @param {string} root
+ * @returns {string}
+ */
+export function checkoutFingerprint(root) {
+  const changed = changedFiles(root, 'HEAD');
+  const tree = git(root, ['rev-parse', 'HEAD^{tree}']).stdout.trim();
+  return [tree, fingerprint(root, changed), process.getuid?.(), ...changed].join(' ');
 }
 
 /** @type {(root: string, args: readonly string[]) => string[]} */

@@ -91,6 +91,7 @@ test('every file is planned once: in batches, with the preparations that they ne
     'abcdef',
     'gnew',
     'packages',
+    'tarball',
     'build',
   ]);
 });

@@ -32,6 +32,11 @@ test('the summary lists failures and tests that no suite ran', () => {
   ]);
 });
 
+test('the summary gives the reason for a skip', () => {
+  const { text } = summarize([{ ...result('mounts', 'skipped'), reason: 'needs root' }]);
+  expect(text).toContain('Skipped: a.test.ts > mounts (needs root)\n');
+});
+
 test.each(['NOT RUN: stopped after 1 minutes', 'exit status 1'])(
   'a job that ends with "%s" fails the run, although no test failed',
   (failure) => {
@@ -51,6 +56,8 @@ test('a complete run fails on a skip, unless another job ran the test or it is e
   });
   expect(report([skip], { allowsSkips: true }).hasPassed).toBe(true);
   expect(report([skip, outcome('pg', [result('one', 'passed')])], complete).hasPassed).toBe(true);
+  expect(report([skip], { ...complete, maySkip: ['a.test.ts'] }).hasPassed).toBe(true);
+  expect(report([skip], { ...complete, maySkip: ['b.test.ts'] }).hasPassed).toBe(false);
   const expected = result('one', 'skipped', 'tests/server/api/http/listen.test.ts');
   expect(report([outcome('server', [expected])], complete).hasPassed).toBe(true);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { testFilesMatching } from '@/scripts/lib/test-files.mjs';
 import { affectedTests } from '@/scripts/test-queue/affected-tests.mjs';
 import { dependentsOf } from '@/scripts/test-queue/dependents.mjs';
 
@@ -47,8 +48,18 @@ const select = (changed: string[], seconds: number) =>
 
 test('the nearest affected files are chosen, and those that do not fit are named', () => {
   const quick = ['quick-a', 'tests/docs/links.test.ts'];
-  expect(select(['common/a.ts'], 150)).toEqual({ quick, chosen: ['near', 'far'], omitted: [] });
-  expect(select(['common/a.ts'], 100)).toEqual({ quick, chosen: ['near'], omitted: ['far'] });
+  expect(select(['common/a.ts'], 150)).toEqual({
+    quick,
+    chosen: ['near', 'far'],
+    omitted: [],
+    runsPostgres: false,
+  });
+  expect(select(['common/a.ts'], 100)).toEqual({
+    quick,
+    chosen: ['near'],
+    omitted: ['far'],
+    runsPostgres: false,
+  });
 });
 
 test('a changed test always runs', () => {
@@ -65,4 +76,45 @@ test.each([
   'tests/fixtures/hosts/a/meminfo',
 ])('imports cannot show what %s affects, so the whole quick suite runs', (file) => {
   expect(select(['common/a.ts', file], 1).quick).toBe('all');
+});
+
+describe('the path table, without time for any other test', () => {
+  const otherFiles = testFilesMatching(/^/);
+  const selectReal = (file: string) =>
+    affectedTests({ ...project, otherFiles, changed: [file] }, { seconds: 1, cores: 1 });
+
+  test.each([
+    ['prisma/migrations/99_new/migration.sql', /upgrade\/release-\d+-data/],
+    ['prisma/schema.prisma', /upgrade\/release-\d+-data/],
+    ['packs/redis/checks/available.yaml', /upgrade\/pack-surface/],
+    ['docs/tutorials/monitoring.md', /docs\/tutorials/],
+    ['agent/patching/host-turn.ts', /game-day\/patching/],
+    ['common/alerting/engine/symptoms.ts', /game-day\/game-day/],
+    ['app/globals.css', /every-page/],
+    ['package-lock.json', /tarball/],
+  ])('%s runs %s', (file, expected) => {
+    expect(selectReal(file).chosen).toContainEqual(expect.stringMatching(expected));
+  });
+
+  test('a migration runs on PostgreSQL, and names the server tests that it omits', () => {
+    expect(selectReal('prisma/migrations/99_new/migration.sql')).toMatchObject({
+      runsPostgres: true,
+      omitted: expect.arrayContaining(
+        otherFiles.filter((file) => file.startsWith('tests/server/')),
+      ),
+    });
+  });
+
+  test('a changed dependency runs or names every test', () => {
+    const { chosen, omitted } = selectReal('package-lock.json');
+    expect([...chosen, ...omitted].sort()).toEqual(otherFiles.toSorted());
+  });
+
+  test('an unrelated file selects nothing', () => {
+    expect(selectReal('SECURITY.md')).toMatchObject({
+      chosen: [],
+      omitted: [],
+      runsPostgres: false,
+    });
+  });
 });

@@ -12,13 +12,13 @@ async function buildRoots(): Promise<void> {
   await otherRoot();
 }
 
-async function buildPackages(): Promise<void> {
-  const packages = String(process.env.OPSBRO_TEST_PACKAGES);
-  const tarball = await pack(packages);
-  await installedServer(packages, tarball);
-  if (canRunHosts) await agentPackages(packages);
-}
+const packages = String(process.env.OPSBRO_TEST_PACKAGES);
 
-const PREPARATIONS = { roots: buildRoots, packages: buildPackages, releases: buildReleases };
+const PREPARATIONS = {
+  roots: buildRoots,
+  releases: buildReleases,
+  tarball: async () => installedServer(packages, await pack(packages)),
+  packages: async () => canRunHosts && agentPackages(packages),
+};
 
 await PREPARATIONS[process.argv[2] as keyof typeof PREPARATIONS]();

@@ -1,3 +1,4 @@
+// Covers: docs/operations/containers.md
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
