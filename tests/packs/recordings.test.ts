@@ -1,3 +1,4 @@
+// @module-tag linux
 import { beforeAll, expect, test } from 'vitest';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { loadCollectors } from '@/agent/packs/collector-loader';

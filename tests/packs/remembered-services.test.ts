@@ -107,7 +107,7 @@ test.each([
   expect(outages.list()).toEqual([{ name: 'redis', problem: '' }]);
 });
 
-test('another program on its port does not make nginx OK', async () => {
+test('another program on its port does not make nginx OK', { tags: ['linux'] }, async () => {
   const rig = new PackRig('nginx', nginx);
   await using server = await smallServer((socket) =>
     socket.once('data', () => socket.end('HTTP/1.0 404 Not Found\r\n\r\n')),

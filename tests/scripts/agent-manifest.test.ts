@@ -22,7 +22,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const manifestOf = () => JSON.parse(readFileSync(join(directory, 'manifest.json'), 'utf8'));
 
-test('tar extracts the files unchanged and owned by root', async () => {
+test('tar extracts the files unchanged and owned by root', { tags: ['gnu'] }, async () => {
   await packAgent(directory, '1.2.3');
   const { archive, files } = manifestOf();
   const packed = join(directory, archive.name);
@@ -73,16 +73,13 @@ test.each([
   expect(() => packRuntimes([path])).toThrow(`Cannot bundle ${path}: ${reason}`);
 });
 
-test.runIf(process.platform === 'linux')(
-  'the platform and libraries of a program agree with the system',
-  () => {
-    const { platform, loader, libraries } = describeElf(readFileSync('/bin/ls'));
-    const linked = execFileSync('ldd', ['/bin/ls'], { encoding: 'utf8' });
-    expect(platform).toContain(`linux-${process.arch}`);
-    expect(libraries).toContainEqual(expect.stringMatching(/^libc\./));
-    for (const name of [loader, ...libraries]) expect(linked).toContain(name);
-  },
-);
+test('the platform and libraries of a program agree with the system', { tags: ['linux'] }, () => {
+  const { platform, loader, libraries } = describeElf(readFileSync('/bin/ls'));
+  const linked = execFileSync('ldd', ['/bin/ls'], { encoding: 'utf8' });
+  expect(platform).toContain(`linux-${process.arch}`);
+  expect(libraries).toContainEqual(expect.stringMatching(/^libc\./));
+  for (const name of [loader, ...libraries]) expect(linked).toContain(name);
+});
 
 function sumOf(path: string): string {
   return createHash('sha256').update(readFileSync(path)).digest('hex');

@@ -13,12 +13,14 @@ const DOCUMENTATION = /^(192\.0\.2|198\.51\.100|203\.0\.113)\.|^2001:db8:|^fe80:
 
 const recordings = readdirSync(HOSTS).filter((name) => existsSync(join(HOSTS, name, 'host.json')));
 
-describe.skipIf(process.platform !== 'linux')('a recording of the current host', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'opsbro-record-'));
-  const output = join(folder, 'nobodys-machine');
+describe('a recording of the current host', { tags: ['linux'] }, () => {
+  let folder: string;
+  let output: string;
   let texts: readonly { readonly path: string; readonly text: string }[] = [];
 
   beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), 'opsbro-record-'));
+    output = join(folder, 'nobodys-machine');
     const options = ['--later', '1', '--omit', 'tmpfs', '--replace', 'Linux version=Fiction'];
     execFileSync(process.execPath, [SCRIPT, output, ...options], { stdio: 'pipe' });
     texts = filesOf(output);

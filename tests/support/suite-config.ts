@@ -5,11 +5,12 @@ import type { Reporter } from 'vitest/node';
 import { summarize } from '../../scripts/lib/test-results.mjs';
 import { readUsage, usageSince } from '../../scripts/test-queue/cgroup.mjs';
 import type { Timing } from '../../scripts/test-queue/schedule.mjs';
+import { REQUIREMENT_TAGS, skipReason } from './requirement-tags.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 
 function failure(file: string, name: string) {
-  return { file, name, state: 'failed' as const, durationMs: 0 };
+  return { file, name, state: 'failed' as const, durationMs: 0, reason: undefined };
 }
 
 /** Set by the queue, which runs the files of a job one after another. */
@@ -36,6 +37,7 @@ const resultsReporter: Reporter = {
         // A test that needed a retry has failed.
         state: test.diagnostic()?.retryCount ? 'failed' : test.result().state,
         durationMs: test.diagnostic()?.duration ?? 0,
+        reason: skipReason(test.tags),
       }));
       if (module.state() === 'failed' && tests.every(({ state }) => state !== 'failed')) {
         tests.push(failure(file, 'import or hook'));
@@ -63,6 +65,7 @@ export function suiteConfig(test: TestUserConfig) {
     },
     test: {
       reporters: ['default', resultsReporter],
+      tags: REQUIREMENT_TAGS,
       setupFiles: ['tests/support/seed.ts'],
       // Modules hold no state, so a worker loads them once for all of its files.
       isolate: false,

@@ -1,3 +1,4 @@
+// @module-tag loopback
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ClusterRig, type RiggedMember, stateOf } from './cluster-rig';
 

@@ -1,3 +1,4 @@
+// @module-tag loopback
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RpcReceiver } from '@/agent/cluster/peer-rpc';
 import { writeKeyFile } from '@/agent/cluster/transport/key-file';

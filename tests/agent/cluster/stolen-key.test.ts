@@ -1,3 +1,4 @@
+// @module-tag loopback
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect } from 'node:net';

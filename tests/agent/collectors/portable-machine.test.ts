@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { createPortableMachine } from '@/agent/collectors/portable-machine';
 
 /** The library also supports Linux, so its results can be compared with `/proc`. */
-describe.runIf(process.platform === 'linux')('node-os-utils on this host', () => {
+describe('node-os-utils on this host', { tags: ['linux'] }, () => {
   const machine = createPortableMachine();
 
   test('CPU percentages add up on the first and later calls', async () => {

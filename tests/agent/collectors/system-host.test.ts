@@ -122,7 +122,7 @@ test('space is what statfs(2) says', async () => {
   expect((await host.space(folder)).totalBytes).toBe(blocks * bsize);
 });
 
-describe.runIf(process.platform === 'linux')('on Linux', () => {
+describe('on Linux', { tags: ['linux'] }, () => {
   test('reads /proc files that report a size of zero', () => {
     expect(host.readText('/proc/meminfo')).toMatch(/^MemTotal: .*\nMemFree: [\s\S]*\n$/);
   });

@@ -1,3 +1,4 @@
+// @module-tag gnu
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, readlinkSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';

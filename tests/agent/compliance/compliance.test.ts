@@ -1,3 +1,4 @@
+// @module-tag linux
 import { chmodSync, existsSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { RULE_TYPES } from '@/agent/compliance/rule-types';

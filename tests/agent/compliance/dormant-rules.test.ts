@@ -1,3 +1,4 @@
+// @module-tag linux
 import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { NO_DESIRED_STATE } from '@/common/fleet/desired-state';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ComplianceRig, rulePack } from './compliance-rig';
 

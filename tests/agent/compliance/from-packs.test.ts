@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { PackBench } from '../packs/pack-bench';
 import { ComplianceRig } from './compliance-rig';

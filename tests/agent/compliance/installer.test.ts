@@ -1,3 +1,4 @@
+// @module-tag linux
 import { beforeEach, expect, test } from 'vitest';
 import { ComplianceRig } from './compliance-rig';
 

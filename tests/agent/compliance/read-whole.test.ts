@@ -3,10 +3,9 @@ import { open } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { readWhole } from '@/agent/compliance/files/file-reader';
 
-test
-  .runIf(process.platform === 'linux')
-  .each(['sys/kernel/pid_max', 'sys/kernel/ostype', 'filesystems', 'self/limits'])(
+test.each(['sys/kernel/pid_max', 'sys/kernel/ostype', 'filesystems', 'self/limits'])(
   '/proc/%s has no size, and is read whole',
+  { tags: ['linux'] },
   async (name) => {
     const path = `/proc/${name}`;
     const file = await open(path);

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, expect, test, vi } from 'vitest';
 import { RemediationSlot } from '@/agent/compliance/remediation-slot';
 import { WAITS_FOR_TURN } from '@/common/compliance/compliance';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { mkdirSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { ComplianceRig, rulePack } from './compliance-rig';

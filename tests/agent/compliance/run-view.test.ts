@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, expect, test } from 'vitest';
 import { RunView } from '@/agent/compliance/run-view';
 import { FakeClock } from '@/tests/support/fake-clock';

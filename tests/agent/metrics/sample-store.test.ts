@@ -121,27 +121,31 @@ test('the oldest series keeps its history across a restart despite churn', async
 /** Mounting the small disk requires root. */
 const canMount = process.platform === 'linux' && process.getuid?.() === 0;
 
-test.skipIf(!canMount)('a full disk is reported, and a short outage loses nothing', async () => {
-  const folder = new StoreRig();
-  const disk = new SmallDisk(folder.directory, 4 * 2 ** 20);
-  rig = new StoreRig({ directory: disk.mountPoint });
-  try {
-    await rig.collect([LOAD], { durationMs: 600_000 });
-    disk.fill();
-    // Cross an hour boundary so that compression also runs.
-    await rig.collect([LOAD], { durationMs: HOUR_MS });
-    expect(rig.store.status().fault).toContain('ENOSPC');
-    disk.free();
-    await rig.collect([LOAD], { durationMs: 600_000 });
-    expect(rig.store.status()).toMatchObject({ fault: null, lostSamples: 0 });
-    await rig.reopen();
-    expect(await rig.read('load.load1')).toHaveLength(480);
-    expect(await rig.hours('load.load1')).toMatchObject([{ count: 360 }]);
-    const said = rig.log.lines.filter(({ level }) => level === 'error');
-    expect(said.map(({ message }) => message)).toEqual(['failed to store samples']);
-  } finally {
-    await rig.store.stop();
-    disk.unmount();
-    await folder.end();
-  }
-});
+test.skipIf(!canMount)(
+  'a full disk is reported, and a short outage loses nothing',
+  { tags: ['root'] },
+  async () => {
+    const folder = new StoreRig();
+    const disk = new SmallDisk(folder.directory, 4 * 2 ** 20);
+    rig = new StoreRig({ directory: disk.mountPoint });
+    try {
+      await rig.collect([LOAD], { durationMs: 600_000 });
+      disk.fill();
+      // Cross an hour boundary so that compression also runs.
+      await rig.collect([LOAD], { durationMs: HOUR_MS });
+      expect(rig.store.status().fault).toContain('ENOSPC');
+      disk.free();
+      await rig.collect([LOAD], { durationMs: 600_000 });
+      expect(rig.store.status()).toMatchObject({ fault: null, lostSamples: 0 });
+      await rig.reopen();
+      expect(await rig.read('load.load1')).toHaveLength(480);
+      expect(await rig.hours('load.load1')).toMatchObject([{ count: 360 }]);
+      const said = rig.log.lines.filter(({ level }) => level === 'error');
+      expect(said.map(({ message }) => message)).toEqual(['failed to store samples']);
+    } finally {
+      await rig.store.stop();
+      disk.unmount();
+      await folder.end();
+    }
+  },
+);

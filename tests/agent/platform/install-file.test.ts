@@ -62,26 +62,25 @@ test('removing a link keeps its target, and a missing file is not an error', () 
   expect(readdirSync(directory)).toEqual(['target']);
 });
 
-test.skipIf(process.platform !== 'linux')(
-  'the content and then the directory entry are synced before completion',
-  () => {
-    const steps: string[] = [];
-    const { fsyncSync, renameSync } = fs;
-    fs.fsyncSync = (fd) => {
-      steps.push(`sync ${readlinkSync(`/proc/self/fd/${fd}`) === directory ? 'names' : 'text'}`);
-      fsyncSync(fd);
-    };
-    fs.renameSync = (from, to) => {
-      steps.push('rename');
-      renameSync(from, to);
-    };
+test('the content and then the directory entry are synced before completion', {
+  tags: ['linux'],
+}, () => {
+  const steps: string[] = [];
+  const { fsyncSync, renameSync } = fs;
+  fs.fsyncSync = (fd) => {
+    steps.push(`sync ${readlinkSync(`/proc/self/fd/${fd}`) === directory ? 'names' : 'text'}`);
+    fsyncSync(fd);
+  };
+  fs.renameSync = (from, to) => {
+    steps.push('rename');
+    renameSync(from, to);
+  };
+  syncBuiltinESMExports();
+  try {
+    placeFile(inside('a'), 'text', 0o644);
+  } finally {
+    Object.assign(fs, { fsyncSync, renameSync });
     syncBuiltinESMExports();
-    try {
-      placeFile(inside('a'), 'text', 0o644);
-    } finally {
-      Object.assign(fs, { fsyncSync, renameSync });
-      syncBuiltinESMExports();
-    }
-    expect(steps).toEqual(['sync text', 'rename', 'sync names']);
-  },
-);
+  }
+  expect(steps).toEqual(['sync text', 'rename', 'sync names']);
+});

@@ -65,7 +65,7 @@ function follow(
   return Object.assign(follower, { link });
 }
 
-test('an agent uses the zone, keys and seeds from its server', async () => {
+test('an agent uses the zone, keys and seeds from its server', { tags: ['loopback'] }, async () => {
   const rings = [{ zone: 'paris', keys: [{ bytes, state: 'use' }] }];
   const first = await rig.start('web-1', { listen: null });
   follow(first).take({ zone: 'paris', zones, rings, peers: [] });

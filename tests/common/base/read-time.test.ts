@@ -6,7 +6,7 @@ import { timeZoneProblem } from '@/common/base/time-zone';
 import { enteredMonitor, monitorWarnings } from '@/common/monitoring/monitor';
 import { validateText } from '@/common/packs/validate-text';
 
-test.runIf(process.platform === 'linux').each([
+test.each([
   ['2027-01-03 22:00', 'Europe/Paris'],
   ['2027-1-3 2:00', 'UTC'],
   ['2027/07/03', 'America/New_York'],
@@ -35,7 +35,7 @@ test.runIf(process.platform === 'linux').each([
   ['2027-01-03 22:00 EET', 'UTC'],
   ['2027-07-03 22:00 GMT', 'Europe/London'],
   ['2027-07-03 22:00', 'CET'],
-])('%s in %s is read or refused as by GNU date', (text, zone) => {
+])('%s in %s is read or refused as by GNU date', { tags: ['gnu'] }, (text, zone) => {
   const env = { PATH: process.env.PATH, TZ: zone };
   const { status, stdout } = spawnSync('date', ['-d', text, '+%s%3N'], { env });
   expect(readTime(text, zone).atMs).toBe(status === 0 ? Number(stdout) : Number.NaN);

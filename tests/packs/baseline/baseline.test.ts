@@ -1,3 +1,4 @@
+// @module-tag linux
 import { expect, test } from 'vitest';
 import { RULE_TYPES } from '@/agent/compliance/rule-types';
 import { LastGoodCache } from '@/agent/packs/last-good-cache';

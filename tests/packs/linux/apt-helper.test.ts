@@ -22,7 +22,7 @@ async function text(chunks: AsyncIterable<Uint8Array>) {
   return result;
 }
 
-describe.skipIf(!existsSync('/usr/lib/apt/apt-helper'))('apt-helper', () => {
+describe.skipIf(!existsSync('/usr/lib/apt/apt-helper'))('apt-helper', { tags: ['gnu'] }, () => {
   test('agrees with the built-in LZ4 decoder', async ({ signal }) => {
     const expected = await text(unpackLz4(Readable.from([readFileSync(LIST)])));
     expect(expected).toContain('Package: ');

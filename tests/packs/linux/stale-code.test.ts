@@ -53,7 +53,7 @@ const FILES: Record<string, string> = {
 };
 const WIRE = `usr/${SITE}/wire/tls.py`;
 
-describe.runIf(process.platform === 'linux')('replaced interpreted code', () => {
+describe('replaced interpreted code', { tags: ['linux'] }, () => {
   let root: string;
   let child: ChildProcess | undefined;
 

@@ -141,7 +141,9 @@ describe('openports', () => {
     });
   });
 
-  test('finds the sockets that this process opens, with their process', async () => {
+  test('finds the sockets that this process opens, with their process', {
+    tags: ['linux'],
+  }, async () => {
     const tcp = createServer().listen(0, '127.0.0.1');
     const udp = createSocket('udp6').bind(0, '::1');
     try {

@@ -190,7 +190,7 @@ describe('a log alert', () => {
   });
 });
 
-describe('"must be running"', () => {
+describe('"must be running"', { tags: ['linux'] }, () => {
   const withProcess = (state: string) =>
     hostWith({
       '/proc/7/comm': 'order-queue-wor\n',

@@ -20,7 +20,8 @@ const MEMORY_BYTES_MIN = 1024 ** 3;
 
 /** For `globalSetup`: creates the run's directories. */
 export function setup({ name, config }: TestProject): void {
-  const directory = directoryOfRun(tmpdir());
+  // On macOS, TMPDIR is behind a link, and too long for the paths of sockets.
+  const directory = directoryOfRun(process.platform === 'darwin' ? '/private/tmp' : tmpdir());
   const isInMemory = name !== 'slow' && canUseMemory();
   config.env = {
     ...config.env,

@@ -104,7 +104,7 @@ test.runIf(canMount).each([
   ['the settings folder', 'etc/opsbro'],
   ['agent.yaml', 'etc/opsbro/agent.yaml'],
   ['the program', 'usr/local/lib/opsbro'],
-])('uninstall empties %s if it is a mount point', async (_, name) => {
+])('uninstall empties %s if it is a mount point', { tags: ['root'] }, async (_, name) => {
   const point = join(folder, name);
   mkdirSync(join(folder, 'data/outbox/1'), { recursive: true });
   execFileSync('mount', ['--bind', point, point]);

@@ -23,6 +23,7 @@ const { listenOnUdp } = require('./agent/cluster/dns/udp-sockets.ts');
 
 test.runIf(spawnSync('unshare', ['-n', 'ip', 'link']).status === 0)(
   'a wildcard listener responds from the queried address, also one added later',
+  { tags: ['root'] },
   () => {
     const words = ['-n', process.execPath, '--require', 'tsx/cjs', '-e', SCRIPT];
     expect(execFileSync('unshare', words, { encoding: 'utf8', timeout: 60_000 })).toBe(

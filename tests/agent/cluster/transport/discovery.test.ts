@@ -47,7 +47,7 @@ describe('agents of one network', () => {
     expect(stranger.dropped['unknown-key']).toBeGreaterThan(0);
   });
 
-  test('without a key find those of the same machine', async () => {
+  test('without a key find those of the same machine', { tags: ['loopback'] }, async () => {
     const asker = await agent(new Keyring(), 'asker');
     const web = await agent(new Keyring(), 'web');
     await whoIsFoundBy(asker).toEqual([

@@ -124,7 +124,9 @@ describe('a connection', () => {
     expect(rig.dropped['too-many']).toBe(0);
   });
 
-  test('that sent nothing is closed when another needs its slot', async () => {
+  test('that sent nothing is closed when another needs its slot', {
+    tags: ['loopback'],
+  }, async () => {
     const silent: Awaited<ReturnType<typeof visit>>[] = [];
     for (let host = 1; host <= 16; host++) silent.push(await visit(`127.0.1.${host}`));
     await vi.waitUntil(() => rig.open.counters.streamsIn === 16);
@@ -138,7 +140,7 @@ describe('a connection', () => {
     await vi.waitUntil(() => silent.every(({ heard }) => heard.isClosed));
   });
 
-  test('flood from a few addresses does not block others', async () => {
+  test('flood from a few addresses does not block others', { tags: ['loopback'] }, async () => {
     const { visitors, visitorsEach } = STREAM_LIMITS;
     const crowd = Array.from({ length: visitors }, (_, index) => {
       return visit(`127.0.2.${1 + Math.floor(index / visitorsEach)}`);
@@ -198,7 +200,7 @@ describe('a connection', () => {
     tap.close();
   });
 
-  test('originates from the listen address, as datagrams do', async () => {
+  test('originates from the listen address, as datagrams do', { tags: ['loopback'] }, async () => {
     const sources: (string | undefined)[] = [];
     const door = createServer((socket) => {
       sources.push(socket.remoteAddress);

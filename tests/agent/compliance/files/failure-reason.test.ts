@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, expect, test } from 'vitest';
 import { SmallMachine } from '../small-machine';
 

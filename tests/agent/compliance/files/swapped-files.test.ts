@@ -1,3 +1,4 @@
+// @module-tag linux
 import * as fs from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { FilesChange } from '@/agent/compliance/change';
@@ -25,16 +26,13 @@ test('a hard link removed after opening is still detected', async () => {
   await expect(requireOneName(file, held)).rejects.toThrow('modified by another process');
 });
 
-test.runIf(process.getuid?.() === 0)(
-  "a user's program does not become setuid root after chown",
-  async () => {
-    machine.put('/home/tool', '');
-    fs.chownSync(machine.at('/home/tool'), 9, 9);
-    fs.chmodSync(machine.at('/home/tool'), 0o6755);
-    await machine.mend(fileRights, { file: '/home/tool', owner: '0', group: '0' });
-    expect(machine.mode('/home/tool')).toBe(0o755);
-  },
-);
+test("a user's program does not become setuid root after chown", { tags: ['root'] }, async () => {
+  machine.put('/home/tool', '');
+  fs.chownSync(machine.at('/home/tool'), 9, 9);
+  fs.chmodSync(machine.at('/home/tool'), 0o6755);
+  await machine.mend(fileRights, { file: '/home/tool', owner: '0', group: '0' });
+  expect(machine.mode('/home/tool')).toBe(0o755);
+});
 
 test('a file swapped in for a directory does not get its permissions', async () => {
   const { changes } = await machine.inspect(directory, { directory: '/home', permissions: '2775' });

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RpcHandler } from '@/agent/cluster/peer-rpc';
 import { FleetRestrictions } from '@/agent/compliance/fleet/fleet-restrictions';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { syncGenerators } from '@/agent/patching/sync-generators';

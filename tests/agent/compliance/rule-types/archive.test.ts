@@ -1,3 +1,4 @@
+// @module-tag linux
 import { mkdirSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { allowlistRefusal } from '@/agent/compliance/allowlist';

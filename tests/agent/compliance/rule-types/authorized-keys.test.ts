@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { authorizedKeys } from '@/agent/compliance/rule-types/authorized-keys';
 import { SmallMachine } from '../small-machine';

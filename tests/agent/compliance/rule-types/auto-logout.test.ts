@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { autoLogout } from '@/agent/compliance/rule-types/auto-logout';
 import { runProgram } from '../run-program';

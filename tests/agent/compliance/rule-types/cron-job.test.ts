@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { cronJob } from '@/agent/compliance/rule-types/cron-job';
 import { SmallMachine } from '../small-machine';
@@ -10,16 +11,13 @@ afterEach(() => machine.remove());
 
 const wanted = { name: 'backup', schedule: '30 2 * * Mon-Fri', command: 'date +%F >/tmp/x' };
 
-test.runIf(process.getuid?.() === 0)(
-  'a job has its own file, which is removed with it',
-  async () => {
-    machine.put('/etc/cron.d/.placeholder', '');
-    expect((await machine.mend(cronJob, wanted)).differences).toEqual([]);
-    expect(machine.text('/etc/cron.d/backup')).toBe('30 2 * * Mon-Fri root date +\\%F >/tmp/x\n');
-    await machine.mend(cronJob, { name: 'backup', present: 'no' });
-    expect(machine.names('/etc/cron.d')).toEqual(['.placeholder']);
-  },
-);
+test('a job has its own file, which is removed with it', { tags: ['root'] }, async () => {
+  machine.put('/etc/cron.d/.placeholder', '');
+  expect((await machine.mend(cronJob, wanted)).differences).toEqual([]);
+  expect(machine.text('/etc/cron.d/backup')).toBe('30 2 * * Mon-Fri root date +\\%F >/tmp/x\n');
+  await machine.mend(cronJob, { name: 'backup', present: 'no' });
+  expect(machine.names('/etc/cron.d')).toEqual(['.placeholder']);
+});
 
 test.each(['* * * *', '@never', '* * * * * root', '* * * * *\nx'])(
   '%j is an invalid schedule',

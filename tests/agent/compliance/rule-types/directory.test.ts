@@ -1,3 +1,4 @@
+// @module-tag linux
 import { chmodSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { directory } from '@/agent/compliance/rule-types/directory';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileBlock } from '@/agent/compliance/rule-types/file-block';
 import { SmallMachine } from '../small-machine';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { chmodSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileContent } from '@/agent/compliance/rule-types/file-content';

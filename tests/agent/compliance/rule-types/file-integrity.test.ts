@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileIntegrity } from '@/agent/compliance/rule-types/file-integrity';
 import { runProgram } from '../run-program';

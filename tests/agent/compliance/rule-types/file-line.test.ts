@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileLine } from '@/agent/compliance/rule-types/file-line';
 import { SmallMachine } from '../small-machine';

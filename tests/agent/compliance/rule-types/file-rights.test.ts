@@ -1,3 +1,4 @@
+// @module-tag linux
 import { chownSync, statSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileRights } from '@/agent/compliance/rule-types/file-rights';
@@ -20,7 +21,7 @@ test('loosened permissions are detected and restored', async () => {
   expect(statSync(machine.at('/etc/shadow')).mode & 0o777).toBe(0o640);
 });
 
-test.runIf(process.getuid?.() === 0)('owner and group are reported by name', async () => {
+test('owner and group are reported by name', { tags: ['root'] }, async () => {
   machine.put('/etc/passwd-', '');
   chownSync(machine.at('/etc/passwd-'), 9, 9);
   const wanted = { file: '/etc/passwd-', owner: 'me', group: 'me' };

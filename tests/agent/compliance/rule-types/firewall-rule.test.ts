@@ -1,3 +1,4 @@
+// @module-tag linux
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { createMachineView, type MachineView } from '@/agent/compliance/machine-view';
@@ -72,13 +73,17 @@ test('a rule cannot inject a second command', () => {
 });
 
 const canRun = process.getuid?.() === 0 && existsSync('/usr/sbin/nft');
-test.runIf(canRun)('nft accepts the rule and lists it normalised, with its marker', async () => {
-  const [change] = (await inspect({ rule: 'tcp dport ssh accept', first: true }, CHAIN)).changes;
-  const words = change?.is === 'command' ? change.words.map((word) => `'${word}'`).join(' ') : '';
-  const made = 'nft add table inet filter; nft add chain inet filter input';
-  const script = `${made}; ${words}; nft --handle list chain inet filter input`;
-  const end = await runProgram(['unshare', '--net', 'sh', '-e', '-c', script]);
-  const chain = end.is === 'ended' ? end.stdout : '';
-  expect(chain).toContain('tcp dport 22 accept comment "opsbro-');
-  expect((await inspect({ rule: 'tcp dport ssh accept' }, chain)).differences).toEqual([]);
-});
+test.runIf(canRun)(
+  'nft accepts the rule and lists it normalised, with its marker',
+  { tags: ['root'] },
+  async () => {
+    const [change] = (await inspect({ rule: 'tcp dport ssh accept', first: true }, CHAIN)).changes;
+    const words = change?.is === 'command' ? change.words.map((word) => `'${word}'`).join(' ') : '';
+    const made = 'nft add table inet filter; nft add chain inet filter input';
+    const script = `${made}; ${words}; nft --handle list chain inet filter input`;
+    const end = await runProgram(['unshare', '--net', 'sh', '-e', '-c', script]);
+    const chain = end.is === 'ended' ? end.stdout : '';
+    expect(chain).toContain('tcp dport 22 accept comment "opsbro-');
+    expect((await inspect({ rule: 'tcp dport ssh accept' }, chain)).differences).toEqual([]);
+  },
+);

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { createHash } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { hostsEntry } from '@/agent/compliance/rule-types/hosts-entry';
 import { SmallMachine } from '../small-machine';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { kernelModule } from '@/agent/compliance/rule-types/kernel-module';
 import { SmallMachine } from '../small-machine';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { loginBanner } from '@/agent/compliance/rule-types/login-banner';
 import { SmallMachine } from '../small-machine';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { motd } from '@/agent/compliance/rule-types/motd';
 import { SmallMachine } from '../small-machine';

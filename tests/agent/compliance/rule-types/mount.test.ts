@@ -1,3 +1,4 @@
+// @module-tag linux
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { changeText } from '@/agent/compliance/change';

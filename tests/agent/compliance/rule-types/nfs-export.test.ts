@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nfsExport } from '@/agent/compliance/rule-types/nfs-export';
 import { SmallMachine } from '../small-machine';

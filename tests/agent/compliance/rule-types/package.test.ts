@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { compareApkVersions } from '@/agent/compliance/compare-versions';
 import { createMachineView } from '@/agent/compliance/machine-view';

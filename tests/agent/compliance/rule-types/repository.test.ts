@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { repository } from '@/agent/compliance/rule-types/repository';
 import { SmallMachine } from '../small-machine';

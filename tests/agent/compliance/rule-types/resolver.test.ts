@@ -1,3 +1,4 @@
+// @module-tag linux
 import { symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { resolver } from '@/agent/compliance/rule-types/resolver';

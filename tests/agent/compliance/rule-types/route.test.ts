@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { route } from '@/agent/compliance/rule-types/route';
 import { SmallMachine } from '../small-machine';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createMachineView, type MachineView } from '@/agent/compliance/machine-view';

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { existsSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { sshd } from '@/agent/compliance/rule-types/sshd';
@@ -63,13 +64,17 @@ test('a setting read before the managed file is reported, also through a link', 
 });
 
 const canCheck = existsSync('/usr/sbin/sshd') && process.getuid?.() === 0;
-test.runIf(canCheck)('configuration that sshd rejects is never applied', async () => {
-  machine.put(MAIN, 'Port 22\n');
-  await expect(machine.mend(sshd, { settings: { PermitRootLogin: 'perhaps' } })).rejects.toThrow(
-    `${MAIN} was not changed because sshd rejected the new content`,
-  );
-  expect(machine.text(MAIN)).toBe('Port 22\n');
-});
+test.runIf(canCheck)(
+  'configuration that sshd rejects is never applied',
+  { tags: ['root'] },
+  async () => {
+    machine.put(MAIN, 'Port 22\n');
+    await expect(machine.mend(sshd, { settings: { PermitRootLogin: 'perhaps' } })).rejects.toThrow(
+      `${MAIN} was not changed because sshd rejected the new content`,
+    );
+    expect(machine.text(MAIN)).toBe('Port 22\n');
+  },
+);
 
 test('a forbidden value is detected wherever sshd reads it, unless overridden', async () => {
   const refused = { PermitRootLogin: '^yes$' };

@@ -1,3 +1,4 @@
+// @module-tag linux
 import { existsSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { sudoers } from '@/agent/compliance/rule-types/sudoers';
@@ -17,15 +18,19 @@ beforeEach(() => {
   machine.put('/etc/sudoers.d/README', '');
 });
 
-test.runIf(canCheck)('an entry is applied only after visudo validates it', async () => {
-  expect((await machine.mend(sudoers, wanted)).differences).toEqual([]);
-  const wrong = { ...wanted, entry: 'deploy ALL=(root NOPASSWD: ALL' };
-  await expect(machine.mend(sudoers, wrong)).rejects.toThrow(
-    '/etc/sudoers.d/deploy was not changed because visudo rejected the new content',
-  );
-  expect(machine.text(FILE)).toBe(`${wanted.entry}\n`);
-  expect(machine.names('/etc/sudoers.d')).toEqual(['README', 'deploy']);
-});
+test.runIf(canCheck)(
+  'an entry is applied only after visudo validates it',
+  { tags: ['root'] },
+  async () => {
+    expect((await machine.mend(sudoers, wanted)).differences).toEqual([]);
+    const wrong = { ...wanted, entry: 'deploy ALL=(root NOPASSWD: ALL' };
+    await expect(machine.mend(sudoers, wrong)).rejects.toThrow(
+      '/etc/sudoers.d/deploy was not changed because visudo rejected the new content',
+    );
+    expect(machine.text(FILE)).toBe(`${wanted.entry}\n`);
+    expect(machine.names('/etc/sudoers.d')).toEqual(['README', 'deploy']);
+  },
+);
 
 test('an unwanted entry is removed', async () => {
   machine.put(FILE, 'deploy ALL=(ALL) ALL\n');

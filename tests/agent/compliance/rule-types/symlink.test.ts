@@ -1,3 +1,4 @@
+// @module-tag linux
 import { readlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { symlink } from '@/agent/compliance/rule-types/symlink';

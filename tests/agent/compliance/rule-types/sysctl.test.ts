@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { sysctl } from '@/agent/compliance/rule-types/sysctl';
 import { SmallMachine } from '../small-machine';

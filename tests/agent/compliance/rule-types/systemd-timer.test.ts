@@ -1,3 +1,4 @@
+// @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { systemdTimer } from '@/agent/compliance/rule-types/systemd-timer';
 import { unitFacts } from '@/agent/compliance/service-managers';

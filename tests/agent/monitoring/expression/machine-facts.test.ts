@@ -69,7 +69,7 @@ async function asked(expression: string, given: Partial<{ cluster: ClusterFacts 
 const hosts = FUNCTIONS.filter(({ needs }) => needs === 'host');
 const examples = hosts.flatMap((each) => each.examples);
 
-test.each(examples)('%s gives %s', async (expression, result) => {
+test.each(examples)('%s gives %s', { tags: ['linux'] }, async (expression, result) => {
   expect(await asked(expression)).toBe(result);
 });
 
