@@ -47,6 +47,8 @@ export interface AvailabilityReport {
   readonly isMonthOver: boolean;
   /** Why the report is incomplete; empty if it is complete. */
   readonly warnings: readonly string[];
+  /** How an ambiguous time zone was read; absent for other zones. */
+  readonly timeZoneWarning?: string;
   /** How availability is calculated. */
   readonly rule: readonly string[];
   /** By kind, lowest availability first. */

@@ -51,10 +51,15 @@ test('where --time-zone moves the start, the warning gives the start of 0.2.0', 
   expect(await freeze(CURRENT, [...options, start])).toEqual({ start, stderr: '' });
 });
 
+test('a report in PST names the zone, and is not marked incomplete', async () => {
+  expect(
+    await server.call('reports.availability', { month: 'previous', timeZone: 'PST' }),
+  ).toMatchObject({ warnings: [], timeZoneWarning: expect.stringContaining('Los_Angeles') });
+});
+
 const recurrence = { rule: 'FREQ=DAILY', timeZone: 'PST' };
 
 test.each([
-  ['reports.availability', { month: 'previous', timeZone: 'PST' }],
   ['silences.create', { matcher: {}, reason: 'nightly', durationMs: 60_000, recurrence }],
   [
     'monitors.save',

@@ -35,6 +35,7 @@ export const REPORT_COMMANDS = [
         search,
       });
       if (json) return out.json(report);
+      if (report.timeZoneWarning !== undefined) out.error(`Warning: ${report.timeZoneWarning}`);
       if (csv) {
         for (const cells of reportCsvRows(report)) out.line(cells.map(csvCell).join(','));
         return;

@@ -56,6 +56,7 @@ export function createReportService(deps: ReportServiceDeps): ReportService {
     async availability(query) {
       const { timeZone } = query;
       requireTimeZone(timeZone);
+      const [timeZoneWarning] = timeZoneWarnings(timeZone);
       const nowMs = Math.floor(deps.clock.wallMs());
       const { month, startMs, endMs } = calendarMonth(query, nowMs);
       const period = { startMs, endMs: Math.min(endMs, nowMs) };
@@ -75,7 +76,6 @@ export function createReportService(deps: ReportServiceDeps): ReportService {
           `History is retained for ${REPORT_MONTHS} months.`,
         withGaps > 0 &&
           `Data is missing in ${withGaps} of ${rows.length} rows; see their coverage.`,
-        ...timeZoneWarnings(timeZone),
       ].filter((warning) => warning !== false);
       return {
         month,
@@ -83,6 +83,7 @@ export function createReportService(deps: ReportServiceDeps): ReportService {
         ...period,
         isMonthOver,
         warnings,
+        ...(timeZoneWarning !== undefined && { timeZoneWarning }),
         rule: RULE,
         rows: rows.sort(worstFirst),
       };

@@ -50,6 +50,7 @@ export function ReportView({ report, search, children }: ReportViewProps) {
         }
       />
       {children}
+      {report.timeZoneWarning !== undefined && <WarningList warnings={[report.timeZoneWarning]} />}
       {warnings.length > 0 && (
         <WarningList warnings={[`Incomplete report. ${warnings.join(' ')}`]} />
       )}
