@@ -4,13 +4,15 @@ import { templateErrors } from '@/agent/compliance/generators/template-errors';
 import { CHECKS_ROOT } from '@/agent/monitoring/roles/compiled-role';
 import type { Pack, PackTree } from '@/agent/packs/pack-tree';
 import { shapeProblem } from '@/agent/packs/shape-path';
-import { didYouMean } from '@/common/base/nearest';
+import { didYouMean, nearest } from '@/common/base/nearest';
 import { PACK_FILE_KINDS } from '@/common/base/pack';
 import type { Language } from '@/common/expression/parser';
 import type { Path } from '@/common/expression/path';
 import { type OverriddenPack, overrideErrors } from '@/common/monitoring/override-errors';
 import { type HostDefinitions, NO_HOST_DEFINITIONS } from '@/common/packs/pack-validation';
 import { packValidators } from './pack-validators';
+
+const LISTED_NAMES_MAX = 20;
 
 type PathProblem = (path: Path) => string | undefined;
 
@@ -135,5 +137,7 @@ function checkProblem(packs: readonly Pack[], hosts: HostDefinitions): PathProbl
 }
 
 function sentence(what: string, word: string, known: readonly string[]): string {
-  return known.length === 0 ? `${what}.` : `${what}; ${didYouMean(word, known)}.`;
+  const isTooMany =
+    known.length > LISTED_NAMES_MAX && nearest(word.slice(0, 64), known) === undefined;
+  return known.length === 0 || isTooMany ? `${what}.` : `${what}; ${didYouMean(word, known)}.`;
 }

@@ -286,8 +286,7 @@ export function differencesOf(
 }
 
 /** The result of saving a form that writes pack files. */
-export interface SavedRevision {
-  readonly revision: number;
+export interface SavedRevision extends PushedRevision {
   /** Why the change is not active yet, such as a required approval; otherwise empty. */
   readonly pending: string;
 }

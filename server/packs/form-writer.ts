@@ -1,7 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
-import type { PackFileChange, SavedRevision } from '@/common/packs/pack-revision';
+import type { PackDraftCheck, PackFileChange, SavedRevision } from '@/common/packs/pack-revision';
 import { rolloutPlan } from '@/common/packs/rollout';
 import { frozenBy } from '@/common/packs/rollout-policy';
 import type { Database } from '@/server/db/database';
@@ -25,6 +25,7 @@ interface FormEdit {
 
 export type WriteForm = (edit: FormEdit, by: Actor) => Promise<SavedRevision>;
 
+const UNCHECKED: PackDraftCheck = { by: null, faults: [] };
 const ONE_WAVE = rolloutPlan.parse({ waves: ['all'], holdMs: 1_000, awayMs: 0 });
 
 /** Saves monitoring forms as pack revisions, without waves. Approvals and freezes still apply. */
@@ -37,7 +38,7 @@ export function createFormWriter({ database, clock, revisions }: FormWriterDeps)
       .filter(({ path, text }) => text !== (texts.get(path) ?? null));
     if (changes.length === 0) return { revision: base, pending: '' };
     const draft = { scope, base, changes };
-    const { faults } = isForAgents ? await revisions.check(draft) : { faults: [] };
+    const { faults, warnings } = isForAgents ? await revisions.check(draft) : UNCHECKED;
     if (faults.length > 0) throw new AppError('INVALID', faults.join(' '));
     const policy = await readPolicy(database);
     const frozen = frozenBy(policy, clock.wallMs());
@@ -51,7 +52,11 @@ export function createFormWriter({ database, clock, revisions }: FormWriterDeps)
       skipValidation: true,
       ...(pending !== '' && { rollout: ONE_WAVE }),
     };
-    return { revision: (await revisions.push(push, by)).revision, pending };
+    return {
+      revision: (await revisions.push(push, by)).revision,
+      pending,
+      ...(warnings && { warnings }),
+    };
   };
 }
 

@@ -26,7 +26,7 @@ export interface WatchService {
   save(
     edit: { name: string; definition: Watch; isNew: boolean },
     by: Actor,
-  ): Promise<SavedRevision & Pick<WatchRow, 'warnings'>>;
+  ): Promise<SavedRevision>;
   remove(name: string, by: Actor): Promise<SavedRevision>;
 }
 

@@ -116,5 +116,5 @@ async function requestFunctions(
 
 /** Without the position and the suggestion, which an unrelated edit can change. */
 function identityOf(fault: string): string {
-  return fault.replace(/:\d+:\d+|, entry \d+|; (?:did you mean|expected one of)\b.*/gis, '');
+  return fault.replace(/:\d+:\d+|, entry \d+|; (?:did you mean|expected one of)\b.*|\.$/gis, '');
 }

@@ -239,7 +239,10 @@ test('a server validates packs in a thread of the built agent, and reports a mis
     ['phys_usd', 'phys_used'].map((one) => thread.validate(files(one))),
   );
   await thread.stop();
-  expect(results).toEqual([[expect.stringMatching(/^linux\/checks\/a\.yaml:2:.*phys_usd/)], []]);
+  expect(results.map(({ faults }) => faults)).toEqual([
+    [expect.stringMatching(/^linux\/checks\/a\.yaml:2:.*phys_usd/)],
+    [],
+  ]);
   const missing = new ValidationThread(systemClock, built.packs);
   await expect(missing.validate(files('phys_used'))).rejects.toThrow(
     /Failed to validate.*--skip-validation/,

@@ -67,7 +67,7 @@ const BAD: readonly [what: string, files: Texts, error: RegExp][] = [
 
 /** Names that a host may have, including some that resemble built-in ones. */
 const ON_HOSTS: readonly [files: Texts, warning: RegExp][] = [
-  [withCheck('h1', check('{{collector.queue.depth}} > 1')), /collector queue not found/],
+  [withCheck('h1', check('{{collector.queue.depth}} > 1')), /collector queue not found\. Correct/],
   [withCheck('h2', check('{{collector.mssql.a}} > 1')), /mssql not found; did you mean mysql/],
   [withCheck('h3', check('{{parameters.limit}} > 1')), /has no parameter limit/],
   [withCheck('h4', check('twice(1) > 1')), /unknown function twice/],
