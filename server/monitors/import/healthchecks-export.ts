@@ -31,6 +31,10 @@ export function healthchecksExport(checks: readonly ExportRow[]): ToolExport {
 }
 
 function heartbeatOf(check: ExportRow, draft: MonitorDraft): Record<string, unknown> {
+  if (check.isOn('filter_http_body'))
+    throw new Error(
+      'keywords in the request body are not supported. Add a heartbeat monitor, and let the job send its exit code or set a failure pattern',
+    );
   const timing = timingOf(check, draft);
   // Older versions have only the URL.
   const [token] = UUID.exec(`${check.text('uuid')} ${check.text('ping_url')}`) ?? [];
@@ -43,29 +47,10 @@ function heartbeatOf(check: ExportRow, draft: MonitorDraft): Record<string, unkn
   return {
     type: 'heartbeat',
     ...timing,
-    ...(check.isOn('filter_http_body') && { failure_pattern: failurePatternOf(check, draft) }),
     grace: durationOf('grace time', check.number('grace', 3_600), [0, 7 * DAY_SECONDS], draft),
     tags: tagsOf(check.text('tags').split(/\s+/), draft),
     paused: check.text('status') === 'paused',
   };
-}
-
-/** Keywords are case-sensitive text, separated by commas. */
-function failurePatternOf(check: ExportRow, draft: MonitorDraft): string {
-  const keywords = check
-    .text('failure_kw')
-    .split(',')
-    .map((word) => word.trim())
-    .filter(Boolean);
-  // With these, a request that Healthchecks reads as a start or a failure would be a success.
-  if (keywords.length === 0 || check.has('start_kw') || check.isOn('filter_default_fail'))
-    throw new Error(
-      'it depends on start or success keywords in the request body, and only failure keywords are supported. Add a heartbeat monitor, and let the job send its exit code',
-    );
-  draft.notes.push(
-    'Its failure keywords became a failure pattern. Any other request now counts as a success, even without a success keyword, so let the job also send its exit code.',
-  );
-  return keywords.map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|');
 }
 
 function timingOf(check: ExportRow, draft: MonitorDraft): Record<string, string> {

@@ -19,7 +19,6 @@ test.each([
   [{ schedule: '10-40/15 */6 * * *' }, { schedule: '10-40/15 */6 * * *' }],
   [{ timeout: 60, status: 'paused' }, { paused: true }],
   [{ timeout: 60 }, { read_output: 'signals' }],
-  [FILTERED, { failure_pattern: String.raw`\[ERROR\]|rc=1\.` }],
   [{ timeout: 60, name: '' }, { title: 'Unnamed check' }],
   [{ timeout: 60, uuid: undefined, ping_url: `https://hc.example/ping/${UUID}` }, { period: '1m' }],
 ])('%o becomes %o', (check, definition) => {
@@ -32,6 +31,8 @@ test.each([
   [{ schedule: 'Mon *-*-* 03:00' }, /OnCalendar/],
   [{ timeout: 60, uuid: undefined, unique_key: 'a'.repeat(40) }, /read-only/],
   [{ timeout: 60, filter_http_body: true, success_kw: 'OK' }, /keywords/],
+  [FILTERED, /keywords/],
+  [{ ...FILTERED, success_kw: 'OK' }, /keywords/],
   [{ ...FILTERED, start_kw: 'BEGIN' }, /keywords/],
   [{ ...FILTERED, filter_default_fail: true }, /keywords/],
   [{ schedule: '0 4 * * *', tz: 'Mars/Olympus' }, /timezone/],
