@@ -13,20 +13,31 @@ const caseSensitive = {
   help: 'Distinguish upper and lower case.',
 } as const;
 
+const positional = {
+  name: 'others',
+  kind: 'any',
+  rest: true,
+  help: 'More numbers or strings to compare. After a list: the next two arguments, in order.',
+} as const;
+
 export const LIST_FILTERS = [
   ...(['min', 'max'] as const).map((name) =>
     defineFunction({
       name,
       group: 'basic',
       summary: `The ${name}imum item, ignoring case.`,
-      parameters: [items, caseSensitive, attribute],
+      parameters: [items, positional, caseSensitive, attribute],
       returns: 'a value',
       examples: [[`['a', 'B'] | ${name}`, name === 'min' ? "'a'" : "'B'"]],
-      run(given, { meter }) {
+      run({ others, ...named }, { meter }) {
         const direction = name === 'min' ? 1 : -1;
-        // Release 1 also compared two numbers: `x | max(1)`.
-        const all =
-          numericOf(given.items) === undefined ? given.items : [given.items, given.case_sensitive];
+        // Release 1 also compared single values: `x | max(1, y)`.
+        const isSingle =
+          numericOf(named.items) !== undefined ||
+          (typeof named.items === 'string' && typeof others[0] === 'string');
+        const [isExact = named.case_sensitive, path = named.attribute] = isSingle ? [true] : others;
+        const given = { case_sensitive: isExact, attribute: textOf(path, meter) };
+        const all = isSingle ? [named.items, ...others] : named.items;
         return firstOf(
           itemsFor(all, meter).sort(
             (a, b) => direction * order(keyOf(a, given), keyOf(b, given), meter),

@@ -139,3 +139,16 @@ test.each([
 ])('%s starts at the initial value', (expression, text) => {
   expect(render(`{{ ${expression} }}`).text).toBe(text);
 });
+
+test.each([
+  ['1 | max(2)', '2'],
+  ['1 | max(2, 3)', '3'],
+  ['4 | min(3, 2, 1.5)', '1.5'],
+  ["'b' | min('a')", 'a'],
+  ["'a' | max('B', 'C')", 'a'],
+  ["'aB' | max", 'B'],
+  ["['a', 'B'] | max(true)", 'a'],
+  ["([{'n': 1}, {'n': 2}] | max(false, 'n')).n", '2'],
+])('%s is %s', (expression, text) => {
+  expect(render(`{{ ${expression} }}`).text).toBe(text);
+});
