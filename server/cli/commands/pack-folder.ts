@@ -82,7 +82,7 @@ export function fileLines(files: readonly PlannedFile[]): string[] {
 export function replaceRefusal({ draft, files }: PushPlan): string | undefined {
   const edited = files.filter(({ isServerEdit }) => isServerEdit).map(({ path }) => path);
   if (edited.length === 0) return undefined;
-  return `Edited on the server since the last push of a folder: ${edited.join(', ')}. Download the edits with "opsbro packs pull${scopeFlag(draft.scope)} FOLDER", or remove or overwrite them with --replace.`;
+  return `Edited on the server since the last push of a folder: ${edited.join(', ')}. Download the edits with "opsbro packs pull${scopeFlag(draft.scope)} FOLDER", which saves your changed files in FOLDER/.replaced. Then reapply your changes and deletions, and push again. To discard the edits on the server instead, push with --replace.`;
 }
 
 export function scopeFlag(scope: string): string {

@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { DAY_MS } from '@/common/base/duration';
@@ -164,6 +164,22 @@ describe('edits made on the server', () => {
       });
     },
   );
+
+  test('are protected from a folder without a pull record, whose edits survive the advised pull', async () => {
+    await save();
+    const edit = { [path()]: 'type: heartbeat\nperiod: 3d\n', ...NOTES };
+    const folder = rig.folder({ ...(await rig.texts()), ...edit });
+    await save(HEARTBEAT, { name: 'unseen' });
+    const deployed = await rig.texts();
+    expect(await push(folder)).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/unseen\.yaml.*packs pull.*\.replaced.*push again.*--replace/),
+    });
+    const { kept } = JSON.parse((await rig.run('packs', 'pull', folder, '--json')).stdout);
+    cpSync(kept, folder, { recursive: true });
+    expect(await push(folder)).toMatchObject({ code: 0 });
+    expect(await rig.texts()).toEqual({ ...deployed, ...edit });
+  });
 
   test('need no flag once they are in the folder', async () => {
     await save();
