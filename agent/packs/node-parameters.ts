@@ -1,5 +1,4 @@
 import { outranks } from '@/common/base/pack';
-import type { ParameterDefinition } from '@/common/base/parameter';
 import type { NodeSecret } from '@/common/packs/parameters/node-settings';
 import {
   overrideRefusal,
@@ -14,14 +13,14 @@ import {
 import { changedTargets, withheldText } from '@/common/packs/parameters/secret-destination';
 import type { PackParameter } from './pack-tree';
 import type { GoodRead } from './read-last-good';
-import { type ParameterEntry, readParameters } from './read-parameters';
+import { type ParameterEntry, type ParametersContext, readParameters } from './read-parameters';
 import { schemaError } from './schema-error';
 import type { YamlText } from './yaml-text';
 
 /** Validates the values of all groups and nodes, and returns this node's in ascending precedence. */
 export function readOverrides(
   yaml: YamlText,
-  around: { readonly pack: string; readonly known: ReadonlyMap<string, ParameterDefinition> },
+  around: Omit<ParametersContext, 'isOriginal'>,
   node: ScopedNode | undefined,
 ): GoodRead<readonly ParameterEntry[]> {
   const fault = schemaError(overridesFile, yaml.value, yaml.at);

@@ -7,6 +7,7 @@ import { overlayParameters } from './overlay-parameters';
 import type { PackPart } from './pack-part';
 import type { PackEntry } from './pack-source';
 import type {
+  IsOnHosts,
   Pack,
   PackCodeFile,
   PackError,
@@ -20,6 +21,7 @@ interface Laying {
   readonly memory: LastGoodCache;
   readonly validators: PackFileValidators;
   readonly node?: NodeSettings | undefined;
+  readonly isOnHosts?: IsOnHosts | undefined;
   /** Collects errors. */
   readonly faults: PackError[];
   readonly warnings: PackError[];
@@ -47,6 +49,7 @@ export function overlayPack(
   const parameters = overlayParameters(name, ofParameters, memory, {
     overrides,
     node: laying.node,
+    isOnHosts: laying.isOnHosts,
   });
   for (const { level, entry } of overrides.filter(
     (file) => !laying.node && file.level !== 'local',
@@ -108,7 +111,7 @@ function layKind(
   kind: PackFileKind,
   pack: string,
   files: readonly FileAt[],
-  { memory, validators, faults, warnings }: Laying,
+  { memory, validators, faults, warnings, isOnHosts }: Laying,
 ): PackFile[] {
   const versions = new Map<string, PackFileVersion[]>();
   for (const { entry, level, isOriginal, isPushed, role } of files) {
@@ -134,7 +137,12 @@ function layKind(
   for (const own of versions.values()) {
     const file = effectiveFile(own);
     if (file !== undefined) inForce.push(file);
-    else faults.push(...own.map((version) => switchesNothing(version, [...versions.values()])));
+    else
+      faults.push(
+        ...own
+          .filter((version) => !isOnHosts?.(version))
+          .map((version) => switchesNothing(version, [...versions.values()])),
+      );
   }
   return inForce.sort(byName);
 }

@@ -4,9 +4,9 @@ import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
 import { readOverrides, withSecrets } from './node-parameters';
 import type { PackEntry } from './pack-source';
-import type { PackError, PackParameter } from './pack-tree';
+import type { IsOnHosts, PackError, PackParameter } from './pack-tree';
 import { readLastGood } from './read-last-good';
-import { type ParameterEntry, readParameters } from './read-parameters';
+import { type ParameterEntry, type ParametersContext, readParameters } from './read-parameters';
 import { readYaml, type YamlText } from './yaml-text';
 
 /** A parameter file and its level. */
@@ -20,6 +20,7 @@ export interface ParameterFile {
 interface NodeValues {
   readonly overrides: readonly ParameterFile[];
   readonly node: NodeSettings | undefined;
+  readonly isOnHosts?: IsOnHosts | undefined;
 }
 
 type LevelEntry = ParameterEntry & { readonly level: PackLevel };
@@ -32,7 +33,7 @@ export function overlayParameters(
   pack: string,
   files: readonly ParameterFile[],
   memory: LastGoodCache,
-  { overrides, node }: NodeValues = { overrides: [], node: undefined },
+  { overrides, node, isOnHosts }: NodeValues = { overrides: [], node: undefined },
 ): {
   readonly parameters: PackParameter[];
   readonly faults: PackError[];
@@ -52,10 +53,16 @@ export function overlayParameters(
     warnings.push(...yaml.warnings.map((message) => ({ pack, level, path, message })));
     return yaml;
   };
+  const contextAt = (level: PackLevel): Omit<ParametersContext, 'isOriginal'> => ({
+    pack,
+    known: definitions,
+    isSkipped: (name, value) =>
+      isOnHosts?.({ pack, kind: 'parameters', name, level, value }) === true,
+  });
   for (const { level, entry, isOriginal, isPushed } of files) {
     const { read = [], faults: wrong } = readLastGood(entry, memory, (text) => {
       const yaml = parse(entry, level, text, isOriginal);
-      const result = readParameters(yaml, { pack, known: definitions, isOriginal });
+      const result = readParameters(yaml, { ...contextAt(level), isOriginal });
       const { allowed, refused } = isPushed
         ? withoutPrograms(result.entries, definitions)
         : { allowed: result.entries, refused: [] };
@@ -69,7 +76,7 @@ export function overlayParameters(
   }
   for (const { level, entry } of overrides) {
     const { read = [], faults: wrong } = readLastGood(entry, memory, (text) =>
-      readOverrides(parse(entry, level, text), { pack, known: definitions }, node),
+      readOverrides(parse(entry, level, text), contextAt('local'), node),
     );
     faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));
     for (const each of read) {

@@ -9,7 +9,14 @@ import { overlayPack } from './overlay-pack';
 import type { PackLocation } from './pack-locations';
 import { type PackPart, readPart } from './pack-part';
 import { type PackDirectory, packDirectories, textDirectories } from './pack-source';
-import type { LostPack, Pack, PackError, PackFileValidators, PackTree } from './pack-tree';
+import type {
+  IsOnHosts,
+  LostPack,
+  Pack,
+  PackError,
+  PackFileValidators,
+  PackTree,
+} from './pack-tree';
 import { fileInputs, ParseCache } from './parse-cache';
 import { withoutReplacedCollectors } from './replaceable-built-ins';
 import { dependencyErrors } from './role-dependency-errors';
@@ -21,6 +28,7 @@ export interface PackLoaderDeps {
   readonly validators: PackFileValidators;
   /** Results of an earlier load with the same validators. */
   readonly cache?: ParseCache;
+  readonly isOnHosts?: IsOnHosts;
 }
 
 /**
@@ -32,6 +40,7 @@ export function loadPackTree({
   memory,
   validators,
   cache = new ParseCache(),
+  isOnHosts,
 }: PackLoaderDeps): PackTree {
   const faults: PackError[] = [];
   const warnings: PackError[] = [];
@@ -46,7 +55,10 @@ export function loadPackTree({
     const node = settings && settingsOf(name, own, settings);
     const { pack, ...problems } = cache.reuse([own.map(inputsOf), node], () => {
       const errors = { faults: [] as PackError[], warnings: [] as PackError[] };
-      return { pack: overlayPack(name, own, { memory, validators, node, ...errors }), ...errors };
+      return {
+        pack: overlayPack(name, own, { memory, validators, node, isOnHosts, ...errors }),
+        ...errors,
+      };
     });
     faults.push(...problems.faults);
     warnings.push(...problems.warnings);

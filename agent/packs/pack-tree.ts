@@ -116,6 +116,19 @@ export interface OverriddenValue {
   readonly value: ParameterValue;
 }
 
+/** A parameter value, or a file that only enables or disables a definition. */
+export interface PackOverride {
+  readonly pack: string;
+  readonly kind: PackFileKind | 'parameters';
+  readonly name: string;
+  /** The highest level to whose definitions it applies. */
+  readonly level: PackLevel;
+  readonly value?: unknown;
+}
+
+/** For a server's validation: whether to skip an override whose definition is missing. */
+export type IsOnHosts = (override: PackOverride) => boolean;
+
 export interface PackError {
   readonly pack: string;
   readonly level: PackLevel;

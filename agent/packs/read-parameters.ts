@@ -31,6 +31,8 @@ export interface ParametersContext {
   readonly known: ReadonlyMap<string, ParameterDefinition>;
   /** The original's form, where a value and the comment above it are the definition. */
   readonly isOriginal: boolean;
+  /** Whether a value without a definition is omitted instead of being an error. */
+  readonly isSkipped?: (name: string, value: unknown) => boolean;
 }
 
 /** Locating each key scans the mapping. */
@@ -57,7 +59,7 @@ export function readParameters(yaml: YamlText, around: ParametersContext): Param
   for (const [name, raw] of Object.entries(value)) {
     const read = readParameter(name, raw, yaml, around);
     if (typeof read === 'string') faults.push(read);
-    else entries.push(read);
+    else if (read !== undefined) entries.push(read);
   }
   return { entries, faults };
 }
@@ -67,14 +69,17 @@ function readParameter(
   raw: unknown,
   yaml: YamlText,
   around: ParametersContext,
-): ParameterEntry | string {
+): ParameterEntry | string | undefined {
   const place = yaml.at([name]);
   if (!PARAMETER_NAME_FORM.test(name)) {
     return `${place}: ${shown(name)} is not a valid parameter name; expected letters, digits, _ and -.`;
   }
   if (isMap(raw)) return readDefinition(name, raw, yaml);
   const definition = around.known.get(name) ?? inferred(name, raw, yaml, around);
-  if (definition === undefined) return `${place}: ${unknownParameter(name, raw, around)}`;
+  if (definition === undefined)
+    return around.isSkipped?.(name, raw)
+      ? undefined
+      : `${place}: ${unknownParameter(name, raw, around)}`;
   const value = coerceParameter(definition, raw);
   const misfit = parameterMismatch(definition, value);
   if (misfit !== undefined)

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { templateErrors } from '@/agent/compliance/generators/template-errors';
 import { CHECKS_ROOT } from '@/agent/monitoring/roles/compiled-role';
-import type { Pack, PackTree } from '@/agent/packs/pack-tree';
+import type { Pack, PackFile, PackTree } from '@/agent/packs/pack-tree';
 import { shapeProblem } from '@/agent/packs/shape-path';
 import { didYouMean, nearest } from '@/common/base/nearest';
 import { PACK_FILE_KINDS } from '@/common/base/pack';
@@ -10,11 +10,12 @@ import type { Language } from '@/common/expression/parser';
 import type { Path } from '@/common/expression/path';
 import { type OverriddenPack, overrideErrors } from '@/common/monitoring/override-errors';
 import { type HostDefinitions, NO_HOST_DEFINITIONS } from '@/common/packs/pack-validation';
+import { mayBeReplaced } from './host-assumptions';
 import { packValidators } from './pack-validators';
 
 const LISTED_NAMES_MAX = 20;
 
-type PathProblem = (path: Path) => string | undefined;
+type PathProblem = (path: Path, file?: PackFile) => string | undefined;
 
 interface PathErrorOptions {
   readonly hosts?: HostDefinitions;
@@ -42,20 +43,21 @@ export function pathErrors(
       collector: ofCollectors,
       ...(checksNames && { parameters: parameterProblem(own), [CHECKS_ROOT]: ofChecks }),
     };
-    const pathProblem: PathProblem = (path) =>
-      Object.hasOwn(problems, path.root) ? problems[path.root]?.(path) : undefined;
-    const strict = { ...language, pathProblem };
-    const validators = packValidators(strict);
+    const strict = (file?: PackFile): Language => ({
+      ...language,
+      pathProblem: (path) =>
+        Object.hasOwn(problems, path.root) ? problems[path.root]?.(path, file) : undefined,
+    });
     const inFiles = PACK_FILE_KINDS.flatMap((kind) =>
       pack.files[kind]
         .filter(({ enabled }) => enabled)
-        .flatMap((file) => validators[kind]?.(file) ?? []),
+        .flatMap((file) => packValidators(strict(file))[kind]?.(file) ?? []),
     );
     return [
       ...new Set([
         ...inFiles,
         ...(checksNames ? overrideErrors(own) : []),
-        ...templateErrors({ packs: [withHostTemplates(pack, hosts)] }, strict),
+        ...templateErrors({ packs: [withHostTemplates(pack, hosts)] }, strict()),
       ]),
     ];
   });
@@ -104,11 +106,14 @@ function collectorProblem(
     ...collectors.flatMap((each) => (each.kind === 'broken' ? [each.name] : [])),
     ...packs.flatMap(({ notLoaded }) => notLoaded.map(originalName)),
   ]);
-  return ({ segments: [name = '', ...rest] }) => {
+  return ({ segments: [name = '', ...rest] }, file) => {
     // A host's collector may replace a built-in one, with another shape.
     if (hosts.collectors.includes(name)) return undefined;
     const shape = shapes.get(name);
-    if (shape !== undefined) return shapeProblem(shape, rest, `collector.${name}`);
+    if (shape !== undefined) {
+      const problem = shapeProblem(shape, rest, `collector.${name}`);
+      return problem === undefined || mayBeReplaced(hosts, name, file) ? undefined : problem;
+    }
     if (unreadable.has(name) || hosts.assumed?.includes('references')) return undefined;
     return sentence(`collector ${name.slice(0, 64)} not found`, name, [...shapes.keys()]);
   };

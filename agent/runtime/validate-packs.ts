@@ -13,6 +13,7 @@ import {
   NO_HOST_DEFINITIONS,
   unknownFunctionOf,
 } from '@/common/packs/pack-validation';
+import { mayBeOnHosts } from './host-assumptions';
 import { packValidators } from './pack-validators';
 import { pathErrors } from './path-errors';
 
@@ -42,7 +43,13 @@ export async function validatePacks(
   const cache = new ParseCache(core?.cache);
   const language = createLanguage(code.functions.map((each) => each.function));
   const validators = filtered(packValidators(language), isFault);
-  const loaded = loadPackTree({ places, memory: new LastGoodCache(), validators, cache });
+  const loaded = loadPackTree({
+    places,
+    memory: new LastGoodCache(),
+    validators,
+    cache,
+    isOnHosts: (override) => mayBeOnHosts(hosts, override),
+  });
   // Only its hosts can validate the overrides of a pack that is installed there.
   const onHosts = new Set(
     loaded.faults

@@ -1,4 +1,4 @@
-import type { HostDefinitions } from '@/common/packs/pack-validation';
+import type { HostAddition, HostDefinitions, ScopeReports } from '@/common/packs/pack-validation';
 import type { Sql } from '@/server/db/database';
 import { DOCUMENTS } from '@/server/db/document-sql';
 import { shippedNames } from '../shipped-packs';
@@ -37,6 +37,36 @@ export async function findHostDefinitions(
     parameters: namesOf('parameters'),
     checks: namesOf('checks'),
   };
+}
+
+/**
+ * Nodes report every version of a parameter, but only the effective version of a file. A file may
+ * therefore be in any of the host's directories of its pack.
+ */
+export async function findScopeReports(
+  sql: Sql,
+  nodeIds: readonly string[],
+): Promise<ScopeReports> {
+  const additions = await sql.query<HostAddition>(
+    `WITH pack AS MATERIALIZED (
+       SELECT DISTINCT key, json FROM (${HOST_PACKS} AND "nodeId" = ANY($2::text[])) reported)
+     SELECT key AS pack, 'parameters' AS kind, parameter ->> 'name' AS name, version ->> 'level' AS level,
+         CASE parameter ->> 'isSecret' WHEN 'false' THEN parameter ->> 'type' END AS type, parameter ->> 'unit' AS unit
+       FROM pack, jsonb_array_elements(json -> 'parameters') parameter,
+         jsonb_array_elements((parameter -> 'hides') || parameter) version
+       WHERE ${onHost('version', 'place')}
+     UNION SELECT key, file ->> 'kind', file ->> 'name', directory ->> 'level', NULL, ''
+       FROM pack, jsonb_array_elements(json -> 'files') file, jsonb_array_elements(json -> 'directories') directory
+       WHERE ${onHost('directory', 'path')}`,
+    [shippedNames(), nodeIds],
+  );
+  const nodes = await sql.query<ScopeReports['nodes'][number]>(
+    `SELECT DISTINCT "memberOf" AS groups, ARRAY(
+       SELECT collector FROM "NodeCollector" WHERE "nodeId" = node.id AND state <> 'not-eligible' ORDER BY 1) AS collectors
+     FROM "Node" node WHERE id = ANY($1::text[])`,
+    [nodeIds],
+  );
+  return { additions: additions.rows, nodes: nodes.rows };
 }
 
 /** For each set of packs that hosts have installed, a few of those nodes, last seen first. */

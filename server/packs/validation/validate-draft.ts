@@ -4,6 +4,7 @@ import { withoutMonitors } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE, type PackDraft, type PackFileText } from '@/common/packs/pack-revision';
 import {
   type HostDefinitionKind,
+  type HostDefinitions,
   NO_HOST_DEFINITIONS,
   type PackFindings,
   unknownFunctionOf,
@@ -13,7 +14,11 @@ import type { Database } from '@/server/db/database';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import { textsOf } from '../pack-editor';
 import { listNodes } from '../status/node-status-queries';
-import { findHostDefinitions, findNodesWithHostPacks } from './host-definition-queries';
+import {
+  findHostDefinitions,
+  findNodesWithHostPacks,
+  findScopeReports,
+} from './host-definition-queries';
 
 export interface DraftValidationDeps {
   readonly database: Database;
@@ -53,11 +58,11 @@ export async function validateDraft(
   let hosts = { ...NO_HOST_DEFINITIONS, ...reported };
   const validate = (
     files: readonly PackFileText[],
-    assumed: readonly HostDefinitionKind[] = [],
+    assumptions: Pick<HostDefinitions, 'assumed' | 'scope'> = {},
   ): Promise<PackFindings> =>
     validateDeployment({
       ...(global ? { global, zone: files } : { global: files }),
-      hosts: { ...hosts, assumed },
+      hosts: { ...hosts, ...assumptions },
       codeFiles,
     });
 
@@ -73,12 +78,15 @@ export async function validateDraft(
   }
   const warnings = found.warnings.filter((warning) => touched.has(warning.split(':', 1)[0] ?? ''));
   if (found.faults.length === 0) return { ...NO_FAULTS, warnings };
-  if (reported === undefined || (await listNodes(database, scope, clock.wallMs())).length === 0)
-    assumed.push('functions', 'packs', 'templates');
-  const certain = (await validate(after, assumed)).faults;
+  const nodeIds = (await listNodes(database, scope, clock.wallMs())).map(({ nodeId }) => nodeId);
+  if (reported === undefined || nodeIds.length === 0)
+    assumed.push('functions', 'packs', 'templates', 'additions');
+  const assumptions = { assumed, scope: await findScopeReports(database, nodeIds) };
+  const certain = (await validate(after, assumptions)).faults;
   const added = without(found.faults, (await validate(before)).faults);
   return {
-    faults: certain.length === 0 ? [] : without(certain, (await validate(before, assumed)).faults),
+    faults:
+      certain.length === 0 ? [] : without(certain, (await validate(before, assumptions)).faults),
     storedFaults: without(found.faults, added),
     warnings: [
       ...without(added, certain).map(

@@ -1,8 +1,17 @@
 import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { LastGoodCache } from '@/agent/packs/last-good-cache';
+import { loadPackTree } from '@/agent/packs/pack-loader';
+import { packLocations } from '@/agent/packs/pack-locations';
+import { packDescriptorOf } from '@/agent/reporting/pack-descriptor';
 import { runHere } from '../../agent/cli/run-here';
-import { type ConsoleRig, startConsoleRig, type Texts } from '../../support/console-rig';
+import {
+  type ConsoleRig,
+  startConsoleRig,
+  type Texts,
+  writeTexts,
+} from '../../support/console-rig';
 import { addNodes } from '../fleet/nodes/fleet';
 
 const PACKS = join(process.cwd(), 'packs');
@@ -118,7 +127,30 @@ beforeAll(async () => {
   rig = await startConsoleRig();
 });
 afterAll(() => rig[Symbol.asyncDispose]());
-beforeEach(() => rig.clear());
+beforeEach(async () => {
+  await rig.server.database.query('DELETE FROM "Node"');
+  await rig.clear();
+});
+
+/** Enrols an offline node in the group web that has these files in its pack directories. */
+async function enrol(files: Texts = {}): Promise<void> {
+  const { database } = rig.server;
+  const dataDirectory = rig.folder();
+  writeTexts(join(dataDirectory, 'packs'), files);
+  const packsDirectory = rig.folder(pack('linux', {}));
+  const places = packLocations({ dataDirectory, packsDirectory });
+  const { packs } = loadPackTree({ places, memory: new LastGoodCache(), validators: {} });
+  await addNodes(rig.server, [{ id: 'n1', groups: ['web'] }], Date.now());
+  for (const each of packs)
+    await database.query(
+      `INSERT INTO "NodeDocument" VALUES ('n1', 'pack', $1, $2::jsonb, now(), '', 0)`,
+      [each.name, JSON.stringify(packDescriptorOf(each))],
+    );
+  await database.query(
+    `INSERT INTO "NodeCollector" ("nodeId", collector, status, state, "statusAt")
+     VALUES ('n1', 'memory', '{}', 'ok', now()), ('n1', 'zfs', '{}', 'not-eligible', now())`,
+  );
+}
 
 const checkFolder = (folder: string, ...flags: string[]) =>
   runHere(['packs', 'check', '--folder', folder, '--data', rig.folder(), ...flags], PACKS);
@@ -148,6 +180,7 @@ describe('check, preview, push and the editor agree', () => {
   });
 
   test.each(BAD)('on an error in %s', async (_, files, error) => {
+    await enrol();
     expect([checked.code, checked.stdout]).toEqual([1, expect.stringMatching(error)]);
     expect(await outcome(rig.folder(files))).toMatch(error);
     const changes = Object.entries(files).map(([path, text]) => ({ path, text }));
@@ -191,6 +224,105 @@ async function expectWarning(files: Texts, warning: RegExp): Promise<void> {
 }
 
 test.each(ON_HOSTS)('before hosts enrol, %j is pushed with a warning', expectWarning);
+
+describe('an override of what a host adds to a known pack', () => {
+  const SET = { 'linux/parameters.yaml': 'own: 5%\nmemory_warning: 80' };
+  const DISABLE = { 'linux/checks/own.yaml': 'enabled: false' };
+  const OVERRIDES: [Texts, RegExp][] = [
+    [SET, /own is not a parameter/],
+    [DISABLE, /cannot enable or disable own/],
+    [{ 'linux/detectors/site.yaml': 'enabled: true' }, /cannot enable or disable site/],
+  ];
+  const DEFINITION = 'own: { type: int, unit: percent, default: 1, help: A. }';
+  const addedAt = (level: string): Texts => ({
+    [`${level}/linux/parameters.yaml`]: DEFINITION,
+    [`${level}/linux/checks/own.yaml`]: check('True'),
+    [`${level}/linux/detectors/site.yaml`]: 'summary: A\nif: "True"\ngroups: [a]',
+  });
+
+  test.each(OVERRIDES)('warns before hosts enrol: %j', expectWarning);
+
+  test.each(OVERRIDES)('warns once the host has reported it: %j', async (files, warning) => {
+    await enrol(addedAt('global'));
+    await expectWarning(files, warning);
+  });
+
+  test('warns while the host reports a deployed version', async () => {
+    await enrol({ ...addedAt('global'), ...addedAt('pushed/global/packs') });
+    for (const [files, warning] of OVERRIDES) await expectWarning(files, warning);
+  });
+
+  test('warns for a group, whose value applies to a definition at any level', async () => {
+    await enrol({
+      'pushed/global/packs/shop/pack.yaml': pack('shop', {})['shop/pack.yaml'] ?? '',
+      'local/shop/parameters.yaml': DEFINITION,
+    });
+    const files = pack('shop', { 'parameter-overrides.yaml': 'groups: { web: { own: 5 } }' });
+    await expectWarning(files, /shop defines no parameters/);
+  });
+
+  test.each(['zone', 'local', 'pushed/global/packs'])(
+    'is refused if the definition is only in %s',
+    async (level) => {
+      await enrol(addedAt(level));
+      for (const [files, error] of OVERRIDES)
+        expect(await outcome(rig.folder(files))).toMatch(error);
+    },
+  );
+
+  test('is accepted for the zone of a definition at that level', async () => {
+    await enrol(addedAt('zone'));
+    expect(await outcome(rig.folder({ ...SET, ...DISABLE }), '--scope', 'zone:default')).toBe(
+      'accepted',
+    );
+  });
+
+  test.each([
+    ['linux/parameters.yaml', 'own: many'],
+    ['linux/parameters.yaml', 'own: 5\nother: 5'],
+    ['linux/parameters.yaml', 'own: 5\nmemory_warning: many'],
+    ['redis/parameters.yaml', 'own: 5'],
+    ['linux/checks/site.yaml', 'enabled: false'],
+  ])('is refused if the host would reject %s with %j', async (path, text) => {
+    await enrol(addedAt('global'));
+    expect(await outcome(rig.folder({ [path]: text }))).toContain(path);
+  });
+
+  test.each(['own: 5\nmemory_warning: many', 'own:', 'own: [[1]]'])(
+    'is refused before hosts enrol if none could accept %j',
+    async (text) => {
+      expect(await outcome(rig.folder({ 'linux/parameters.yaml': text }))).toMatch(/^linux/);
+    },
+  );
+});
+
+describe('a field that only a replacement of a built-in collector has', () => {
+  const reading = (path: string, more = ''): Texts =>
+    withCheck('shop', check(`{{collector.${path}}} > 1`, more));
+
+  test.each([
+    reading('memory.phys_own'),
+    reading('memory.phys_used.own'),
+    pack('shop', {
+      'detectors/a.yaml': 'summary: A\nif: "{{collector.memory.phys_own}} > 1"\ngroups: [a]',
+    }),
+  ])('warns before hosts enrol: %j', (files) => expectWarning(files, /has no field/));
+
+  test.each([
+    ['zfs.own', ''],
+    ['proxmox.own', ''],
+    ['memory.phys_own', 'if_group: db'],
+    ['memory.phys_own', `if: "is_in_group('db')"`],
+  ])('warns if no node is known to read it: %s %s', async (path, more) => {
+    await enrol();
+    await expectWarning(reading(path, more), /has no field/);
+  });
+
+  test.each(['', 'if_group: web'])('is refused if a node would read it: %j', async (more) => {
+    await enrol();
+    expect(await outcome(rig.folder(reading('memory.phys_own', more)))).toMatch(/has no field/);
+  });
+});
 
 test.each<[Texts, RegExp]>([
   [
@@ -274,6 +406,7 @@ test('copies of all built-in checks, rules and dashboards can be pushed', async 
 });
 
 test('a stored error blocks neither other edits nor a rollback, and hides no new one', async () => {
+  await enrol();
   const faulty = withCheck('old', check('{{collector.memory.phys_usd}} > 1'));
   expect(await outcome(rig.folder(faulty), '--skip-validation')).toBe('accepted');
   const revision = await rig.revision();
@@ -293,6 +426,7 @@ test('a stored error blocks neither other edits nor a rollback, and hides no new
 });
 
 test('a zone is validated on top of the global files, which may use its parameters', async () => {
+  await enrol();
   const zone = ['--scope', 'zone:default'];
   const limit = { 'shop/parameters.yaml': 'limit: { type: int, default: 1, help: A. }\n' };
   await push(rig.folder(pack('shop', {})));
