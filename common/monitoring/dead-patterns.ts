@@ -32,7 +32,7 @@ const [BEGINS, ENDS] = [1 | 4, 2 | 8];
 const MISTAKES: readonly (readonly [RegExp, string])[] = [
   [
     /^\/.+\/(?:i|gi|ig)$/,
-    'searches for its slashes and flags. Remove them and set ignore_case, or write [/] for a slash',
+    'searches for its slashes and flags. Remove them and start with (?i), or write [/] for a slash',
   ],
   [
     /(?<![A-Za-z])[A-Z]:\\[a-z]{3}/,

@@ -39,12 +39,26 @@ export function parseMonitorFile(path: string, text: string): MonitorDefinition 
     throw new AppError('INVALID', `${path}: ${expected}.`);
   }
   const parsed = monitorDefinition.safeParse(
-    parseYamlValue(path, text, (document) => keepAsTyped(document, text)),
+    parseYamlValue(path, text, (document) => {
+      refuseCutPattern(path, document, text);
+      keepAsTyped(document, text);
+    }),
   );
   if (parsed.success) return parsed.data;
   throw new AppError(
     'INVALID',
     `${path}: ${definitionProblem(parsed.error, 'a monitor').message}.`,
+  );
+}
+
+/** YAML would read `error #1205` as `error`. */
+function refuseCutPattern(path: string, document: Document, text: string): void {
+  const node = document.get('failure_pattern', true);
+  if (!isScalar(node) || node.type !== 'PLAIN' || !/^[ \t]+#\d/.test(text.slice(node.range?.[1])))
+    return;
+  throw new AppError(
+    'INVALID',
+    `${path}: failure_pattern: " #" starts a comment. If it is one, put a space after "#"; otherwise quote the pattern.`,
   );
 }
 

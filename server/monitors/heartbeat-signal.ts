@@ -1,4 +1,3 @@
-import { stripVTControlCharacters } from 'node:util';
 import { compileFailurePattern } from '@/common/monitoring/failure-pattern';
 import type { HeartbeatMonitor } from '@/common/monitoring/monitor';
 import { bodyFields, type Field, formFields, type HeartbeatBody, isText } from './heartbeat-fields';
@@ -11,6 +10,7 @@ import {
   wordVote,
 } from './heartbeat-votes';
 import { guessedFields, guessedVotes } from './output-guess';
+import { outputLines } from './output-lines';
 
 export type OutputSettings = Pick<HeartbeatMonitor, 'read_output' | 'failure_pattern'>;
 
@@ -67,18 +67,13 @@ function signalOf(votes: readonly Vote[], fields: readonly Field[]): HeartbeatSi
   return { kind, message: '' };
 }
 
-/** Messages are also searched decoded, because a form or JSON escapes them. */
 function matchedFailure(
   source: string,
   body: HeartbeatBody,
   fields: readonly Field[],
 ): HeartbeatSignal | undefined {
   const pattern = compileFailurePattern(source);
-  const messages = fields.filter((field) => isText(field) && field[2] !== 'nested');
-  const output = stripVTControlCharacters(
-    [...messages.map(([, text]) => text), body.text].join('\n'),
-  );
-  const line = output.split(/[\r\n]+/).find((one) => pattern.test(one));
+  const line = outputLines(body.text, fields).find((one) => pattern.test(one));
   if (line !== undefined) return failure(line);
   return body.isTruncated
     ? failure('the output is too long to search for failure_pattern; send at most 128 KiB')

@@ -25,6 +25,14 @@ test.each([
   ['(?i)échec', 'ÉCHEC', 'ÉCHEC'],
   ['disk full', 'msg=disk+full', 'disk full'],
   ['^ERROR', '{"message":"start\\nERROR"}', 'ERROR'],
+  ['\\<error\\>', 'no errors\nan error occurred', 'an error occurred'],
+  ['"state: DEGRADED"', 'output=tank%0A+state%3A+DEGRADED%0A', 'state: DEGRADED'],
+  ['"state: DEGRADED"', 'tank%0A%20state%3A%20DEGRADED', 'state: DEGRADED'],
+  ['^ERROR', '{"output":"start\\nERROR disk"}', 'ERROR disk'],
+  ['^ERROR', '{"a":{"b":{"c":{"d":{"e":{"log":["ERROR disk"]}}}}}}', 'ERROR disk'],
+  ['^ERROR', '["start","ERROR disk"]', 'ERROR disk'],
+  ['^ERROR', '{"log":"start"}\n{"log":"\\u001b[31mERROR disk"}', 'ERROR disk'],
+  ['échec', '"\\u00e9chec"', 'échec'],
   ['007', 'code 7\ncode 007', 'code 007'],
   ['|\n  FATAL', 'FATAL', 'FATAL'],
 ])('%j finds the line in %j, even with exit code 0', (pattern, text, message) => {
@@ -38,6 +46,7 @@ test.each<[string, Partial<HeartbeatRequest>, string]>([
   ['ERROR', { suffix: 'start' }, 'start'],
   ['done', { suffix: 'fail' }, 'failure'],
   ['', { query: 'status=up&msg=ERROR' }, 'failure'],
+  ['', { query: 'output=ERROR' }, 'failure'],
   ['', { query: 'status=0', isKumaUrl: true }, 'failure'],
   ['', { body: { text: 'fine so far', isTruncated: true } }, 'failure'],
 ])('with the pattern ERROR, %j and %j is a %s', (text, request, kind) => {
@@ -46,6 +55,12 @@ test.each<[string, Partial<HeartbeatRequest>, string]>([
 
 test.each([
   ['ERROR|', /empty text/],
+  ['Undefined variable $user', /can never match/],
+  ['FATAL|2^10', /can never match/],
+  ['tank\\n state', /one at a time/],
+  ['"\\berror"', /backspace/],
+  ['/error/i', /slashes/],
+  ['error #1205', /job.yaml.*starts a comment/],
   ['(?!ok)', /RE2/],
   ['(ERROR', /RE2/],
   ['a.{900}', /250 states/],
@@ -58,4 +73,8 @@ test.each([
 
 test.each(['(a+)+$', '(a|aa)*[bc]'])('%s finishes on the largest body', (pattern) => {
   expect(read(pattern, `${'a'.repeat(131_071)}!`)?.kind).toBe('success');
+});
+
+test('the key of a JSON field is not a line of output', () => {
+  expect(read('^error', '{"error" : null, "log": "no error"}')?.kind).toBe('success');
 });

@@ -75,7 +75,7 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
               'imported_token' in definition &&
               ' Its URL from the former tool also works, once that host name points here.'}
           </p>
-          <HeartbeatCommand url={heartbeatUrl} />
+          <HeartbeatCommand url={heartbeatUrl} definition={definition} />
         </Card>
       )}
       {definition !== null && definition.type !== 'heartbeat' && (
@@ -91,10 +91,32 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
 }
 
 /** Pins the server's own certificate, which curl would otherwise reject. */
-function HeartbeatCommand({ url }: { url: string }): ReactElement {
+function HeartbeatCommand({
+  url,
+  definition,
+}: {
+  url: string;
+  definition: MonitorDetail['definition'];
+}): ReactElement {
   const { data } = useQuery(useTRPC().enrolment.keys.queryOptions());
   const flags = curlFlags(data?.tls.mode === 'own' ? data.tls.spkiPin : null);
-  return <CodeLine wrapped text={`curl ${flags} --retry 3 ${url}`} copyLabel="Copy command" />;
+  const pattern = definition?.type === 'heartbeat' ? definition.failure_pattern : undefined;
+  const curl = `curl ${flags} --retry 3`;
+  if (pattern === undefined)
+    return <CodeLine wrapped text={`${curl} ${url}`} copyLabel="Copy command" />;
+  return (
+    <>
+      <p className="mb-2 text-ink-2 [overflow-wrap:anywhere]">
+        Output that matches <code>{pattern}</code> is a failure. To send the output and the exit
+        code, put this in a script and replace <code>JOB</code> with the job's command.
+      </p>
+      <CodeLine
+        wrapped
+        text={`code=0; output=$(JOB 2>&1) || code=$?; printf %s "$output" | ${curl} --data-binary @- ${url}/$code`}
+        copyLabel="Copy command"
+      />
+    </>
+  );
 }
 
 function Actions({ monitor }: { monitor: MonitorDetail }): ReactElement {
