@@ -95,10 +95,13 @@ test('the pipe rejects a caller without the token', async () => {
   expect((await wine.run([`${PROGRAM}\\node.exe`, 'C:\\call.cjs'])).output.trim()).toBe('401');
 });
 
-test('collectors and checks report Windows data, and nothing from Linux', async () => {
+test('collectors and checks report Windows data, and nothing from Linux', {
+  timeout: 900_000,
+}, async () => {
   await expect.poll(() => output('collectors show networktraffic')).toContain('eth0');
+  // On a busy host, the CPU check confirms its result only after five minutes.
   await expect
-    .poll(() => output('monitoring state'))
+    .poll(() => output('monitoring state'), { timeout: 480_000, interval: 5_000 })
     .toMatch(/(?:(?:ok|warning|critical) +windows\.\w+.*){4}/s);
   const data = await output('collectors show');
   for (const value of [
@@ -138,6 +141,7 @@ test('it enrols, gossips with a Linux agent and is live on the dashboard', async
   const { page } = await openPage(browser, launched.url, { storageState: session });
   await page.goto(`${launched.url}/nodes/${(await output('agent print id')).trim()}`);
   await page.getByRole('heading', { name: 'win-1' }).waitFor();
+  await page.getByText('Host details').click();
   await expect.poll(() => page.locator('main').innerText()).toMatch(/windows.*\d ?%/is);
   await page.screenshot({ path: 'var/test-results/windows.png' });
 });

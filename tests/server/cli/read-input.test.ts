@@ -12,7 +12,7 @@ async function sent(path: string, bytes: Buffer, given: object): Promise<unknown
   const mutate = vi.fn(async (_: unknown) => ({ lines: [] }));
   const api = {
     packs: { setSecret: { mutate } },
-    monitors: { setSecrets: { mutate }, import: { mutate } },
+    monitors: { setSecrets: { mutate }, import: { mutate }, get: { query: async () => ({}) } },
   };
   await [...MONITOR_COMMANDS, ...SECRET_COMMANDS]
     .find((command) => command.path === path)

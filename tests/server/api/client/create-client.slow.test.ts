@@ -43,6 +43,7 @@ describe('a call', () => {
   test('deploys packs of almost 4 MB, while other requests keep their size limit', async () => {
     const text = '"a line"\n'.repeat(25_000);
     const changes = Array.from({ length: 18 }, (_, at) => ({ path: `shop/notes-${at}.md`, text }));
+    changes.push({ path: 'shop/pack.yaml', text: 'name: shop\nversion: 1.0.0\nsummary: Shop\n' });
     const push = { scope: 'global', base: 0, reason: 'All of it', changes };
     const may = clientOf({ token: await apiToken(server, ['packs:write']) });
     await expect(may.packs.push.mutate(push)).resolves.toEqual({ revision: 1 });
