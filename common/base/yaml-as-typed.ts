@@ -93,7 +93,7 @@ export function droppedTextWarnings(document: Document, text: string): YamlWarni
         warnings.push({
           offset: end,
           message:
-            '" #" starts a comment, which is not part of the pattern. Quote the pattern, or put a space after "#". Agents of 0.3.0 reject this spelling',
+            '" #" starts a comment, which is not part of the pattern. If it is one, put a space after "#"; otherwise quote the pattern. Agents of 0.3.0 reject this spelling',
         });
     },
   });

@@ -44,5 +44,8 @@ function unquotedProblem(value: string, isNegated: boolean): string | undefined 
   if (!isNegated && /[ ,;(]/.test(value) && SENTENCE.test(value)) return undefined;
   const isWordList = isNegated && /^[A-Z_]{2,}(?: +[A-Z_]{2,})+$/.test(value);
   const problem = isWordList ? ONE_VALUE : NOT_LITERAL.find(([form]) => form.test(value))?.[1];
-  return problem && `${problem}; put literal text in straight quotes`;
+  if (problem === undefined) return undefined;
+  const advice =
+    problem === ONE_VALUE && !isNegated ? 'expected one value, not alternatives' : problem;
+  return `${advice}. It is compared as literal text; if that is meant, put it in straight quotes: ${JSON.stringify(value)}`;
 }

@@ -35,7 +35,7 @@ export type PatchService = ReturnType<typeof createPatchService>;
 const OPEN_MAX = 100;
 const LISTED_MAX = 150;
 const RESTART_WARNING =
-  'This schedule is from version 0.2.0, and now also restarts services that use replaced files. If it may reboot, it does so for those that cannot be restarted, unless they are in linux.restart_excluded. Recreate it with --restart never to opt out of restarts, or with --restart if-needed to confirm them.';
+  'This schedule is from version 0.2.0, and now also restarts services that use replaced files. If it may reboot, it does so for those that cannot be restarted, unless they are in linux.restart_excluded. Cancel it, then create it again with --restart never to opt out of restarts, or with --restart if-needed to confirm them.';
 
 export function createPatchService(deps: PatchServiceDeps) {
   const { database, data, clock, audit } = deps;

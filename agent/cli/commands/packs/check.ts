@@ -51,8 +51,10 @@ export default defineCommand({
     else {
       for (const fault of faults) out.line(fault);
       for (const notice of notices) out.line(out.paint('yellow', notice));
-      const wrong = failures.length === 0 ? 'nothing' : String(failures.length);
-      out.line(`${tree.packs.length} packs, ${collectors.length} collectors, ${wrong} wrong.`);
+      const warned = notices.length === 0 ? '' : `; warnings: ${notices.length}`;
+      out.line(
+        `${tree.packs.length} packs, ${collectors.length} collectors, ${faults.length || 'nothing'} wrong${warned}.`,
+      );
     }
     return failures.length === 0 ? 0 : 1;
   },

@@ -89,6 +89,11 @@ function MonitorLine({
               >
                 {title}
               </Link>
+              {monitor.warnings?.[0] && (
+                <Badge>
+                  <span className="text-warning">Review settings</span>
+                </Badge>
+              )}
               {[...new Set(definition?.tags)].map((tag) => (
                 <button
                   key={tag}

@@ -3,6 +3,7 @@
 import { useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { type ReactElement, useState } from 'react';
+import { Badge } from '@/app/_components/ui/badge';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { ExactTime } from '@/app/_components/ui/exact-time';
@@ -48,7 +49,12 @@ export function RunList(): ReactElement | null {
                 </Link>
               </RowTh>
               <Td>
-                <RunStatus run={run} />
+                <RunStatus run={run} />{' '}
+                {run.warnings?.[0] && (
+                  <Badge>
+                    <span className="text-warning">Review settings</span>
+                  </Badge>
+                )}
               </Td>
               <Td label="Updates">{updatesText(run.plan.updates)}</Td>
               <Td label="Targets" className="font-mono text-small">
