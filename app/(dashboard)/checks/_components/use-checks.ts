@@ -31,10 +31,13 @@ export interface ChecksData {
 export function useChecks({ query, first, firstQuery, held }: ChecksQuery): ChecksData {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
-  const isFirst = first !== undefined && JSON.stringify(query) === JSON.stringify(firstQuery);
-  const { data, error, refetch, isPlaceholderData } = useQuery(
+  const isFirst = JSON.stringify(query) === JSON.stringify(firstQuery);
+  // The server has rejected the filter in the URL, so only "Try again" repeats it.
+  const isRejected = isFirst && first === undefined;
+  const { data, error, refetch, isPlaceholderData, isEnabled } = useQuery(
     trpc.checks.list.queryOptions(query, {
-      ...(isFirst ? { initialData: first } : {}),
+      ...(isFirst && first !== undefined ? { initialData: first } : {}),
+      enabled: ({ state }) => !isRejected || state.data !== undefined,
       placeholderData: keepPreviousData,
       staleTime: REFRESH_MS,
       gcTime: REFRESH_MS,
@@ -42,8 +45,11 @@ export function useChecks({ query, first, firstQuery, held }: ChecksQuery): Chec
       refetchOnWindowFocus: !paused,
     }),
   );
-  useCheckUpdates(query.nodeId === undefined ? undefined : [query.nodeId], () => void refetch());
-  useAlertUpdates(() => void refetch());
+  const update = (): void => {
+    if (isEnabled) void refetch();
+  };
+  useCheckUpdates(query.nodeId === undefined ? undefined : [query.nodeId], update);
+  useAlertUpdates(update);
   const page = data ?? first;
   const rows = useStableRows({ rows: page?.rows ?? [], idOf, held, of: JSON.stringify(query) });
   return {
