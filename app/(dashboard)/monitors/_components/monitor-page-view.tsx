@@ -68,9 +68,13 @@ export function MonitorPageView({ first }: { first: MonitorDetail }): ReactEleme
       {heartbeatUrl !== null && (
         <Card title="Heartbeat URL">
           <p className="mb-2 text-ink-2">
-            Run this at the end of the job. To report a failure, append <code>/fail</code> or the
-            exit code, as in <code>/$?</code>. To detect a job that hangs, request{' '}
-            <code>/start</code> before it. Keep the URL secret.
+            {!(definition !== null && 'failure_pattern' in definition) && (
+              <>
+                Run this at the end of the job. To report a failure, append <code>/fail</code> or
+                the exit code, as in <code>/$?</code>.{' '}
+              </>
+            )}
+            To detect a job that hangs, request <code>/start</code> before it. Keep the URL secret.
             {definition !== null &&
               'imported_token' in definition &&
               ' Its URL from the former tool also works, once that host name points here.'}
