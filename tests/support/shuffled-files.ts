@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** It mostly waits, so it starts first and runs beside the other files. */
-const FIRST = 'main-job.test.ts';
+/** These mostly wait, so they start first and run beside the other files. */
+const FIRST = /(?:main-job|faulty-agents)\.test\.ts$/;
 
 /**
  * Shuffles the files of each project. Vitest's own shuffle mixes projects, and a worker restarts
@@ -15,7 +15,7 @@ export class ShuffledFiles extends BaseSequencer {
     const seed = sequence.seed ?? Date.now();
     this.ctx.logger.log(`Files are shuffled. Repeat this order with --sequence.seed=${seed}\n`);
     const keyOf = ({ project, moduleId }: TestSpecification) =>
-      `${project.name} ${moduleId.endsWith(FIRST) ? 0 : 1} ${createHash('sha256')
+      `${project.name} ${FIRST.test(moduleId) ? 0 : 1} ${createHash('sha256')
         .update(`${seed} ${relative(root, moduleId)}`)
         .digest('hex')}`;
     return files
