@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 export const ZABBIX_PROGRAM = '/usr/sbin/zabbix_agent2';
 const ZABBIX_PORT = 29_050;
 
-const PSQL = 'setpriv --reuid postgres /usr/lib/postgresql/15/bin/psql -qtAX -c';
+const PSQL = 'setpriv --reuid postgres /usr/lib/postgresql/17/bin/psql -qtAX -c';
 
 /** Debian's package has no PostgreSQL plugin, so it runs psql like Zabbix's agent template. */
 export function zabbixConfiguration(server: string, directory: string): string {

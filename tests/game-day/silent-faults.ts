@@ -107,8 +107,8 @@ const FAULTS: readonly Omit<Fault, 'round'>[] = [
     id: 'postgresql-reload-rejected',
     host: 'h5',
     cause:
-      'echo work_mem = lots >/etc/postgresql/15/main/conf.d/a.conf; systemctl reload postgresql',
-    repair: 'rm /etc/postgresql/15/main/conf.d/a.conf; systemctl reload postgresql',
+      'echo work_mem = lots >/etc/postgresql/17/main/conf.d/a.conf; systemctl reload postgresql',
+    repair: 'rm /etc/postgresql/17/main/conf.d/a.conf; systemctl reload postgresql',
     check: 'postgresql.reloads',
     text: /failed to reload.*work_mem/,
   },

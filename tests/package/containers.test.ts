@@ -12,7 +12,7 @@ import { copyAgentPackages } from './support/built-packages';
 import { importNodeImage } from './support/node-image';
 
 /** Makes the host differ from the image, and gives the checks and rules something to find. */
-const HOST_CHANGES = `sed s/bookworm/host/ /etc/os-release >/usr/lib/host-release
+const HOST_CHANGES = `sed s/trixie/host/ /etc/os-release >/usr/lib/host-release
 ln -sf /usr/lib/host-release /etc/os-release
 useradd -o -u 0 toor
 echo 'PermitRootLogin yes' >/etc/ssh/sshd_config.d/root.conf

@@ -1,3 +1,24 @@
+import type { OPTIONAL_PACKAGES } from '../../hosts/support/debian-root';
+
+type OptionalPackage = (typeof OPTIONAL_PACKAGES)[number];
+
+const STARTS: Record<OptionalPackage, string> = {
+  'mariadb-server': 'systemctl start mariadb',
+  caddy: "sed -i 's/^:80 /:8180 /' /etc/caddy/Caddyfile; systemctl start caddy",
+  apache2: `sed -i 's/\\b80\\b/8280/' /etc/apache2/ports.conf /etc/apache2/sites-available/000-default.conf
+    systemctl start apache2`,
+};
+
+/** Installs and starts a server, once. nginx has port 80, so Caddy gets 8180 and Apache 8280. */
+export function install(name: OptionalPackage): string {
+  return `if ! dpkg -s ${name} >/dev/null 2>&1; then
+    printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
+    DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /var/cache/optional/${name}/*.deb </dev/null
+    rm /usr/sbin/policy-rc.d
+    ${STARTS[name]}
+  fi`;
+}
+
 /** Writes a unit file. */
 export function unit(name: string, ...lines: string[]): string {
   return `cat >/etc/systemd/system/${name} <<'END'\n${lines.join('\n')}\nEND\nsystemctl daemon-reload`;

@@ -9,7 +9,7 @@ import { must } from './run';
  * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo,
  * `stock` has wget instead of curl, like a standard Debian installation, and `services` is a web
  * and database server. `docker` adds Docker and Compose to `services`. `balancer` has HAProxy, and
- * `rules` the programs of every rule type.
+ * `rules` the programs of every rule type. `stock` is Debian 12, and the others are Debian 13.
  */
 export type RootKind =
   | 'systemd'
@@ -23,6 +23,8 @@ export type RootKind =
   | 'balancer'
   | 'rules';
 
+type Release = 'bookworm' | 'trixie';
+
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
 const PACKAGES: Record<RootKind, readonly string[]> = {
@@ -33,16 +35,18 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
     ...['dbus', 'cron', 'logrotate', 'nginx', 'redis-server', 'openssh-server'],
     ...['iputils-ping', 'nftables', 'monitoring-plugins-basic'],
   ],
-  docker: ['docker.io', 'busybox-static'],
+  docker: ['docker.io', 'docker-cli', 'busybox-static'],
   balancer: ['dbus', 'haproxy'],
   rules: ['nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
-  stock: ['wget', 'curl-'],
+  stock: ['systemd', 'systemd-sysv', 'wget', 'curl-'],
   init: ['sysvinit-core'],
   openrc: ['openrc'],
 };
 /** Packages that are only unpacked: installed, they would bring Perl and Python. */
 const UNPACKED: Partial<Record<RootKind, string>> = { rules: 'git nfs-kernel-server' };
+/** Hosts have no route out, so `services` keeps these in `/var/cache/optional/NAME`. */
+export const OPTIONAL_PACKAGES = ['mariadb-server', 'caddy', 'apache2'] as const;
 /** Roots that extend another. */
 const BASE: Partial<Record<RootKind, RootKind>> = {
   ssh: 'systemd',
@@ -51,7 +55,6 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   docker: 'services',
   balancer: 'systemd',
   rules: 'ssh',
-  stock: 'systemd',
   openrc: 'init',
 };
 
@@ -59,19 +62,34 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
 const patiently = promisify(execFile);
 
 /**
- * A minimal Debian 12 without Node, built once and cached. It is the read-only lower layer of every
+ * A minimal Debian without Node, built once and cached. It is the read-only lower layer of every
  * test host.
  * @returns its directory
  */
 export function debianRoot(kind: RootKind): Promise<string> {
-  return cachedRoot(kind, async (draft) => {
-    await extendRoot(draft, PACKAGES[kind], BASE[kind]);
-    if (UNPACKED[kind] === undefined) return;
-    const script = `cd /tmp; apt-get download ${UNPACKED[kind]}
-      for file in *.deb; do dpkg-deb --fsys-tarfile "$file" | tar -x --keep-directory-symlink -C /; done
-      rm *.deb`;
-    await patiently('chroot', [draft, 'sh', '-ec', script]);
-  });
+  const release = kind === 'stock' ? 'bookworm' : 'trixie';
+  const base = BASE[kind];
+  const build = async (draft: string) => {
+    await extendRoot(draft, PACKAGES[kind], base ? debianRoot(base) : bootstrappedRoot(release));
+    if (kind === 'services') await downloadOptional(draft);
+    if (UNPACKED[kind] !== undefined) await unpack(draft, UNPACKED[kind]);
+  };
+  return cachedRoot(kind, build, release);
+}
+
+function unpack(draft: string, packages: string): Promise<unknown> {
+  const script = `cd /tmp; apt-get download ${packages}
+    for file in *.deb; do dpkg-deb --fsys-tarfile "$file" | tar -x --keep-directory-symlink -C /; done
+    rm *.deb`;
+  return patiently('chroot', [draft, 'sh', '-ec', script]);
+}
+
+function downloadOptional(draft: string): Promise<unknown> {
+  const script = `for name in ${OPTIONAL_PACKAGES.join(' ')}; do
+      apt-get install -y --no-install-recommends --download-only $name
+      mkdir -p /var/cache/optional/$name; mv /var/cache/apt/archives/*.deb /var/cache/optional/$name
+    done; apt-get clean`;
+  return patiently('chroot', [draft, 'sh', '-ec', script]);
 }
 
 export const ROOT_KINDS = Object.keys(PACKAGES) as RootKind[];
@@ -79,8 +97,9 @@ export const ROOT_KINDS = Object.keys(PACKAGES) as RootKind[];
 export async function cachedRoot(
   name: string,
   build: (draft: string) => Promise<unknown>,
+  release: Release = 'trixie',
 ): Promise<string> {
-  const directory = join(CACHE, `bookworm-${name}`);
+  const directory = join(CACHE, `${release}-${name}`);
   if (existsSync(directory)) return directory;
   mkdirSync(CACHE, { recursive: true });
   const draft = `${directory}.draft`;
@@ -94,9 +113,9 @@ export async function cachedRoot(
 export async function extendRoot(
   draft: string,
   packages: readonly string[],
-  base?: RootKind,
+  base: Promise<string> = bootstrappedRoot(),
 ): Promise<void> {
-  await patiently('cp', ['-a', await (base ? debianRoot(base) : bootstrappedRoot()), draft]);
+  await patiently('cp', ['-a', await base, draft]);
   await patiently('chroot', [
     ...[
       draft,
@@ -113,15 +132,15 @@ export async function extendRoot(
 }
 
 /** The root without an init system. */
-export function bootstrappedRoot(): Promise<string> {
-  return cachedRoot('minimal', bootstrap);
+export function bootstrappedRoot(release: Release = 'trixie'): Promise<string> {
+  return cachedRoot('minimal', (draft) => bootstrap(draft, release), release);
 }
 
-function bootstrap(draft: string): Promise<unknown> {
+function bootstrap(draft: string, release: Release): Promise<unknown> {
   return patiently('debootstrap', [
     '--variant=minbase',
     `--include=${ALWAYS.join(',')}`,
-    'bookworm',
+    release,
     draft,
   ]);
 }

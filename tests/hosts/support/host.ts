@@ -155,6 +155,8 @@ function boot(prelude: string, flags: readonly string[]): ChildProcess {
   const words = [
     ...['--quiet', '--boot', '--register=no', '--keep-unit', ...flags],
     ...['--resolv-conf=off', '--timezone=off', '--console=pipe'],
+    // Hosts inherit the machine's cgroup version, and systemd 257 accepts v1 only with this argument.
+    'SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1',
   ];
   // Keep stdin open, since EOF would halt the container.
   return spawn('sh', ['-ec', `${prelude}\nexec systemd-nspawn "$@"`, 'sh', ...words], {

@@ -23,7 +23,7 @@ export async function importNodeImage(host: TestHost): Promise<void> {
     'etc/group',
   ];
   const unused = omitted.map((path) => `--exclude=./${path}`);
-  await must('tar', '-cf', archive, ...unused, '-C', await bootstrappedRoot(), '.');
+  await must('tar', '-cf', archive, ...unused, '-C', await bootstrappedRoot('bookworm'), '.');
   // Conda's build has its libraries beside it.
   const files = node === undefined ? ['bin/node'] : ['bin', 'lib'];
   const prefix = dirname(dirname(node ?? process.execPath));
