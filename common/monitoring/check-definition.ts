@@ -32,6 +32,8 @@ export interface ItemRules {
   readonly rememberIf: string | null;
   /** Evaluated on the last data of an absent item. */
   readonly forgetIf: string | null;
+  /** Lowers a critical absence to a warning. */
+  readonly missingWarningIf: string | null;
   readonly missingOutput: string | null;
 }
 

@@ -45,6 +45,7 @@ export const nativeCheck = z.strictObject({
   when_missing: z.enum(WHEN_MISSING).optional(),
   remember_if: expression.optional(),
   forget_if: expression.optional(),
+  missing_warning_if: expression.optional(),
   missing_output: line.optional(),
   unknown_if: expression.optional(),
   unknown_output: line.optional(),

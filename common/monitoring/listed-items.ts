@@ -15,6 +15,8 @@ export interface ItemMemory {
   readonly isInitial: boolean;
   readonly seenMs: number;
   readonly isRemembered: boolean;
+  /** Its value at its last OK result. */
+  readonly lastOk?: Value;
 }
 
 export const NEW_ITEM: ItemMemory = { isInitial: false, seenMs: 0, isRemembered: false };
@@ -100,6 +102,7 @@ export function itemScope({ name, value }: ListedItem, memory: ItemMemory = NEW_
     ['initial', memory.isInitial],
     ['seen_seconds', Math.floor(memory.seenMs / 1_000)],
     ['remembered', memory.isRemembered],
+    ['last_ok', memory.lastOk ?? new Missing(`${name} has not been OK yet`)],
   ]);
   return {
     lookup({ segments }) {

@@ -99,6 +99,7 @@ const ITEM_KEYS = [
   'when_missing',
   'remember_if',
   'forget_if',
+  'missing_warning_if',
   'missing_output',
 ] as const;
 
@@ -119,6 +120,7 @@ function itemRulesOf(read: NativeCheck): ItemRules | null {
     whenMissing: read.when_missing ?? 'forget',
     rememberIf: read.remember_if ?? null,
     forgetIf: read.forget_if ?? null,
+    missingWarningIf: read.missing_warning_if ?? null,
     missingOutput: read.missing_output ?? null,
   };
 }

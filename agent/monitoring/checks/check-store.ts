@@ -42,6 +42,8 @@ const storedLife = z.object({
 const storedItem = z.object({
   name: itemName,
   value: z.custom<Json>(),
+  /** Omitted if it is `value`. */
+  lastOk: z.custom<Json>().optional(),
   isInitial: z.boolean(),
   seenMs: z.number().min(0),
   isRemembered: z.boolean(),
@@ -144,6 +146,7 @@ export class CheckStore {
       valid.map((item) => ({
         ...item,
         value: fromJson(item.value),
+        lastOk: fromJson(item.lastOk === undefined ? item.value : item.lastOk),
         life: revived(item.life, nowMs),
       })),
     );
@@ -191,9 +194,12 @@ function readStored(path: string): StoredFile {
 }
 
 function savedItems(registry: ItemRegistry, nowMs: number): object {
-  const list = registry
-    .all()
-    .map((item) => ({ ...item, value: savedValue(item.value), life: saved(item.life, nowMs) }));
+  const list = registry.all().map((item) => ({
+    ...item,
+    value: savedValue(item.value),
+    lastOk: item.lastOk === item.value ? undefined : savedValue(item.lastOk ?? null),
+    life: saved(item.life, nowMs),
+  }));
   return { isOutdated: registry.isOutdated, list };
 }
 

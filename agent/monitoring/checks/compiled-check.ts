@@ -52,6 +52,7 @@ export interface CompiledItems extends Pick<ItemRules, 'whenMissing'> {
   readonly skipIf: Program | null;
   readonly rememberIf: Program | null;
   readonly forgetIf: Program | null;
+  readonly missingWarningIf: Program | null;
   readonly missingOutput: CheckOutput | null;
   /** The state of a present item depends on `{{item.remembered}}`. */
   readonly usesMemory: boolean;
@@ -164,7 +165,15 @@ function programOf(
 
 function compileItems(
   file: DefinitionFile,
-  { forEach, skipIf, whenMissing, rememberIf, forgetIf, missingOutput }: ItemRules,
+  {
+    forEach,
+    skipIf,
+    whenMissing,
+    rememberIf,
+    forgetIf,
+    missingWarningIf,
+    missingOutput,
+  }: ItemRules,
   plain: Language,
   conditions: readonly Program[],
 ): CompiledItems {
@@ -176,6 +185,7 @@ function compileItems(
     skipIf: programOf(file, 'skip_if', skipIf, language),
     rememberIf: programOf(file, 'remember_if', rememberIf, language),
     forgetIf: programOf(file, 'forget_if', forgetIf, language),
+    missingWarningIf: programOf(file, 'missing_warning_if', missingWarningIf, language),
     missingOutput:
       missingOutput === null
         ? null

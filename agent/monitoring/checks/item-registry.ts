@@ -182,6 +182,7 @@ export class ItemRegistry {
       isInitial,
       seenMs,
       isRemembered,
+      lastOk: result.state === 'ok' ? value : (known?.lastOk ?? null),
       accepted,
       life,
       isMissing: false,

@@ -7,6 +7,7 @@ import type { Program } from '@/common/expression/program';
 import { isTrue, Missing, type Value } from '@/common/expression/values';
 import { type CheckResult, ITEM_LIMITS } from '@/common/monitoring/check';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
+import { UPDATE_CHECKS } from '@/common/monitoring/health-signals';
 import {
   type ListedItem,
   listedItems,
@@ -236,10 +237,11 @@ async function measure(
 
 async function absence(
   entry: CheckEntry,
-  { whenMissing, forgetIf, missingOutput }: CompiledItems,
+  { whenMissing, forgetIf, missingWarningIf, missingOutput }: CompiledItems,
   item: TrackedItem,
-  { contexts, isMissing }: ItemRunDeps,
+  { contexts, isMissing: isMissingElsewhere }: ItemRunDeps,
 ): Promise<ItemOutcome> {
+  const isMissing = holdingTest(entry, isMissingElsewhere);
   const { name } = item;
   if (!contexts.isItemEnabled(entry, name))
     return { is: 'ended', name, reason: 'disabled by an override' };
@@ -249,11 +251,29 @@ async function absence(
   if (await isMet(forgetIf, around)) return ended;
   const mode = item.isRemembered ? whenMissing : 'forget';
   const output = missingOutput?.fill(around);
-  if (mode === 'warning' || mode === 'critical')
-    return { is: 'absent', name, result: plainResult(mode, output ?? `${name} is missing`) };
+  if (mode === 'warning' || mode === 'critical') {
+    const state = await severityOf(mode, missingWarningIf, around);
+    return { is: 'absent', name, result: plainResult(state, output ?? `${name} is missing`) };
+  }
   if (staysOpen(item, mode, isMissing)) return { is: 'unmeasured', name };
   if (mode !== 'ok' || !isRecovery(item, around.clock.wallMs())) return ended;
   return { is: 'absent', name, result: plainResult('ok', output ?? `${name} is OK`) };
+}
+
+/** The need for a restart ends with the process, even if its service is now missing. */
+function holdingTest(
+  { check }: CheckEntry,
+  isMissing: ItemRunDeps['isMissing'],
+): ItemRunDeps['isMissing'] {
+  return UPDATE_CHECKS.includes(check.id) ? () => false : isMissing;
+}
+
+async function severityOf(
+  mode: 'warning' | 'critical',
+  warningIf: Program | null,
+  around: EvaluationContext,
+): Promise<'warning' | 'critical'> {
+  return (await isMet(warningIf, around)) ? 'warning' : mode;
 }
 
 function staysOpen(

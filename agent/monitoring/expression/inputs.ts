@@ -26,7 +26,8 @@ function isVolatile(node: Node): boolean {
   return (
     paths.some(
       ({ root, segments }) =>
-        !STABLE_ROOTS.has(root) || (root === 'item' && segments[0] === 'seen_seconds'),
+        !STABLE_ROOTS.has(root) ||
+        (root === 'item' && /^(?:seen_seconds|last_ok)$/.test(`${segments[0]}`)),
     ) || childrenOf(node).some(isVolatile)
   );
 }
