@@ -10,13 +10,14 @@ import { readServerConfig } from '../server-config';
 
 /**
  * Sources: `/etc/ssh/ssh_host_*_key.pub` (public keys only), sshd_config(5) with its includes,
- * `/proc/net/tcp`, the dpkg status and the size of `/var/log/btmp`. Never connects to the server,
- * because connections are logged and could trigger a ban.
+ * `/proc/net/tcp`, the dpkg status and the journal or `/var/log/btmp`. Never connects to the
+ * server, because connections are logged and could trigger a ban.
  */
 export default defineCollector({
   name: 'sshd',
   summary: 'SSH server availability, public host keys and authentication settings.',
   intervalMs: 20_000,
+  timeoutMs: 15_000,
   shape: {
     available: optional(
       gauge('count', 'Set to 1 if the SSH port is listening, 0 if it is expected to but is not.'),
@@ -39,12 +40,12 @@ export default defineCollector({
     allow_users: optional(fact<string[]>('Users allowed to log in. Empty allows all.')),
     allow_groups: optional(fact<string[]>('Groups allowed to log in.')),
     failed_logins: optional(
-      counter('count', 'Failed password logins since /var/log/btmp was last rotated.'),
+      counter('count', 'Failed password logins, from the journal or else from /var/log/btmp.'),
     ),
     failed_logins_per_minute: optional(gauge('count', 'Failed password logins per minute.')),
   },
   async collect(context) {
-    const { host, rate } = context;
+    const { host } = context;
     const keys = readHostKeys(host);
     const known = Object.values(keys).filter((key) => key !== undefined);
     if (known.length === 0 && !host.exists('/etc/ssh/sshd_config')) {
@@ -52,8 +53,7 @@ export default defineCollector({
     }
     const config = await readServerConfig(host);
     const access = config && accessOf(config.settings);
-    const failed = failedLogins(host);
-    const perSecond = failed === undefined ? undefined : rate('failed', failed);
+    const failed = await failedLogins(context);
     return {
       kind: 'data',
       data: {
@@ -63,8 +63,8 @@ export default defineCollector({
         available: access === undefined ? undefined : await availability(context, access.ports),
         version: await packageVersion(host),
         fingerprints: known.map(fingerprintOf),
-        failed_logins: failed,
-        failed_logins_per_minute: perSecond === undefined ? undefined : perSecond * 60,
+        failed_logins: failed.total,
+        failed_logins_per_minute: failed.perMinute,
       },
     };
   },
