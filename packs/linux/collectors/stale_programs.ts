@@ -45,8 +45,8 @@ export default defineCollector({
   intervalMs: 60_000,
   timeoutMs: 60_000,
   shape: {
-    programs: fact<{ name: string; file: string; fix: string }[]>(
-      'Each service, one of its replaced files, and the fix: restart, reboot or manual.',
+    programs: fact<{ name: string; file: string; fix: string; guessed?: true }[]>(
+      'Each service, one of its replaced files, and the fix: restart, reboot or manual. With guessed, it may not have loaded the file.',
     ),
     unreadable: gauge('count', 'Processes that could not be inspected.'),
   },
@@ -72,7 +72,12 @@ export default defineCollector({
         'Run the agent as root with CAP_SYS_PTRACE, or disable this collector.',
       );
     }
-    const listed = programs.map(({ name, fix, process }) => ({ name, file: process.file, fix }));
+    const listed = programs.map(({ name, fix, process }) => ({
+      name,
+      file: process.file,
+      fix,
+      ...(process.isGuess && { guessed: process.isGuess }),
+    }));
     return { kind: 'data', data: { programs: withinBytes(listed), unreadable } };
   },
 });

@@ -16,6 +16,14 @@ const APPLICATION_SERVER = /^(?:uwsgi(?:-core)?|apache2|httpd)$/;
 const PROC_BYTES_MAX = 2_097_152;
 const FILES_PER_PAUSE = 100;
 
+export interface ReplacedSource {
+  readonly file: string;
+  /** Nothing shows that the process loaded this file, but it could have. */
+  readonly isGuess?: true;
+}
+
+type SourceChange = Change & ReplacedSource;
+
 /**
  * Finds interpreted code that was replaced after a process loaded it. Interpreters close their
  * source files, so these are inferred from the imports. Nothing is executed.
@@ -25,7 +33,7 @@ const FILES_PER_PAUSE = 100;
 export class ReplacedCode {
   readonly #host: Host;
   readonly #signal: AbortSignal;
-  readonly #known = new Map<string, Change[]>();
+  readonly #known = new Map<string, SourceChange[]>();
   readonly #summaries = new LibrarySummaries();
 
   constructor(host: Host, signal: AbortSignal) {
@@ -37,7 +45,7 @@ export class ReplacedCode {
    * @returns `undefined` if there is none, or if the process has ended
    * @throws {Error} if the process cannot be inspected
    */
-  async find(pid: string, unit: string | undefined): Promise<string | undefined> {
+  async find(pid: string, unit: string | undefined): Promise<ReplacedSource | undefined> {
     const host = this.#host;
     const program = host.readLink(`/proc/${pid}/exe`)?.replace(/ \(deleted\)$/, '') ?? '';
     const name = posix.basename(program);
@@ -47,14 +55,14 @@ export class ReplacedCode {
       if (invocation === undefined) return undefined;
       const isAfterStart = afterStartOf(host, pid);
       const changes = await this.#changes(new ProcessFiles(host, pid, program), invocation);
-      return changes.find(({ atMs }) => atMs === undefined || isAfterStart(atMs))?.file;
+      return changes.find(({ atMs }) => atMs === undefined || isAfterStart(atMs));
     } catch (error) {
       if (host.readLink(`/proc/${pid}/exe`) === undefined) return undefined;
       throw error;
     }
   }
 
-  async #changes(files: ProcessFiles, invocation: Invocation): Promise<Change[]> {
+  async #changes(files: ProcessFiles, invocation: Invocation): Promise<SourceChange[]> {
     const locations = locateCode(files, invocation);
     const removed = locations.scripts.find(
       (path) => isInstalled(path) && files.kindOf(path) === 'missing',
@@ -65,7 +73,7 @@ export class ReplacedCode {
       .digest('hex');
     const changes =
       this.#known.get(key) ??
-      (await this.#latest(
+      (await this.#importedThenGuessed(
         files,
         new SourceFiles(files, invocation.language, locations, this.#summaries),
       ));
@@ -73,7 +81,13 @@ export class ReplacedCode {
     return changes;
   }
 
-  async #latest(files: ProcessFiles, sources: SourceFiles): Promise<Change[]> {
+  async #importedThenGuessed(files: ProcessFiles, sources: SourceFiles): Promise<SourceChange[]> {
+    const imported = await this.#latest(files, sources.imported());
+    const guessed = await this.#latest(files, sources.guessed());
+    return [...imported, ...guessed.map((change) => ({ ...change, isGuess: true as const }))];
+  }
+
+  async #latest(files: ProcessFiles, sources: Iterable<string | undefined>): Promise<Change[]> {
     const latest = new LatestChanges(files);
     let count = 0;
     for (const file of sources) {
@@ -85,15 +99,16 @@ export class ReplacedCode {
 }
 
 /** Application servers close archives that they have loaded, so those beside an open one count too. */
-function findReplacedArchive(host: Host, pid: string, program: string): string | undefined {
+function findReplacedArchive(host: Host, pid: string, program: string): ReplacedSource | undefined {
   const open = openArchives(host, pid);
   const replaced = open.find(({ isReplaced }) => isReplaced);
-  if (replaced !== undefined) return replaced.path;
+  if (replaced !== undefined) return { file: replaced.path };
   const files = new ProcessFiles(host, pid, program);
   const isAfterStart = afterStartOf(host, pid);
-  return [...new Set(open.map(({ path }) => posix.dirname(path)))]
+  const file = [...new Set(open.map(({ path }) => posix.dirname(path)))]
     .flatMap((directory) => files.list(directory).map((name) => posix.join(directory, name)))
     .find((path) => JAVA_ARCHIVE.test(path) && isAfterStart(files.changedMs(path) ?? 0));
+  return file === undefined ? undefined : { file, isGuess: true };
 }
 
 async function readInvocation(

@@ -42,6 +42,7 @@ export class SourceFiles {
   #followedBytes = 0;
   #followedEntries = 0;
   #hasComputedImport = false;
+  #isExact = false;
 
   constructor(
     files: ProcessFiles,
@@ -57,8 +58,9 @@ export class SourceFiles {
       for (const directory of locations[origin]) this.#addToIndex(directory, origin);
   }
 
-  *[Symbol.iterator](): Paths {
-    const { scripts, isKnown, libraries, standard } = this.#locations;
+  /** Those that its code imports by name. */
+  *imported(): Paths {
+    const { scripts, isKnown } = this.#locations;
     const loaders = this.#index.get(this.#language.loader ?? '') ?? [];
     for (const word of this.#locations.arguments) {
       this.#import(word.replace(/^(?:-m|--[\w-]+=|\[)/, ''));
@@ -70,8 +72,13 @@ export class SourceFiles {
     }
     const isComplete = yield* this.#importedFiles();
     const hasLoader = this.#hasComputedImport || loaders.some((one) => this.#imported.has(one));
-    if (isComplete && isKnown && !hasLoader && !this.#files.hasHiddenCode) return;
-    yield* this.#summarised([...libraries, ...standard], 'unread');
+    this.#isExact = isComplete && isKnown && !hasLoader && !this.#files.hasHiddenCode;
+  }
+
+  /** Every library, if `imported` could not establish what is loaded. */
+  *guessed(): Paths {
+    const { libraries, standard } = this.#locations;
+    if (!this.#isExact) yield* this.#summarised([...libraries, ...standard], 'unread');
   }
 
   #addToIndex(directory: string, origin: Origin): void {

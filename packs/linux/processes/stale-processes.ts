@@ -10,6 +10,8 @@ export interface StaleProcess {
   /** Its systemd service or scope. */
   readonly unit: string | undefined;
   readonly file: string;
+  /** The process may never have loaded the file. */
+  readonly isGuess?: true | undefined;
   /** Set for interpreted code, which stays loaded until the process ends. */
   readonly startTicks?: number | undefined;
 }
@@ -26,11 +28,14 @@ const CONTAINER =
 const IGNORED_UNIT =
   /^(?:user@|session-|sshd?@\d|opsbro-(?:update|run)-|unattended-upgrades\.service$)/;
 
+const AGENT_UNIT = 'opsbro-agent.service';
+
 /** The results of a scan so far, by process ID. */
 export type ScanProgress = Map<string, StaleProcess | 'current' | 'unreadable'>;
 
 /**
- * Scans the host's processes, except for this one and its children, containers and login sessions.
+ * Scans the host's processes, except for containers, login sessions and this one's children.
+ * This process counts only if it is the agent's service.
  * @param progress that of an aborted scan, to continue it
  */
 export async function scanProcesses(
@@ -74,16 +79,25 @@ async function inspect(
   if (IGNORED_UNIT.test(unit ?? '') || isContained(host, pid, path)) return undefined;
   const { program, parent, terminal } = statOf(host, pid);
   const ownPid = host.readLink('/proc/self');
-  if (pid === ownPid || parent === ownPid) return undefined;
+  if ((pid === ownPid && unit !== AGENT_UNIT) || parent === ownPid) return undefined;
   // Without systemd, only its terminal marks a session, and a job's script is this one's parent.
   const isCaller = pid !== '1' && pid === statOf(host, 'self').parent;
   if (unit === undefined && (terminal !== '0' || isCaller)) return undefined;
+  return staleFileOf(host, { pid, program, unit }, pid === ownPid ? undefined : code);
+}
+
+/** @param code omitted for the agent, which loads no installed source files */
+async function staleFileOf(
+  host: Host,
+  { pid, program, unit }: Pick<StaleProcess, 'pid' | 'program' | 'unit'>,
+  code: ReplacedCode | undefined,
+): Promise<StaleProcess | undefined> {
   const mapped = await findReplacedFile(host, pid);
   if (mapped !== undefined) return { pid, program, unit, file: mapped };
-  const file = await code.find(pid, unit);
-  return file === undefined
-    ? undefined
-    : { pid, program, unit, file, startTicks: startTicksOf(host, pid) };
+  const source = await code?.find(pid, unit);
+  if (source === undefined) return undefined;
+  const { file, isGuess } = source;
+  return { pid, program, unit, file, isGuess, startTicks: startTicksOf(host, pid) };
 }
 
 function statOf(host: Host, pid: string): Record<'program' | 'parent' | 'terminal', string> {
@@ -95,8 +109,14 @@ function statOf(host: Host, pid: string): Record<'program' | 'parent' | 'termina
 /** The unit is the outermost one, because a service may create cgroups of its own. */
 export function cgroupOf(host: Host, pid: string): { path: string; unit: string | undefined } {
   const text = host.tryText(`/proc/${pid}/cgroup`) ?? '';
-  const path = (/^\d+:name=systemd:(.*)$/m.exec(text) ?? /^0::(.*)$/m.exec(text))?.[1] ?? '';
-  return { path, unit: path.split('/').find((part) => /\.(?:service|scope)$/.test(part)) };
+  const groups = [/^\d+:name=systemd:(.*)$/m, /^0::(.*)$/m]
+    .flatMap((line) => line.exec(text)?.[1] ?? [])
+    .map((path) => ({
+      path,
+      unit: path.split('/').find((part) => /\.(?:service|scope)$/.test(part)),
+    }));
+  // In a container on a hybrid host, a current systemd leaves the v1 hierarchy unused.
+  return groups.find(({ unit }) => unit) ?? groups[0] ?? { path: '', unit: undefined };
 }
 
 /** A service can have a PID namespace too, but then it is directly in its unit's cgroup. */

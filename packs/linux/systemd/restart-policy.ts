@@ -75,9 +75,7 @@ export async function staleProgramsOf(
   };
 
   const programs = new Map<string, StaleProgram>();
-  for (const process of processes.toSorted(
-    (a, b) => Number(isInferred(a)) - Number(isInferred(b)),
-  )) {
+  for (const process of processes.toSorted((a, b) => doubtOf(a) - doubtOf(b))) {
     const found = programOf(process);
     if (found === undefined || programs.has(found.name)) continue;
     const fix = found.fix === 'reboot' && isInferred(process) ? 'manual' : found.fix;
@@ -89,6 +87,10 @@ export async function staleProgramsOf(
 /** What an interpreter has loaded is an estimate, which justifies a restart but not a reboot. */
 function isInferred({ startTicks }: StaleProcess): boolean {
   return startTicks !== undefined;
+}
+
+function doubtOf(process: StaleProcess): number {
+  return process.isGuess ? 2 : Number(isInferred(process));
 }
 
 function endsByItself({ pid, unit = '' }: StaleProcess, properties: Properties): boolean {

@@ -178,7 +178,7 @@ describe('replaced interpreted code', { tags: ['linux'] }, () => {
     const files: (string | undefined)[] = [];
     for (const script of scripts) {
       install('proc/cmdline', `python3\0${script}`);
-      files.push(await code.find(String(child?.pid), undefined));
+      files.push((await code.find(String(child?.pid), undefined))?.file);
     }
     return files;
   }
@@ -229,7 +229,17 @@ describe('replaced interpreted code', { tags: ['linux'] }, () => {
     const code = new ReplacedCode(counting, new AbortController().signal);
     expect(await code.find(String(child?.pid), undefined)).toBeUndefined();
     hasEnded = false;
-    expect(await code.find(String(child?.pid), undefined)).toBe(`/${WIRE}`);
+    expect(await code.find(String(child?.pid), undefined)).toMatchObject({ file: `/${WIRE}` });
+  });
+
+  test('a library is only a guess unless it is imported by name', async () => {
+    install(`usr/${SITE}/web/plugins.py`, '__import__(name)');
+    const host = await start('python3.11', 'python3 app.py');
+    install(`usr/${SITE}/other.py`);
+    expect(await scan(host)).toMatchObject({ file: `/usr/${SITE}/other.py`, isGuess: true });
+    install(WIRE);
+    install(`usr/${SITE}/other.py`);
+    expect(await scan(host)).toMatchObject({ file: `/${WIRE}`, isGuess: undefined });
   });
 
   test('a removed script is reported', async () => {

@@ -180,3 +180,31 @@ test('the check names a service at once, warns after ten minutes, and recovers a
   await see(hostRunning({ maps: '' }));
   expect(report()).toMatchObject({ state: 'ok', soft: null });
 });
+
+test('the agent lists its own service', async () => {
+  const host = hostRunning({ maps: '' });
+  const tryText = (path: string) => host.tryText(path)?.replace('own.', 'opsbro-agent.');
+  expect(await found({ ...host, tryText })).toBe('opsbro-agent.service manual');
+});
+
+test('a guess is shown and does not alert', async () => {
+  const { agent, see } = watchedHost('linux', []);
+  const programs = [{ name: 'app.service', file: '/usr/six.py', fix: 'restart', guessed: true }];
+  agent.data.stale_programs = { programs, unreadable: 0 };
+  expect(await see(hostWith({}), 25)).toEqual([]);
+  expect(agent.runner.report('restart-required').items[0].output).toContain(
+    'may use the old /usr/six.py',
+  );
+});
+
+test('the warning ends with its process, although the service is then missing', async () => {
+  const { agent, see } = watchedHost('linux', [stalePrograms]);
+  const units = { running: 1, causes: {}, deleted_units: [], declared_services: ['app.service'] };
+  agent.data.systemd_units = { ...units, daemons: [{ name: 'app.service', kind: 'supervised' }] };
+  expect(await see(hostRunning(), 25)).toEqual([expect.stringContaining('still uses')]);
+  agent.data.systemd_units = { ...units, daemons: [] };
+  expect(await see(hostRunning())).toEqual(['services critical: app.service is not running']);
+  expect(await see(hostRunning({ maps: '' }))).toEqual([
+    'restart-required ok: app.service uses no replaced files',
+  ]);
+});
