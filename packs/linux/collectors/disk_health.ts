@@ -2,8 +2,10 @@ import { defineCollector, notEligible } from '@/agent/collectors/define-collecto
 import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge, optional } from '@/agent/collectors/shape';
+import { declaredMounts } from '../mounts/declared-mounts';
 import { declaredMode, readFstab } from '../mounts/fstab';
 import { lastingMounts } from '../mounts/lasting-mounts';
+import { type MountItem, mountItems } from '../mounts/mount-items';
 import { type Mount, parseMountinfo } from '../mounts/mount-table';
 import { isReadOnly, unexpectedlyReadOnly } from '../mounts/read-only';
 import { realMounts } from '../mounts/real-mounts';
@@ -12,11 +14,12 @@ import { type TmpfsUsage, tmpfsUsage } from '../mounts/tmpfs-usage';
 import { perHost } from '../per-host';
 import { detectContainer } from '../virtualisation/container';
 
-/** Sources: `/proc/self/mountinfo`, `/etc/fstab` and statfs(2). */
+/** Sources: `/proc/self/mountinfo`, `/etc/fstab`, mount units, udev's database and statfs(2). */
 export default defineCollector({
   name: 'disk_health',
   summary: 'File systems that are mounted, became read-only or are filling up.',
   intervalMs: 30_000,
+  timeoutMs: 15_000,
   shape: {
     mounts: gauge('count', 'Monitored file systems.'),
     read_only: optional(
@@ -27,11 +30,13 @@ export default defineCollector({
         'File systems predicted to fill within disk_forecast_hours. Absent for the first hour.',
       ),
     ),
-    mounted: fact<
-      { name: string; configured: boolean; unreachable: boolean; unit_link?: string }[]
-    >(
-      'Mounts other than removable, automounted and container ones: name, configured, unreachable, unit_link.',
+    mounted: fact<MountItem[]>(
+      'Mounts other than removable, automounted and container ones: name, configured, unreachable, unit_link, temporary, device, declared_device, identity, matches.',
     ),
+    declared: fact<string[]>(
+      'Mount points that /etc/fstab or an enabled mount unit mounts at boot.',
+    ),
+    has_fstab: fact<boolean>('Whether /etc/fstab exists and is not empty.'),
     tmpfs: fact<TmpfsUsage[]>(
       'Writable file systems in memory that diskusage omits, such as /run: name, pct_used, files_pct_used.',
     ),
@@ -47,7 +52,7 @@ export default defineCollector({
       'Each file system once: name, read_only, fstab (ro, rw or empty), has_forecast, full_in_hours.',
     ),
   },
-  async collect({ host, parameters }) {
+  async collect({ host, parameters, signal }) {
     const table = parseMountinfo(host.tryText('/proc/self/mountinfo') ?? '');
     const mounts = realMounts(table);
     if (mounts.length === 0) return notEligible('no file systems found in /proc/self/mountinfo');
@@ -58,12 +63,9 @@ export default defineCollector({
         .filter(([, hours]) => hours < parameters.number('disk_forecast_hours'))
         .map(([point, hours]) => [point, Math.ceil(hours)]),
     );
-    const mounted = lastingMounts(host, table, fstab).map(({ point, isConfigured, unitLink }) => ({
-      name: point,
-      configured: isConfigured,
-      unreachable: unreachable.has(point),
-      ...(unitLink !== '' && { unit_link: unitLink }),
-    }));
+    const declared = declaredMounts(host, fstab);
+    const lasting = lastingMounts(host, table, fstab, declared);
+    const mounted = await mountItems({ host, signal }, lasting, declared, unreachable);
     const fileSystems = mounts.map((mount) => ({
       name: mount.point,
       read_only: isReadOnly(mount),
@@ -82,6 +84,8 @@ export default defineCollector({
             ? [...filling].map(([point, hours]) => `${point} in ${hours} h`)
             : undefined,
         mounted: withinBytes(mounted),
+        declared: withinBytes([...declared.keys()]),
+        has_fstab: fstab.size > 0 || Boolean(host.sizeBytes('/etc/fstab')),
         tmpfs: await tmpfsUsage(host, table, fstab),
         file_systems: withinBytes(fileSystems),
       },

@@ -6,9 +6,12 @@ import {
 import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { crashLoops } from '../systemd/crash-loops';
 import { type Daemon, daemonsOf } from '../systemd/daemons';
+import { declaredServices } from '../systemd/declared-services';
 import { enabledServices, endedServices } from '../systemd/enabled-services';
 import { type EnabledUnit, enabledUnits } from '../systemd/enabled-units';
+import { missingUnitFiles } from '../systemd/missing-unit-files';
 import { isRunningOrFailed, readUnits, type Unit } from '../systemd/read-units';
 import {
   runningServices,
@@ -16,12 +19,8 @@ import {
   serviceTrees,
   usageOfService,
 } from '../systemd/service-groups';
-import {
-  crashLoops,
-  reloadFailures,
-  type UnitProblem,
-  unitFailures,
-} from '../systemd/unit-failures';
+import { reloadFailures, type UnitProblem, unitFailures } from '../systemd/unit-failures';
+import { type UnitLinks, unitLinks } from '../systemd/unit-links';
 
 /**
  * Sources: the control groups below `system.slice`, the links of enabled units in
@@ -32,7 +31,7 @@ export default defineCollector({
   summary:
     'Running systemd services, their resource usage, and enabled services that have stopped.',
   intervalMs: 30_000,
-  timeoutMs: 15_000,
+  timeoutMs: 25_000,
   shape: {
     running: gauge('count', 'Running services.'),
     enabled: gauge('count', 'Services started at boot or by another unit.'),
@@ -43,11 +42,7 @@ export default defineCollector({
       fact<string[]>('Names of enabled services that failed, exited or were stopped.'),
     ),
     failed_units: optional(fact<string[]>('Failed units, excluding units_ignored.')),
-    crash_looping: optional(
-      fact<string[]>(
-        'Services restarted automatically at least 3 times in 15 minutes, excluding units_ignored.',
-      ),
-    ),
+    crash_looping: optional(fact<string[]>('Services in a crash loop, excluding units_ignored.')),
     failures: optional(
       fact<(UnitProblem & { boot?: string })[]>(
         'Failed units with their cause, and units that are starting.',
@@ -60,9 +55,15 @@ export default defineCollector({
       ),
     ),
     daemons: optional(
-      fact<Daemon[]>(
-        'Running services other than jobs and on-demand ones: name, path, kind, starting.',
+      fact<(Daemon & { boot: string })[]>(
+        'Running services other than jobs and on-demand ones: name, path, kind, boot, starting, generated, until_reboot.',
       ),
+    ),
+    declared_services: optional(
+      fact<string[]>('Names of installed services that are configured to start at boot.'),
+    ),
+    deleted_units: optional(
+      fact<string[]>('Enabled units whose unit file was deleted, other than by a package removal.'),
     ),
     reloads: optional(
       fact<UnitProblem[]>(
@@ -86,14 +87,16 @@ export default defineCollector({
       }),
     ),
   },
-  async collect({ host, rate, parameters, signal }) {
+  async collect(context) {
+    const { host, rate, signal } = context;
     if (!host.exists('/run/systemd/system')) {
       return notEligible('systemd is not running: /run/systemd/system does not exist');
     }
     const trees = serviceTrees(host);
     if (trees === undefined) return notEligible('no control group file system is mounted');
     const running = runningServices(host, trees);
-    const enabled = enabledServices(host);
+    const links = unitLinks(host);
+    const enabled = enabledServices(links);
     const units = await readUnits(host, signal);
     const failed = (units ?? []).filter(({ state }) => state === 'failed').map(({ name }) => name);
     const ended_services = endedServices(host, enabled, running, failed);
@@ -107,7 +110,7 @@ export default defineCollector({
         enabled: enabled.length,
         ended: ended_services?.length,
         ended_services,
-        ...(units && factsOf(host, units, enabled, parameters.texts('units_ignored'))),
+        ...(units && (await factsOf(context, units, links))),
         running_services: [...running.keys()].toSorted(),
         services,
       },
@@ -117,17 +120,18 @@ export default defineCollector({
 
 const SHORT_LIST_BYTES_MAX = 15_000;
 
-function factsOf(
-  host: Host,
-  all: readonly Unit[],
-  enabled: readonly string[],
-  ignored: readonly string[],
-) {
+async function factsOf(context: CollectContext, all: readonly Unit[], links: UnitLinks) {
+  const { host, parameters } = context;
+  const ignored = parameters.texts('units_ignored');
   const isWatched = ({ name }: { readonly name: string }): boolean => !ignored.includes(name);
   const listed = all.filter(isWatched);
   const units = listed.filter(isRunningOrFailed);
   const boot = (host.tryText('/proc/sys/kernel/random/boot_id') ?? '').slice(0, 8);
-  const [failures, loops] = [unitFailures(units), crashLoops(host, units)];
+  const [failures, loops] = [unitFailures(units), await crashLoops(context, units)];
+  const active = listed.flatMap(({ name, state }) => (state === 'active' ? name : []));
+  const missing = await missingUnitFiles(context, links, active);
+  const deleted = [...missing.keys()].filter((name) => missing.get(name) === 'deleted');
+  const declared = declaredServices(host, links, missing);
   const namesOf = (problems: readonly UnitProblem[]) =>
     problems.flatMap(({ name, cause }) => (cause === undefined ? [] : [name])).slice(0, 50);
   return {
@@ -143,15 +147,18 @@ function factsOf(
       failures.map((one) => (one.cause === undefined ? one : { ...one, boot })),
     ),
     loops: withinBytes(loops),
-    daemons: withinBytes(daemonsOf(units, enabled)),
+    daemons: withinBytes(daemonsOf(context, units, declared).map((one) => ({ ...one, boot }))),
+    declared_services: withinBytes([...declared.keys()].sort()),
+    deleted_units: withinBytes(deleted, SHORT_LIST_BYTES_MAX),
     reloads: withinBytes(reloadFailures(listed), SHORT_LIST_BYTES_MAX),
     active_services: withinBytes(
-      listed.flatMap(({ name, state }) =>
-        state === 'active' && name.endsWith('.service') ? name : [],
-      ),
+      active.filter((name) => name.endsWith('.service')),
       SHORT_LIST_BYTES_MAX,
     ),
-    enabled_units: withinBytes(enabledUnits(host, listed).filter(isWatched), SHORT_LIST_BYTES_MAX),
+    enabled_units: withinBytes(
+      enabledUnits(host, listed, links, deleted).filter(isWatched),
+      SHORT_LIST_BYTES_MAX,
+    ),
   };
 }
 

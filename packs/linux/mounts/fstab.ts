@@ -1,23 +1,33 @@
 import type { Host } from '@/agent/collectors/host';
 import { unescapeOctal } from './mount-table';
 
-/** Mount options by mount point; see fstab(5). */
-export type Fstab = ReadonlyMap<string, readonly string[]>;
+export interface FstabEntry {
+  readonly source: string;
+  readonly options: readonly string[];
+}
+
+/** By mount point; see fstab(5). */
+export type Fstab = ReadonlyMap<string, FstabEntry>;
 
 export function readFstab(host: Host): Fstab {
   const lines = (host.tryText('/etc/fstab') ?? '').split('\n');
   return new Map(
-    lines.flatMap((line): [string, string[]][] => {
+    lines.flatMap((line): [string, FstabEntry][] => {
       const [source = '', point, , options = ''] = line.trim().split(/\s+/);
       if (source.startsWith('#') || point === undefined) return [];
-      return [[unescapeOctal(point).replace(/(.)\/$/, '$1'), options.split(',')]];
+      return [
+        [
+          unescapeOctal(point).replace(/(.)\/$/, '$1'),
+          { source: unescapeOctal(source), options: options.split(',') },
+        ],
+      ];
     }),
   );
 }
 
 /** @returns `ro` or `rw`; empty if the mount point has no entry */
 export function declaredMode(fstab: Fstab, point: string): string {
-  const options = fstab.get(point);
+  const options = fstab.get(point)?.options;
   if (options === undefined) return '';
   return options.findLast((option) => option === 'ro' || option === 'rw') ?? 'rw';
 }

@@ -8,6 +8,8 @@ export interface Mount {
   readonly deviceNumber: string;
   readonly type: string;
   readonly source: string;
+  /** Of this mount alone, which the agent's sandbox makes read-only. */
+  readonly options: readonly string[];
   readonly superOptions: readonly string[];
 }
 
@@ -23,7 +25,7 @@ export function parseMountinfo(text: string): Mount[] {
 function parseLine(line: string): Mount | undefined {
   const dash = line.indexOf(' - ');
   if (dash === -1) return undefined;
-  const [, , deviceNumber, root, point] = line.slice(0, dash).split(' ');
+  const [, , deviceNumber, root, point, options] = line.slice(0, dash).split(' ');
   const [type, source, superOptions] = line.slice(dash + 3).split(' ');
   if (deviceNumber === undefined || root === undefined || point === undefined) return undefined;
   if (!point.startsWith('/') || type === undefined || source === undefined) return undefined;
@@ -33,6 +35,7 @@ function parseLine(line: string): Mount | undefined {
     deviceNumber,
     type,
     source: unescapeOctal(source),
+    options: options?.split(',') ?? [],
     superOptions: superOptions?.split(',') ?? [],
   };
 }

@@ -1,16 +1,16 @@
 import type { Host } from '@/agent/collectors/host';
 import { perHost } from '../per-host';
+import { OWN_UNITS, templateOf, UNIT_FOLDERS, type UnitLinks } from './unit-links';
 
 const seenStarted = perHost(() => new Set<string>());
 
-const UNITS = '/etc/systemd/system';
-const FOLDERS = [UNITS, '/run/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/system'];
-
-/** Services that an administrator or a package has enabled: those linked from `*.wants`, `*.requires`. */
-export function enabledServices(host: Host): string[] {
-  const folders = host.list(UNITS).filter((name) => /\.(wants|requires)$/.test(name));
-  const names = folders.flatMap((folder) => host.list(`${UNITS}/${folder}`));
-  return [...new Set(names.filter((name) => name.endsWith('.service')))].toSorted();
+/** Services that an administrator or a package has enabled. */
+export function enabledServices(links: UnitLinks): string[] {
+  return [...links]
+    .flatMap(([name, link]) =>
+      name.endsWith('.service') && link.startsWith(OWN_UNITS) ? name : [],
+    )
+    .toSorted();
 }
 
 /**
@@ -48,8 +48,8 @@ export function serviceType(text: string): string | undefined {
 
 /** Reads the first matching unit file or `name@.service` template, and all drop-ins. */
 function unitTexts(host: Host, name: string): string[] {
-  const names = [...new Set([name, name.replace(/@[^@]+\.service$/, '@.service')])];
-  const places = names.flatMap((unit) => FOLDERS.map((folder) => `${folder}/${unit}`));
+  const names = [...new Set([name, templateOf(name)])];
+  const places = names.flatMap((unit) => UNIT_FOLDERS.map((folder) => `${folder}/${unit}`));
   const main = places.map((place) => host.tryText(place)).find((text) => text !== undefined);
   const dropIns = places.flatMap((place) =>
     host

@@ -1,6 +1,4 @@
-import type { Host } from '@/agent/collectors/host';
-import { perHost } from '../per-host';
-import { RecentIncrease } from '../recent-increase';
+import { constants } from 'node:os';
 import { isOnDemand } from './daemons';
 import { isInvalid, type Unit } from './read-units';
 
@@ -11,13 +9,6 @@ export type UnitProblem = {
   /** It has recovered only when it runs. */
   readonly daemon?: true;
 };
-
-const LOOP_WINDOW_MS = 15 * 60_000;
-const LOOP_RESTARTS = 3;
-/** A service that stays up this long cannot reach the restarts of a loop. */
-const STABLE_MS = LOOP_WINDOW_MS / LOOP_RESTARTS;
-
-const restarts = perHost(() => new Map<string, RecentIncrease>());
 
 /** Failed units, then those whose current attempt has no result yet. */
 export function unitFailures(units: readonly Unit[]): UnitProblem[] {
@@ -63,36 +54,6 @@ function reloadFailureOf(unit: Unit): UnitProblem[] {
   return [{ name, cause, daemon: true }];
 }
 
-/**
- * Services in a restart loop, and those that have not stayed up since their last restart.
- * NRestarts counts only automatic restarts, and a manual one resets it.
- */
-export function crashLoops(host: Host, units: readonly Unit[]): UnitProblem[] {
-  const counters = restarts(host);
-  const before = new Map(counters);
-  counters.clear();
-  // A getty restarts after every logout.
-  return units
-    .filter(({ name }) => !name.includes('getty'))
-    .flatMap((unit): UnitProblem[] => {
-      const { name, properties } = unit;
-      const count = Number(properties.NRestarts) || 0;
-      const counter = (count > 0 && before.get(name)) || new RecentIncrease(LOOP_WINDOW_MS);
-      counter.record(host.nowMs(), count);
-      counters.set(name, counter);
-      return loopOf(unit, count, counter.total(host.nowMs()));
-    });
-}
-
-function loopOf(unit: Unit, total: number, recent: number): UnitProblem[] {
-  const { name, state, unchangedMs } = unit;
-  if (total === 0) return unchangedMs === 0 ? [{ name }] : [];
-  if (state === 'active' && unchangedMs >= STABLE_MS) return [];
-  return [
-    state !== 'failed' && recent >= LOOP_RESTARTS ? { name, cause: causeOf(unit) } : { name },
-  ];
-}
-
 const RESULTS: Readonly<Record<string, string>> = {
   'oom-kill': 'out of memory',
   timeout: 'timed out',
@@ -100,7 +61,7 @@ const RESULTS: Readonly<Record<string, string>> = {
 };
 
 /** ExecMainCode is 1 for an exit, and 2 or 3 for a signal; see waitid(2). */
-function causeOf({ properties }: Unit): string {
+export function causeOf({ properties }: Pick<Unit, 'properties'>): string {
   const {
     Result: result = 'unknown',
     ExecMainCode: code,
@@ -108,6 +69,12 @@ function causeOf({ properties }: Unit): string {
   } = properties;
   const named = RESULTS[result];
   if (named !== undefined) return named;
-  if (status !== '0') return code === '1' ? `exit code ${status}` : `killed by signal ${status}`;
+  if (status !== '0') return code === '1' ? `exit code ${status}` : `killed by ${signalOf(status)}`;
   return result === 'success' ? 'its process keeps exiting' : `result ${result}`;
+}
+
+function signalOf(status: string): string {
+  const [name] =
+    Object.entries(constants.signals).find(([, number]) => `${number}` === status) ?? [];
+  return name === undefined ? `signal ${status}` : `signal ${status} (${name})`;
 }

@@ -37,9 +37,10 @@ test.each([
   expect(await see(mounted({ '/Data': { free: 0 } }))).toEqual([
     'disks critical: /Data is 100 % full (threshold 95 %)',
   ]);
-  expect(await see(mounted(broken))).toEqual([`mounts critical: /Data ${text}`]);
+  const fstab = '/dev/sda /Data ext4 defaults';
+  expect(await see(mounted(broken, fstab))).toEqual([`mounts critical: /Data ${text}`]);
   restart();
-  expect(await see(mounted(broken), 6)).toEqual([]);
+  expect(await see(mounted(broken, fstab), 6)).toEqual([]);
   expect(await see(mounted({ '/Data': { free: 0 } }))).toEqual(['mounts ok: /Data is mounted']);
   expect(await see(mounted({ '/Data': {} }))).toEqual(['disks ok: /Data is 50 % full']);
 });

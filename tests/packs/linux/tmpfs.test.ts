@@ -52,11 +52,10 @@ test.each([
 });
 
 test('a stopped mount unit alerts, and a disabled one does not', async () => {
-  const { agent, see } = start();
+  const { see } = start();
   const [up, down] = [mounted('/srv/cache', 'tmpfs rw'), mounted('/proc', 'proc rw')];
   await see(up);
   expect(await see(down)).toEqual(['mounts critical: /srv/cache is not mounted']);
   await see(up);
-  agent.deleted.add(UNIT_LINK);
-  expect(await see(down)).toEqual([]);
+  expect(await see({ ...down, list: () => [] })).toEqual([]);
 });

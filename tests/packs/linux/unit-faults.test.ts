@@ -118,7 +118,7 @@ test.each([
 test.each([
   ['disabled', 'a.timer', TIMER, systemd({})],
   ['masked', 'a.timer', TIMER, systemd({}, TIMER, { '/etc/systemd/system/a.timer': '/dev/null' })],
-  ['removed', 'a.timer', TIMER, systemd({}, {}, { [`${WANTS}/a.timer`]: '/lib/a.timer' })],
+  ['uninstalled', 'a.timer', TIMER, systemd({}, {}, { [`${WANTS}/a.timer`]: '/lib/a.timer' })],
   [
     'meant to run once',
     'a.timer',
@@ -151,3 +151,15 @@ test('a failed timer is one alert', async () => {
     await see(systemd({ 'a.timer': 'loaded failed failed Result=resources' }, TIMER), 6),
   ).toEqual(['failed-units warning: a.timer failed: result resources']);
 });
+
+test.each([{}, { 'a.timer': 'not-found failed failed' }])(
+  'a deleted timer that is still enabled alerts: %j',
+  async (units) => {
+    const { see } = start();
+    await see(systemd({ 'a.timer': 'loaded active waiting' }, TIMER));
+    const deleted = systemd(units, {}, { [`${WANTS}/a.timer`]: '/etc/systemd/system/a.timer' });
+    expect(await see(deleted, 5)).toEqual([
+      expect.stringContaining('restore its deleted unit file'),
+    ]);
+  },
+);

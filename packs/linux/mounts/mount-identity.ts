@@ -1,0 +1,109 @@
+import { posix } from 'node:path';
+import type { Host } from '@/agent/collectors/host';
+import { programOutput } from '@/agent/collectors/service/program-output';
+import { perHost } from '../per-host';
+import type { Mount } from './mount-table';
+import { isNetwork } from './real-mounts';
+
+export interface MountIdentity {
+  /** Stable across reboots, resizing and renamed devices. `undefined` if it is unreadable. */
+  readonly identity: string | undefined;
+  /** Whether it has the declared UUID or label. `undefined` if that is not declared or not known. */
+  readonly isDeclared: boolean | undefined;
+}
+
+/** The udev property of each tag of fstab(5). */
+const TAGS: Readonly<Record<string, string>> = {
+  UUID: 'ID_FS_UUID',
+  LABEL: 'ID_FS_LABEL_ENC',
+  PARTUUID: 'ID_PART_ENTRY_UUID',
+  PARTLABEL: 'ID_PART_ENTRY_NAME',
+};
+const TAGGED = /^(?:\/dev\/disk\/by-(\w+)\/|(\w+)=)["']?(.*?)["']?$/;
+const EXT = /^ext[234]$/;
+
+/**
+ * The agent's sandbox may not open devices. The UUID comes from udev, and for ext2 to ext4 from
+ * statfs(2), which also works in a container. Other file systems are known only by their type.
+ * @param declared the source in fstab or in the mount unit
+ */
+export async function identify(
+  host: Host,
+  mount: Mount,
+  declared: string,
+  signal: AbortSignal,
+): Promise<MountIdentity> {
+  if (isNetwork(mount)) return { identity: 'network', isDeclared: undefined };
+  const [, folder = '', tag = folder.toUpperCase(), value = ''] = TAGGED.exec(declared) ?? [];
+  if (mount.type === 'tmpfs')
+    return { identity: 'tmpfs', isDeclared: tag in TAGS ? false : undefined };
+  const device = posix.basename(host.readLink(mount.source) ?? mount.source);
+  const record = udevRecord(host, mount, device);
+  const property = (key: string | undefined): string | undefined =>
+    key && new RegExp(`^E:${key}=(.+)$`, 'm').exec(record)?.[1];
+  const [uuid, actual] = [property(TAGS.UUID), property(TAGS[tag])];
+  const isDeclared = actual === undefined ? undefined : normalised(actual) === normalised(value);
+  if (!EXT.test(mount.type)) return { identity: udevIdentity(host, mount, uuid), isDeclared };
+  const id = idOfUuid(uuid ?? '') ?? (await readId(host, mount, device, signal));
+  if (id === undefined) return { identity: undefined, isDeclared };
+  return {
+    identity: `ext ${id}`,
+    isDeclared: tag === 'UUID' ? id === idOfUuid(value) : isDeclared,
+  };
+}
+
+function udevIdentity(
+  host: Host,
+  { type, source }: Mount,
+  uuid: string | undefined,
+): string | undefined {
+  if (uuid !== undefined) return `${type} ${uuid}`;
+  return source.startsWith('/dev/') && host.exists('/run/udev/control') ? undefined : type;
+}
+
+/** Btrfs has a device number of its own, which udev does not know. */
+function udevRecord(host: Host, { deviceNumber, source }: Mount, device: string): string {
+  if (!source.startsWith('/dev/')) return '';
+  const number = deviceNumber.startsWith('0:')
+    ? host.tryText(`/sys/class/block/${device}/dev`)?.trim()
+    : deviceNumber;
+  return host.tryText(`/run/udev/data/b${number}`) ?? '';
+}
+
+function normalised(text: string): string {
+  return text
+    .replace(/\\x([\da-f]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
+    .toLowerCase();
+}
+
+/** The kernel's `uuid_to_fsid`, in the order in which stat(1) prints it. */
+function idOfUuid(uuid: string): string | undefined {
+  const bytes = Buffer.from(uuid.replaceAll('-', ''), 'hex');
+  if (bytes.length !== 16) return undefined;
+  bytes.swap32();
+  return (bytes.readBigUInt64BE(0) ^ bytes.readBigUInt64BE(8)).toString(16);
+}
+
+const RETRY_MS = 5 * 60_000;
+const IDS_MAX = 1_024;
+const ids = perHost(() => new Map<string, { id: string | undefined; atMs: number }>());
+
+/** Node.js omits the ID from its statfs, so stat(1) runs once each time a file system is mounted. */
+async function readId(
+  host: Host,
+  { point, deviceNumber }: Mount,
+  device: string,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const key = `${deviceNumber} ${host.modifiedMs(`/sys/fs/ext4/${device}`)}`;
+  const known = ids(host).get(key);
+  if (known && (known.id !== undefined || host.nowMs() - known.atMs < RETRY_MS)) return known.id;
+  const output = await programOutput(host, ['stat', '-f', '-c', '%i', point], {
+    timeoutMs: 3_000,
+    signal,
+  }).catch(() => '');
+  const id = /^0*([\da-f]+)$/.exec(output.trim())?.[1];
+  if (ids(host).size >= IDS_MAX) ids(host).clear();
+  ids(host).set(key, { id, atMs: host.nowMs() });
+  return id;
+}
