@@ -20,7 +20,7 @@ import {
   usageOfService,
 } from '../systemd/service-groups';
 import { reloadFailures, type UnitProblem, unitFailures } from '../systemd/unit-failures';
-import { type UnitLinks, unitLinks } from '../systemd/unit-links';
+import { persistentUnitLinks, type UnitLinks, unitLinks } from '../systemd/unit-links';
 
 /**
  * Sources: the control groups below `system.slice`, the links of enabled units in
@@ -95,9 +95,9 @@ export default defineCollector({
     const trees = serviceTrees(host);
     if (trees === undefined) return notEligible('no control group file system is mounted');
     const running = runningServices(host, trees);
-    const links = unitLinks(host);
-    const enabled = enabledServices(links);
     const units = await readUnits(host, signal);
+    const links = units === undefined ? persistentUnitLinks(host) : unitLinks(host);
+    const enabled = enabledServices(links);
     const failed = (units ?? []).filter(({ state }) => state === 'failed').map(({ name }) => name);
     const ended_services = endedServices(host, enabled, running, failed);
     const services = Object.fromEntries(

@@ -17,6 +17,11 @@ export function unitLinks(host: Host): UnitLinks {
   return linksIn(host, [...GENERATED, '/run/systemd/system', OWN_UNITS], () => true);
 }
 
+/** Only those of administrators and packages. */
+export function persistentUnitLinks(host: Host): UnitLinks {
+  return linksIn(host, [OWN_UNITS], () => true);
+}
+
 /** Reads fewer directories than `unitLinks`, and omits the units that fstab generates. */
 export function mountUnitLinks(host: Host): UnitLinks {
   const links = linksIn(

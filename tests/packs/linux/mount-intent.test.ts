@@ -85,6 +85,8 @@ test('Forget accepts the new file system, which is then expected', async () => {
 
 test('an unreadable identity is unknown, and does not replace the learned one', async () => {
   const { agent, see } = await afterReboot(host({ id: ID }), host({}));
+  // Unknown results do not count in an agent's first minute.
+  await see(host({}));
   expect(agent.states('mounts')['/data']).toBe('unknown');
   expect(await see(host({ uuid: OTHER }))).toEqual([expect.stringMatching(DIFFERENT)]);
 });
