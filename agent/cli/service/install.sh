@@ -374,9 +374,20 @@ opsbro_unpack() {
     mv "$opsbro_work/download" "$opsbro_work/opsbro-${opsbro_platform:+$opsbro_platform-}agent.tar.gz"
   fi
   mkdir -p "$opsbro_work/bin"
+  opsbro_move_runtime runtime/node bin/node && opsbro_move_runtime program runtime/bin/program || return 1
   # A power failure can leave empty files, so sync them before writing the completion marker.
   sync
   opsbro_list_files "$opsbro_work" >"$opsbro_work/complete"
+}
+
+# Under SELinux, systemd can run Node only from a directory named bin: elsewhere under /usr/local/lib
+# it is labelled as a library. Units keep the link's path, which every version has.
+# opsbro_move_runtime <file> <target of the link that replaces it>
+opsbro_move_runtime() {
+  [ -f "$opsbro_work/$1" ] || return 0
+  mkdir -p "$opsbro_work/runtime/bin" &&
+    mv "$opsbro_work/$1" "$opsbro_work/runtime/bin/" &&
+    ln -s "$2" "$opsbro_work/$1"
 }
 
 # The bundled Node may need a newer C library, or other libraries, than this host has.
@@ -405,6 +416,9 @@ opsbro_switch() {
   else
     ln -sf ../program "$opsbro_home/bin/opsbro"
   fi
+  # New files inherit the SELinux label of their directory.
+  (PATH=$PATH:/usr/sbin:/sbin && ! opsbro_has restorecon || restorecon -R "$opsbro_home" </dev/null) ||
+    opsbro_say "failed to set the SELinux labels of $opsbro_home"
   # Sync the targets before creating the links.
   sync
   opsbro_link "${opsbro_home##*/}" "$opsbro_lib/current"

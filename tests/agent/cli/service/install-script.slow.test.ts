@@ -133,6 +133,14 @@ describe('a host without Node.js', () => {
     expect(execFileSync('ls', ['-A', lib], { encoding: 'utf8' })).toBe('');
   });
 
+  test('keeps the bundled one in a bin directory, behind its usual path', async () => {
+    const file = { content: Buffer.from('#!/bin/sh\necho 22.1.0\n'), mode: 0o755 };
+    const bundle = tarOf(['opsbro.mjs', 'runtime/node'].map((path) => ({ ...file, path })));
+    expect(await install(bundle)).toMatch(/22.1.0\n$/);
+    const real = execFileSync('readlink', ['-f', `${lib}/current/runtime/node`]);
+    expect(String(real)).toMatch(/\/runtime\/bin\/node\n$/);
+  });
+
   test('accepts a single executable', async () => {
     expect(await install(readFileSync('/bin/echo'))).toMatch(/started\n$/);
   });
