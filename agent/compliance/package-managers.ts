@@ -40,7 +40,15 @@ export interface PackageManager {
 const LOCK_WAIT_SECONDS = 120;
 const ZYPPER = ['env', `ZYPP_LOCK_TIMEOUT=${LOCK_WAIT_SECONDS}`, 'zypper', '--non-interactive'];
 const APT = [
-  ...['env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get', '--yes', '--quiet'],
+  // On Ubuntu, apt's needrestart hook would restart services by itself.
+  ...[
+    'env',
+    'DEBIAN_FRONTEND=noninteractive',
+    'NEEDRESTART_SUSPEND=1',
+    'apt-get',
+    '--yes',
+    '--quiet',
+  ],
   ...['-o', 'Dpkg::Options::=--force-confdef', '-o', 'Dpkg::Options::=--force-confold'],
   ...['-o', `DPkg::Lock::Timeout=${LOCK_WAIT_SECONDS}`],
 ];
