@@ -1,11 +1,26 @@
 import { z } from 'zod';
 import { canonicalCrontab, portableSchedule, scheduleError } from '@/common/base/crontab';
-import { defineRuleType, manualFinding } from '../define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../define-rule-type';
+import type { MachineView } from '../machine-view';
 import { accountName, entryName, oneLine, present } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
 
 /** Such a schedule loads even if it never runs, so that the file's other rules still apply. */
 const FIVE_FIELDS = /^[0-9A-Za-z*,/-]+(?: [0-9A-Za-z*,/-]+){4}$/;
+
+/** Programs that read /etc/cron.d, unless they are BusyBox. The last two are systemd-cron. */
+const DAEMONS = [
+  ...['/usr/sbin/cron', '/usr/sbin/crond', '/usr/bin/crond', '/usr/sbin/bcron-sched'],
+  ...['/usr/lib', '/lib'].map(
+    (folder) => `${folder}/systemd/system-generators/systemd-crontab-generator`,
+  ),
+];
 
 export const cronJob = defineRuleType({
   name: 'cron-job',
@@ -48,8 +63,38 @@ export const cronJob = defineRuleType({
     // cron ends the command at an unescaped %.
     const escaped = command.replace(/\\.|%/g, (match) => (match === '%' ? '\\%' : match));
     const wanted = `${portableSchedule(schedule)} ${user} ${escaped}\n`;
-    return textFinding({ file, owner: '0', group: '0', permissions: 0o644 }, machine, (text) =>
-      canonicalCrontab(text) === canonicalCrontab(wanted) ? text : wanted,
+    const edit = await textFinding(
+      { file, owner: '0', group: '0', permissions: 0o644 },
+      machine,
+      (text) => (canonicalCrontab(text) === canonicalCrontab(wanted) ? text : wanted),
     );
+    return joinFindings([edit, await daemonFinding(machine)]);
   },
 });
+
+/** Other packages create /etc/cron.d, so it exists on hosts that never run its jobs. */
+async function daemonFinding(machine: MachineView): Promise<Finding> {
+  const drift = (found: string, remark: string): Finding =>
+    manualFinding([{ what: 'cron daemon', expected: 'running', found }], remark);
+  let found = 'not installed';
+  for (const path of DAEMONS) {
+    if ((await machine.files.facts(path)) === undefined) continue;
+    if (path.endsWith('-generator')) return COMPLIANT;
+    if (!(await machine.files.link(path))?.includes('busybox'))
+      return (await isDisabled(machine))
+        ? drift('stopped and disabled', 'enable and start the cron service')
+        : COMPLIANT;
+    found = 'BusyBox, which ignores /etc/cron.d';
+  }
+  return drift(found, 'install cron or cronie');
+}
+
+async function isDisabled(machine: MachineView): Promise<boolean> {
+  let isThere = false;
+  for (const name of ['cron', 'crond', 'cronie', 'dcron']) {
+    const service = await machine.service(name);
+    if (service?.isRunning || service?.isEnabled) return false;
+    isThere ||= service?.isThere === true;
+  }
+  return isThere;
+}

@@ -15,6 +15,7 @@ import {
   joinFindings,
   OVERRIDDEN,
 } from '../define-rule-type';
+import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
 import {
   canonicalValue,
@@ -63,7 +64,7 @@ export const sshd = defineRuleType({
     });
     const file = includesFirst(main.text) ? FIRST : SSHD_CONFIG;
     if (drifted.length === 0 && !found.some(({ path }) => path === FIRST)) return ofRefused;
-    const check = ['sshd', '-t', '-f', '{file}'];
+    const check = await validatorOf(machine.files);
     const permissions = file === FIRST ? { permissions: 0o600 } : {};
     const edit = await textFinding({ file, ...permissions, check }, machine, (text) =>
       drifted.map(({ line }) => line).reduce(withSetting, text),
@@ -74,6 +75,13 @@ export const sshd = defineRuleType({
     return joinFindings([{ ...edit, differences, ...remark }, ofRefused]);
   },
 });
+
+/** Debian's sshd needs /run/sshd, which is absent while it is stopped or awaits socket activation. */
+async function validatorOf(files: FileReader): Promise<string[]> {
+  const words = ['sshd', '-t', '-f', '{file}'];
+  if (!(await files.facts('/etc/debian_version')) || (await files.facts('/run/sshd'))) return words;
+  return ['sh', '-c', 'mkdir -p -m 755 /run/sshd && exec "$0" "$@"', ...words];
+}
 
 interface Config {
   readonly found: readonly SshdSetting[];

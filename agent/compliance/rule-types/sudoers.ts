@@ -12,7 +12,8 @@ import { readLinked } from '../files/read-linked';
 import { entryName, present } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
 
-const MAIN = '/etc/sudoers';
+/** sudo-rs prefers the second. Either program may be the one in use. */
+const MAIN_FILES = ['/etc/sudoers', '/etc/sudoers-rs'];
 
 export const sudoers = defineRuleType({
   name: 'sudoers',
@@ -41,16 +42,16 @@ export const sudoers = defineRuleType({
       text.endsWith('\n') && canonicalSudoers(text) === canonicalSudoers(wanted) ? text : wanted;
     return joinFindings([
       await textFinding({ file, owner: '0', group: '0', permissions: 0o440, check }, machine, edit),
-      await includeFinding(file, machine.files),
+      ...(await Promise.all(MAIN_FILES.map((main) => includeFinding(main, file, machine.files)))),
     ]);
   },
 });
 
 /** An entry has no effect unless the main file includes it, directly or through other files. */
-async function includeFinding(file: string, files: FileReader): Promise<Finding> {
+async function includeFinding(main: string, file: string, files: FileReader): Promise<Finding> {
   // Some distributions keep the main file under /usr.
-  if ((await files.facts(MAIN)) === undefined) return COMPLIANT;
-  const included = new Set([MAIN]);
+  if ((await files.facts(main)) === undefined) return COMPLIANT;
+  const included = new Set([main]);
   for (const path of included) {
     const { text } = await readLinked(path, files);
     for (const [, isDirectory, name = ''] of text.matchAll(
@@ -61,7 +62,7 @@ async function includeFinding(file: string, files: FileReader): Promise<Finding>
       if (isDirectory === undefined) included.add(target);
     }
   }
-  const difference = { what: file, expected: `included by ${MAIN}`, found: 'not included' };
+  const difference = { what: file, expected: `included by ${main}`, found: 'not included' };
   return manualFinding([difference], 'add "@includedir /etc/sudoers.d" with visudo');
 }
 

@@ -7,7 +7,7 @@ rules:
   - name: No telnet server
     title: Telnet server is not installed
     why: "Telnet sends passwords and sessions in cleartext. Use SSH instead."
-    package: {packages: [telnetd, telnet-server], installed: false}
+    package: {packages: [telnetd, inetutils-telnetd, telnetd-ssl, telnet-server], installed: false}
   - name: No rsh server
     title: rsh server is not installed
     why: "The rsh server trusts names that anyone can spoof."
@@ -15,23 +15,23 @@ rules:
   - name: No rsh client
     title: rsh client is not installed
     why: "The rsh client sends passwords in cleartext."
-    package: {packages: [rsh-client, rsh], installed: false}
+    package: {packages: [rsh-client, rsh-redone-client, rsh], installed: false}
   - name: No NIS
     title: NIS is not installed
     why: "NIS exposes all password hashes to any client."
-    package: {packages: [nis, ypserv, ypbind], installed: false}
+    package: {packages: [nis, ypserv, ypbind, ypbind-mt], installed: false}
   - name: No talk server
     title: talk server is not installed
     why: "The talk service is obsolete and accepts messages from anyone."
-    package: {packages: [talkd, talk-server], installed: false}
+    package: {packages: [talkd, inetutils-talkd, talk-server], installed: false}
   - name: No TFTP server
     title: TFTP server is not installed
     why: "TFTP serves files without authentication."
-    package: {packages: [tftpd-hpa, tftp-server, atftpd], installed: false}
+    package: {packages: [tftpd, tftpd-hpa, tftp-server, atftpd], installed: false}
   - name: No starter of old services
     title: inetd is not installed
     why: "Services started by inetd are often unmaintained."
-    package: {packages: [xinetd, openbsd-inetd], installed: false}
+    package: {packages: [xinetd, openbsd-inetd, inetutils-inetd, rlinetd], installed: false}
   - name: No windows on a server
     title: X server is not installed
     why: "The X server is a large privileged program that servers do not need."

@@ -88,3 +88,13 @@ test('a forbidden value is detected wherever sshd reads it, unless overridden', 
   machine.put(MAIN, `${INCLUDE}Match User b\nPermitRootLogin yes\n`);
   expect(await found()).toEqual([`PermitRootLogin in ${MAIN}`]);
 });
+
+test('the validator creates the directory that a stopped Debian sshd lacks', async () => {
+  const validator = async () =>
+    (await machine.inspect(sshd, { settings: { MaxAuthTries: 4 } })).changes.at(-1).check.join(' ');
+  machine.put('/etc/debian_version', '13.0\n');
+  machine.put('/etc/ssh/sshd_config', 'MaxAuthTries 9\n');
+  expect(await validator()).toMatch(/mkdir .*\/run\/sshd .* sshd -t -f/);
+  machine.put('/run/sshd/.keep', '');
+  expect(await validator()).toBe('sshd -t -f {file}');
+});

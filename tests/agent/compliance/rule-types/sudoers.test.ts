@@ -42,3 +42,13 @@ test('names that sudo ignores are rejected, and an entry is required', () => {
   expect(sudoers.parameters.safeParse({ ...wanted, name: 'a.b' }).success).toBe(false);
   expect(sudoers.parameters.safeParse({ name: 'a' }).error?.message).toContain('expected an entry');
 });
+
+test('the main file of sudo-rs must include the entry too', async () => {
+  const expectations = async () =>
+    (await machine.inspect(sudoers, wanted)).differences.map(({ expected }) => expected);
+  machine.put('/etc/sudoers', '@includedir /etc/sudoers.d\n');
+  machine.put('/etc/sudoers-rs', 'root ALL=(ALL) ALL\n');
+  expect(await expectations()).toContain('included by /etc/sudoers-rs');
+  machine.put('/etc/sudoers-rs', '@include sudoers\n');
+  expect(await expectations()).not.toContain('included by /etc/sudoers-rs');
+});
