@@ -15,6 +15,7 @@ import { parseUrl } from '@/common/base/parse-url';
 const RESOLV_CONF = '/etc/resolv.conf';
 /** The C library ignores further name servers; see resolv.conf(5). */
 const SERVERS_MAX = 3;
+const DOMAINS_MAX = 6;
 const TIMEOUT_MS = 5_000;
 
 /**
@@ -39,10 +40,11 @@ export default defineCollector({
     const servers = listed.filter((each) => name || isOwnAddress(host, each));
     if (servers.length === 0)
       return notEligible('no name server is local, and the agent has no server name to look up');
+    const names = name === undefined ? ['localhost'] : qualified(host, name, text ?? '');
     const results = await Promise.all(
       servers.map(async (server) => ({
         server,
-        problem: await problemOf(context, server, name ?? 'localhost'),
+        problem: await searchProblemOf(context, server, names),
       })),
     );
     // Name servers that have failed since the first run are the host's normal state.
@@ -78,6 +80,17 @@ function serverName({ agent }: CollectContext): string | undefined {
   return !name || isIP(name) !== 0 || isThisMachine(name) ? undefined : name;
 }
 
+/** systemd-resolved rejects a single label that is not in /etc/hosts, so search domains apply. */
+function qualified(host: Host, name: string, resolvConf: string): string[] {
+  if (name.includes('.')) return [name];
+  const hosts = (host.tryText('/etc/hosts') ?? '').replace(/#.*/g, '').toLowerCase().split(/\s+/);
+  const search = [...resolvConf.matchAll(/^(?:search|domain)[ \t]+([^#;\n]*)/gm)].at(-1)?.[1];
+  const domains = search?.match(/[^\s.]\S*/g) ?? [];
+  return domains.length === 0 || hosts.includes(name)
+    ? [name]
+    : domains.slice(0, DOMAINS_MAX).map((domain) => `${name}.${domain}`);
+}
+
 function usesDns(host: Host): boolean {
   const sources = /^\s*hosts:([^#\n]*)/m.exec(host.tryText('/etc/nsswitch.conf') ?? '')?.[1];
   return sources === undefined || /\b(?:dns|resolve)\b/.test(sources);
@@ -104,6 +117,18 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   EREFUSED: 'returns REFUSED',
   ECONNREFUSED: 'is unreachable or not running',
 };
+
+/** One broken search domain is not a failure of the name server. */
+async function searchProblemOf(
+  context: CollectContext,
+  server: string,
+  [first = '', ...others]: readonly string[],
+): Promise<string> {
+  const problem = await problemOf(context, server, first);
+  if (problem === '') return '';
+  const problems = await Promise.all(others.map((name) => problemOf(context, server, name)));
+  return problems.includes('') ? '' : problem;
+}
 
 /** @returns empty if the name server answers */
 function problemOf(

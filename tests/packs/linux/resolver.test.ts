@@ -124,3 +124,17 @@ test('a host that does not use DNS is not asked', async () => {
   await see(using(['192.0.2.1'], { '/etc/nsswitch.conf': 'hosts: files # dns\n' }));
   expect([...asked]).toEqual([]);
 });
+
+test.each([
+  ['search corp.example lab.example', '', 'ops.corp.example'],
+  ['search a.example\ndomain corp.example # office', '# 192.0.2.9 ops', 'ops.corp.example'],
+  ['search .', '', 'ops'],
+  ['search corp.example', '192.0.2.9 ops', 'ops'],
+])('with %j and the hosts %j, a short server name is queried as %s', async (line, hosts, name) => {
+  const { see, asked } = await start('wss://ops:7788');
+  await see(
+    hostWith({ '/etc/resolv.conf': `nameserver 192.0.2.1\n${line}\n`, '/etc/hosts': hosts }),
+    1,
+  );
+  expect([...asked]).toEqual([`192.0.2.1 ${name}`]);
+});
