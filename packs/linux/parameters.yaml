@@ -115,6 +115,10 @@ units_ignored:
   type: strings
   default: []
   help: Full names of systemd units to exclude from the services, enabled-units, failed-units, crash-loops, frozen, reloads and restart-required checks.
+apt_security_origins:
+  type: strings
+  default: []
+  help: Origins of apt repositories whose updates all count as security updates, such as Proxmox.
 restart_excluded:
   type: strings
   default: []

@@ -60,9 +60,9 @@ export default defineCollector({
   timeoutMs: 120_000,
   fix: 'Update the package lists: apt-get update, dnf makecache, zypper refresh or apk update.',
   shape: SHAPE,
-  async collect({ host, signal }): Promise<Outcome<Data>> {
+  async collect({ host, parameters, signal }): Promise<Outcome<Data>> {
     if (host.exists(STATUS_FILE)) {
-      const found = await rememberedUpdates(host, signal);
+      const found = await rememberedUpdates(host, signal, parameters.texts('apt_security_origins'));
       if (found.lists > 0) return { kind: 'data', data: debian(host, found) };
       return missingConfiguration(
         `no apt package lists found in ${LISTS_FOLDER}`,
@@ -120,8 +120,7 @@ function debian(host: Host, found: PendingUpdates) {
   if (found.readableLists === 0)
     return { installed, ...reboot, incomplete: true, left_out: [...found.leftOut] };
   const security = found.updates.filter((update) => update.security);
-  const isClassified = found.hasSecurityList || found.updates.length === 0;
-  const unclassified = isClassified ? [] : ['the apt sources'];
+  const unclassified = [...found.unclassified];
   return {
     installed,
     pending: found.updates.length,
@@ -129,7 +128,7 @@ function debian(host: Host, found: PendingUpdates) {
     held: found.held,
     ...(found.readableLists < found.lists && { incomplete: true }),
     unclassified,
-    ...certaintyOf(host, aptFreshness(host), unclassified),
+    ...certaintyOf(host, aptFreshness(host), unclassified, 'apt_security_origins'),
     ...reboot,
     ...listed(found.updates),
     left_out: [...found.leftOut],
@@ -137,11 +136,15 @@ function debian(host: Host, found: PendingUpdates) {
 }
 
 /** Cached until the files change, because parsing the lists takes a second of CPU time. */
-async function rememberedUpdates(host: Host, signal: AbortSignal): Promise<PendingUpdates> {
+async function rememberedUpdates(
+  host: Host,
+  signal: AbortSignal,
+  securityOrigins: readonly string[],
+): Promise<PendingUpdates> {
   const known = memory(host);
-  const fingerprint = fingerprintOf(host);
+  const fingerprint = [fingerprintOf(host), ...securityOrigins].join('\n');
   if (known.found === undefined || known.fingerprint !== fingerprint) {
-    known.found = await findPendingUpdates(host, signal);
+    known.found = await findPendingUpdates(host, signal, securityOrigins);
     // A read error can be temporary, so an incomplete result is not cached.
     known.fingerprint = known.found.readableLists < known.found.lists ? '' : fingerprint;
   }

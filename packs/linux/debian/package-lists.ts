@@ -9,6 +9,8 @@ const APT_HELPER = '/usr/lib/apt/apt-helper';
 /** A list of packages that apt has fetched from one archive. */
 export interface PackageList {
   readonly path: string;
+  /** Who publishes it: `Origin` in its Release file, or else its site. */
+  readonly origin: string;
   readonly isSecurity: boolean;
   /**
    * See apt_preferences(5). `normal` versions upgrade any older version, `reluctant` ones
@@ -31,9 +33,17 @@ export function findPackageLists(host: Host): { lists: PackageList[]; unreadable
     .map((name) => {
       const archive = archives.find(({ prefix }) => name.startsWith(prefix));
       const header = archive && host.tryText(`${LISTS_FOLDER}/${archive.name}`);
-      return { path: `${LISTS_FOLDER}/${name}`, ...parseArchive(header ?? '', name) };
+      return {
+        path: `${LISTS_FOLDER}/${name}`,
+        origin: originOf(header ?? '', name),
+        ...parseArchive(header ?? '', name),
+      };
     });
   return { lists, unreadable: names.filter((name) => ANY.test(name) && !READABLE.test(name)) };
+}
+
+function originOf(header: string, name: string): string {
+  return /^Origin: *(.*\S)/m.exec(header)?.[1] ?? /[^_]+/.exec(name)?.[0] ?? name;
 }
 
 /**

@@ -15,7 +15,8 @@ export interface PendingUpdates {
   /** The number of lists; zero if `apt-get update` has never run. */
   readonly lists: number;
   readonly readableLists: number;
-  readonly hasSecurityList: boolean;
+  /** Origins of pending updates that have no security list. */
+  readonly unclassified: readonly string[];
 }
 
 /** Uncompressed size. A typical host has 50 to 150 MB. */
@@ -24,11 +25,20 @@ const LIST_BYTES_MAX = 512 * 1024 * 1024;
 /**
  * Finds upgrades in apt's cached lists, using default priorities without pins; see
  * apt_preferences(5).
+ * @param securityOrigins all of their updates count as security updates
  * @throws {HostFileError} if the dpkg status file is unreadable
  */
-export async function findPendingUpdates(host: Host, signal: AbortSignal): Promise<PendingUpdates> {
+export async function findPendingUpdates(
+  host: Host,
+  signal: AbortSignal,
+  securityOrigins: readonly string[] = [],
+): Promise<PendingUpdates> {
   const installed = await readInstalledPackages(host);
-  const { lists, unreadable } = findPackageLists(host);
+  const { lists: found, unreadable } = findPackageLists(host);
+  const lists = found.map((list) =>
+    securityOrigins.includes(list.origin) ? { ...list, isSecurity: true } : list,
+  );
+  const classified = lists.flatMap(({ origin, isSecurity }) => (isSecurity ? origin : []));
   const candidates = new Candidates(installed);
   const leftOut = [
     ...unreadable.map((name) => `${name}: unsupported compression`),
@@ -60,7 +70,7 @@ export async function findPendingUpdates(host: Host, signal: AbortSignal): Promi
     leftOut,
     lists: lists.length + unreadable.length,
     readableLists,
-    hasSecurityList: lists.some(({ isSecurity }) => isSecurity),
+    unclassified: candidates.ordinaryOrigins().filter((origin) => !classified.includes(origin)),
   };
 }
 
@@ -98,9 +108,14 @@ function isPhased(stanza: string): boolean {
   return Number(fieldOf(stanza, 'Phased-Update-Percentage') ?? 100) < 100;
 }
 
+interface Offer {
+  readonly version: string;
+  readonly origin: string;
+}
+
 interface Candidate {
-  normal?: string;
-  reluctant?: string;
+  normal?: Offer;
+  reluctant?: Offer;
   /** The installed version is in a list of normal priority. */
   isCurrent?: true;
   isSecurity?: true;
@@ -123,7 +138,7 @@ class Candidates {
   }
 
   /** @param stanza an entry of a package list */
-  consider(stanza: string, { priority, isSecurity }: PackageList): void {
+  consider(stanza: string, { priority, isSecurity, origin }: PackageList): void {
     if (priority === 'manual') return;
     const name = fieldOf(stanza, 'Package') ?? '';
     const architecture = fieldOf(stanza, 'Architecture') ?? '';
@@ -139,18 +154,30 @@ class Candidates {
     if (difference <= 0) return;
     if (isSecurity) candidate.isSecurity = true;
     const known = candidate[priority];
-    if (known === undefined || compareDebVersions(version, known) > 0)
-      candidate[priority] = version;
+    if (known === undefined || compareDebVersions(version, known.version) > 0)
+      candidate[priority] = { version, origin };
+  }
+
+  /** The origins of the pending updates that are neither security updates nor held. */
+  ordinaryOrigins(): string[] {
+    const origins = [...this.#found]
+      .filter(([key, { isSecurity }]) => !isSecurity && !this.#installed.packages.get(key)?.held)
+      .flatMap(([, found]) => offerOf(found)?.origin ?? []);
+    return [...new Set(origins)].sort();
   }
 
   pending(): Update[] {
-    return [...this.#found].flatMap(([key, { normal, reluctant, isCurrent, isSecurity }]) => {
+    return [...this.#found].flatMap(([key, found]) => {
       const installed = this.#installed.packages.get(key);
-      const candidate = normal ?? (isCurrent ? undefined : reluctant);
+      const candidate = offerOf(found)?.version;
       if (installed === undefined || candidate === undefined) return [];
       const { name, version, held } = installed;
-      const security = isSecurity ?? false;
+      const security = found.isSecurity ?? false;
       return [{ name, installed: version, candidate, security, ...(held && { held }) }];
     });
   }
+}
+
+function offerOf({ normal, reluctant, isCurrent }: Candidate): Offer | undefined {
+  return normal ?? (isCurrent ? undefined : reluctant);
 }

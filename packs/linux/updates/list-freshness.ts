@@ -35,11 +35,13 @@ const QUIET_DAYS_MAX = 30;
  * Explains why security updates may be missing from the counts. Old lists are a failure where
  * something should have refreshed them, and otherwise a set-up task.
  * @param unclassified repositories with pending updates that do not mark security updates
+ * @param parameter the one that makes all updates of such a repository count
  */
 export function certaintyOf(
   host: Host,
   freshness: Freshness,
   unclassified: readonly string[] = [],
+  parameter?: string,
 ): Certainty {
   const { publishedMs, unsigned, command } = freshness;
   const times = [freshness.refreshedMs, unsigned?.respondedMs].filter((ms) => ms !== undefined);
@@ -59,7 +61,8 @@ export function certaintyOf(
   if (unclassified.length === 0) return age;
   const cause = `security updates are not marked in ${unclassified.join(', ')}`;
   const fix = 'install all updates with "opsbro patch apply --all"';
-  return { ...age, uncertainty: `${cause}; ${fix}`, needs_setup: true };
+  const alternative = parameter ? `, or count them all with the linux pack's ${parameter}` : '';
+  return { ...age, uncertainty: `${cause}; ${fix}${alternative}`, needs_setup: true };
 }
 
 function outdatedLists(

@@ -276,11 +276,14 @@ function failedRefresh(days: number) {
   return [{ [error]: 'E: no key' }, { [error]: daysAgo(days), [job]: daysAgo(days) }] as const;
 }
 
-function dnfHost(days: number[], { repomd = '<data type="updateinfo">', config = '' } = {}): Host {
+function dnfHost(
+  days: number[],
+  { repomd = '<data type="updateinfo">', config = '', more = {} } = {},
+): Host {
   const paths = ['base', 'extra', 'disabled'].map(
     (id) => `/var/cache/dnf/${id}-0123456789abcdef/repodata/repomd.xml`,
   );
-  const files = { '/usr/bin/dnf': '', '/etc/yum.repos.d/a.repo': config };
+  const files = { '/usr/bin/dnf': '', '/etc/yum.repos.d/a.repo': config, ...more };
   const host = hostWith(
     { ...files, ...Object.fromEntries(paths.map((path) => [path, repomd])) },
     { modified: Object.fromEntries(paths.map((path, at) => [path, daysAgo(days[at] ?? 900)])) },
@@ -290,6 +293,23 @@ function dnfHost(days: number[], { repomd = '<data type="updateinfo">', config =
     return words.includes('--security') ? '' : 'a.noarch  2-1  base\n';
   });
 }
+
+const VENDOR_REPO = { '/usr/share/dnf5/repos.d/b.repo': '[extra]\nmetadata_expire=14d\n' };
+const dnfOverride = (expiry: string) => ({
+  '/etc/dnf/repos.override.d/9.repo': `[ex*]\nmetadata_expire = ${expiry}\n`,
+});
+const withOrigin = (origin: string, version: number) =>
+  aptHost([0], {
+    [RELEASE]: 'Origin: Debian\n',
+    [`${LISTS}/y_dists_s_InRelease`]: `Origin: ${origin}\n`,
+    [`${LISTS}/y_dists_s_main_Packages`]: offering(version),
+  });
+
+test('the updates of a listed origin count as security updates', async () => {
+  const listed = packParameters('linux', { apt_security_origins: ['Proxmox'] });
+  const { data } = await collectWith(listed, packageUpdates, withOrigin('Proxmox', 2));
+  expect(data).toMatchObject({ security: 1, unclassified: [] });
+});
 
 const NONE = /^not for/;
 
@@ -372,6 +392,17 @@ test.each<[string, Host, RegExp, RegExp]>([
   ['current dnf repositories', dnfHost([0, 1]), /^ok/, NONE],
   ['one old dnf repository', dnfHost([0, 20]), NONE, /^unknown: .*20 days.*opsbro patch refresh/],
   ['a frozen one', dnfHost([0, 20], { config: '[extra]\nmetadata_expire=30d\n' }), /^ok/, NONE],
+  ["a vendor's frozen one", dnfHost([0, 10], { more: VENDOR_REPO }), /^ok/, NONE],
+  ['one frozen by an override', dnfHost([0, 10], { more: dnfOverride('1209600') }), /^ok/, NONE],
+  [
+    'one with a short override',
+    dnfHost([0, 10], { more: { ...VENDOR_REPO, ...dnfOverride('6h') } }),
+    NONE,
+    /10 days/,
+  ],
+  ['an update from a third party', withOrigin('Proxmox', 2), NONE, /not marked in Proxmox;/],
+  ['a third party without updates', withOrigin('Proxmox', 1), /^ok/, NONE],
+  ['an ordinary update of the distribution', withOrigin('Debian', 2), /^ok/, NONE],
   ['no advisories', dnfHost([0, 0], { repomd: '' }), NONE, /^unknown: .*not marked in base;/],
 ])('updates and package-lists with %s', async (...[, host, updates, lists]) => {
   const data = { ...(await collect(packageUpdates, host)), reboot: { reasons: [] } };

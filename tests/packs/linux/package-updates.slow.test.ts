@@ -11,8 +11,14 @@ import packageUpdates, { countApk } from '@/packs/linux/collectors/package_updat
 import { readInstalledPackages } from '@/packs/linux/debian/installed-packages';
 import { parseArchive } from '@/packs/linux/debian/package-lists';
 import { findPendingUpdates } from '@/packs/linux/debian/pending-updates';
-import { collectFrom, dataFrom, hostWith, recordedHost } from '../../support/recorded-host';
+import { packParameters } from '../../support/pack-parameters';
+import { collectWith, hostWith, recordedHost } from '../../support/recorded-host';
 import { movingHost } from './moving-host';
+
+const collectFrom = (collector, ...hosts: Host[]) =>
+  collectWith(packParameters('linux'), collector, ...hosts);
+const dataFrom = async (collector, ...hosts: Host[]) =>
+  (await collectFrom(collector, ...hosts)).data;
 
 const STATUS = '/var/lib/dpkg/status';
 const LISTS = '/var/lib/apt/lists';
