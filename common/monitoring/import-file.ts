@@ -15,13 +15,18 @@ const OTHER_FILES: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+const WITHOUT_HISTORY = `For Uptime Kuma, import a copy without the history: sqlite3 kuma.db "VACUUM INTO 'export.db'" && sqlite3 export.db 'DELETE FROM heartbeat; VACUUM'`;
+
+/** @throws {AppError} INVALID with advice if the error is a failed allocation; otherwise the error */
+export function explainAllocation(error: unknown, source: string): never {
+  if (!(error instanceof RangeError)) throw error;
+  throw new AppError('INVALID', `There is not enough memory to read ${source}. ${WITHOUT_HISTORY}`);
+}
+
 /** @throws {AppError} INVALID, before the file is read into memory */
 export function requireImportSize(sizeBytes: number, source: string): void {
   if (sizeBytes <= IMPORT_FILE_BYTES_MAX) return;
-  throw new AppError(
-    'INVALID',
-    `${source} exceeds the limit of 1 GiB. For Uptime Kuma, import a copy without the history: sqlite3 kuma.db "VACUUM INTO 'export.db'" && sqlite3 export.db 'DELETE FROM heartbeat; VACUUM'`,
-  );
+  throw new AppError('INVALID', `${source} exceeds the limit of 1 GiB. ${WITHOUT_HISTORY}`);
 }
 
 /**
@@ -46,7 +51,9 @@ export async function importText(
   const tooLong = new AppError('INVALID', `${source} holds more than 7 MB of monitors. Split it.`);
   if (!isDatabase && bytes.length > 2 * IMPORT_TEXT_LENGTH_MAX) throw tooLong;
   const text = isDatabase
-    ? await (await import('./kuma-database')).readKumaDatabase(bytes, source, isComplete)
+    ? await (await import('./kuma-database'))
+        .readKumaDatabase(bytes, source, isComplete)
+        .catch((error: unknown) => explainAllocation(error, source))
     : decodeInput(bytes, source);
   if (text.length > IMPORT_TEXT_LENGTH_MAX) throw tooLong;
   return text;

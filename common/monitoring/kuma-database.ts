@@ -18,6 +18,8 @@ const TABLES: Readonly<Record<string, string>> = {
   status_page: '',
   setting: `WHERE key = 'tlsExpiryNotifyDays'`,
 };
+/** An empty value in these columns is off, whereas older versions without them had it on. */
+const MIGRATED = new Set(['auth_method', 'expiry_notification']);
 /** The offsets of the header's format versions, which are 2 with a write-ahead log. */
 const VERSIONS_START = 18;
 const VERSIONS_END = 20;
@@ -82,7 +84,7 @@ function select(database: Database, query: string): Row[] {
   return values.map((row) =>
     Object.fromEntries(
       row.flatMap((value, at) =>
-        value === null || value === ''
+        (value === null || value === '') && !MIGRATED.has(columns[at] ?? '')
           ? []
           : [[columns[at], value instanceof Uint8Array ? new TextDecoder().decode(value) : value]],
       ),

@@ -122,6 +122,9 @@ export function createRouteService(deps: RouteServiceDeps) {
     unmatched: (matcher: AlertMatcher): Promise<string[]> =>
       new FleetNames(database).unmatched(matcher),
 
+    prepend: (routes: readonly AlertRoute[], by: Actor): Promise<void> =>
+      prependRoutes(deps, routes, by),
+
     ...routeChanges(deps),
     ...overrideChanges(deps),
   };
@@ -137,6 +140,31 @@ async function changeRoutes<Result>(
   });
   bus.publish({ kind: 'alerts', what: 'settings', id: '' });
   return result;
+}
+
+/**
+ * Adds generated routes before all others, without the warnings that make `save` slow.
+ * @throws {AppError} CONFLICT at the limit
+ */
+async function prependRoutes(
+  deps: RouteServiceDeps,
+  routes: readonly AlertRoute[],
+  by: Actor,
+): Promise<void> {
+  await changeRoutes(deps, async (sql, stored) => {
+    if (stored.length + routes.length > ROUTES_MAX)
+      throw new AppError('CONFLICT', `Limit of ${ROUTES_MAX} routes reached.`);
+    const added = routes.map((route) => ({ id: randomUUID(), route }));
+    for (const { id, route } of added) {
+      await saveRoute(sql, { id, route });
+      const target = { target: `route:${id}`, targetName: route.name };
+      await deps.audit.record(sql, { by, action: 'route.save', ...target, after: route });
+    }
+    await orderRoutes(
+      sql,
+      [...added, ...stored].map(({ id }) => id),
+    );
+  });
 }
 
 function routeChanges(deps: RouteServiceDeps) {

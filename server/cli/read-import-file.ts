@@ -1,6 +1,6 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { AppError, messageOf } from '@/common/base/errors';
-import { importText, requireImportSize } from '@/common/monitoring/import-file';
+import { explainAllocation, importText, requireImportSize } from '@/common/monitoring/import-file';
 import { KUMA_COPY_ADVICE } from '@/common/monitoring/import-limits';
 import { readStandardInput } from './read-input';
 
@@ -9,10 +9,11 @@ import { readStandardInput } from './read-input';
  * @throws {AppError} INVALID for an unreadable file, or a database whose changes are in its log
  */
 export async function readImportFile(file: string): Promise<string> {
-  if (file === '-') return importText(await readStandardInput(), 'The input');
   const fail = (error: unknown): never => {
+    if (error instanceof RangeError) explainAllocation(error, file);
     throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}.`);
   };
+  if (file === '-') return importText(await readStandardInput().catch(fail), 'The input');
   const stats = await stat(file).catch(fail);
   if (stats.isDirectory())
     throw new AppError('INVALID', `${file} is a directory. Give a file in it, such as kuma.db.`);

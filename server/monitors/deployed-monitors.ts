@@ -1,12 +1,13 @@
 import { AppError, messageOf } from '@/common/base/errors';
 import type { MonitorDefinition } from '@/common/monitoring/monitor';
 import { parseMonitorFile } from '@/common/monitoring/monitor-file';
-import { monitorNameOf } from '@/common/monitoring/monitor-path';
+import { monitorNameOf, monitorPath } from '@/common/monitoring/monitor-path';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { findRevision, findTexts } from '@/server/packs/revision-store';
 import { revisionFor } from '@/server/packs/rollouts/rollout-store';
 import { isMarkedNew } from './monitor-identity';
+import { findMonitors } from './monitor-store';
 
 export interface DeployedMonitor {
   readonly name: string;
@@ -40,6 +41,22 @@ export class DeployedMonitors {
       throw error;
     });
     return this.#monitors;
+  }
+
+  /** Adds the oldest recorded definition to each monitor that has been edited. */
+  async listWithOriginals(): Promise<
+    (DeployedMonitor & { original?: MonitorDefinition | null })[]
+  > {
+    const [monitors, stored] = await Promise.all([this.list(), findMonitors(this.#sql)]);
+    const oldest = ({ name, sha256 }: DeployedMonitor): string =>
+      stored.get(name)?.versions[0] ?? sha256;
+    const edited = monitors.filter((monitor) => oldest(monitor) !== monitor.sha256);
+    const texts = await findTexts(this.#sql, edited.map(oldest));
+    return monitors.map((monitor) => {
+      const text = texts.get(oldest(monitor));
+      if (text === undefined) return monitor;
+      return { ...monitor, original: parse(monitorPath(monitor.name), '', text).definition };
+    });
   }
 
   /** @throws {AppError} NOT_FOUND */

@@ -16,9 +16,22 @@ export class ExportRow {
     return (this.#values.get(plain(name)) ?? '') !== '';
   }
 
+  /** Whether the column exists, even if it is null. */
+  declares(name: string): boolean {
+    return this.#values.has(plain(name));
+  }
+
+  /** A copy in which these values fill the columns that do not exist. */
+  withDefaults(defaults: Readonly<Record<string, unknown>>): ExportRow {
+    const missing = Object.entries(defaults).filter(([name]) => !this.declares(name));
+    return new ExportRow(Object.fromEntries([...this.#values, ...missing]));
+  }
+
   text(name: string): string {
     const value = this.#values.get(plain(name)) ?? '';
-    return typeof value === 'object' ? JSON.stringify(value) : String(value);
+    return typeof value === 'object'
+      ? JSON.stringify(value)
+      : String(value).replace(/\p{Surrogate}/gu, '\ufffd');
   }
 
   /** @throws {Error} for a value that is not a number */

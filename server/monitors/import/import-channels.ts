@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type AlertRoute, channelTerms } from '@/common/alerting/alert-route';
 import { type ChannelSettings, describeChannel } from '@/common/alerting/channels/channel-settings';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -6,14 +7,16 @@ import {
   type ChannelServiceDeps,
   createChannelService,
 } from '@/server/alerting/channels/channel-service';
+import { listChannels } from '@/server/alerting/channels/channel-store';
+import { tryDecryptChannel } from '@/server/alerting/channels/channel-values';
 import { createRouteService } from '@/server/alerting/route-service';
 import { listRoutes, lockRoutes } from '@/server/alerting/route-store';
 import type { Actor } from '@/server/platform/actor';
 import { authorise } from '@/server/platform/policy';
 import { type Rehearsal, rehearsable } from '@/server/platform/rehearsable';
-import { currentRoutes, planRoutes } from './import-routes';
+import { currentRoutes, isRouted, planRoutes } from './import-routes';
 import type { PlannedMonitor } from './plan-export';
-import type { ExportedChannel, ToolExport } from './tool-export';
+import { type ExportedChannel, nameOf, type ToolExport } from './tool-export';
 
 interface ChannelImport extends Rehearsal {
   readonly source: ToolExport;
@@ -27,8 +30,24 @@ export interface ChannelResult {
   readonly routes: readonly AlertRoute[];
 }
 
+interface KnownChannel {
+  readonly id: string;
+  readonly name: string;
+  readonly kind: string;
+  readonly settings: ChannelSettings | undefined;
+}
+
+/** The configuration before the import. */
+interface Existing {
+  readonly stored: readonly KnownChannel[];
+  readonly routes: readonly AlertRoute[];
+  /** Also has the names of the added channels. */
+  readonly names: Set<string>;
+}
+
 const FOR_ALL =
   'It receives all alerts, also of nodes and other monitors, because there was no channel yet. Change this under Alerts → Routing.';
+const DIFFERS = 'Its destination or settings differ, and stay as they are here.';
 /** Leaves room for a suffix within the limit of 64. */
 const NAME_LENGTH_MAX = 48;
 
@@ -68,9 +87,19 @@ async function addAll(deps: ChannelServiceDeps, request: ChannelImport): Promise
   const hasRoutes = (await listRoutes(deps.database)).length > 0;
   const current = await currentRoutes(deps.database);
   const names = new Set<string>();
+  const stored = (await listChannels(deps.database)).map(
+    (channel): KnownChannel => ({
+      ...channel,
+      settings: tryDecryptChannel(deps.seal, channel),
+    }),
+  );
+  const existing = { stored, routes: current, names: new Set(stored.map(({ name }) => name)) };
   const added = [];
   for (const channel of source.channels)
-    added.push({ channel, ...(await addChannel(deps, distinct(channel, names), request)) });
+    added.push({
+      channel,
+      ...(await addChannel(deps, distinct(channel, names), existing, request)),
+    });
   const plans = planRoutes(
     added.flatMap(({ channel, id, result }) =>
       id === undefined ? [] : { ...channel, channelId: id, name: `${source.tool}: ${result.name}` },
@@ -83,7 +112,9 @@ async function addAll(deps: ChannelServiceDeps, request: ChannelImport): Promise
     .flatMap((plan) => plan.routes);
   // The first route ends the default, by which the existing channels receive every alert.
   const isChanged = routes.length > 0 || added.some(({ result }) => result.outcome === 'add');
-  if (isChanged) await prepend(deps, [...routes, ...(hasRoutes ? [] : current)], by);
+  // They continue to the existing routes, so nobody is notified less than before.
+  if (isChanged)
+    await createRouteService(deps).prepend([...routes, ...(hasRoutes ? [] : current)], by);
   return {
     channels: added.map(({ channel, result }) => {
       const { routed = 0, isForAll = false } = plans.get(channel.id) ?? {};
@@ -95,7 +126,7 @@ async function addAll(deps: ChannelServiceDeps, request: ChannelImport): Promise
 
 /** Names are unique here. */
 function distinct(channel: ExportedChannel, names: Set<string>): ExportedChannel {
-  const short = channel.name.slice(0, NAME_LENGTH_MAX).trim();
+  const short = nameOf(channel.name, NAME_LENGTH_MAX) || `Notification ${channel.id}`;
   const name = names.has(short) ? `${short} (${channel.id})` : short;
   names.add(name);
   return { ...channel, name };
@@ -104,7 +135,8 @@ function distinct(channel: ExportedChannel, names: Set<string>): ExportedChannel
 async function addChannel(
   deps: ChannelServiceDeps,
   channel: ExportedChannel,
-  { by }: ChannelImport,
+  existing: Existing,
+  { by, monitors }: ChannelImport,
 ): Promise<{ id?: string; result: ImportedChannel }> {
   const notes: string[] = [];
   let settings: ChannelSettings;
@@ -113,31 +145,57 @@ async function addChannel(
   } catch (error) {
     return { result: unsupported(channel.name, messageOf(error)) };
   }
-  const service = createChannelService(deps);
-  const stored = await service.list(by);
-  const isTaken = stored.some(({ name, kind }) => name === channel.name && kind !== settings.kind);
-  const name = isTaken ? `${channel.name} (${settings.kind})` : channel.name;
-  const result = { name, target: describeChannel(settings), routed: 0, error: '' };
-  const same = stored.find((one) => one.name === name);
+  const result = { target: describeChannel(settings), routed: 0, error: '' };
+  const own = monitors.filter(({ channelIds }) => channelIds.includes(channel.id));
+  const same = findImported(channel.name, settings, own, existing);
   if (same !== undefined) {
-    const { id, target } = same;
-    const differences = target === result.target ? [] : ['Its destination stays as it is here.'];
-    return { id, result: { ...result, target, outcome: 'exists', notes: differences } };
+    const target = same.settings ? describeChannel(same.settings) : '';
+    const differences = isDeepStrictEqual(same.settings, settings) ? [] : [DIFFERS];
+    return {
+      id: same.id,
+      result: { ...result, name: same.name, target, outcome: 'exists', notes: differences },
+    };
   }
+  const name = unusedName(channel.name, settings.kind, existing);
+  if (name !== channel.name)
+    notes.push(`It is renamed, because "${channel.name}" has other settings here.`);
+  existing.names.add(name);
   const edit = { name, ...settings, terms: channelTerms.parse({}), isOn: true };
-  return { id: (await service.save(edit, by)).id, result: { ...result, outcome: 'add', notes } };
+  const { id } = await createChannelService(deps).save(edit, by);
+  return { id, result: { ...result, name, outcome: 'add', notes } };
 }
 
-/** They continue to the existing routes, so nobody is notified less than before. */
-async function prepend(
-  deps: ChannelServiceDeps,
-  routes: readonly AlertRoute[],
-  by: Actor,
-): Promise<void> {
-  if (routes.length === 0) return;
-  const service = createRouteService(deps);
-  const later = (await listRoutes(deps.database)).map(({ id }) => id);
-  const ids: string[] = [];
-  for (const route of routes) ids.push((await service.save(route, by)).id);
-  await service.order([...ids, ...later], by);
+/**
+ * A name alone identifies no channel, because Kuma suggests the same one in each installation. A
+ * channel that was edited or renamed here is recognised by receiving the imported monitors.
+ */
+function findImported(
+  name: string,
+  settings: ChannelSettings,
+  monitors: readonly PlannedMonitor[],
+  { stored, routes }: Existing,
+): KnownChannel | undefined {
+  const lines = monitors.map(({ line }) => line).filter(({ definition }) => definition !== null);
+  const imported = lines.filter(({ outcome }) => outcome === 'exists');
+  const receives = ({ id }: KnownChannel): boolean =>
+    imported.every((line) => isRouted(routes, line.name, id));
+  const isEqual = (one: KnownChannel): boolean => isDeepStrictEqual(one.settings, settings);
+  const named = stored
+    .filter(
+      (one) =>
+        one.kind === settings.kind && [one.name, one.name.replace(/ \(\w+\)$/, '')].includes(name),
+    )
+    .sort((one, other) => one.name.length - other.name.length);
+  return (
+    named.find(isEqual) ??
+    stored.find((one) => imported.length > 0 && isEqual(one) && receives(one)) ??
+    named.findLast((one) => imported.length === lines.length && receives(one))
+  );
+}
+
+function unusedName(wanted: string, kind: string, { names, stored }: Existing): string {
+  const isOfOtherKind = stored.some((one) => one.name === wanted && one.kind !== kind);
+  let name = isOfOtherKind ? `${wanted} (${kind})` : wanted;
+  for (let suffix = 2; names.has(name); suffix++) name = `${wanted} (${suffix})`;
+  return name;
 }

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { AppError, messageOf } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import { KUMA_COPY_ADVICE } from '@/common/monitoring/import-limits';
@@ -8,7 +9,7 @@ import type { DeployedMonitors } from '../deployed-monitors';
 import type { MonitorSecrets, NamedMonitor } from '../monitor-secrets';
 import { findProbingNodes } from '../probing-node-queries';
 import { type ChannelResult, importChannels } from './import-channels';
-import { notifiesAnyone } from './import-routes';
+import { notificationTest } from './import-routes';
 import { type PlannedMonitor, planExport } from './plan-export';
 import { planImport } from './plan-import';
 import { readExport } from './read-export';
@@ -72,9 +73,16 @@ async function importExport(
         ? 'The export has no checks. Use an API key of the project that has them.'
         : `The export has no monitors. ${KUMA_COPY_ADVICE}`,
     );
-  const monitors = planExport(source.monitors, await deployed.list(), await onlyNode(channelDeps));
+  const monitors = planExport(
+    source.monitors,
+    await deployed.listWithOriginals(),
+    await onlyNode(channelDeps),
+  );
+  // Lets other requests run between the long steps of a large import.
+  await setImmediate();
   // Whatever could refuse the channels does so before a monitor is added.
   const alerting = await importChannels(channelDeps, { source, monitors, by, isDryRun: true });
+  await setImmediate();
   const result = resultOf(source, monitors, alerting);
   if (isDryRun) return result;
   // Secrets have no effect without their monitor, whose first probe starts at once.
@@ -103,7 +111,8 @@ function resultOf(
       ? { ...line, notes: [...(line.notes ?? []), note] }
       : line;
   });
-  const silent = lines.filter(({ name }) => name !== '' && !notifiesAnyone(routes, name));
+  const notifiesAnyone = notificationTest(routes);
+  const silent = lines.filter(({ name }) => name !== '' && !notifiesAnyone(name));
   const { length } = silent;
   const names = silent.slice(0, ERRORS_SHOWN).map(({ title }) => `"${title}"`);
   const routing = `Nobody would be notified about ${formatPlural(length, 'monitor')}: ${names.join(', ')}${length > names.length ? ' and more' : ''}. Add a channel or a route under Alerts.`;

@@ -6,6 +6,8 @@ export interface NamedDefinition {
   readonly name: string;
   /** Null for an invalid file. */
   readonly definition: MonitorDefinition | null;
+  /** What it was created as, if it has been edited since. */
+  readonly original?: MonitorDefinition | null | undefined;
 }
 
 interface KnownMonitor extends NamedDefinition {
@@ -21,6 +23,9 @@ export class ImportNames {
 
   constructor(existing: readonly NamedDefinition[]) {
     this.#names = new Set(existing.map(({ name }) => name));
+    for (const { name, definition, original } of existing)
+      if (definition !== null && original && original.type !== 'heartbeat')
+        this.#known.set(identityOf(original), { name, definition });
     for (const { name, definition } of existing)
       if (definition !== null) this.#remember({ name, definition });
   }
@@ -30,8 +35,8 @@ export class ImportNames {
   }
 
   /**
-   * A monitor is known by its title and target, and an imported heartbeat by its URL. One without
-   * a former URL matches too, so that an import does not restore a revoked URL.
+   * A monitor is known by its current or original title and target, and an imported heartbeat by
+   * its URL. One without a former URL matches too, so that an import does not restore a revoked URL.
    */
   find(definition: MonitorDefinition): KnownMonitor | undefined {
     const [token, identity] = [tokenOf(definition), identityOf(definition)];

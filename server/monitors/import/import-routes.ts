@@ -7,7 +7,7 @@ import { listRoutes } from '@/server/alerting/route-store';
 import type { Sql } from '@/server/db/database';
 import { monitorSubject } from '../monitor-problems';
 import type { PlannedMonitor } from './plan-export';
-import type { ExportedChannel } from './tool-export';
+import { type ExportedChannel, nameOf } from './tool-export';
 
 interface StoredExport extends Pick<ExportedChannel, 'id' | 'name' | 'isDefault'> {
   readonly channelId: string;
@@ -69,7 +69,7 @@ export function planRoutes(
 
 function routeTo({ name, channelId }: StoredExport, checks: readonly string[]): AlertRoute {
   return alertRoute.parse({
-    name: name.slice(0, NAME_LENGTH_MAX),
+    name: nameOf(name, NAME_LENGTH_MAX),
     matcher: { checks },
     goesOn: true,
     steps: [{ afterMs: 0, channelIds: [channelId] }],
@@ -83,7 +83,11 @@ function mayMatch({ matcher: { checks } }: AlertRoute, monitor: string): boolean
 }
 
 /** Whether a route always notifies the channel, and no earlier route can end the matching. */
-function isRouted(routes: readonly AlertRoute[], monitor: string, channelId: string): boolean {
+export function isRouted(
+  routes: readonly AlertRoute[],
+  monitor: string,
+  channelId: string,
+): boolean {
   for (const { matcher, hours, steps, goesOn } of routes.filter((one) => mayMatch(one, monitor))) {
     const isCertain = hours === null && isEverything({ ...matcher, checks: [] });
     const isNotified = steps.some(
@@ -96,17 +100,19 @@ function isRouted(routes: readonly AlertRoute[], monitor: string, channelId: str
 }
 
 /** Whether the failure of a monitor reaches a channel, at least during some hours. */
-export function notifiesAnyone(routes: readonly AlertRoute[], monitor: string): boolean {
-  const failure = {
-    ...monitorSubject(monitor),
-    severity: 'critical',
-    sinceMs: 0,
-    text: '',
-  } as const;
-  for (const { matcher, steps, goesOn, hours } of routes) {
-    if (!compileMatcher(matcher)(failure, 'critical')) continue;
-    if (steps.length > 0) return true;
-    if (!goesOn && hours === null) return false;
-  }
-  return false;
+export function notificationTest(routes: readonly AlertRoute[]): (monitor: string) => boolean {
+  const compiled = routes.map((route) => ({ ...route, matches: compileMatcher(route.matcher) }));
+  return (monitor) => {
+    const failure = {
+      ...monitorSubject(monitor),
+      severity: 'critical',
+      sinceMs: 0,
+      text: '',
+    } as const;
+    const decisive = compiled.find(
+      ({ matches, steps, goesOn, hours }) =>
+        matches(failure, 'critical') && (steps.length > 0 || (!goesOn && hours === null)),
+    );
+    return decisive !== undefined && decisive.steps.length > 0;
+  };
 }

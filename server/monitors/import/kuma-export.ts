@@ -15,7 +15,7 @@ const CERTIFICATE_DAYS = 21;
 /** @param root the JSON backup of Kuma 1, or the tables of either version by name */
 export function kumaExport(root: ExportRow, format: 'backup' | 'tables'): ToolExport {
   const isBackup = format === 'backup';
-  const rows = root.rows(isBackup ? 'monitorList' : 'monitor');
+  const rows = root.rows(isBackup ? 'monitorList' : 'monitor').map(migrated);
   const links = isBackup ? BACKUP_LINKS : tableLinks(root);
   const groups = byId(rows.filter((row) => row.text('type') === 'group'));
   const context = { proxies: byId(root.rows('proxy')), certificateDays: certificateDaysOf(root) };
@@ -55,6 +55,19 @@ export function kumaExport(root: ExportRow, format: 'backup' | 'tables'): ToolEx
     channels: root.rows(isBackup ? 'notificationList' : 'notification').map(kumaChannel),
     notes: generalNotes(root, rows, isBackup),
   };
+}
+
+/**
+ * Applies the two migrations of Kuma that enable a setting for existing monitors. The others add
+ * columns that are off, or whose defaults the conversions use.
+ */
+function migrated(row: ExportRow): ExportRow {
+  // This column is newer than both and never null, so the export has merely omitted nulls.
+  if (row.has('resend_interval')) return row;
+  return row.withDefaults({
+    auth_method: row.has('basic_auth_user') ? 'basic' : null,
+    expiry_notification: true,
+  });
 }
 
 const BACKUP_LINKS: Links = {

@@ -7,7 +7,7 @@ import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
 import { hashOfImportedToken } from '../imported-token';
 import { differingKey, enteredDefinition, ImportNames, type NamedDefinition } from './import-names';
 import { withProbingNode } from './local-targets';
-import type { ExportedMonitor, MonitorDraft } from './tool-export';
+import { type ExportedMonitor, type MonitorDraft, nameOf } from './tool-export';
 
 export interface PlannedMonitor {
   readonly line: ImportedLine;
@@ -68,10 +68,7 @@ function distinctDefinition(
     throw new Error('one of its credentials has a control character, or is too long');
   const first = enteredDefinition({
     ...fields,
-    title: title
-      .replace(/\p{Cc}+/gu, ' ')
-      .slice(0, TITLE_LENGTH_MAX)
-      .trim(),
+    title: nameOf(title, TITLE_LENGTH_MAX),
     ...(draft.token !== undefined && { imported_token: hashOfImportedToken(draft.token) }),
   });
   const twin = exported.find(first);

@@ -10,7 +10,8 @@ import type { ToolExport } from './tool-export';
  * @returns undefined for a text that is not JSON, such as a list of targets
  * @throws {AppError} INVALID for other JSON
  */
-export function readExport(text: string): ToolExport | undefined {
+export function readExport(pasted: string): ToolExport | undefined {
+  const text = withoutWrapping(pasted);
   // A target may start with a bracket too: [2001:db8::1]:443.
   if (!/^\s*(?:\{|\[\s*[{\]])/.test(text)) return undefined;
   const json = parseJson(text.trim());
@@ -29,4 +30,12 @@ export function readExport(text: string): ToolExport | undefined {
       ? `The file holds an error response: ${root.text('error').slice(0, 200)}. Check the API key, and export again.`
       : 'Unknown JSON. Expected a backup of Uptime Kuma, or the response of /api/v3/checks/ from Healthchecks.',
   );
+}
+
+/** Drops the comments and the Markdown fence around pasted JSON. */
+function withoutWrapping(text: string): string {
+  const lines = text.split('\n');
+  const isContent = (line: string): boolean =>
+    !/^(?:$|#|\/\/|```|~~~|\/\*.*\*\/$)/.test(line.trim());
+  return lines.slice(lines.findIndex(isContent), lines.findLastIndex(isContent) + 1).join('\n');
 }

@@ -37,15 +37,21 @@ export interface ExportedChannel {
   convert(notes: string[]): ChannelSettings;
 }
 
+/** Replaces control characters, and shortens between characters. */
+export function nameOf(written: string, lengthMax: number): string {
+  return written
+    .replace(/\p{Cc}+/gu, ' ')
+    .slice(0, lengthMax)
+    .replace(/\p{Surrogate}$/u, '')
+    .trim();
+}
+
 const TAGS_MAX = 20;
 const TAG_LENGTH_MAX = 40;
 
 export function tagsOf(written: readonly string[], { notes }: MonitorDraft): string[] {
   const tags = written.flatMap((name) => {
-    const tag = name
-      .replace(/[\s,]+/g, ' ')
-      .slice(0, TAG_LENGTH_MAX)
-      .trim();
+    const tag = nameOf(name.replace(/[\s,]+/g, ' '), TAG_LENGTH_MAX);
     if (tag !== name.trim()) notes.push(`The tag "${name}" is now "${tag}".`);
     return tag || [];
   });

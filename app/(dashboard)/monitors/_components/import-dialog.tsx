@@ -9,7 +9,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
-import { importText, requireImportSize } from '@/common/monitoring/import-file';
+import { explainAllocation, importText, requireImportSize } from '@/common/monitoring/import-file';
 import type { MonitorImport } from '@/common/monitoring/monitor-view';
 import { ImportPreview } from './import-preview';
 
@@ -36,7 +36,10 @@ export function ImportDialog({ onClose }: { onClose: () => void }): ReactElement
   const load = useMutation({
     async mutationFn(file: File) {
       requireImportSize(file.size, file.name);
-      return importText(new Uint8Array(await file.arrayBuffer()), file.name);
+      const content = await file
+        .arrayBuffer()
+        .catch((error) => explainAllocation(error, file.name));
+      return importText(new Uint8Array(content), file.name);
     },
     onSuccess(loaded) {
       const isJson = /^\s*(?:\{|\[\s*\{)/.test(loaded);

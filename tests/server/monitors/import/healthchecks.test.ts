@@ -76,3 +76,9 @@ test('an import does not restore a revoked URL', () => {
     { outcome: 'exists', notes: [expect.stringMatching(/does not accept the former URL/)] },
   ]);
 });
+
+test.each(['EST', 'MST'])('the zone %s is imported', (tz) => {
+  expect(plan({ checks: [{ ...CHECK, schedule: '0 4 * * *', tz }] })).toMatchObject([
+    { outcome: 'add', definition: { timezone: tz } },
+  ]);
+});

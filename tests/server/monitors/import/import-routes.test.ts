@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { alertRoute } from '@/common/alerting/alert-route';
-import { notifiesAnyone, planRoutes } from '@/server/monitors/import/import-routes';
+import { notificationTest, planRoutes } from '@/server/monitors/import/import-routes';
 
 const monitor = (name: string, ...channelIds: number[]) => ({
   line: { name, definition: {} },
@@ -59,5 +59,5 @@ test.each([
   [[route({ group: 'web' }, 'ops')], false],
   [[route({ checks: ['monitors.a'] }), route({}, 'ops')], false],
 ])('whether routes notify anyone (%#)', (routes, expected) => {
-  expect(notifiesAnyone(routes, 'a')).toBe(expected);
+  expect(notificationTest(routes)('a')).toBe(expected);
 });

@@ -428,3 +428,46 @@ test.each([
   const { channels } = await exported({ notification: [notification('Ops', config)] });
   expect(() => channels[0].convert([])).toThrow(error);
 });
+
+const LOGIN = { basic_auth_user: 'probe', basic_auth_pass: 'hush' };
+const fromBackup = (row: object, wrap = (json: string) => json) =>
+  planExport(
+    readExport(wrap(JSON.stringify({ monitorList: [{ ...SHOP, ...row }] }))).monitors,
+    [],
+  )[0].line.definition;
+
+test.each([
+  [
+    LOGIN,
+    { user: 'probe', certificate_days: 21, method: 'GET', timeout: '48s', expect: '200-299' },
+  ],
+  [{ ...LOGIN, authMethod: null }, { user: '' }],
+  [{ ...LOGIN, resendInterval: 0 }, { user: '' }],
+  [{ ...LOGIN, basic_auth_user: '' }, { password: '' }],
+  [{ expiryNotification: false }, { certificate_days: 0 }],
+])('the missing columns of %o behave as in that version', (row, definition) => {
+  expect(fromBackup(row)).toMatchObject(definition);
+});
+
+test('a database keeps the difference between a null and a missing column', async () => {
+  const text = await importText(
+    await kumaDatabase(1, { monitor: [{ ...SHOP, ...LOGIN }] }),
+    'kuma.db',
+  );
+  expect(JSON.parse(text).uptimeKuma.monitor[0]).toHaveProperty('auth_method', null);
+});
+
+test('names keep whole characters and lose control characters', () => {
+  const tags = [`${'x'.repeat(39)}🏠`, 'a\0b', 'c\ud83cd'].map((name) => ({ name }));
+  expect(fromBackup({ name: `${'x'.repeat(189)}🏠`, tags })).toMatchObject({
+    title: 'x'.repeat(189),
+    tags: ['x'.repeat(39), 'a b', 'c\ufffdd'],
+  });
+});
+
+test.each(['```json\r\n%\r\n```\r\n', '# Kuma\n\n%', '// Kuma\n%', '/* Kuma */\n%\n# end'])(
+  'JSON is found in %j',
+  (form) => {
+    expect(fromBackup({}, (json) => form.replace('%', json))).toMatchObject({ title: 'Shop' });
+  },
+);
