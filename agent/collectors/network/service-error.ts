@@ -93,6 +93,10 @@ const TLS_REASONS: readonly (readonly [RegExp, string])[] = [
   [/protocol version|unsupported protocol/, 'it supports no common TLS version'],
   [/certificate required|bad certificate/, 'it requires a valid client certificate'],
   [/unrecognized name/, 'it has no certificate for this host name'],
+  [
+    /unsafe legacy renegotiation/,
+    'it lacks secure TLS renegotiation, which only an HTTP probe with verify: false accepts',
+  ],
   [/handshake failure/, 'it rejected the TLS handshake'],
 ];
 

@@ -1,3 +1,4 @@
+import { constants } from 'node:crypto';
 import { once } from 'node:events';
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { isIP, type Socket } from 'node:net';
@@ -97,6 +98,8 @@ async function trustOf(request: HttpRequest, host: string): Promise<ConnectionOp
   const name = isIP(expected) === 0 ? expected : asciiHost(siteUrl(request).hostname);
   return {
     rejectUnauthorized: request.verify,
+    // Old appliances lack secure renegotiation, which protects nothing without verification.
+    ...(!request.verify && { secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT }),
     ca: request.ca,
     servername: isIP(name) === 0 ? name.replace(/\.$/, '') : '',
     checkServerIdentity: (_, certificate) =>

@@ -6,7 +6,7 @@ import type { Probe, ProbeResult } from '@/common/monitoring/probe';
 const TARGET_ERROR = /unreachable|not known|resolution|bad address|no address|unknown host/i;
 const UPDATE_UNIT = 'Run "opsbro agent service-install" on the host to update its sandbox.';
 
-/** Sends one ICMP echo request with the system's `ping`, because Node.js has no raw sockets. */
+/** Sends ICMP echo requests with the system's `ping`, because Node.js has no raw sockets. */
 export async function ping(
   { host: target, timeoutMs }: Extract<Probe, { type: 'ping' }>,
   host: Pick<Host, 'run' | 'platform'>,
@@ -18,7 +18,8 @@ export async function ping(
   });
   if (host.platform !== 'linux') return failed('unknown', 'ping monitors require a Linux node');
   const seconds = Math.ceil(timeoutMs / 1_000);
-  const words = ['ping', '-n', '-c', '1', '-W', String(seconds), target];
+  // With a deadline, iputils resends every second until the first reply.
+  const words = ['ping', '-n', '-c', '1', '-W', String(seconds), '-w', String(seconds), target];
   const limitMs = (seconds + 2) * 1_000;
   const exit = await host.run(words, { timeoutMs: limitMs, signal: AbortSignal.timeout(limitMs) });
   if (exit.is === 'failed') return failed('unknown', `cannot run ping: ${exit.reason}`);
