@@ -60,6 +60,7 @@ const queuesForm = z.object({
     z.object({
       name: z.string(),
       vhost: z.string(),
+      type: z.string().catch('classic'),
       messages: count,
       messages_ready: count,
       messages_unacknowledged: count,
@@ -92,11 +93,29 @@ export async function readManagement(api: ManagementApi): Promise<ManagementRead
   const columns = Object.keys(nodeForm.shape).join(',');
   const name = encodeURIComponent(overview.node);
   const node = await get(api, `nodes/${name}?columns=${columns}`, youngNode);
-  const page = `page=1&page_size=${QUEUES_MAX}&sort=messages&sort_reverse=true`;
-  const wanted = Object.keys(queuesForm.shape.items.element.shape).join(',');
-  const { items, total_count } = await get(api, `queues?${page}&columns=${wanted}`, queuesForm);
+  const queues = await longestQueues(api);
   const members = await get(api, 'nodes?columns=name,running', membersForm);
-  return { overview, node, members, queues: items, visibleQueues: total_count ?? items.length };
+  return { overview, node, members, ...queues };
+}
+
+/** Streams keep their messages, so they could fill the first pages and hide every backlog. */
+async function longestQueues(
+  api: ManagementApi,
+): Promise<Pick<ManagementReadings, 'queues' | 'visibleQueues'>> {
+  const columns = Object.keys(queuesForm.shape.items.element.shape).join(',');
+  const order = `page_size=${QUEUES_MAX}&sort=messages&sort_reverse=true&columns=${columns}`;
+  const queues: ManagementReadings['queues'] = [];
+  for (let page = 1; ; page++) {
+    const { items, total_count: total = items.length } = await get(
+      api,
+      `queues?page=${page}&${order}`,
+      queuesForm,
+    );
+    queues.push(...items.filter(({ type }) => page === 1 || type !== 'stream'));
+    const isEnough = queues.filter(({ type }) => type !== 'stream').length >= QUEUES_MAX / 2;
+    if (isEnough || page * QUEUES_MAX >= total || !items.at(-1)?.messages)
+      return { queues, visibleQueues: total };
+  }
 }
 
 async function get<Form extends z.ZodType>(

@@ -103,6 +103,7 @@ function queueData(queues: ManagementReadings['queues']) {
       queueName(queue),
       {
         name: queueName(queue),
+        type: queue.type,
         messages: queue.messages,
         messages_ready: queue.messages_ready,
         messages_unacknowledged: queue.messages_unacknowledged,

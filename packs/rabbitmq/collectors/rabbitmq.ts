@@ -74,6 +74,7 @@ export default defineCollector({
         'queue',
         group({
           name: fact('Queue name, after its virtual host unless that is the default.'),
+          type: fact('Queue type: classic, quorum or stream.'),
           messages: gauge('count', 'Messages in the queue.'),
           messages_ready: gauge('count', 'Messages ready for delivery.'),
           messages_unacknowledged: gauge('count', 'Unacknowledged messages.'),

@@ -179,3 +179,23 @@ test('another Erlang application is not detected as RabbitMQ', async () => {
     kind: 'not-eligible',
   });
 });
+
+test.each([
+  [1, /^ok/],
+  [200_000, /^critical: .*queue orders/],
+])('streams are no backlog, and do not hide a queue of %i', async (messages, expected) => {
+  const streams = Array.from({ length: 100 }, (_, at) => ({
+    name: `log-${at}`,
+    vhost: '/',
+    type: 'stream',
+    messages: 900_000,
+  }));
+  const outcome = await told((request, response) => {
+    const page = /queues\?page=(\d)/.exec(request.url)?.[1];
+    const items =
+      page === '1' ? streams : [{ name: 'orders', vhost: '/', type: 'quorum', messages }];
+    if (page === undefined) answers()(request, response);
+    else response.end(JSON.stringify({ total_count: 101, items }));
+  });
+  expect(await verdicts(outcome).check('queues')).toMatch(expected);
+});
