@@ -52,7 +52,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     expect(pack.value('hit_percent')).toBeCloseTo(50, 0);
 
     expect(await pack.verdicts.groups()).toEqual(['redis']);
-    expect(await pack.verdicts.check('answers')).toMatch(/^ok: redis 7\.\S+ responded in \d/);
+    expect(await pack.verdicts.check('answers')).toMatch(/^ok: Redis 7\.\S+ responded in \d/);
     expect(await pack.verdicts.check('memory')).toMatch(/^ok: 1\.\d % of Redis's maxmemory/);
     expect(await pack.verdicts.check('clients')).toMatch(/^ok: 1 of \d+ Redis clients/);
     expect(await pack.verdicts.check('persistence')).toMatch(/^ok/);
@@ -120,7 +120,7 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     redis.signal('SIGSTOP');
     expect(await pack.run()).toMatchObject({ state: 'ok' });
     expect(await pack.verdicts.check('answers')).toMatch(
-      /^critical: redis is not responding: 127\.0\.0\.1:\d+ timed out$/,
+      /^critical: Redis is not responding: 127\.0\.0\.1:\d+ timed out$/,
     );
     redis.signal('SIGCONT');
     await pack.run();

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import {
   type CollectorParameters,
   defineCollector,
@@ -9,12 +10,13 @@ import { exchange } from '@/agent/collectors/network/exchange';
 import type { ServiceAddress } from '@/agent/collectors/network/service-address';
 import { ServiceError } from '@/agent/collectors/network/service-error';
 import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-presence';
+import { processesOf } from '@/agent/collectors/service/running-programs';
+import { isRemote, ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { infoData } from '../info-data';
-import { parseInfo } from '../protocol/info';
+import { type Info, parseInfo } from '../protocol/info';
 import { commandText, parseReplies, type Reply } from '../protocol/resp';
 import { writeProblem } from '../write-refusals';
 
@@ -34,6 +36,8 @@ export default defineCollector({
     problem: optional(fact('Reason the service is unavailable.')),
     limited: LIMITED,
     latency_ms: optional(gauge('ms', 'Time to connect and receive the response.')),
+    product: optional(fact('Redis or Valkey.')),
+    directory: optional(fact('Data directory of a local server whose last save failed.')),
     version: optional(fact('Server version.')),
     role: optional(fact('Role reported by Redis: master or slave.')),
     mode: optional(fact('Server mode: standalone, sentinel or cluster.')),
@@ -84,10 +88,10 @@ export default defineCollector({
       gauge('seconds', 'Time since the replica last received data from its primary.'),
     ),
   },
-  collect({ host, parameters, memory, rate, signal }) {
+  async collect({ host, parameters, memory, rate, signal }) {
     const address = addressOf(host, parameters);
     const login = loginOf(parameters);
-    return queryService(
+    const outcome = await queryService(
       { host, parameters, memory, signal },
       {
         watch,
@@ -105,21 +109,52 @@ export default defineCollector({
           }
           const latencyMs = host.nowMs() - begunMs;
           const info = parseInfo(reply.text);
+          memory.set(PRODUCT, info.has('valkey_version') ? 'Valkey' : 'Redis');
           const data = {
             ...infoData(info, { rate, wallMs: host.wallMs() }),
             write_problem: writeProblem(info, { host, memory }),
           };
-          return { kind: 'data', data: { available: 1, latency_ms: latencyMs, ...data } };
+          const directory =
+            data.persistence_ok === 0 ? directoryOf(host, address, info) : undefined;
+          return {
+            kind: 'data',
+            data: { available: 1, latency_ms: latencyMs, directory, ...data },
+          };
         },
       },
     );
+    if (outcome.kind === 'not-eligible') return outcome;
+    const runs = (program: string): boolean => processesOf(host, [program]).length > 0;
+    // A server that denies access is known only by its process.
+    if (
+      outcome.kind !== 'data' &&
+      !isRemote(address) &&
+      runs('valkey-server') &&
+      !runs('redis-server')
+    )
+      memory.set(PRODUCT, 'Valkey');
+    const product = memory.get(PRODUCT, z.string());
+    if (product === undefined) return outcome;
+    if (outcome.kind === 'data') return { kind: 'data', data: { ...outcome.data, product } };
+    const facts = outcome.facts && { ...outcome.facts, product };
+    return { ...outcome, ...(facts && { facts }) };
   },
 });
+
+const PRODUCT = 'redis:product';
+const PROGRAMS = ['redis-server', 'valkey-server'];
+
+/** The server saves in its working directory. */
+function directoryOf(host: Host, address: ServiceAddress, info: Info): string | undefined {
+  const pid = info.get('process_id') ?? '';
+  const isLocal = !isRemote(address) && processesOf(host, PROGRAMS).includes(pid);
+  return isLocal ? host.readLink(`/proc/${pid}/cwd`) : undefined;
+}
 
 const watch = new ServiceWatch({
   pack: 'redis',
   name: 'Redis',
-  programs: ['redis-server', 'valkey-server'],
+  programs: PROGRAMS,
   services: ['redis-server', 'redis', 'valkey-server', 'valkey'],
 });
 

@@ -59,7 +59,7 @@ test('a primary reports its memory, clients, keys and replicas', async () => {
   });
   const checks = verdicts(Object(outcome).data);
   expect(await checks.groups()).toEqual(['redis']);
-  expect(await checks.check('answers')).toMatch(/^ok: redis 7\.0\.15 responded in/);
+  expect(await checks.check('answers')).toMatch(/^ok: Redis 7\.0\.15 responded in/);
   expect(await checks.check('memory')).toMatch(/^ok: [12]\.\d % of Redis's maxmemory/);
   expect(await checks.check('replication')).toBe('not for this machine');
 });
@@ -149,4 +149,11 @@ test('an invalid or partial response yields no data', async () => {
   await using web = await smallServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   const parameters = packParameters('redis', { port: web.port });
   await expect(collectWith(parameters, redis, host)).rejects.toThrow('Redis denied access');
+});
+
+test('Valkey is named, also once it has stopped responding', async () => {
+  const { outcome } = await told(bulk(`valkey_version:8.1.1\r\n${recorded('redis-7.0-primary')}`));
+  expect(await verdicts(outcome.data).check('answers')).toMatch(/^ok: Valkey 8\.1\.1 responded/);
+  const busy = await told('-BUSY running a script\r\n');
+  expect(await verdicts(busy.outcome.data).check('answers')).toMatch(/^critical: Valkey is not/);
 });
