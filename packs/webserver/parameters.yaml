@@ -10,6 +10,10 @@ haproxy_config:
   type: strings
   default: [/etc/haproxy/haproxy.cfg]
   help: HAProxy configuration file. The first one that exists is read.
+caddy_config:
+  type: strings
+  default: [/var/lib/caddy/.config/caddy/autosave.json, /root/.config/caddy/autosave.json]
+  help: Caddy's configuration as JSON, which it saves at each load. The first one that exists is read.
 warning_days:
   type: float
   default: 14

@@ -3,13 +3,16 @@ import {
   missingConfiguration,
   type Outcome,
 } from '@/agent/collectors/define-collector';
-import { addressText } from '@/agent/collectors/network/service-address';
+import { exchange } from '@/agent/collectors/network/exchange';
+import { addressText, type ServiceAddress } from '@/agent/collectors/network/service-address';
 import { ServiceError } from '@/agent/collectors/network/service-error';
+import { timeLimit } from '@/agent/collectors/network/time-limit';
 import {
   queryService,
   type ServiceQuery,
   type Unavailable,
 } from '@/agent/collectors/service/query-service';
+import { recallService } from '@/agent/collectors/service/service-memory';
 import { isRemote } from '@/agent/collectors/service/service-presence';
 import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
 import { listeningPorts } from '../linux/sockets/listening';
@@ -30,12 +33,16 @@ export function queryStatusPage<Data>(
     permissionFix: 'Allow the agent to connect.',
     async ask(signal) {
       const outcome = await ask(signal).catch(async (error: unknown) => {
-        const isAbsent = isLocal && error instanceof ServiceError && error.kind === 'absent';
-        if (!isAbsent || !(await listensElsewhere(context, server, where))) throw error;
-        return missingConfiguration(
-          `${name} does not listen on ${where}`,
-          `Metrics need the URL of its status page. ${setParameterFix(pack, 'url', 'http://…')}`,
-        );
+        const kind = error instanceof ServiceError ? error.kind : undefined;
+        const fix = `Metrics need the URL of its status page. ${setParameterFix(pack, 'url', 'http://…')}`;
+        if (kind === 'silent' && (await wasProxied(context, server, address)))
+          return missingConfiguration(
+            `${name} responds on ${where}, but its status URL does not`,
+            fix,
+          );
+        if (!isLocal || kind !== 'absent' || !(await listensElsewhere(context, server, where)))
+          throw error;
+        return missingConfiguration(`${name} does not listen on ${where}`, fix);
       });
       if (outcome.kind === 'data' || !isLocal || watch.runs(context.host)) return outcome;
       throw new ServiceError(
@@ -58,4 +65,23 @@ async function listensElsewhere(
   if (config === undefined || config.listeners.map(addressText).includes(where)) return false;
   const open = await listeningPorts(context.host);
   return config.listeners.some(({ port }) => open.has(port));
+}
+
+/**
+ * Without a status page, its URL may lead to a frozen backend. A web server responds to
+ * `OPTIONS *` itself.
+ */
+async function wasProxied(
+  { memory, signal }: CollectContext,
+  { pack }: WebServer,
+  to: ServiceAddress,
+): Promise<boolean> {
+  if (recallService(memory, pack)?.hadMetrics) return false;
+  const response = await exchange({
+    to,
+    request: 'OPTIONS * HTTP/1.0\r\n\r\n',
+    isWhole: (answer) => answer.length > 0,
+    signal: timeLimit(signal, 1_000),
+  }).catch(() => undefined);
+  return response !== undefined;
 }

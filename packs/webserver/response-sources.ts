@@ -2,21 +2,28 @@ import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { fileCursor, hasFile } from '@/agent/collectors/logs/file-cursor';
 import { followFile } from '@/agent/collectors/logs/follow-file';
-import { newReading } from '@/agent/collectors/logs/log-reading';
+import { followJournal, journalCursor } from '@/agent/collectors/logs/follow-journal';
+import { newReading, type OnLine } from '@/agent/collectors/logs/log-reading';
 import { exchange } from '@/agent/collectors/network/exchange';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
+import { journalUnitOf, processesOf } from '@/agent/collectors/service/running-programs';
 import { messageOf } from '@/common/base/errors';
 import { parseShowStat, type StatLine } from '../haproxy/show-stat';
 import { AbandonedRequests, routeHistory, routeOf } from './abandoned-requests';
+import { backendErrors, caddyEntry, withBackendError } from './caddy-log';
 import { recentResponses, withBatch } from './recent-responses';
-import { configOf, HAPROXY, type WebServer } from './servers';
-import { type StatusReader, statusReader } from './status-reader';
+import { CADDY, configOf, HAPROXY, type WebServer } from './servers';
+import { type LogEntry, type StatusReader, statusReader } from './status-reader';
 
 const responseSource = z.object({
   server: z.string(),
   recent: recentResponses,
   problem: z.string(),
   cursor: fileCursor.optional(),
+  journal: journalCursor.optional(),
+  /** The process's count of writes when its journal was read. */
+  writes: z.string().optional(),
+  backendErrors: backendErrors.optional(),
   /** Consecutive lines that match no format. */
   unparsed: z.number().optional(),
   counters: z
@@ -35,6 +42,7 @@ export type ResponseSources = z.output<typeof responseSources>;
 
 /** A rate needs only a sample, so a run reads the newest lines of a busy log. */
 const SAMPLE_BYTES = 262_144;
+const SAMPLE_LINES = 2_000;
 const UNPARSED_MAX = 20;
 
 export async function readAccessLogs(
@@ -52,58 +60,114 @@ export async function readAccessLogs(
   for (const path of new Set(logs.map((log) => log.path))) {
     const formats = new Set(logs.filter((log) => log.path === path).map(({ format }) => format));
     const readers = [...formats].flatMap((format) => statusReader(format) ?? []);
-    if (readers.length === 0 || /^\/(?:dev|proc)\//.test(host.readLink(path) ?? path)) continue;
+    const read = server === CADDY ? caddyEntry : formatReader(readers, statusPage);
+    if (read === undefined || /^\/(?:dev|proc)\//.test(host.readLink(path) ?? path)) continue;
     const known = before[path] ?? { server: server.name, recent: [], problem: '' };
-    sources[path] = await readAccessLog(path, known, {
-      readers,
-      statusPage,
-      atMs: host.wallMs(),
-    }).catch((error: unknown) => ({ ...known, problem: messageOf(error) }));
+    sources[path] = await readAccessLog(path, known, read, host.wallMs()).catch(
+      (error: unknown) => ({ ...known, problem: messageOf(error) }),
+    );
   }
-  return sources;
+  const journal = server === CADDY && (await readCaddyJournal(context, before[CADDY_JOURNAL]));
+  return journal ? { ...sources, [CADDY_JOURNAL]: journal } : sources;
+}
+
+/** @returns `undefined` for a line that matches no format */
+type EntryReader = (line: string) => LogEntry | undefined;
+
+function formatReader(
+  readers: readonly StatusReader[],
+  statusPage = '\n',
+): EntryReader | undefined {
+  if (readers.length === 0) return undefined;
+  return (line) => {
+    const status = readers.map((read) => read(line)).find((each) => each !== undefined);
+    if (status === undefined) return undefined;
+    const isOwn = line.includes(statusPage) || line.includes('OPTIONS * ');
+    return isOwn ? {} : { status, route: routeOf(line) };
+  };
+}
+
+/** Adds the lines of one run to a source. */
+function responseCounter(
+  known: ResponseSource,
+  read: EntryReader,
+  atMs: number,
+): { onLine: OnLine; result(): ResponseSource } {
+  const batch = { atMs, requests: 0, errors: 0, successes: 0 };
+  const requests = new AbandonedRequests(known.routes, atMs);
+  let { unparsed = 0 } = known;
+  let backendError: string | undefined;
+  return {
+    onLine(line) {
+      const entry = read(line);
+      const { status, route } = entry ?? {};
+      unparsed = entry === undefined ? unparsed + 1 : 0;
+      backendError ??= entry?.backendError;
+      // The client left before any response.
+      if (status === 499) requests.abandoned(route);
+      if (status === undefined || status === 499) return true;
+      if (status < 500) requests.answered(route);
+      batch.requests += 1;
+      batch.errors += Number(status >= 500);
+      batch.successes = status >= 500 ? 0 : batch.successes + 1;
+      return true;
+    },
+    result: () => ({
+      ...known,
+      unparsed,
+      recent: withBatch(known.recent, batch),
+      routes: requests.history,
+      backendErrors: withBackendError(known.backendErrors, backendError, atMs),
+    }),
+  };
 }
 
 async function readAccessLog(
   path: string,
   known: ResponseSource,
-  {
-    readers,
-    statusPage,
-    atMs,
-  }: { readers: readonly StatusReader[]; statusPage: string | undefined; atMs: number },
+  read: EntryReader,
+  atMs: number,
 ): Promise<ResponseSource> {
-  const batch = { atMs, requests: 0, errors: 0, successes: 0 };
-  const requests = new AbandonedRequests(known.routes, atMs);
-  let { unparsed = 0 } = known;
-  const onLine = (line: string): boolean => {
-    const status = readers.map((read) => read(line)).find((each) => each !== undefined);
-    unparsed = status === undefined ? unparsed + 1 : 0;
-    if (status === undefined || line.includes(statusPage ?? '\n') || line.includes('OPTIONS * '))
-      return true;
-    // The client left before any response.
-    if (status === 499) {
-      requests.abandoned(routeOf(line));
-      return true;
-    }
-    if (status < 500) requests.answered(routeOf(line));
-    batch.requests += 1;
-    batch.errors += Number(status >= 500);
-    batch.successes = status >= 500 ? 0 : batch.successes + 1;
-    return true;
-  };
+  const { onLine, result } = responseCounter(known, read, atMs);
   const cursor = await followFile(path, known.cursor, {
     onLine,
     reading: newReading(),
     backlogBytesMax: SAMPLE_BYTES,
   });
+  const source = result();
   const isDeleted = known.recent.length > 0 && !hasFile(cursor, path);
   const mismatch =
-    unparsed >= UNPARSED_MAX
+    (source.unparsed ?? 0) >= UNPARSED_MAX
       ? `${path} does not match its configured log format. Reload ${known.server}.`
       : '';
   const problem = isDeleted ? `${path} was deleted. Reload ${known.server}.` : mismatch;
-  const recent = withBatch(known.recent, batch);
-  return { ...known, cursor, unparsed, problem, recent, routes: requests.history };
+  return { ...source, cursor, problem };
+}
+
+const CADDY_JOURNAL = 'the Caddy journal';
+
+/** Caddy's default output. A stopped server keeps its values. */
+async function readCaddyJournal(
+  { host, signal }: CollectContext,
+  before: ResponseSource | undefined,
+): Promise<ResponseSource | undefined> {
+  const pid = processesOf(host, ['caddy']).find((each) => journalUnitOf(host, each));
+  const unit = pid && journalUnitOf(host, pid);
+  if (!unit) return before;
+  const known = before ?? { server: CADDY.name, recent: [], problem: '' };
+  const counter = responseCounter(known, caddyEntry, host.wallMs());
+  const writes = /^syscw: \d+/m.exec(host.tryText(`/proc/${pid}/io`) ?? '')?.[0];
+  if (writes !== undefined && writes === known.writes) return counter.result();
+  let lines = 0;
+  const onLine: OnLine = (...line) => counter.onLine(...line) && ++lines < SAMPLE_LINES;
+  const options = { host, signal, onLine, reading: newReading(), readMs: host.wallMs() };
+  try {
+    let journal = await followJournal(unit, known.journal, options);
+    if (journal.runsBehind > 0) journal = await followJournal(unit, undefined, options);
+    return { ...counter.result(), journal, writes, problem: '' };
+  } catch (error) {
+    return { ...known, problem: messageOf(error) };
+  }
 }
 
 /** Without a response, the previous values remain. The haproxy pack reports the cause. */

@@ -2,6 +2,7 @@ import type { CollectContext } from '@/agent/collectors/define-collector';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { perHost } from '../linux/per-host';
 import { readApacheConfig } from './config/apache';
+import { readCaddyConfig } from './config/caddy';
 import { readHaproxyConfig } from './config/haproxy';
 import { readNginxConfig } from './config/nginx';
 import type { WebConfig } from './config/web-config';
@@ -24,12 +25,13 @@ export type WebServer = ReturnType<typeof webServer>;
 export const NGINX = webServer('nginx', 'nginx', ['nginx'], readNginxConfig);
 export const APACHE = webServer('apache', 'Apache', ['apache2', 'httpd'], readApacheConfig);
 export const HAPROXY = webServer('haproxy', 'HAProxy', ['haproxy'], readHaproxyConfig);
+export const CADDY = webServer('caddy', 'Caddy', ['caddy'], readCaddyConfig);
 
 const CACHE_MS = 25_000;
 
 /** The servers that run on this host or are expected to. A stopped one keeps its problems. */
 export function detectedServers(context: CollectContext): WebServer[] {
-  return [NGINX, APACHE, HAPROXY].filter(
+  return [NGINX, APACHE, HAPROXY, CADDY].filter(
     ({ watch }) => watch.isExpected(context) || watch.runsOnHost(context.host),
   );
 }

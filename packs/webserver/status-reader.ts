@@ -1,3 +1,10 @@
+/** Without a status, the line is not a client's request. */
+export interface LogEntry {
+  readonly status?: number;
+  readonly route?: string | undefined;
+  readonly backendError?: string | undefined;
+}
+
 export type StatusReader = (line: string) => number | undefined;
 
 /** Spaces within a value, which matter where a format does not quote it. */

@@ -72,3 +72,10 @@ export function processesOf(host: Host, names: readonly string[]): string[] {
 export function isRunning(host: Host, pid: string): boolean {
   return /\) [^TZX] [^)]*$/.test(host.tryText(`/proc/${pid}/stat`) ?? '');
 }
+
+/** The service under which the journal stores a process's standard error, if it does. */
+export function journalUnitOf(host: Host, pid: string): string | undefined {
+  if (!host.exists('/run/systemd/journal')) return undefined;
+  if (!host.readLink(`/proc/${pid}/fd/2`)?.startsWith('socket:')) return undefined;
+  return /\/([^/\n]+\.service)$/m.exec(host.tryText(`/proc/${pid}/cgroup`) ?? '')?.[1];
+}

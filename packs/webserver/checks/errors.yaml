@@ -5,12 +5,14 @@ for_each: "{{collector.webserver_errors.sources}}"
 variables:
   responses: >-
     'returned 5xx for %d of the last %d requests' % ({{item.errors}}, {{item.requests}})
-    if {{item.requests}} > 0 else 'answers requests'
+    if {{item.requests}} > 0 else 'logs no errors' if {{item.server}} == 'Caddy' else 'answers requests'
+  is_unreachable: "not is_missing({{item.unreachable}}) and {{item.unreachable}} != ''"
   status: >-
-    {{variables.responses}} if {{item.stalled}} == ''
+    'cannot reach its backend (%s)' % {{item.unreachable}} if {{variables.is_unreachable}}
+    else {{variables.responses}} if {{item.stalled}} == ''
     else 'gets no response from its backend: clients abandon ' + {{item.stalled}}
 critical_if: >-
-  {{item.stalled}} != ''
+  {{item.stalled}} != '' or {{variables.is_unreachable}}
   or ({{item.errors}} >= {{parameters.errors_min}} and {{item.error_percent}} >= {{parameters.errors_critical}})
 warning_if: "{{item.errors}} >= {{parameters.errors_min}} and {{item.error_percent}} >= {{parameters.errors_warning}}"
 unknown_if: "{{item.problem}} != ''"

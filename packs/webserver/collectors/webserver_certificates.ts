@@ -15,12 +15,14 @@ import {
   type ServedCertificate,
   servedCertificate,
 } from '../certificate-status';
-import type { CertificateUse } from '../config/web-config';
+import { type CertificateUse, isUnresolved } from '../config/web-config';
 import { configOf, detectedServers } from '../servers';
 
 const NAME = 'webserver_certificates';
 const servedByUse = z.record(z.string(), servedCertificate);
 const CERTIFICATES_MAX = 200;
+const UNRESOLVED =
+  'is not defined in the main configuration file, so its expiry is unknown. Add a TLS monitor.';
 const HANDSHAKES_MS = 10_000;
 
 /** Sources: the configured certificate files, and a local handshake until each one is being served. */
@@ -65,6 +67,8 @@ export default defineCollector({
       };
     });
     memory.set(NAME, after);
+    for (const each of found)
+      if (!each.readable && isUnresolved(each.name)) each.status = UNRESOLVED;
     const certificates = found
       .sort((a, b) => (a.days_left ?? 0) - (b.days_left ?? 0))
       .filter(({ name }, at) => found.findIndex((other) => other.name === name) === at);

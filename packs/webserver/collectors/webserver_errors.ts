@@ -1,6 +1,7 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { each, fact, gauge, group } from '@/agent/collectors/shape';
 import { stalledRequests } from '../abandoned-requests';
+import { persistentError } from '../caddy-log';
 import { totalOf } from '../recent-responses';
 import {
   type ResponseSources,
@@ -15,7 +16,7 @@ const SOURCES_MAX = 200;
 /** Sources: the status field of the configured access logs, and HAProxy's counters. */
 export default defineCollector({
   name: 'webserver_errors',
-  summary: 'Unanswered requests and 5xx responses of the local nginx, Apache and HAProxy.',
+  summary: 'Unanswered requests and 5xx responses of the local nginx, Apache, Caddy and HAProxy.',
   intervalMs: 10_000,
   timeoutMs: 20_000,
   shape: {
@@ -30,6 +31,7 @@ export default defineCollector({
         server: fact('Web server.'),
         problem: fact('Reason that the log cannot be read; otherwise empty.'),
         stalled: fact('The requests that clients keep abandoning unanswered; otherwise empty.'),
+        unreachable: fact("Caddy's persistent error in connecting to a backend; otherwise empty."),
         requests: gauge('count', 'Recent requests: the last 100, or those since the previous run.'),
         errors: gauge('count', 'Recent requests with a 5xx response.'),
         error_percent: gauge('percent', 'Share of recent requests with a 5xx response.'),
@@ -47,17 +49,22 @@ export default defineCollector({
           : readAccessLogs(context, server, before)),
       );
     for (const [name, source] of Object.entries(after))
-      if (before[name]?.hasStalled || stalledRequests(source.routes) !== '')
+      if (
+        before[name]?.hasStalled ||
+        stalledRequests(source.routes) ||
+        persistentError(source.backendErrors)
+      )
         source.hasStalled = true;
     context.memory.set('webserver_errors', after);
     if (Object.keys(after).length === 0)
       return notEligible('no local web server with an access log or stats socket found');
     const rows = Object.entries(after)
-      .map(([name, { server, problem, recent, routes }]) => ({
+      .map(([name, { server, problem, recent, routes, backendErrors }]) => ({
         name,
         server,
         problem,
         stalled: stalledRequests(routes),
+        unreachable: persistentError(backendErrors),
         ...totalOf(recent),
       }))
       .filter(

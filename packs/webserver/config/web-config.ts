@@ -15,7 +15,7 @@ export interface CertificateUse {
 
 export interface AccessLog {
   readonly path: string;
-  /** In the notation of nginx. */
+  /** In the notation of nginx. Empty for Caddy's structured logs. */
   readonly format: string;
 }
 
@@ -88,4 +88,9 @@ export async function includedFiles(
   const repeated = files.find((path) => parents.includes(path));
   if (repeated !== undefined) throw new Error(`${repeated} includes itself`);
   return files;
+}
+
+/** Whether a certificate's path still has a variable, or refers to an unknown store. */
+export function isUnresolved(path: string): boolean {
+  return /^@|\$/.test(path);
 }

@@ -87,6 +87,24 @@ describe('configuration', () => {
   });
 
   test.each([
+    ['crt-store web\ncrt-base /c\nload crt a.pem alias a', 'crt "@web/a"', '/c/a.pem'],
+    ['crt-store web\nload crt a.pem', 'crt @web/a.pem', '/ssl/a.pem'],
+    ['crt-store\nload crt /c/a.pem alias a', 'crt @/a', '/c/a.pem'],
+    ['crt-store\ncrt-base /c\nload crt a.pem', 'crt a.pem', '/c/a.pem'],
+    ['crt-store web\ncrt-base /c', 'default-crt b.pem', '/ssl/b.pem'],
+    ['', '\nssl-f-use crt /c/a.pem', '/c/a.pem'],
+    ['setenv DIR /c', 'crt "$DIR/a.pem"', '/c/a.pem'],
+    ['', 'crt @other/a', '@other/a'],
+  ])('HAProxy 3: %j and %j', async (store, use, path) => {
+    const host = hostWith({
+      '/main': `global\ncrt-base /ssl\n${store}\nfrontend www\nbind :443 ssl ${use}`,
+    });
+    expect((await readHaproxyConfig(host, '/main')).certificates).toMatchObject([
+      { path, listeners: [{ port: 443 }] },
+    ]);
+  });
+
+  test.each([
     ['$status $request', '502 GET / HTTP/1.1'],
     ['$time_local $request $status', '1/Jan/2026:00:00:00 +0000 GET /200 HTTP/1.1 502'],
     ['$http_x_forwarded_for $bytes_sent $status', '10.0.0.1, 10.0.0.2 200 502'],
