@@ -20,7 +20,8 @@ export function mysqlData({ status, variables, replicas }: Readings, rate: Colle
   return {
     product: /mariadb/i.test(version) ? 'MariaDB' : 'MySQL',
     version: version.split('-', 1)[0],
-    read_only: variables.get('read_only') === 'ON',
+    // MariaDB 12 adds NO_LOCK and NO_LOCK_NO_ADMIN.
+    read_only: (variables.get('read_only') ?? 'OFF') !== 'OFF',
     max_connections: number('max_connections'),
     innodb_buffer_pool_size: number('innodb_buffer_pool_size'),
     ...gauges,
@@ -30,15 +31,16 @@ export function mysqlData({ status, variables, replicas }: Readings, rate: Colle
       asked === undefined || fromDisk === undefined
         ? undefined
         : percentOf(Math.max(0, asked - fromDisk), asked),
-    ...galeraData(status),
+    ...galeraData(status, variables),
     ...replicaData(replicas ?? []),
   };
 }
 
-/** A server without Galera reports a cluster size of zero. */
-function galeraData(status: Readings['status']) {
-  const size = numberOf(status.get('wsrep_cluster_size'));
-  if (size === undefined || size === 0) return {};
+/** The cluster size is zero without Galera, but also on a node that was expelled. */
+function galeraData(status: Readings['status'], variables: Readings['variables']) {
+  const size = numberOf(status.get('wsrep_cluster_size')) ?? 0;
+  const hasProvider = !/^(?:none)?$/i.test(variables.get('wsrep_provider') ?? '');
+  if (size === 0 && (!hasProvider || variables.get('wsrep_on') === 'OFF')) return {};
   return { wsrep_cluster_size: size, wsrep_ready: Number(status.get('wsrep_ready') === 'ON') };
 }
 

@@ -15,7 +15,7 @@ port:
 user:
   type: string
   default: root
-  help: "Database user. On Debian, an agent running as root can log in as root through the socket without a password. Any other user needs only GRANT REPLICATION CLIENT ON *.* (MariaDB: GRANT REPLICA MONITOR ON *.*)."
+  help: "Database user. On Debian, an agent running as root can log in as root through the socket without a password. Any other user needs GRANT PROCESS, REFERENCES, REPLICATION CLIENT ON *.* (MariaDB: REPLICA MONITOR instead of REPLICATION CLIENT)."
 password:
   type: string
   default: ""
@@ -56,3 +56,28 @@ replica_lag_critical:
   min: 0
   unit: seconds
   help: Critical threshold for replication lag.
+lock_wait_warning:
+  type: float
+  default: 120
+  min: 0
+  unit: seconds
+  help: Warning threshold for the duration of sustained lock waits.
+lock_sessions_critical:
+  type: int
+  default: 5
+  min: 1
+  help: Number of waiting sessions that makes sustained lock waits critical.
+sequence_warning:
+  type: float
+  default: 85
+  min: 0
+  max: 100
+  unit: percent
+  help: Warning threshold for the used range of a sequence or an automatically numbered column.
+sequence_critical:
+  type: float
+  default: 95
+  min: 0
+  max: 100
+  unit: percent
+  help: Critical threshold for that range.

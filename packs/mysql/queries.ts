@@ -47,7 +47,14 @@ export const GAUGES = [
 ] as const;
 
 const STATUS = [...COUNTERS, ...GAUGES, 'wsrep_ready', 'wsrep_cluster_size'];
-const VARIABLES = ['version', 'max_connections', 'read_only', 'innodb_buffer_pool_size'];
+const VARIABLES = [
+  'version',
+  'max_connections',
+  'read_only',
+  'innodb_buffer_pool_size',
+  'wsrep_on',
+  'wsrep_provider',
+];
 
 export async function takeReadings(session: Session): Promise<Readings> {
   const variables = await session.pairs(`SHOW GLOBAL VARIABLES WHERE ${among(VARIABLES)}`);
@@ -65,8 +72,8 @@ async function replicaRows(session: Session, version: string) {
   }
 }
 
-/** Replication status requires a separate privilege. */
-function isRefusal(error: unknown): boolean {
+/** Replication status and transactions require separate privileges. */
+export function isRefusal(error: unknown): boolean {
   return /ACCESS_DENIED/.test(String(Object(error).code));
 }
 

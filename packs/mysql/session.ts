@@ -19,7 +19,7 @@ export interface SessionOptions {
 export interface Session {
   /** Name and value of each row. */
   pairs(sql: string): Promise<ReadonlyMap<string, string>>;
-  rows(sql: string): Promise<readonly Readonly<Record<string, unknown>>[]>;
+  rows(sql: string, values?: string[]): Promise<readonly Readonly<Record<string, unknown>>[]>;
 }
 
 /** The server denied the login or the operation. */
@@ -64,21 +64,25 @@ function sessionOn(connection: Connection): Session {
       const pairs = rows as unknown as readonly (readonly unknown[])[];
       return new Map(pairs.map(([name, value]) => [String(name).toLowerCase(), String(value)]));
     },
-    async rows(sql) {
-      const [rows] = await promised.query(sql);
+    async rows(sql, values) {
+      const [rows] = await promised.query(sql, values);
       return rows as unknown as readonly Readonly<Record<string, unknown>>[];
     },
   };
 }
 
 function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
-  const { code = '', errno } = Object(error) as { code?: string; errno?: number };
+  const { code = '' } = Object(error) as { code?: string };
   const message = error instanceof Error ? error.message : String(error);
   if (signal.aborted) return serviceError(where, error, signal);
   if (REFUSED.test(code)) return new AccessDeniedError(message, { cause: error });
   if (UNAVAILABLE.test(code))
     return new ServiceError('broken', `${where} is not accepting connections: ${message}`);
-  // Server errors have a positive errno. Network errors have a negative one or none.
-  if (errno !== undefined && errno > 0) return new Error(`${where}: ${message}`, { cause: error });
+  if (isServerError(error)) return new Error(`${where}: ${message}`, { cause: error });
   return serviceError(where, error, signal);
+}
+
+/** Server errors have a positive errno. Network errors have a negative one or none. */
+export function isServerError(error: unknown): boolean {
+  return Object(error).errno > 0;
 }

@@ -22,8 +22,13 @@ export function localClusters(host: Host, socketDirectory: string): LocalCluster
   });
 }
 
-/** The server's settings according to its files, which include those of ALTER SYSTEM. */
-export function fileSettings(host: Host, { directory }: LocalCluster): ReadonlyMap<string, string> {
+export function configFileOf(host: Host, { directory }: LocalCluster): string {
+  const options = host.tryText(`${directory}/postmaster.opts`) ?? '';
+  return /config[_-]file=([^"]+)/.exec(options)?.[1] ?? `${directory}/postgresql.conf`;
+}
+
+/** The settings of these files and their includes. Later ones take precedence. */
+export function fileSettings(host: Host, files: readonly string[]): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
   const seen = new Set<string>();
   const read = (path: string): void => {
@@ -36,9 +41,7 @@ export function fileSettings(host: Host, { directory }: LocalCluster): ReadonlyM
       for (const file of includedFiles(host, name, posix.resolve(path, '..', value))) read(file);
     }
   };
-  const options = host.tryText(`${directory}/postmaster.opts`) ?? '';
-  read(/config[_-]file=([^"]+)/.exec(options)?.[1] ?? `${directory}/postgresql.conf`);
-  read(`${directory}/postgresql.auto.conf`);
+  for (const file of files) read(file);
   return settings;
 }
 
@@ -48,13 +51,26 @@ function includedFiles(host: Host, directive: string, path: string): string[] {
   return names.toSorted().map((name) => `${path}/${name}`);
 }
 
+export interface ServerProcess {
+  readonly pid: string;
+  /** Without the names of the program and the cluster. */
+  readonly title: string;
+}
+
+export function serverProcesses(host: Host, cluster: LocalCluster): ServerProcess[] {
+  const children = host.tryText(`/proc/${cluster.pid}/task/${cluster.pid}/children`) ?? '';
+  return (children.match(/\d+/g) ?? []).flatMap((pid) => {
+    const line = host.tryText(`/proc/${pid}/cmdline`)?.split('\0', 1)[0] ?? '';
+    const title = /^postgres: (?:[^:]+: )?(.+)/.exec(line.trimEnd())?.[1];
+    return title === undefined ? [] : { pid, title };
+  });
+}
+
 /** Whether a commit waits for a synchronous standby although none is connected. */
-export function awaitsStandby(host: Host, { pid }: LocalCluster): boolean {
-  const titles = (host.tryText(`/proc/${pid}/task/${pid}/children`) ?? '')
-    .split(' ')
-    .map((child) => host.tryText(`/proc/${child}/cmdline`) ?? '');
+export function awaitsStandby(processes: readonly ServerProcess[]): boolean {
+  const titles = processes.map(({ title }) => title);
   const isWaiting = (title: string): boolean => / waiting for [\dA-F]+\/[\dA-F]+/.test(title);
   return (
-    titles.some(isWaiting) && !titles.some((title) => / wal ?sender .* streaming /.test(title))
+    titles.some(isWaiting) && !titles.some((title) => /^wal ?sender .* streaming /.test(title))
   );
 }

@@ -82,3 +82,28 @@ xid_age_critical:
   default: 1800000000
   min: 0
   help: Critical threshold for transaction ID age.
+lock_wait_warning:
+  type: float
+  default: 120
+  min: 0
+  unit: seconds
+  help: Warning threshold for the duration of sustained lock waits.
+lock_sessions_critical:
+  type: int
+  default: 5
+  min: 1
+  help: Number of waiting sessions that makes sustained lock waits critical.
+sequence_warning:
+  type: float
+  default: 85
+  min: 0
+  max: 100
+  unit: percent
+  help: Warning threshold for the used range of a sequence or an automatically numbered column.
+sequence_critical:
+  type: float
+  default: 95
+  min: 0
+  max: 100
+  unit: percent
+  help: Critical threshold for that range.

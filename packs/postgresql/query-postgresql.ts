@@ -4,7 +4,9 @@ import {
   type Outcome,
 } from '@/agent/collectors/define-collector';
 import { queryService, type Unavailable } from '@/agent/collectors/service/query-service';
+import { isRemote } from '@/agent/collectors/service/service-presence';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
+import { forgetDroppedCluster } from './cluster-memory';
 import { AccessDeniedError, addressOf, queryRows, roleOf, watch } from './session';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -16,6 +18,8 @@ export function queryPostgresql<Data>(
   dataOf: (rows: readonly Row[], latencyMs: number) => Data,
 ): Promise<Outcome<Data | Unavailable>> {
   const address = addressOf(host, parameters);
+  if (!('path' in address) && !isRemote(address))
+    forgetDroppedCluster({ host, parameters, memory });
   const role = roleOf(host, parameters);
   const make = `sudo -u postgres createuser --role=pg_monitor ${role}`;
   return queryService(

@@ -15,7 +15,7 @@ type Row = Readonly<Record<string, unknown>>;
 /** The server denied access to this role. */
 export class AccessDeniedError extends Error {}
 
-/** Shared, because both collectors monitor the same server. */
+/** Shared, because several collectors monitor the same server. */
 export const watch = new ServiceWatch({
   pack: 'postgresql',
   name: 'PostgreSQL',
@@ -54,6 +54,7 @@ export async function queryRows(
     signal,
   }: { host: Host; parameters: CollectorParameters; signal: AbortSignal },
   statement: string,
+  database = parameters.text('database'),
 ): Promise<readonly Row[]> {
   const address = addressOf(host, parameters);
   const { default: pg } = await import('pg');
@@ -62,14 +63,15 @@ export async function queryRows(
     port: parameters.whole('port'),
     user: roleOf(host, parameters),
     password: parameters.text('password'),
-    database: parameters.text('database'),
+    database,
     application_name: 'opsbro',
     ssl: 'path' in address ? false : (tlsTrustOf(host, parameters) ?? false),
   });
   client.on('error', () => undefined);
   const ask = async () => {
     await client.connect();
-    return (await client.query<Row>(statement)).rows;
+    // Preceding SET commands have results of their own.
+    return [await client.query<Row>(statement)].flat().at(-1)?.rows ?? [];
   };
   try {
     return await untilAborted(ask(), signal);

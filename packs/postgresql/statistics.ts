@@ -1,5 +1,6 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { percentOf } from '@/agent/collectors/percent-of';
+import { LOCKS } from './locks';
 
 /**
  * All statistics in one row, for PostgreSQL 10 and newer. Values that need pg_monitor are null
@@ -41,6 +42,8 @@ SELECT totals.*,
   (SELECT count(*) FROM activity WHERE state LIKE 'idle in transaction%') AS connections_idle_in_transaction,
   (SELECT count(*) FROM activity WHERE wait_event_type = 'Lock') AS connections_waiting_for_lock,
   (SELECT coalesce(max(extract(epoch FROM now() - xact_start)), 0) FROM activity) AS oldest_transaction_seconds,
+  CASE WHEN EXISTS (SELECT FROM activity WHERE wait_event_type = 'Lock' OR state IS NULL)
+    THEN (${LOCKS}) END AS locks,
   (SELECT max(age(datfrozenxid)) FROM pg_database) AS xid_age,
   (SELECT count(*) FROM replicas) AS replicas,
   (SELECT max(lag) FROM replicas) AS replica_lag_bytes,

@@ -111,6 +111,18 @@ export const SAMPLES = {
     name: ['default'],
     lag_seconds: [900, 0],
   },
+  'mysql.corruption': { name: ['shop.scores'], text: ['is corrupt, according to the error log'] },
+  'mysql.locks': {
+    lock_wait: [
+      '9 sessions wait in shop for row locks, blocked by connection 8 (app, idle in transaction)',
+    ],
+  },
+  'mysql.sequences': {
+    name: ['shop.orders.id'],
+    text: [97, 60].map(
+      (used) => `column shop.orders.id (int) is at ${used} % of its limit of 2147483647`,
+    ),
+  },
   'mysql.writes': { name: ['read_only'] },
   nginx: { dropped_per_second: [3] },
   nut: {
@@ -127,6 +139,22 @@ export const SAMPLES = {
     retained_bytes: [21e9, 1e8],
     oldest_transaction_seconds: [7200, 0],
     xid_age: [1.9e9, 2e8],
+  },
+  'postgresql.corruption': {
+    name: ['postgresql:5432'],
+    corruption: ['invalid page in block 0 of relation base/5/16384'],
+  },
+  'postgresql.locks': {
+    lock_wait_seconds: [130, 0],
+    lock_wait: [
+      '9 sessions wait for locks in shop (ALTER), blocked by PID 80 (app, idle in transaction)',
+    ],
+  },
+  'postgresql.sequences': {
+    name: ['shop.ids'],
+    text: [97, 60].map(
+      (used) => `PostgreSQL sequence shop.ids is at ${used} % of its limit of 2147483647`,
+    ),
   },
   'postgresql.reloads': {
     name: ['postgresql:5432'],

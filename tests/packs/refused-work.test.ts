@@ -1,12 +1,14 @@
 import { appendFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { CollectorMemory } from '@/agent/collectors/collector-memory';
+import { forgetDroppedCluster } from '@/packs/postgresql/cluster-memory';
 import clusters from '@/packs/postgresql/collectors/postgresql_clusters';
+import { watch } from '@/packs/postgresql/session';
 import { parseInfo } from '@/packs/redis/protocol/info';
 import { writeProblem } from '@/packs/redis/write-refusals';
 import reloads from '@/packs/webserver/collectors/webserver_reloads';
 import { RunningChecks } from '../agent/monitoring/checks/running-checks';
-import { shippedPack } from '../support/pack-parameters';
+import { packParameters, shippedPack } from '../support/pack-parameters';
 import { hostWith } from '../support/recorded-host';
 import { watchedHost } from './linux/watched-host';
 import { PackRig } from './pack-rig';
@@ -51,7 +53,7 @@ test('MySQL alerts when a writable server becomes read-only without being a repl
     expect.stringContaining('critical: MariaDB does not accept writes'),
   ]);
   expect(await see({ read_only: false })).toEqual([
-    expect.stringContaining('ok: MariaDB accepts writes'),
+    expect.stringContaining('ok: MariaDB is not read-only'),
   ]);
 });
 
@@ -152,4 +154,132 @@ test.each([
   expect(await rig.check('reloads')).toMatch(expected);
   useWorker(9);
   expect(await rig.check('reloads')).toMatch(/^ok/);
+});
+
+function titled(first: string, second = 'checkpointer ', files = {}) {
+  return postgres({
+    '/proc/8/cmdline': `postgres: 17/main: ${first}\0\0`,
+    '/proc/9/cmdline': `postgres: 17/main: ${second}\0\0`,
+    ...files,
+  });
+}
+
+const STANDBY = {
+  '/data/standby.signal': '',
+  '/data/postgresql.auto.conf': "primary_conninfo = 'host=a'",
+};
+const ready = (number: number) => ({ [`/data/pg_wal/archive_status/0${number}.ready`]: '' });
+const session = (command: string) => `app shop ::1(5000) ${command}`;
+const ticks = (count: number) => ({
+  '/proc/8/stat': `8 (postgres) S ${'0 '.repeat(10)}${count} 0`,
+});
+
+test.each([
+  [
+    'a blocked migration',
+    () => titled(session('ALTER TABLE waiting'), session('idle in transaction')),
+    /^warning: .*PID 9/,
+  ],
+  [
+    'a read behind a rewrite',
+    () => titled(session('SELECT waiting'), session('VACUUM')),
+    /^warning: .*VACUUM/,
+  ],
+  [
+    'a client that retries',
+    (run) => titled(session('UPDATE waiting'), session('idle in transaction'), ticks(run)),
+    /^warning/,
+  ],
+  [
+    'a contended row',
+    (run) => titled(session('UPDATE waiting'), session('UPDATE'), ticks(run)),
+    /^ok/,
+  ],
+  [
+    'an advisory lock',
+    (run) => titled(session('SELECT waiting'), session(run === 1 ? 'idle' : 'COPY')),
+    /^ok/,
+  ],
+  [
+    'an advisory lock and a standby',
+    () => titled(session('SELECT waiting'), 'walsender shop ::1(4) START REPLICATION'),
+    /^ok/,
+  ],
+  [
+    'a concurrent index build',
+    () => titled(session('CREATE INDEX waiting'), session('COPY')),
+    /^ok/,
+  ],
+])('PostgreSQL process titles with %s, across an agent restart', async (_, hostAt, expected) => {
+  const rig = new PackRig('postgresql', clusters);
+  for (let run = 0; run < 6; run++) {
+    rig.setFiles(hostAt(run));
+    await rig.check('locks', 30_000);
+  }
+  rig.restart();
+  expect(await rig.check('locks')).toMatch(expected);
+});
+
+test.each([
+  [
+    'replication',
+    () => titled('startup waiting for 01', undefined, STANDBY),
+    /^warning: .*not connected/,
+  ],
+  ['replication', () => titled('walreceiver streaming 0/1', undefined, STANDBY), /^ok/],
+  ['replication', () => titled('walreceiver ', undefined, STANDBY), /^ok/],
+  [
+    'replication',
+    () => titled('startup waiting for 01', undefined, { '/data/standby.signal': '' }),
+    /^not for/,
+  ],
+  ['archiving', () => titled('archiver failed on 01', undefined, ready(1)), /^critical: .*failing/],
+  ['archiving', () => titled('archiver archiving 01', undefined, ready(1)), /^critical: .*hangs/],
+  ['archiving', (run) => titled(`archiver archiving 0${run}`, undefined, ready(run)), /^ok/],
+  ['archiving', () => titled('walwriter ', undefined, ready(1)), /^not for/],
+])('PostgreSQL %s without a login, case %#', async (check, hostAt, expected) => {
+  const rig = new PackRig('postgresql', clusters);
+  rig.setFiles(hostAt(1));
+  await rig.check(check);
+  rig.setFiles(hostAt(2));
+  expect(await rig.check(check)).toMatch(expected);
+});
+
+test('a corrupt PostgreSQL file stays critical without further errors, until it is rebuilt', async () => {
+  const rig = new PackRig('postgresql', clusters);
+  const log = rig.write('postgresql.log', '');
+  rig.setFiles(postgres({}, { '/proc/7/fd/2': log }));
+  rig.host.sizeBytes = () => 8_192;
+  await rig.check('corruption');
+  const error = 'ERROR:  invalid page in block 0 of relation base/5/16384\n';
+  appendFileSync(log, `09:00 UTC [8] app@shop STATEMENT:  -- ${error}`);
+  expect(await rig.check('corruption')).toMatch(/^ok/);
+  appendFileSync(log, `09:00 UTC [8] app@shop ${error}`);
+  for (const delayMs of [10_000, 3_600_000])
+    expect(await rig.check('corruption', delayMs)).toMatch(/^critical: .*16384 \(database shop\)/);
+  rig.host.sizeBytes = () => 0;
+  expect(await rig.check('corruption')).toMatch(/^ok/);
+});
+
+const MAIN = '/etc/postgresql/17/main/postgresql.conf';
+
+test.each([
+  [MAIN, {}, false],
+  [MAIN, { '/etc/postgresql/17/other/postgresql.conf': 'port = 5433' }, false],
+  [MAIN, { [MAIN]: '' }, true],
+  [MAIN, { '/data/PG_VERSION': '17' }, true],
+  [MAIN, { '/etc/postgresql/18/main/postgresql.conf': 'port = 5432' }, true],
+  ['/data/postgresql.conf', {}, true],
+])('a stopped cluster of %s with %o is expected: %s', async (config, files, isExpected) => {
+  const host = postgres({ '/data/postmaster.opts': `"config_file=${config}"` });
+  const context = {
+    host,
+    memory: new CollectorMemory(),
+    parameters: packParameters('postgresql', { socket_directory: '/var/run/postgresql' }),
+  };
+  watch.answered(context);
+  await clusters.collect(context);
+  const later = { ...context, host: hostWith(files) };
+  forgetDroppedCluster(later);
+  expect(watch.isExpected(later)).toBe(isExpected);
 });

@@ -1,8 +1,9 @@
 // Covers: packs/mysql
 import { execFileSync } from 'node:child_process';
-import { chownSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { chownSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtAgentPrints } from './support/built-agent';
 import { holdConnections } from './support/hold-connections';
@@ -185,6 +186,89 @@ describe.runIf(isReady)('mysql', () => {
     expect(await pack.verdicts.check('replication')).toMatch(
       /^critical: MySQL replication channel default is stopped or lagging: .*Duplicate entry/,
     );
+  });
+
+  test.each(['ON', 'OFF'])(
+    'lock waits name their blocker, with performance_schema=%s',
+    async (mode) => {
+      const { server, socket, sql } = await startMariadb(
+        await freePort(),
+        `--performance-schema=${mode}`,
+        '--performance-schema-instrument=wait/lock/metadata/%=ON',
+      );
+      await using _server = server;
+      sql("CREATE DATABASE shop; CREATE TABLE shop.goods (name text) SELECT 'a' AS name");
+      using pack = await packOnMachine('mysql', { socket, lock_wait_warning: 0 });
+      const locks = () => pack.run().then(() => pack.verdicts.check('locks'));
+      const connect = () =>
+        createConnection({
+          socketPath: socket,
+          user: 'root',
+          database: 'shop',
+          multipleStatements: true,
+        });
+      const update = "UPDATE goods SET name = 'hush'";
+      const known = mode === 'ON' ? ', blocked by' : '; possible blocker:';
+      for (const [hold, wait, expected] of [
+        [`BEGIN; ${update}`, update, 'row locks, blocked by'],
+        ['BEGIN; SELECT * FROM goods', 'ALTER TABLE goods ADD id int', `metadata locks${known}`],
+        ['LOCK TABLES goods WRITE', 'SELECT * FROM goods', `metadata locks${known}`],
+        ['FLUSH TABLES WITH READ LOCK', update, `READ LOCK or a backup)${known}`],
+      ]) {
+        const [holder, waiter] = [await connect(), await connect()];
+        await holder.query(hold);
+        const waiting = waiter.query(wait);
+        // InnoDB refreshes its list of transactions only after 100 ms without a read.
+        await expect
+          .poll(locks, { interval: 300 })
+          .toContain(`${expected} connection ${holder.threadId} (root, idle`);
+        await pack.runOf('mysql_tables');
+        expect(await pack.verdicts.check('corruption')).toMatch(/^(?:ok|pending)/);
+        await Promise.all([holder.end(), waiting]);
+        await waiter.end();
+        await expect.poll(locks, { interval: 300 }).toMatch(/^ok/);
+      }
+      expect(pack.everything()).not.toContain('hush');
+    },
+  );
+
+  test('IDs near their limit and corrupt tables are found with the documented grants', async () => {
+    const { server, socket, sql } = await startMariadb(await freePort(), '--log-error=error.log');
+    await using _server = server;
+    sql("CREATE DATABASE `my-shop`; CREATE USER opsbro@localhost IDENTIFIED BY 'x'");
+    const shop = (text: string) => sql(`USE \`my-shop\`; ${text}`);
+    using pack = await packOnMachine('mysql', { socket, user: 'opsbro', password: 'x' });
+    const check = (name: string) =>
+      pack.runOf('mysql_tables').then(() => pack.verdicts.check(name));
+    await pack.run();
+    expect(await check('locks')).toMatch(/^unknown: .*GRANT PROCESS/);
+    expect(await check('sequences')).toMatch(/^pending: .*GRANT REFERENCES/);
+    sql('GRANT PROCESS, REFERENCES ON *.* TO opsbro@localhost');
+    for (const [type, value, expected] of [
+      ['int', 2_147_483_647, /^critical: .*my-shop\.t\.id \(int\) has reached/],
+      ['int unsigned', 2_147_483_647, /^ok/],
+      ['tinyint', 110, /^warning: .*127/],
+      ['mediumint zerofill', 16e6, /^critical: .*16777215/],
+      ['bigint unsigned', 18e18, /^critical: .*18446744073709551615/],
+    ] as const) {
+      shop(`CREATE OR REPLACE TABLE t (id ${type} AUTO_INCREMENT KEY); INSERT t VALUES (${value})`);
+      await expect.poll(() => check('sequences')).toMatch(expected);
+    }
+    shop('DROP TABLE t; CREATE SEQUENCE s MAXVALUE 100 NOCACHE; DO SETVAL(s, 99)');
+    await expect.poll(() => check('sequences')).toMatch(/^pending: .*GRANT SELECT/);
+    shop('GRANT SELECT ON s TO opsbro@localhost');
+    await expect.poll(() => check('sequences')).toMatch(/^critical: .*sequence my-shop\.s /);
+
+    expect(await check('corruption')).toMatch(/^ok/);
+    const damage = (file: string) => truncateSync(join(server.directory, 'data/my@002dshop', file));
+    shop('CREATE TABLE closed (id serial) ENGINE = Aria; FLUSH TABLES');
+    damage('closed.MAI');
+    await expect.poll(() => check('corruption')).toMatch(/^critical: .*closed cannot be opened/);
+    shop(`DROP TABLE closed; CREATE TABLE used (id serial) ENGINE = MyISAM SELECT seq AS id FROM seq_1_to_5000;
+      FLUSH TABLES; SELECT count(*) FROM used`);
+    damage('used.MYI');
+    expect(() => shop('INSERT used VALUES ()')).toThrow(/corrupt/);
+    await expect.poll(() => check('corruption')).toMatch(/^critical: .*my-shop\.used is corrupt/);
   });
 
   test('TLS requires a trusted certificate', async () => {

@@ -229,6 +229,88 @@ describe.runIf(isReady)('postgresql', () => {
     expect(await other.verdicts.check('replication')).toMatch(/^warning: /);
   });
 
+  test('lock waits name their blocker and no literal', async () => {
+    const port = await freePort();
+    const { server, sql, directory } = await startPostgres({
+      port,
+      settings: ['max_prepared_transactions=1'],
+    });
+    await using _server = server;
+    sql("CREATE ROLE root LOGIN IN ROLE pg_monitor; CREATE ROLE app LOGIN SUPERUSER PASSWORD 'x'");
+    sql("CREATE TABLE goods AS SELECT 'a' AS name");
+    using pack = await packOnMachine('postgresql', {
+      port,
+      socket_directory: directory,
+      lock_wait_warning: 0,
+    });
+    const locks = () => pack.run().then(() => pack.verdicts.check('locks'));
+    const login = { host: '127.0.0.1', port, user: 'app', password: 'x', database: 'postgres' };
+    const [holder, waiter] = [1, 2].map(() => new pg.Client(login).on('error', () => undefined));
+    await Promise.all([holder.connect(), waiter.connect()]);
+    const update = "UPDATE goods SET name = 'hush'";
+    const blocker = `blocked by PID ${holder.processID} (app, idle in transaction)`;
+    for (const [hold, wait, release, expected] of [
+      [`BEGIN; ${update}`, update, 'END', `(UPDATE), ${blocker}`],
+      ['BEGIN; TABLE goods', 'ALTER TABLE goods ADD id int', 'END', `(ALTER), ${blocker}`],
+      ['BEGIN; LOCK goods', 'SELECT FROM goods', 'END', `(SELECT), ${blocker}`],
+      [`BEGIN; ${update}; PREPARE TRANSACTION 'a'`, update, "COMMIT PREPARED 'a'", 'prepared'],
+      [`BEGIN; ${update}`, 'CREATE INDEX CONCURRENTLY ON goods (name)', 'END', 'ok: '],
+      ['SELECT pg_advisory_lock(1)', 'SELECT pg_advisory_lock(1)', 'DISCARD ALL', 'ok: '],
+    ]) {
+      await holder.query(hold);
+      const waiting = waiter.query(wait);
+      await expect
+        .poll(() => locks().then(() => pack.value('connections_waiting_for_lock')))
+        .toBe(1);
+      expect(await locks()).toContain(expected);
+      await Promise.all([holder.query(release), waiting]);
+      await expect.poll(locks).toMatch(/^ok/);
+    }
+    expect(pack.everything()).not.toContain('hush');
+  });
+
+  test('sequences are compared with their own limit and that of their column', async () => {
+    const port = await freePort();
+    const { server, sql, directory } = await startPostgres({ port });
+    await using _server = server;
+    sql("CREATE ROLE root LOGIN IN ROLE pg_monitor PASSWORD 'x'");
+    sql("DO $$ BEGIN FOR n IN 1..260 LOOP EXECUTE 'CREATE SEQUENCE s' || n; END LOOP; END $$");
+    using local = await packOnMachine('postgresql', { port, socket_directory: directory });
+    using remote = await packOnMachine('postgresql', { port, socket_directory: '', password: 'x' });
+    const sequences = (pack: typeof local) =>
+      pack.runOf('postgresql_sequences').then(() => pack.verdicts.check('sequences'));
+    expect(await sequences(remote)).toMatch(
+      /^pending: .*GRANT SELECT ON ALL SEQUENCES IN SCHEMA public/,
+    );
+    for (const [definition, value, expected] of [
+      [
+        'CREATE TABLE t (id serial)',
+        2_147_483_647,
+        /^critical: .*postgres\.shop\.t_id_seq has reached/,
+      ],
+      ['CREATE TABLE t (id smallint GENERATED ALWAYS AS IDENTITY)', 29_000, /^warning: .*88 %/],
+      [
+        "CREATE SEQUENCE t_id_seq; CREATE TABLE t (id int DEFAULT nextval('t_id_seq'))",
+        2.1e9,
+        /^critical: .*t\.id, integer/,
+      ],
+      ['CREATE TABLE t (id serial); ALTER TABLE t ALTER id TYPE bigint', 2.1e9, /^critical/],
+      ['CREATE SEQUENCE t_id_seq AS int INCREMENT -1', -2.1e9, /^critical: .*-2147483648/],
+      ['CREATE TABLE t (id bigserial)', 3e9, /^ok/],
+      ['CREATE SEQUENCE t_id_seq MAXVALUE 9 CYCLE', 9, /^ok/],
+    ] as const) {
+      sql(
+        `CREATE SCHEMA shop; SET search_path = shop; ${definition}; SELECT setval('t_id_seq', ${value}); CHECKPOINT`,
+      );
+      await expect.poll(() => sequences(local)).toMatch(expected);
+      sql('GRANT SELECT ON ALL SEQUENCES IN SCHEMA shop, public TO root');
+      await expect.poll(() => sequences(remote)).toMatch(expected);
+      sql('DROP SCHEMA shop CASCADE');
+    }
+    sql('REVOKE SELECT ON ALL SEQUENCES IN SCHEMA public FROM root');
+    await expect.poll(() => sequences(remote)).toMatch(/^unknown: .*GRANT SELECT/);
+  });
+
   test('TLS requires a trusted certificate', async () => {
     using files = await makeTlsFiles();
     const [plain, port] = [await freePort(), await freePort()];

@@ -1,24 +1,13 @@
-import { isIP } from 'node:net';
-import {
-  type CollectorParameters,
-  defineCollector,
-  type MissingConfiguration,
-  missingConfiguration,
-} from '@/agent/collectors/define-collector';
-import type { Host } from '@/agent/collectors/host';
-import {
-  addressText,
-  isThisMachine,
-  type ServiceAddress,
-} from '@/agent/collectors/network/service-address';
-import { LIMITED, notQueried, queryService } from '@/agent/collectors/service/query-service';
-import { ServiceWatch } from '@/agent/collectors/service/service-presence';
-import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
-import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
+import { type CollectContext, defineCollector } from '@/agent/collectors/define-collector';
+import { LOCK_WAITS, type LockWaits, trackLockWaits } from '@/agent/collectors/service/lock-waits';
+import { LIMITED } from '@/agent/collectors/service/query-service';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { messageOf } from '@/common/base/errors';
+import { readLocks } from '../locks';
 import { mysqlData } from '../mysql-data';
-import { takeReadings } from '../queries';
-import { AccessDeniedError, type SessionOptions, withSession } from '../session';
+import { isRefusal, takeReadings } from '../queries';
+import { queryMysql } from '../query-mysql';
+import { isServerError, type Session } from '../session';
 
 /** Sources: SHOW GLOBAL STATUS, SHOW GLOBAL VARIABLES and SHOW REPLICA STATUS, on a new connection. */
 export default defineCollector({
@@ -51,6 +40,8 @@ export default defineCollector({
     innodb_buffer_pool_bytes_data: optional(gauge('bytes', 'Data in the buffer pool.')),
     innodb_buffer_pool_bytes_dirty: optional(gauge('bytes', 'Dirty data in the buffer pool.')),
     innodb_row_lock_current_waits: optional(gauge('count', 'Current row lock waits.')),
+    ...LOCK_WAITS,
+    lock_problem: optional(fact('Reason that lock waits cannot be read.')),
     innodb_history_list_length: optional(
       gauge('count', 'InnoDB history list length. Grows during long transactions.'),
     ),
@@ -99,82 +90,33 @@ export default defineCollector({
       gauge('seconds', 'Replication lag, maximum across all primaries.'),
     ),
   },
-  collect({ host, parameters, memory, rate, signal }) {
-    const address = addressOf(host, parameters);
-    return queryService(
-      { host, parameters, memory, signal },
-      {
-        watch,
-        address,
-        permissionFix: 'Give the agent user access to the socket.',
-        async ask(limit) {
-          const begunMs = host.nowMs();
-          const options = sessionOptions(host, parameters, address);
-          const { ssl, host: name = '' } = options.connection;
-          if (ssl !== undefined && isIP(name) !== 0) return unproven(options.where);
-          try {
-            const readings = await withSession({ ...options, signal: limit }, takeReadings);
-            const latencyMs = host.nowMs() - begunMs;
-            const data = {
-              ...mysqlData(readings, rate),
-              missing_permission: readings.replicas === undefined ? REPLICATION_HIDDEN : undefined,
-            };
-            return { kind: 'data', data: { available: 1, latency_ms: latencyMs, ...data } };
-          } catch (error) {
-            if (error instanceof AccessDeniedError) return refused(error, parameters);
-            throw error;
-          }
-        },
-      },
-    );
+  collect(context) {
+    const begunMs = context.host.nowMs();
+    return queryMysql(context, async (session) => {
+      const readings = await takeReadings(session);
+      return {
+        available: 1,
+        latency_ms: context.host.nowMs() - begunMs,
+        ...mysqlData(readings, context.rate),
+        ...(await lockData(context, session)),
+        missing_permission: readings.replicas === undefined ? REPLICATION_HIDDEN : undefined,
+      };
+    });
   },
 });
 
 const REPLICATION_HIDDEN =
   'replication is not monitored: GRANT REPLICATION CLIENT (MariaDB: REPLICA MONITOR) ON *.* to the user';
 
-const watch = new ServiceWatch({
-  pack: 'mysql',
-  name: 'MariaDB or MySQL',
-  programs: ['mariadbd', 'mysqld'],
-  services: ['mariadb', 'mysql', 'mysqld'],
-});
-
-function addressOf(host: Host, parameters: CollectorParameters): ServiceAddress {
-  const address = { host: parameters.text('host'), port: parameters.whole('port') };
-  const path = parameters.text('socket');
-  return path !== '' && isThisMachine(address.host) && host.exists(path) ? { path } : address;
-}
-
-function sessionOptions(
-  host: Host,
-  parameters: CollectorParameters,
-  address: ServiceAddress,
-): Omit<SessionOptions, 'signal'> {
-  const login = { user: parameters.text('user'), password: parameters.text('password') };
-  const where = addressText(address);
-  if ('path' in address) return { where, connection: { ...login, socketPath: address.path } };
-  const { host: name, port } = address;
-  const connection = { ...login, host: name, port };
-  const ssl = tlsTrustOf(host, parameters);
-  return { where, connection: ssl === undefined ? connection : { ...connection, ssl } };
-}
-
-/** The library verifies only names, so a localhost certificate would match any address. */
-function unproven(where: string): MissingConfiguration {
-  return notQueried(
-    `TLS requires a host name that matches the certificate, but ${where} is not a host name`,
-    setParameterFix('mysql', 'host', 'db.example.org'),
-  );
-}
-
-function refused(
-  { message }: AccessDeniedError,
-  parameters: CollectorParameters,
-): MissingConfiguration {
-  const fix =
-    parameters.text('password') === ''
-      ? `User ${parameters.text('user')} needs a password or socket authentication. ${setSecretFix('mysql', 'password')}`
-      : `Incorrect user name or password. ${setSecretFix('mysql', 'password')}`;
-  return missingConfiguration(`the server denied access: ${message.slice(0, 300)}`, fix);
+async function lockData(
+  context: CollectContext,
+  session: Session,
+): Promise<Partial<LockWaits & { lock_problem: string }>> {
+  try {
+    return trackLockWaits(context, 'mysql:locks', await readLocks(session));
+  } catch (error) {
+    if (!isServerError(error)) throw error;
+    const cause = isRefusal(error) ? 'GRANT PROCESS ON *.* to the user' : messageOf(error);
+    return { lock_problem: `lock waits are not monitored: ${cause}` };
+  }
 }

@@ -1,6 +1,8 @@
 import { defineCollector } from '@/agent/collectors/define-collector';
+import { LOCK_WAITS, trackLockWaits } from '@/agent/collectors/service/lock-waits';
 import { LIMITED } from '@/agent/collectors/service/query-service';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { type LockingSession, queriedLocks } from '../locks';
 import { queryPostgresql } from '../query-postgresql';
 import { postgresqlData, STATISTICS } from '../statistics';
 
@@ -29,6 +31,7 @@ export default defineCollector({
     connections_active: optional(gauge('count', 'Active connections.')),
     connections_idle_in_transaction: optional(gauge('count', 'Connections idle in a transaction.')),
     connections_waiting_for_lock: optional(gauge('count', 'Connections waiting for a lock.')),
+    ...LOCK_WAITS,
     oldest_transaction_seconds: optional(gauge('seconds', 'Age of the oldest open transaction.')),
     xid_age: optional(gauge('count', 'Highest transaction ID age of any database.')),
     replicas: optional(gauge('count', 'Connected standbys.')),
@@ -67,6 +70,11 @@ export default defineCollector({
       available: 1,
       latency_ms: latencyMs,
       ...postgresqlData(row, context.rate),
+      ...trackLockWaits(
+        context,
+        'postgresql:locks',
+        queriedLocks((row.locks ?? []) as LockingSession[]),
+      ),
     }));
   },
 });

@@ -183,3 +183,18 @@ test('a hanging server times out and its connection is closed', async () => {
   });
   await closed;
 });
+
+test.each([
+  [{ wsrep_on: 'ON', wsrep_provider: '/usr/lib/galera/libgalera_smm.so' }, /^critical/],
+  // Percona has no global wsrep_on.
+  [{ wsrep_provider: '/usr/lib/galera4/libgalera_smm.so' }, /^critical/],
+  [{ wsrep_on: 'OFF', wsrep_provider: '/usr/lib/galera/libgalera_smm.so' }, /^not for/],
+  [{ wsrep_on: 'ON', wsrep_provider: 'none' }, /^not for/],
+])('a node without cluster members and with %o', async (variables, expected) => {
+  const status = { wsrep_cluster_size: '0', wsrep_ready: 'OFF' };
+  expect(await check('galera', told({ variables, status }))).toMatch(expected);
+});
+
+test.each(['ON', 'NO_LOCK', 'NO_LOCK_NO_ADMIN'])('read_only=%s is not writable', (read_only) => {
+  expect(told({ variables: { read_only } }).read_only).toBe(true);
+});

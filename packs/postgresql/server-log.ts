@@ -1,0 +1,103 @@
+import { posix } from 'node:path';
+import { z } from 'zod';
+import type { Host } from '@/agent/collectors/host';
+import { fileCursor } from '@/agent/collectors/logs/file-cursor';
+import { followFile } from '@/agent/collectors/logs/follow-file';
+import { newReading } from '@/agent/collectors/logs/log-reading';
+import { loggedErrors, trackErrors } from '@/agent/collectors/service/logged-errors';
+import type { LocalCluster } from './local-cluster';
+
+export const serverLog = z.object({
+  pid: z.string(),
+  path: z.string().optional(),
+  cursor: fileCursor.optional(),
+  /** Empty unless the last reload was rejected. */
+  problem: z.string(),
+  /** Why streaming from the primary ended, until it starts again. */
+  streamError: z.string().optional(),
+  archiveError: z.string().optional(),
+  /** By sequence, as `NAME` or `DATABASE.NAME`. The text is the limit. */
+  exhausted: loggedErrors.optional(),
+  /** By file, index or TOAST table. */
+  corrupt: loggedErrors.optional(),
+});
+
+export type ServerLog = z.output<typeof serverLog>;
+
+const SAMPLE_BYTES = 262_144;
+const ENTRY = /\b(LOG|ERROR|FATAL|WARNING|STATEMENT|DETAIL|CONTEXT): {2}(?:[\dA-Z]{5}: )?(.*)/;
+/** A setting that merely needs a restart is not an error. Values are left out: they may be secret. */
+const REJECTION =
+  /^(?:syntax error in file "[^"]*" line \d+|(?:invalid value for|unrecognized configuration) parameter "[^"]*"|parameter "[^"]*" requires a \w+ value|\S*pg_(?:hba|ident)\.conf was not reloaded)|outside the valid range for parameter "[^"]*"/;
+/** An invalid connection string is left out, because it may hold a password. */
+const STREAM_ERROR =
+  /^(?:streaming replication receiver "[^"]*" )?could not (?:connect to the primary server|receive data from WAL stream|start WAL streaming): (?!invalid)(.{1,250})|^(terminating walreceiver due to timeout|replication terminated by primary server)/;
+const ARCHIVE_ERROR = /^archive command (?:failed with exit code|was terminated by signal) \d+/;
+const EXHAUSTED = /^nextval: reached m\w+ value of sequence "(.{1,63})" \((-?\d+)\)$/;
+const CORRUPT = [
+  /^(?:invalid page in block \d+ of relation|could not (?:read blocks? [\d.]+ in|open(?=.*No such file)) file) "?((?:base|global|pg_tblspc)\/[\w/.]+).{0,100}/,
+  /^index "(.{1,63})" (?:contains (?:unexpected zero|corrupted) page at block \d+|is not a btree)/,
+  /^(?:missing|unexpected) chunk .{1,80} in (pg_toast_\d+)/,
+];
+
+/** Follows the server's plain text log, if that is a file. */
+export async function followLog(
+  host: Host,
+  cluster: LocalCluster,
+  before: ServerLog | undefined,
+): Promise<ServerLog> {
+  const { pid, directory } = cluster;
+  const path = logPath(host, cluster);
+  if (path === undefined) return { pid, problem: '' };
+  const known = before?.pid === pid ? before : undefined;
+  const log: ServerLog = { problem: '', ...known, pid, path };
+  const [exhausted, corrupt] = [new Map<string, string>(), new Map<string, string>()];
+  const onLine = (line: string): boolean => {
+    const entry = ENTRY.exec(line);
+    const [, severity, message = ''] = entry ?? [];
+    // The errors of clients have the severity ERROR, and their statements have a prefix.
+    if (severity === 'LOG' || severity === 'FATAL') readServerMessage(log, severity, message);
+    if (severity === 'ERROR') readError(line.slice(0, entry?.index), message, exhausted, corrupt);
+    return true;
+  };
+  const options = { onLine, reading: newReading(), backlogBytesMax: SAMPLE_BYTES };
+  const isSameFile = (known?.path ?? path) === path;
+  log.cursor = await followFile(path, isSameFile ? known?.cursor : undefined, options);
+  log.exhausted = trackErrors(before?.exhausted, exhausted, host.wallMs());
+  // A rebuild empties the old file, and a restore needs a restart.
+  log.corrupt = trackErrors(before?.corrupt, corrupt, host.wallMs(), (file) =>
+    host.sizeBytes(`${directory}/${file}`) ? pid : undefined,
+  );
+  return log;
+}
+
+function logPath(host: Host, { pid, directory }: LocalCluster): string | undefined {
+  const collected = /^stderr (.+)/m.exec(host.tryText(`${directory}/current_logfiles`) ?? '')?.[1];
+  const path = collected ? posix.resolve(directory, collected) : host.readLink(`/proc/${pid}/fd/2`);
+  return /^\/(?!dev\/|proc\/)/.test(path ?? '') ? path : undefined;
+}
+
+function readServerMessage(log: ServerLog, severity: string, message: string): void {
+  if (/^(?:statement|duration|execute)/.test(message)) return;
+  if (message.startsWith('received SIGHUP')) log.problem = '';
+  else if (severity === 'LOG') log.problem ||= REJECTION.exec(message)?.[0] ?? '';
+  if (/^(?:started streaming WAL|restarted WAL streaming)/.test(message))
+    log.streamError = undefined;
+  const [, cause, ending] = STREAM_ERROR.exec(message) ?? [];
+  log.streamError = cause ?? ending ?? log.streamError;
+  log.archiveError = ARCHIVE_ERROR.exec(message)?.[0] ?? log.archiveError;
+}
+
+function readError(
+  prefix: string,
+  message: string,
+  exhausted: Map<string, string>,
+  corrupt: Map<string, string>,
+): void {
+  // Debian's log_line_prefix ends with user@database.
+  const database = /@(\S+) $/.exec(prefix)?.[1];
+  const [, sequence, limit = ''] = EXHAUSTED.exec(message) ?? [];
+  if (sequence) exhausted.set(database ? `${database}.${sequence}` : sequence, limit);
+  const [text, object] = CORRUPT.map((form) => form.exec(message)).find(Boolean) ?? [];
+  if (text && object) corrupt.set(object, database ? `${text} (database ${database})` : text);
+}
