@@ -71,22 +71,28 @@ export async function* sequencesOf(
 }
 
 const SEQUENCE_MAGIC = 0x1717;
+const PAGE_BYTES_MAX = 32_768;
 
 /**
  * A sequence's value at the last checkpoint. Since PostgreSQL 10, its file is one page with one
  * tuple that starts with the value; see "Database Page Layout" in the manual.
- * @returns `undefined` if the file is unreadable, not written yet, or in another format
+ * @returns null before its first checkpoint; `undefined` if it is unreadable or in another format
  */
-export async function checkpointedValue(host: Host, path: string): Promise<string | undefined> {
+export async function checkpointedValue(
+  host: Host,
+  path: string,
+): Promise<string | null | undefined> {
   try {
+    let page = Buffer.alloc(0);
     for await (const chunk of host.stream(path)) {
-      const page = Buffer.from(chunk);
-      if (page.readUInt32LE(page.readUInt16LE(16)) !== SEQUENCE_MAGIC) return undefined;
-      const tuple = page.readUInt16LE(24) & 0x7fff;
-      return String(page.readBigInt64LE(tuple + page.readUInt8(tuple + 22)));
+      page = Buffer.concat([page, chunk]);
+      if (page.length > PAGE_BYTES_MAX) return undefined;
     }
+    if (page.every((byte) => byte === 0)) return null;
+    if (page.readUInt32LE(page.readUInt16LE(16)) !== SEQUENCE_MAGIC) return undefined;
+    const tuple = page.readUInt16LE(24) & 0x7fff;
+    return String(page.readBigInt64LE(tuple + page.readUInt8(tuple + 22)));
   } catch {
-    // The caller reports the sequence as unreadable.
+    return undefined;
   }
-  return undefined;
 }

@@ -82,8 +82,11 @@ function formatReader(
   return (line) => {
     const status = readers.map((read) => read(line)).find((each) => each !== undefined);
     if (status === undefined) return undefined;
-    const isOwn = line.includes(statusPage) || line.includes('OPTIONS * ');
-    return isOwn ? {} : { status, route: routeOf(line) };
+    const route = routeOf(line);
+    // nginx rejects the agent's `OPTIONS *`, which not every format shows.
+    const isOwn =
+      line.includes(statusPage) || line.includes('OPTIONS * ') || (status === 400 && !route);
+    return isOwn ? {} : { status, route };
   };
 }
 

@@ -72,7 +72,11 @@ export class PackRig {
     await clock.advance(delayMs);
     const { state, reason } = await runner.runNow(this.#collector.name);
     expect(state, reason).not.toBe('error');
-    const values = { report: (each) => runner.report(each), data: (each) => runner.tree(each) };
+    const values = {
+      names: () => runner.names(),
+      report: (each) => (runner.has(each) ? runner.report(each) : undefined),
+      data: (each) => (runner.has(each) ? runner.tree(each) : undefined),
+    };
     const collector = collectorScope(values, clock);
     const verdicts = packVerdicts(pack, (roots) => ({
       clock,

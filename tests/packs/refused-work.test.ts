@@ -53,7 +53,7 @@ test('MySQL alerts when a writable server becomes read-only without being a repl
     expect.stringContaining('critical: MariaDB does not accept writes'),
   ]);
   expect(await see({ read_only: false })).toEqual([
-    expect.stringContaining('ok: MariaDB is not read-only'),
+    expect.stringContaining('ok: MariaDB has read_only off'),
   ]);
 });
 

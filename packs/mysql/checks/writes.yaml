@@ -5,7 +5,7 @@ interval: 30s
 for_each: [read_only]
 variables:
   is_replica: "not is_missing({{collector.mysql.replica_running}})"
-  role: "'is a replica, so read_only may be on' if {{variables.is_replica}} else 'is not read-only'"
+  role: "'is a replica, so read_only may be on' if {{variables.is_replica}} else 'has read_only off'"
 # A server that has never been writable is read-only on purpose.
 skip_if: "{{collector.mysql.read_only}} and not {{item.remembered}}"
 remember_if: "not {{collector.mysql.read_only}}"

@@ -11,7 +11,7 @@ variables:
   status: >-
     'not connected to its primary' if {{variables.is_cut_off}}
     else 'connected to its primary; its lag is unknown' if is_missing({{variables.lag}})
-    else '%d s behind' % {{variables.lag}}
+    else '%s s behind' % {{variables.lag}}
   problem: "{{variables.local}} if {{variables.local}} != '' else 'the PostgreSQL standby is ' + {{variables.status}}"
 critical_if: "{{variables.lag}} >= {{parameters.replica_lag_critical}}"
 warning_if: "{{variables.local}} != '' or {{variables.is_cut_off}} or {{variables.lag}} >= {{parameters.replica_lag_warning}}"

@@ -66,6 +66,8 @@ export default defineCollector({
 const WITHOUT_LOGIN =
   'without a PostgreSQL login, sequences are reported only once they are exhausted: see opsbro collectors state';
 
+const NEW = { kind: 'busy', text: 'new sequences are read after the next checkpoint' } as const;
+
 function refusal(error: unknown): DatabaseReading {
   if (error instanceof AccessDeniedError) return unread('denied', error.message);
   if (Object(error).cause?.code !== LOCK_NOT_AVAILABLE) throw error;
@@ -83,12 +85,14 @@ async function readDatabase(
   const findings: Finding[] = [];
   const hidden = new Set<string>();
   let count = 0;
+  let hasNew = false;
   for await (const sequence of sequencesOf(context, database)) {
     const { schema, first, limit, column } = sequence;
-    const name = [database, ...(schema === 'public' ? [] : [schema]), sequence.name].join('.');
+    const name = nameOf(database, sequence);
     const last = await lastValue(host, sequence, directory);
-    if (last === undefined) {
-      hidden.add(schema);
+    hasNew ||= last === null;
+    if (last === undefined) hidden.add(schema);
+    if (typeof last !== 'string') {
       findings.push(...(before[database]?.findings?.filter((old) => old.name === name) ?? []));
       continue;
     }
@@ -96,16 +100,20 @@ async function readDatabase(
     const percent = usedPercent(Number(last), Number(first), Number(limit));
     if (percent >= percentMin) findings.push(findingOf(name, percent, limit, column));
   }
-  if (hidden.size === 0) return { findings, count };
+  if (hidden.size === 0) return { findings, count, ...(hasNew && { gap: NEW }) };
   const text = `some sequences cannot be read: GRANT SELECT ON ALL SEQUENCES IN SCHEMA ${[...hidden].slice(0, 5).join(', ')} TO "${roleOf(host, parameters)}"`;
   return { findings, count, gap: { kind: 'denied', text } };
+}
+
+function nameOf(database: string, { schema, name }: Sequence): string {
+  return schema === 'public' ? `${database}.${name}` : `${database}.${schema}.${name}`;
 }
 
 async function lastValue(
   host: CollectContext['host'],
   { last, file }: Sequence,
   directory: string | undefined,
-): Promise<string | undefined> {
+): Promise<string | null | undefined> {
   if (last !== null || directory === undefined || file === null) return last ?? undefined;
   return await checkpointedValue(host, `${directory}/${file}`);
 }
