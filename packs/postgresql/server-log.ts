@@ -61,8 +61,10 @@ export async function followLog(
     return true;
   };
   const options = { onLine, reading: newReading(), backlogBytesMax: SAMPLE_BYTES };
-  const isSameFile = (known?.path ?? path) === path;
-  log.cursor = await followFile(path, isSameFile ? known?.cursor : undefined, options);
+  const isSameFile = (before?.path ?? path) === path;
+  log.cursor = await followFile(path, isSameFile ? before?.cursor : undefined, options);
+  // A restart has loaded the configuration.
+  if (known === undefined) log.problem = '';
   log.exhausted = trackErrors(before?.exhausted, exhausted, host.wallMs());
   // A rebuild empties the old file, and a restore needs a restart.
   log.corrupt = trackErrors(before?.corrupt, corrupt, host.wallMs(), (file) =>
