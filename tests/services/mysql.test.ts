@@ -37,7 +37,7 @@ async function startMariadb(port: number, ...words: string[]) {
       '--innodb-buffer-pool-size=32M',
       ...words,
     ],
-    isReady: () => succeeds(CLIENT, '--no-defaults', '-S', socket, '-e', 'SELECT 1'),
+    isReady: () => succeeds(CLIENT, '--no-defaults', '--skip-ssl', '-S', socket, '-e', 'SELECT 1'),
   });
   return { server, socket, sql: (text: string) => sql(socket, text) };
 }
@@ -264,7 +264,7 @@ describe.runIf(isReady)('mysql', () => {
     shop('CREATE TABLE closed (id serial) ENGINE = Aria; FLUSH TABLES');
     damage('closed.MAI');
     await expect.poll(() => check('corruption')).toMatch(/^critical: .*closed cannot be opened/);
-    shop(`DROP TABLE closed; CREATE TABLE used (id serial) ENGINE = MyISAM SELECT seq AS id FROM seq_1_to_5000;
+    shop(`REPAIR TABLE closed USE_FRM; CREATE TABLE used (id serial) ENGINE = MyISAM SELECT seq AS id FROM seq_1_to_5000;
       FLUSH TABLES; SELECT count(*) FROM used`);
     damage('used.MYI');
     expect(() => shop('INSERT used VALUES ()')).toThrow(/corrupt/);

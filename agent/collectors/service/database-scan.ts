@@ -9,7 +9,9 @@ const finding = z.object({
 });
 
 const scannedDatabase = z.object({
-  dueMs: z.number(),
+  atMs: z.number(),
+  /** Of the last two scans. A single slow one may be a load spike. */
+  durationsMs: z.array(z.number()),
   findings: z.array(finding),
   /** Why the last scan was incomplete; otherwise empty. */
   gap: z.string(),
@@ -47,17 +49,25 @@ export async function scanDatabases(
   read: (database: string) => Promise<DatabaseReading>,
 ): Promise<DatabaseScan> {
   const stored = new Map(Object.entries(before));
-  const fresh = { dueMs: 0, findings: [], gap: 'not scanned yet', isLost: false, wasRead: false };
+  const fresh = {
+    atMs: 0,
+    durationsMs: [0],
+    findings: [],
+    gap: 'not scanned yet',
+    isLost: false,
+    wasRead: false,
+  };
   const scan = new Map(names.map((name) => [name, stored.get(name) ?? fresh]));
   const endMs = host.nowMs() + BUDGET_MS;
-  for (const [name, known] of [...scan].sort(([, a], [, b]) => a.dueMs - b.dueMs)) {
+  for (const [name, known] of [...scan].sort(([, a], [, b]) => a.atMs - b.atMs)) {
     const begunMs = host.nowMs();
-    if (begunMs > endMs || known.dueMs > host.wallMs()) break;
+    if (begunMs > endMs) break;
+    const pauseMs = (Math.min(...known.durationsMs) - SLOW_MS) * BACKOFF;
+    if (Math.abs(host.wallMs() - known.atMs) < pauseMs) continue;
     const reading = await read(name).catch((error: unknown) => unread('failed', messageOf(error)));
-    const durationMs = host.nowMs() - begunMs;
-    const isSlow = durationMs > SLOW_MS && reading.gap?.kind !== 'busy';
-    const dueMs = host.wallMs() + (isSlow ? (durationMs - SLOW_MS) * BACKOFF : 0);
-    scan.set(name, withReading({ ...known, dueMs }, reading));
+    const durationMs = reading.gap?.kind === 'busy' ? 0 : host.nowMs() - begunMs;
+    const durationsMs = [durationMs, ...known.durationsMs].slice(0, 2);
+    scan.set(name, withReading({ ...known, atMs: host.wallMs(), durationsMs }, reading));
   }
   return Object.fromEntries(scan);
 }
@@ -72,7 +82,7 @@ function withReading(
 ): DatabaseScan[string] {
   const isUnread = gap !== undefined && count === 0;
   return {
-    dueMs: known.dueMs,
+    ...known,
     findings: isUnread ? known.findings : worstOf(findings),
     gap: gap?.text ?? '',
     // A single failure may be a restart, or a database that was just dropped.
