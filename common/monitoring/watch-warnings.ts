@@ -3,7 +3,7 @@ import { PATTERN_TOKENS } from './grep-syntax';
 import type { LogWatch } from './watch';
 
 export interface WatchWarning {
-  readonly key: 'pattern' | 'exclude';
+  readonly key: 'source' | 'pattern' | 'exclude';
   readonly message: string;
 }
 
@@ -11,11 +11,21 @@ export interface WatchWarning {
 export function watchWarnings(log: LogWatch | undefined): WatchWarning[] {
   if (log === undefined) return [];
   const dead = deadPattern(log);
+  const message = wildcardAdvice(log.source);
   return [
+    ...(message === undefined ? [] : [{ key: 'source' as const, message }]),
     ...(dead === undefined ? [] : [dead]),
     ...bracketWarnings('pattern', log.pattern),
     ...log.exclude.flatMap((pattern) => bracketWarnings('exclude', pattern)),
   ];
+}
+
+/** For a source with a shell's other wildcards, which are literal here. */
+export function wildcardAdvice(source: string): string | undefined {
+  const wider = source.replace(/(?:[*?]|\[[^/\]]+\]+|\{[^/}]+\})+/g, '*');
+  if (wider === source) return undefined;
+  const fix = /\*.*\//.test(wider) ? 'add a log alert for each directory' : `write ${wider}`;
+  return `only * in the file name is a wildcard. To match several files, ${fix}`;
 }
 
 function bracketWarnings(key: WatchWarning['key'], pattern: string): WatchWarning[] {

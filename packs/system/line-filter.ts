@@ -1,6 +1,7 @@
 import type { LogLine } from '@/agent/collectors/logs/log-reading';
 import { decodeText } from '@/common/base/decode-text';
-import { logMatcher } from '@/common/monitoring/log-matcher';
+import { namesEscape, withoutColours } from '@/common/monitoring/colour-codes';
+import { type LogMatcher, logMatcher } from '@/common/monitoring/log-matcher';
 import type { LogWatch } from '@/common/monitoring/watch';
 
 /** A line does not name its encoding, so a pattern with other letters than ASCII tries each. */
@@ -32,9 +33,15 @@ export interface LineFilter {
   isTooLong(line: LogLine): boolean;
 }
 
+function matchesAny(matchers: readonly LogMatcher[], texts: readonly string[]): boolean {
+  return matchers.some((matcher) => texts.some((text) => matcher.test(text)));
+}
+
+/** Patterns and exclusions see each line with and without its colour codes. */
 export function lineFilter({ pattern, exclude, ignore_case }: LogWatch): LineFilter {
   const matcher = logMatcher(pattern, ignore_case);
   const exclusions = exclude.map((each) => logMatcher(each, ignore_case));
+  const plainExclusions = exclusions.filter((_, at) => !namesEscape(exclude[at] ?? ''));
   const isAscii = !/[^\0-~]/.test([pattern, ...exclude].join(''));
   const encodings = ['windows-1252', 'utf-8', ...LEGACY_ENCODINGS].slice(
     0,
@@ -47,9 +54,10 @@ export function lineFilter({ pattern, exclude, ignore_case }: LogWatch): LineFil
   };
   const match = (line: LogLine): string | undefined => {
     const texts = readings(line);
-    const found = texts.find((text) => matcher.test(text));
-    const isExcluded = (text: string): boolean => exclusions.some((each) => each.test(text));
-    return found === undefined || texts.some(isExcluded) ? undefined : found;
+    const plain = texts.map(withoutColours).filter((text, at) => text !== texts[at]);
+    const found = [...plain, ...texts].find((text) => matcher.test(text));
+    if (found === undefined) return undefined;
+    return matchesAny(exclusions, texts) || matchesAny(plainExclusions, plain) ? undefined : found;
   };
   return {
     // Its beginning may have been counted before the line was complete.

@@ -17,6 +17,7 @@ import { formatDuration, parseConfiguredDuration } from '@/common/base/duration'
 import { containerOf } from '@/common/fleet/log-source';
 import { deadPattern } from '@/common/monitoring/dead-patterns';
 import type { LogWatch } from '@/common/monitoring/watch';
+import { wildcardAdvice } from '@/common/monitoring/watch-warnings';
 import { lineFilter } from './line-filter';
 import { UNIT_NOT_FOUND, unitStatuses } from './running-status';
 
@@ -172,7 +173,8 @@ function forbiddenText(source: string): string {
 
 function missingText(source: string): string {
   const fault = isGlob(source) ? `No file matches ${source}` : `${source} does not exist`;
-  return `${fault}. Create it or correct the source.`;
+  const advice = wildcardAdvice(source);
+  return advice ? `${fault}: ${advice}.` : `${fault}. Create it or correct the source.`;
 }
 
 /** A deployed pattern stays in use for its other alternatives. Excluding one of them hides nothing else. */

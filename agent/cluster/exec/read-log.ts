@@ -8,6 +8,7 @@ import type { ModuleConfig } from '@/agent/config/module-settings';
 import { EXEC_LIMITS, type LogTask } from '@/common/fleet/exec';
 import { matchesPattern } from '@/common/fleet/exec-allowlist';
 import { containerOf } from '@/common/fleet/log-source';
+import { withoutColours } from '@/common/monitoring/colour-codes';
 import { hasErrno } from '@/common/node/atomic-file';
 import type { ExecJob, JobOutcome } from './exec-job';
 import { type ProcessContext, runProcess } from './run-process';
@@ -150,8 +151,9 @@ class Tail {
   push(text: string): void {
     const lines = (this.#partial + text).split('\n');
     this.#partial = (lines.pop() ?? '').slice(0, EXEC_LIMITS.outputLength);
+    const isFound = (line: string): boolean => line.toLowerCase().includes(this.#search);
     const matches = lines.filter(
-      (line) => line.toLowerCase().includes(this.#search) && !this.#ignored?.test(line),
+      (line) => (isFound(line) || isFound(withoutColours(line))) && !this.#ignored?.test(line),
     );
     const shorten = (line: string) =>
       line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line;

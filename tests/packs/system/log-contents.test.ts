@@ -1,4 +1,4 @@
-import { closeSync, openSync, truncateSync, writeSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync, truncateSync, writeSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { logMatcher } from '@/common/monitoring/log-matcher';
 import { enteredWatch, watch } from '@/common/monitoring/watch';
@@ -215,3 +215,45 @@ test.each(['ERROR|at\\nCaused', '(?i)(error|variable $user)', 'ERROR|/fatal/i', 
     expect(await check()).toMatch(/^critical/);
   },
 );
+
+describe('colour codes', () => {
+  const RED = '\x1b[31mERROR\x1b[0m no database';
+
+  test.each([
+    [RED, { pattern: '\\bERROR\\b' }, 'critical'],
+    ['\x1b[01;31m\x1b[KERROR\x1b[m\x1b[K: a', { pattern: '^ERROR: a' }, 'critical'],
+    ['\x1b[38:5:196mERROR\x1b(B\x1b[m', { pattern: '^ERROR$' }, 'critical'],
+    ['ERROR \x1b]8;;file:///a\x1b\\a.py\x1b]8;;\x07', { pattern: 'R a.py$' }, 'critical'],
+    ['app: #033[31mERROR#033[0m', { pattern: '\\bERROR$' }, 'critical'],
+    [JSON.stringify({ log: RED }), { pattern: '\\bERROR no' }, 'critical'],
+    [RED, { pattern: '\\x1b\\[31m' }, 'critical'],
+    [RED, { exclude: ['^[^\\x1b]'] }, 'critical'],
+    [RED, { exclude: ['ERROR no database'] }, 'ok'],
+    [RED, { pattern: '\\bERROR\\b', exclude: ['\\[0m no'] }, 'ok'],
+    ['\x1b[32mNOERROR\x1b[0m', { pattern: '\\bERROR\\b' }, 'ok'],
+  ])('%j with %j is %s', async (line, log, state) => {
+    const { append, check } = await logAlert(log);
+    append(`${line}\n`);
+    expect(await check()).toMatch(new RegExp(`^${state}: \\S+ ${state === 'ok' ? 0 : 1} line`));
+  });
+});
+
+describe('only * is a wildcard', () => {
+  test.each(['app?.log', 'app[0-9].log', 'app[!a]*.log', 'app{1,2}.log', 'app??.log'])(
+    '%s gets a warning and a correction',
+    async (name) => {
+      const { rig, check } = await logAlert();
+      rig.watch = { log: { source: `${rig.directory}/${name}`, pattern: 'ERROR' } };
+      const advice = `write ${rig.directory}/app*.log`;
+      const { log } = watch.parse(documentOf(rig.watch.log));
+      expect(watchWarnings(log)).toEqual([{ key: 'source', message: expect.stringContaining(advice) }]);
+      expect(await check()).toMatch(/^unknown: .* write app\*\.log\.$/);
+    },
+  );
+
+  test('a file with brackets in its name is read', async () => {
+    const { rig, check } = await logAlert({ file: 'app[1].log' }, '', { 'app[1].log': 'a\n' });
+    appendFileSync(`${rig.directory}/app[1].log`, 'ERROR\n');
+    expect(await check()).toMatch(/^critical/);
+  });
+});
