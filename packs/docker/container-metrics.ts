@@ -38,6 +38,8 @@ export interface KnownContainer {
   readonly health: string;
   readonly inspect: ContainerInspect | undefined;
   readonly stats: ContainerStats | undefined;
+  /** Podman's flag, for a container that has exited. */
+  readonly isStoppedByUser?: boolean | undefined;
 }
 
 export function containerMetrics(

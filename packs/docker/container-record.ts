@@ -12,6 +12,12 @@ const exit = z.object({
   isOom: flag,
   /** It followed a signal that was sent through the engine. */
   isSignalled: flag,
+  /** It followed this reload signal, which may also be its stop signal. */
+  reloadSignal: z.number().optional(),
+  /** Podman has not yet been asked whether it was a stop. */
+  isUnverified: flag,
+  /** It needs no further notification. */
+  isSettled: flag,
   /** Podman tried to restart it. */
   isRetried: flag,
   /** When Podman first cleaned up after it. */
@@ -34,8 +40,12 @@ export const containerRecord = z.object({
   state: z.string().optional(),
   stateMs: time,
   restarts: z.number().optional(),
-  /** It was seen running, or it replaced a container that was. */
+  /** It was seen running, or it replaced a container that was. Cleared once it has a successor. */
   hasRun: flag,
+  /** When it was last seen to begin running. */
+  runningMs: time,
+  /** It has had a problem, or replaced a container with one. */
+  hasFailed: flag,
   /** It had failed long before monitoring began. */
   isOld: flag,
   isRemoved: flag,
@@ -45,6 +55,7 @@ export const containerRecord = z.object({
   stoppedMs: time,
   startedMs: time,
   signalMs: time,
+  reload: z.object({ atMs: z.number(), signal: z.number() }).optional(),
   isOom: flag,
   /** The end of its last start, unless that was a requested stop. */
   exit: exit.optional(),
@@ -67,12 +78,12 @@ export type Exit = z.output<typeof exit>;
 /** Exit codes after SIGINT, SIGKILL and SIGTERM, or after a clean shutdown. */
 export const STOP_CODES: readonly number[] = [0, 130, 137, 143];
 /** Exit codes after SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE and SIGSEGV, which no stop sends. */
-const FAULT_CODES = [132, 133, 134, 135, 136, 139];
-/** SIGHUP, SIGUSR1 and SIGUSR2 request a reload. */
+export const FAULT_CODES: readonly number[] = [132, 133, 134, 135, 136, 139];
+/** SIGHUP, SIGUSR1 and SIGUSR2 request a reload, unless a stop follows. */
 const RELOAD_SIGNALS = ['1', '10', '12'];
 const SIGNAL_MS = 600_000;
 /** From an exit to the last event of the stop that caused it. */
-const STOP_MS = 10_000;
+export const STOP_MS = 10_000;
 /** From an exit to the forced removal that caused it. */
 const REMOVAL_MS = 3_000;
 const LONG_RUN_MS = 3_600_000;
@@ -89,7 +100,7 @@ export function configOf(config: HostConfig): ContainerRecord['config'] {
   return {
     policy: ['always', 'unless-stopped', 'on-failure'].includes(Name) ? Name : '',
     retries: MaximumRetryCount,
-    hasPorts: Object.keys(config.PortBindings ?? {}).length > 0,
+    hasPorts: config.PublishAllPorts === true || Object.keys(config.PortBindings ?? {}).length > 0,
     isDisposable: config.AutoRemove === true || isBuildStep,
   };
 }
@@ -106,16 +117,16 @@ export function isTemporary(record: ContainerRecord): boolean {
 
 /** Code 0 is a failure only for a service, as opposed to a job. */
 export function isFailure({ config }: ContainerRecord, { code, ranMs, isOom }: Exit): boolean {
-  if (code !== 0) return true;
-  if (config?.policy === 'on-failure') return false;
-  if (config?.policy) return ranMs < SHORT_RUN_MS;
-  return isOom === true || config?.hasPorts === true || ranMs >= LONG_RUN_MS;
+  if (code !== 0 || isOom || config?.hasPorts) return true;
+  const repeats = config?.policy === 'always' || config?.policy === 'unless-stopped';
+  return repeats ? ranMs < SHORT_RUN_MS : ranMs >= LONG_RUN_MS;
 }
 
 /** A failure that no operator caused. */
 export function isCrash(record: ContainerRecord, exit: Exit): boolean {
   const isSlowStop = exit.isCleanedLate && !record.isRemoved && !FAULT_CODES.includes(exit.code);
-  return !exit.isSignalled && !isSlowStop && isFailure(record, exit);
+  const mayBeStop = exit.isUnverified && !exit.isRetried && STOP_CODES.includes(exit.code);
+  return !exit.isSignalled && !isSlowStop && !mayBeStop && isFailure(record, exit);
 }
 
 export function wouldRestart({ config, restarts = 0 }: ContainerRecord, code: number): boolean {
@@ -158,7 +169,7 @@ function started(record: ContainerRecord, { atMs }: ContainerEvent): void {
   const { exit } = record;
   if (exit !== undefined && isCrash(record, exit)) addCrash(record, exit);
   const cleared = { exit: undefined, signalMs: undefined, stoppedMs: undefined, isOom: false };
-  Object.assign(record, cleared, { startedMs: atMs, isOld: false });
+  Object.assign(record, cleared, { startedMs: atMs, isOld: false, reload: undefined });
 }
 
 /** A later `docker attach` does not make it a foreground command. */
@@ -173,24 +184,36 @@ function restarted(record: ContainerRecord, { atMs }: ContainerEvent, isPodman: 
 }
 
 function signalled(record: ContainerRecord, { atMs, signal }: ContainerEvent): void {
-  if (!RELOAD_SIGNALS.includes(signal)) record.signalMs = atMs;
+  if (RELOAD_SIGNALS.includes(signal)) record.reload = { atMs, signal: Number(signal) };
+  else record.signalMs = atMs;
 }
 
-function died(record: ContainerRecord, { atMs, exitCode: code }: ContainerEvent): void {
-  const { startedMs = atMs, signalMs = Number.NEGATIVE_INFINITY } = record;
+function died(record: ContainerRecord, { atMs, exitCode: code, mayBeStop }: ContainerEvent): void {
+  const { startedMs = atMs, signalMs = Number.NEGATIVE_INFINITY, reload } = record;
   if (record.stoppedMs !== undefined) return;
   const isSignalled = atMs - signalMs < SIGNAL_MS;
   // The kernel may have killed only a child, long ago.
   const isOom = record.isOom === true && code !== 0;
   record.exit = { atMs, code, ranMs: atMs - startedMs, isOom, isSignalled };
-  if (!isSignalled && isFailure(record, record.exit)) record.isSettled = false;
+  if (reload && atMs - reload.atMs < SIGNAL_MS) record.exit.reloadSignal = reload.signal;
+  if (mayBeStop) record.exit.isUnverified = true;
+  if (!isSignalled) settleEarlier(record, record.exit);
+}
+
+function settleEarlier(record: ContainerRecord, exit: Exit): void {
+  if (isFailure(record, exit)) {
+    // If this exit turns out to be a stop, they must not be reported in its place.
+    for (const crash of record.crashes) crash.isSettled ||= record.isSettled;
+    record.isSettled = false;
+  } else if (record.config?.policy === 'on-failure') record.crashes = [];
 }
 
 /** Docker signals before it stops, so an exit without a signal was a crash before this stop. */
 function stopped(record: ContainerRecord, { atMs }: ContainerEvent, isPodman: boolean): void {
   record.stoppedMs = atMs;
   const { exit } = record;
-  const isOwn = isPodman && exit !== undefined && !exit.isRetried && atMs - exit.atMs < STOP_MS;
+  const mayBeOwn = isPodman || exit?.reloadSignal !== undefined;
+  const isOwn = mayBeOwn && exit !== undefined && !exit.isRetried && atMs - exit.atMs < STOP_MS;
   if (exit?.isSignalled || isOwn) record.exit = undefined;
 }
 
@@ -215,7 +238,10 @@ function cleanedUp(record: ContainerRecord, event: ContainerEvent): void {
 
 function removed(record: ContainerRecord, { atMs }: ContainerEvent, isPodman: boolean): void {
   const { exit } = record;
-  if (exit?.isSignalled || (isPodman && isForcedRemoval(record, atMs))) record.exit = undefined;
+  // An updater such as Watchtower sends the stop signal itself.
+  const isGraceful = exit?.reloadSignal && [0, 128 + exit.reloadSignal].includes(exit.code);
+  if (exit?.isSignalled || isGraceful || (isPodman && isForcedRemoval(record, atMs)))
+    record.exit = undefined;
   record.isRemoved = true;
 }
 

@@ -1,7 +1,22 @@
 import { z } from 'zod';
 import { containerName } from '@/agent/collectors/containers/engine-api';
-import { DAY_MS } from '@/common/base/duration';
 import { grouped } from '@/common/base/grouped';
+import {
+  type Circumstances,
+  type ContainerFacts,
+  exitOf,
+  factsOfAbsent,
+  factsOfPresent,
+  GRACE_MS,
+  NOTIFIED_RUNS,
+} from './container-facts';
+import {
+  afterResult,
+  type HealthFailure,
+  type HealthResult,
+  healthFailure,
+  healthStatus,
+} from './container-health';
 import { isDeclared, isShortLived, lastingName } from './container-labels';
 import type { KnownContainer } from './container-metrics';
 import {
@@ -10,21 +25,12 @@ import {
   type ContainerRecord,
   configOf,
   containerRecord,
-  type Exit,
-  isCrash,
-  isTemporary,
   newRecord,
-  wouldRestart,
 } from './container-record';
-import {
-  type Circumstances,
-  type ContainerStatus,
-  exitOf,
-  exitText,
-  SKIPPED,
-  statusOf,
-} from './container-status';
+import { type ContainerStatus, statusOf } from './container-status';
 import type { EventBatch } from './event-feed';
+import { verifyExit } from './podman-stops';
+import { LOOP_MS } from './restart-loop';
 
 export const engineHistory = z.object({
   /** When monitoring began. */
@@ -33,6 +39,8 @@ export const engineHistory = z.object({
   eventsMs: z.number(),
   /** By container ID. */
   records: z.record(z.string(), containerRecord),
+  /** By container name. */
+  healthFailures: z.record(z.string(), healthFailure).optional(),
 });
 
 export type EngineHistory = z.output<typeof engineHistory>;
@@ -46,21 +54,16 @@ export type MonitoredContainer = {
   readonly is_forgettable: boolean;
 };
 
-interface Observation extends Omit<Circumstances, 'hasEvents'> {
-  readonly containers: readonly KnownContainer[];
+interface Observation extends Pick<Circumstances, 'wallMs' | 'isPodman' | 'containers'> {
   readonly batch: EventBatch | undefined;
   /** The engine was not monitored before. */
   readonly isFirst: boolean;
 }
 
-type Run = Observation & Circumstances & Pick<EngineHistory, 'sinceMs'>;
+type Run = Observation & Circumstances & { readonly healthFailures: Map<string, HealthFailure> };
 
 /** When monitoring begins, older failures do not alert. */
 export const RECENT_MS = 3_600_000;
-/** The check's `attempts`. */
-const CONFIRMED_RUNS = 3;
-/** Enough to confirm a problem and send its notification. */
-const NOTIFIED_RUNS = 5;
 /** A process can exit before the engine has recorded its start. */
 const START_MS = 5_000;
 const RECORDS_MAX = 3_000;
@@ -69,30 +72,31 @@ const ORDER = ['critical', 'warning', 'ok', 'skipped'];
 /** Updates the history in place, and returns one status for each monitored name. */
 export function trackContainers(history: EngineHistory, seen: Observation): MonitoredContainer[] {
   const { records } = history;
-  const now: Run = { ...seen, hasEvents: seen.batch !== undefined, sinceMs: history.sinceMs };
-  const present = new Map(seen.containers.map((each) => [each.listed.Id, each]));
-  const ranBefore = new Set(
-    Object.values(records).flatMap(({ name, state }) => (state === 'running' ? name : [])),
-  );
-  for (const [id, container] of present) {
-    records[id] ??= newRecord('');
-    describe(records[id], container);
-  }
-  applyEvents(history, seen);
-  const running = new Set<string>();
-  for (const [id, container] of present) {
-    const record = records[id] as ContainerRecord;
-    record.hasRun ||= container.listed.State === 'created' && ranBefore.has(record.name);
-    observe(record, container, now);
-    if (record.state === 'running') running.add(record.name);
+  const now: Run = {
+    ...seen,
+    hasEvents: seen.batch !== undefined,
+    sinceMs: history.sinceMs,
+    healthFailures: new Map(Object.entries(history.healthFailures ?? {})),
+  };
+  updateRecords(history, now);
+  const present = new Map<string, ContainerFacts>();
+  const working = new Set<string>();
+  for (const container of now.containers) {
+    const record = records[container.listed.Id] as ContainerRecord;
+    let facts = factsOfPresent(record, container, now);
+    if (facts.phase === 'stopped' && hasSuccessor(container, history, now)) {
+      record.hasRun = false;
+      facts = { ...facts, isExpected: false };
+    }
+    present.set(container.listed.Id, facts);
+    if (facts.phase === 'running' || facts.phase === 'finished') working.add(record.name);
   }
   const statuses = Object.entries(records).flatMap(([id, record]) => {
-    const container = present.get(id);
-    const status = container
-      ? assessPresent(record, container, now)
-      : assessAbsent(record, running.has(record.name), now);
-    record.isOk = status?.state === 'ok';
-    if (container === undefined && status === undefined) delete records[id];
+    if (!present.has(id)) observeAbsent(record, working.has(record.name), now);
+    const facts = present.get(id) ?? factsOfAbsent(record, now);
+    const status = statusOf(facts);
+    remember(record, status, facts);
+    if (!present.has(id) && status === undefined) delete records[id];
     return status ? { record, status } : [];
   });
   return [...grouped(statuses, ({ record }) => record.name).values()].flatMap((some) =>
@@ -109,6 +113,44 @@ function itemOf(record: ContainerRecord, status: ContainerStatus): MonitoredCont
   return { name: record.name, state, text, is_forgettable: isDown && isKnown };
 }
 
+function updateRecords(history: EngineHistory, now: Run): void {
+  const { records } = history;
+  const namesOf = (isWanted: (record: ContainerRecord) => boolean): Set<string> =>
+    new Set(Object.values(records).flatMap((record) => (isWanted(record) ? record.name : [])));
+  const ranBefore = namesOf(({ state }) => state === 'running');
+  const failedBefore = namesOf(({ problemRuns }) => problemRuns > 0);
+  const present = now.containers.map((container) => {
+    const record = records[container.listed.Id] ?? newRecord('');
+    records[container.listed.Id] = record;
+    describe(record, container);
+    return { record, container };
+  });
+  applyEvents(history, now);
+  // Events are newer than the inspections.
+  const changed = new Set(now.batch?.events.map(({ id }) => id));
+  for (const { record, container } of present) {
+    record.hasRun ||= container.listed.State === 'created' && ranBefore.has(record.name);
+    record.hasFailed ||= failedBefore.has(record.name);
+    observe(record, container, now);
+    if (record.state !== 'running' || !container.inspect || changed.has(container.listed.Id))
+      continue;
+    const { name, startedMs = 0 } = record;
+    noteHealth(name, { status: healthStatus(container), atMs: now.wallMs, startedMs }, now);
+  }
+  const names = namesOf(() => true);
+  history.healthFailures = Object.fromEntries(
+    [...now.healthFailures]
+      .filter(([name, { atMs }]) => names.has(name) || now.wallMs - atMs < LOOP_MS)
+      .slice(0, RECORDS_MAX),
+  );
+}
+
+function noteHealth(name: string, result: HealthResult, { healthFailures }: Run): void {
+  const failure = afterResult(healthFailures.get(name), result);
+  if (failure === undefined) healthFailures.delete(name);
+  else healthFailures.set(name, failure);
+}
+
 function describe(record: ContainerRecord, { listed, inspect }: KnownContainer): void {
   const name = containerName(listed);
   record.name = lastingName(name, listed.Labels);
@@ -117,7 +159,8 @@ function describe(record: ContainerRecord, { listed, inspect }: KnownContainer):
   record.isShortLived = isShortLived(name, listed.Labels);
 }
 
-function applyEvents(history: EngineHistory, { batch, isPodman }: Observation): void {
+function applyEvents(history: EngineHistory, now: Run): void {
+  const { batch, isPodman } = now;
   const { records } = history;
   let count = Object.keys(records).length;
   for (const event of batch?.events ?? []) {
@@ -125,6 +168,10 @@ function applyEvents(history: EngineHistory, { batch, isPodman }: Observation): 
     const record = records[event.id] ?? newRecord(event.name);
     records[event.id] = record;
     applyEvent(record, event, isPodman);
+    const { name, startedMs = 0, signalMs, stoppedMs } = record;
+    // A health check may fail during a shutdown.
+    if (event.health && (signalMs ?? stoppedMs) === undefined)
+      noteHealth(name, { status: event.health, atMs: event.atMs, startedMs }, now);
   }
   history.eventsMs = batch?.untilMs ?? history.eventsMs;
 }
@@ -143,7 +190,9 @@ function observe(
   if (isFirst && state !== 'running' && state !== 'paused')
     record.isOld = wallMs - exit.atMs > RECENT_MS;
   dropEarlierRun(record, Date.parse(State?.StartedAt ?? ''));
+  verifyExit(record, container);
   if (record.state !== state) record.stateMs = wallMs;
+  if (state === 'running') record.runningMs = record.stateMs;
   Object.assign(record, { state, restarts, hasRun: record.hasRun || state === 'running' });
 }
 
@@ -159,66 +208,40 @@ function dropEarlierRun(record: ContainerRecord, startedMs: number): void {
   });
 }
 
-function assessPresent(
+/** Without an event, a container counts as removed once two lists have lacked it. */
+function observeAbsent(record: ContainerRecord, isReplaced: boolean, { isFirst }: Run): void {
+  record.isRemoved ||= isFirst || record.state === 'absent';
+  record.isSuperseded ||= record.isRemoved && isReplaced;
+  record.state = 'absent';
+}
+
+/** Deployment tools such as Kamal start another tag, and keep the previous version stopped. */
+function hasSuccessor({ listed }: KnownContainer, { records }: EngineHistory, now: Run): boolean {
+  const { hasRun, isDeclared, problemRuns, runningMs = 0, stateMs = 0 } = records[listed.Id] ?? {};
+  const isReported = Boolean(problemRuns) && now.wallMs - stateMs >= GRACE_MS;
+  if (!hasRun || isDeclared || isReported) return false;
+  const repositoryOf = (image: string): string => image.replace(/(?<!^sha256)[:@][^/]*$/, '');
+  return now.containers.some(
+    ({ listed: { Id, State, Image } }) =>
+      State === 'running' &&
+      Image !== listed.Image &&
+      repositoryOf(Image) === repositoryOf(listed.Image) &&
+      !records[Id]?.isDeclared &&
+      (records[Id]?.runningMs ?? 0) > Math.max(runningMs, stateMs - GRACE_MS),
+  );
+}
+
+function remember(
   record: ContainerRecord,
-  container: KnownContainer,
-  now: Run,
-): ContainerStatus | undefined {
-  const status = statusOf(record, container, now);
-  if (status !== undefined && isProblem(status)) return counted(record, status, false);
-  // The list alone shows neither a failed start nor Podman's health.
-  if (container.inspect === undefined && record.problemRuns > 0 && !record.isOld) return SKIPPED;
-  const crash = unreportedCrash(record, now.sinceMs);
-  // The restart policy handles a single crash.
-  const isHandled =
-    status !== undefined &&
-    crash !== undefined &&
-    (Boolean(record.restarts) || wouldRestart(record, crash.code));
-  if (crash !== undefined && !isHandled && record.problemRuns < NOTIFIED_RUNS) {
-    const text = `${exitText(crash)} and was ${status === undefined ? 'stopped' : 'started again'}`;
-    return counted(record, { state: 'warning', text }, true);
-  }
-  const isOver = !isHandled || status?.state === 'ok';
-  Object.assign(record, { problemRuns: 0, isHeld: false, isSettled: isOver });
-  return status;
-}
-
-function assessAbsent(
-  record: ContainerRecord,
-  isReplaced: boolean,
-  { wallMs, isFirst, sinceMs }: Run,
-): ContainerStatus | undefined {
-  // Events can be ahead of the list, or behind it.
-  if (!record.isRemoved && record.state !== 'absent') {
-    record.state = 'absent';
-    return isFirst ? undefined : SKIPPED;
-  }
-  record.isRemoved = true;
-  const crash = unreportedCrash(record, sinceMs);
-  if (crash === undefined || wallMs - crash.atMs > DAY_MS) return undefined;
-  const text = `${exitText(crash)} and was ${isReplaced ? 'replaced' : 'removed'}`;
-  if (!isReplaced && !record.isSuperseded)
-    return counted(record, { state: 'critical', text, isDown: true }, true);
-  record.isSuperseded = true;
-  if (record.problemRuns >= NOTIFIED_RUNS) return undefined;
-  return counted(record, { state: 'warning', text }, true);
-}
-
-/** Its last crash, unless an alert has shown it or it has recovered from it. */
-function unreportedCrash(record: ContainerRecord, sinceMs: number): Exit | undefined {
-  const { exit, crashes, isSettled, isHeld, isOld, problemRuns } = record;
-  if (isSettled || isOld || isTemporary(record)) return undefined;
-  if (!isHeld && problemRuns >= CONFIRMED_RUNS) return undefined;
-  const crash = exit && isCrash(record, exit) ? exit : crashes[0];
-  return crash && crash.atMs >= sinceMs ? crash : undefined;
-}
-
-function isProblem({ state }: ContainerStatus): boolean {
-  return state === 'warning' || state === 'critical';
-}
-
-function counted(record: ContainerRecord, status: ContainerStatus, isHeld: boolean) {
-  record.problemRuns = Math.min(record.problemRuns + 1, NOTIFIED_RUNS);
-  record.isHeld = isHeld;
-  return status;
+  status: ContainerStatus | undefined,
+  { isRecovering }: ContainerFacts,
+): void {
+  record.isOk = status?.state === 'ok';
+  if (status?.isPostponed) return;
+  const isProblem = status?.state === 'warning' || status?.state === 'critical';
+  record.problemRuns = isProblem ? Math.min(record.problemRuns + 1, NOTIFIED_RUNS) : 0;
+  record.isHeld = status?.isHeld === true;
+  // An exit that is newer than the list is assessed at the next run.
+  if (!isProblem && !record.exit?.isUnverified)
+    record.isSettled = !isRecovering || status?.state !== 'skipped';
 }

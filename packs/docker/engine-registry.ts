@@ -56,8 +56,8 @@ export class EngineRegistry {
     );
     this.#saved[socket] = { ...history, suffix, isExpected, missedMs: undefined };
     const isBusy =
-      reading.listed.some(({ State }) => State === 'running') ||
-      reading.monitored.some(({ is_forgettable }) => !is_forgettable);
+      reading.listed.some(({ State }) => State === 'running' || State === 'paused') ||
+      reading.monitored.some(({ state, is_forgettable }) => state !== 'ok' && !is_forgettable);
     if (reading.kind === 'Podman' && uid !== undefined && !isBusy)
       this.#idle.set(socket, { atMs: host.nowMs(), reading });
     return reading;

@@ -9,6 +9,7 @@ import { LineSplitter } from '@/agent/collectors/logs/line-splitter';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { parseJson } from '@/common/base/json';
 import { isDeclared, isShortLived, lastingName } from './container-labels';
+import { hidesStops } from './podman-stops';
 
 /** Something that happened to a container, at the engine's time. */
 export interface ContainerEvent {
@@ -20,6 +21,10 @@ export interface ContainerEvent {
   readonly isShortLived: boolean;
   readonly exitCode: number;
   readonly signal: string;
+  /** The status of a `health_status` event. */
+  readonly health: string;
+  /** The engine reports a stop as a plain exit. */
+  mayBeStop?: boolean;
   /** Added to `create` while the container exists, because it may be gone at the next run. */
   config?: HostConfig;
 }
@@ -35,6 +40,7 @@ const engineEvent = z.object({
   Action: z.string(),
   Actor: z.object({ ID: containerId, Attributes: z.record(z.string(), z.unknown()) }),
   timeNano: z.number(),
+  HealthStatus: z.string().optional(),
 });
 
 /** Podman says `died` and `remove`, and only Podman says `cleanup`. */
@@ -80,7 +86,9 @@ export class EventFeed {
       return this.#stream?.signal.aborted === false ? this.#batch() : undefined;
     try {
       const path = `${this.#begin(sinceMs)}&stream=false`;
-      await this.#read(await api.open(path, timeLimit(run, LIMIT_MS)));
+      await this.#read(await api.open(path, timeLimit(run, LIMIT_MS)), (event) => {
+        event.mayBeStop = hidesStops(api);
+      });
     } catch {
       // The events that were read let the next run continue.
       if (this.#untilMs === sinceMs) return undefined;
@@ -119,7 +127,7 @@ export class EventFeed {
     if (event.atMs <= sinceMs) return;
     if (this.#events.length >= EVENTS_MAX) throw new Error('too many events');
     this.#untilMs = Math.max(this.#untilMs, event.atMs);
-    if (!ACTIONS.includes(event.action)) return;
+    if (!ACTIONS.includes(event.action) && event.health === '') return;
     this.#events.push(event);
     onEvent?.(event);
   }
@@ -138,8 +146,11 @@ function parseEvent(line: string): ContainerEvent | undefined {
   if (data === undefined) return undefined;
   const { ID: id, Attributes: labels } = data.Actor;
   const name = /^\w[\w.-]{0,298}$/.exec(String(labels.name))?.[0] ?? id.slice(0, 12);
+  // Docker appends the health status to the action.
+  const [action = '', health = data.HealthStatus ?? ''] = data.Action.split(': ');
   return {
-    action: data.Action,
+    action,
+    health: action === 'health_status' ? health : '',
     atMs: data.timeNano / 1e6,
     id,
     name: lastingName(name, labels),

@@ -16,6 +16,7 @@ import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { healthOf, type KnownContainer } from './container-metrics';
 import { type EngineHistory, type MonitoredContainer, trackContainers } from './container-tracker';
 import type { EventFeed } from './event-feed';
+import { hasExited, readStoppedByUser } from './podman-stops';
 
 export type Image = { id: string; tags: string[]; size_bytes: number };
 
@@ -75,13 +76,10 @@ export async function readEngine(
     .slice(max)
     .filter((each) => hasChanged(each, history) || (isPodman && each.State === 'running'));
   const inspected = new Set([...tracked.slice(0, max), ...changed.slice(0, CHANGED_MAX)]);
-  const inspects = await mapConcurrently(AT_ONCE, tracked, async (each) =>
-    inspected.has(each)
-      ? api.get(`/containers/${each.Id}/json`, containerInspect, limit).catch(orNothing)
-      : undefined,
+  const containers = await mapConcurrently(AT_ONCE, tracked, async (each) =>
+    inspected.has(each) ? inspectContainer(api, each, history, limit) : knownOf(each, undefined),
   );
   const batch = await feed.take(api, history.eventsMs, context.signal);
-  const containers = tracked.map((each, at) => knownOf(each, inspects[at]));
   const known = await mapConcurrently(AT_ONCE, containers.slice(0, max), (each) =>
     withStats(api, each, limit),
   );
@@ -116,6 +114,26 @@ function hasChanged(listed: ListedContainer, { records }: EngineHistory): boolea
 function orNothing(error: unknown): undefined {
   if (error instanceof ServiceError || error instanceof EngineAccessError) return undefined;
   throw error;
+}
+
+async function inspectContainer(
+  api: EngineApi,
+  listed: ListedContainer,
+  { records }: EngineHistory,
+  signal: AbortSignal,
+): Promise<KnownContainer> {
+  const { Id, State } = listed;
+  const inspect = await api
+    .get(`/containers/${Id}/json`, containerInspect, signal)
+    .catch(orNothing);
+  const { state, exit, startedMs = 0 } = records[Id] ?? {};
+  const isNew =
+    state !== State ||
+    exit?.isUnverified ||
+    Date.parse(inspect?.State?.StartedAt ?? '') > startedMs;
+  const known = knownOf(listed, inspect);
+  if (!hasExited(State) || !isNew) return known;
+  return { ...known, isStoppedByUser: await readStoppedByUser(api, Id, signal).catch(orNothing) };
 }
 
 function knownOf(listed: ListedContainer, inspect: KnownContainer['inspect']): KnownContainer {

@@ -238,6 +238,94 @@ describe.runIf(canRunDocker())('docker', () => {
     );
   });
 
+  test('another tag that ran all along does not replace a stopped container', async () => {
+    const rig = await started(`docker tag busybox:test pg:15; docker tag busybox:test pg:16
+      ${RUN} pg15 pg:15 sleep 1000; ${RUN} pg16 pg:16 sleep 1000`);
+    await engine.sh('docker stop pg15');
+    await rig.run();
+    rig.aheadMs = 11 * MINUTE_MS;
+    expect(await rig.run(4)).toEqual([
+      'containers warning: container pg15 was stopped over 10 minutes ago',
+    ]);
+    await engine.sh(`docker rm -f pg16; ${RUN} pg16 pg:16 sleep 1000`);
+    expect(await rig.run(4)).toEqual([]);
+  });
+
+  test('code 0 is a failure of a service, whatever its restart policy', async () => {
+    const rig = await started(`${RUN} limited --restart on-failure:5 -p 8080:80 ${MORTAL}
+      ${RUN} all --restart on-failure --expose 80 -P ${MORTAL}; ${RUN} job --restart on-failure ${MORTAL}
+      ${RUN} periodic --restart always busybox:test sleep 12
+      ${RUN} loop --restart unless-stopped -p 8081:80 busybox:test sleep 12`);
+    await engine.sh(`${['limited', 'all', 'job'].map((name) => exit(name, 0)).join('\n')}
+      ${until('loop', '{{.State.Status}} {{.RestartCount}}', 'running 2')}`);
+    expect(await rig.run(4)).toEqual([
+      'containers critical: container all exited with code 0',
+      'containers critical: container limited exited with code 0',
+      'containers warning: container loop is in a restart loop; it last exited with code 0',
+    ]);
+  });
+
+  test('a reload signal can be the stop signal, but does not excuse a crash', async () => {
+    const start = (name: string, signal: string, code = 0) =>
+      `${RUN} ${name} -p 80 --stop-timeout 9 --stop-signal ${signal} busybox:test \\
+        sh -c 'trap "exit ${code}" ${signal}; sleep 1000 & wait'`;
+    const rig = await started(`${start('stopped', 'USR2', 2)}; ${start('removed', 'USR1')}
+      ${start('restarted', 'HUP')}; ${start('updated', 'USR1')}; ${start('broken', 'HUP', 1)}`);
+    await engine.sh(`docker stop stopped removed; docker restart restarted
+      docker kill -s USR1 updated; docker kill -s HUP broken; docker wait updated broken
+      docker rm removed updated broken`);
+    expect(await rig.run(4)).toEqual([
+      'containers critical: container broken exited with code 1 and was removed',
+    ]);
+  });
+
+  test('a job that succeeds is quiet after retries, and resolves its alert', async () => {
+    const failsOnce = `busybox:test sh -c '! mkdir /tmp/tried'`;
+    const rig = await started(`${RUN} again ${failsOnce}; ${RUN} recreated busybox:test false
+      ${RUN} retried --restart on-failure ${failsOnce}; ${RUN} gone --restart on-failure ${failsOnce}
+      ${exhausted('retried', 1)}; ${exhausted('gone', 1)}; docker rm gone`);
+    await rig.run(3);
+    expect(Object.keys(rig.problems()).sort()).toEqual(['again', 'recreated']);
+    await engine.sh(`docker start again; docker rm recreated; ${RUN} recreated busybox:test true
+      docker wait again recreated`);
+    expect(await rig.run(4)).toEqual([
+      'containers ok: container again finished with code 0',
+      'containers ok: container recreated finished with code 0',
+    ]);
+  });
+
+  test('a watchdog does not hide a failing health check', async () => {
+    // The check waits for its exit code, so the container is starting until it gets one.
+    const start = (name: string) => `${RUN} ${name} --health-interval 100ms --health-retries 1 \\
+      --health-timeout 9m --health-cmd 'mkfifo /tmp/code 2>&-; read code </tmp/code; exit $code' ${SERVE}`;
+    const report = (name: string, code: number) =>
+      `docker exec ${name} sh -c 'until [ -p /tmp/code ]; do sleep 0.1; done; echo ${code} >/tmp/code'
+      ${until(name, '{{.State.Health.Status}}', code ? 'unhealthy' : 'healthy')}`;
+    const rig = await started(
+      ['once', 'sick', 'recreated', 'relapsing', 'slow'].map(start).join('\n'),
+    );
+    await engine.sh(`${report('once', 1)}; docker restart once
+      for round in 1 2; do
+        ${report('sick', 1)}; docker restart sick
+        ${report('recreated', 1)}; docker rm -f recreated; ${start('recreated')}
+        ${report('relapsing', 1)}; docker restart relapsing; ${report('relapsing', 0)}
+        ${report('slow', 1)}; ${report('slow', 0)}; docker restart slow
+      done`);
+    expect(await rig.run(4)).toEqual([
+      'containers critical: container recreated is unhealthy despite restarts',
+      expect.stringContaining('critical: container sick is unhealthy despite restarts: '),
+      'containers warning: container relapsing is in a restart loop; it keeps becoming unhealthy',
+    ]);
+    rig.restart();
+    expect(await rig.run(2)).toEqual([]);
+    await engine.sh(report('sick', 0));
+    rig.aheadMs = 11 * MINUTE_MS;
+    expect(await rig.run(2)).toEqual([
+      'containers ok: container relapsing is running',
+      'containers ok: container sick is running',
+    ]);
+  });
+
   test('at installation, only recent failures alert', async () => {
     await engine.sh(`${RUN} failed --restart on-failure:1 busybox:test false
       ${RUN} stopped ${SERVE}; docker stop stopped; ${exhausted('failed', 1)}`);

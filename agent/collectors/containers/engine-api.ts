@@ -59,6 +59,7 @@ export const containerInspect = z.object({
       AutoRemove: z.boolean(),
       RestartPolicy: z.object({ Name: z.string(), MaximumRetryCount: count.optional() }).nullable(),
       PortBindings: z.record(z.string(), z.unknown()).nullable(),
+      PublishAllPorts: z.boolean(),
       LogConfig: z
         .object({ Type: z.string().max(200), Config: z.record(z.string(), z.unknown()).nullish() })
         .nullable(),
