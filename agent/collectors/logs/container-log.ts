@@ -26,6 +26,8 @@ export interface ContainerLog {
   readonly startedMs: number;
   /** Podman 4 attaches the parts of a line to the wrong lines when it is asked for a tail. */
   readonly garblesTail: boolean;
+  /** Podman loads all of a container's lines from the journal, unless it is given a start time. */
+  readonly needsSince: boolean;
 }
 
 /** A line, or a part of a long or unfinished one. */
@@ -87,15 +89,17 @@ export async function findContainerLog(
   // The engine also accepts the beginning of an ID, which would bypass the allowlist.
   if (found?.Id === undefined || (id === undefined && found.Name?.replace(/^\//, '') !== name))
     return undefined;
+  const driver = found.HostConfig?.LogConfig?.Type ?? '';
   return {
     ...{ api, id: found.Id, name: container },
-    driver: found.HostConfig?.LogConfig?.Type ?? '',
+    driver,
     capacityBytes: capacityOf(found.HostConfig),
     path: (api.podmanVersion && found.LogPath) ?? '',
     isTty: found.Config?.Tty === true,
     isRunning: found.State?.Running === true,
     startedMs: Math.max(0, Date.parse(found.State?.StartedAt ?? '') || 0),
     garblesTail: Number.parseInt(api.podmanVersion ?? '', 10) < 5,
+    needsSince: api.podmanVersion !== undefined && ['journald', 'passthrough'].includes(driver),
   };
 }
 

@@ -8,6 +8,8 @@ import type { LogLine, OnLine } from './log-reading';
 export const entryPosition = z.object({
   /** The last entry that was read, and which of the identical ones it is. Absent at the start. */
   last: z.object({ stamp: z.string(), hash: z.string(), count: z.number() }).optional(),
+  /** Until an entry was read: the time at which reading began, if not at the start. */
+  since: z.string().optional(),
   /** For each stream, its unfinished line in Base64. */
   unfinished: z.array(z.string()).optional(),
 });

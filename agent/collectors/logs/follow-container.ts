@@ -39,7 +39,7 @@ interface ContainerOptions extends EngineAccess {
   readonly key: string;
 }
 
-/** The engine finds the last lines quickly, but reads the whole log to find a time. */
+/** In a file, the engine finds the last lines quickly, but reads the whole log to find a time. */
 const TAILS = [50, 5_000];
 /** How long a deployment may leave the name unused. */
 const DEPLOYMENT_MS = 120_000;
@@ -81,7 +81,7 @@ async function readCurrent(
   if (runs >= RUNS_BEHIND_MAX) addFlood(reading, `container ${log.name}`);
   const isResumed = from !== undefined && runs < RUNS_BEHIND_MAX;
   const position = await (isResumed ? read(log, from, options) : endOf(log, options));
-  lastOutput.follow(key, log);
+  lastOutput.follow(key, log, position.last?.stamp ?? position.since);
   return { ...position, id: log.id, runsBehind: reading.isBehind ? runs + 1 : 0 };
 }
 
@@ -128,23 +128,31 @@ async function read(
     first: lastOutput.firstOf(key, log.id),
     since: lastOutput.followedSince(key, log.id),
   };
-  if (position.last === undefined && (await mayHaveLostStart(log, observed, signal)))
+  const stamp = position.last?.stamp ?? position.since;
+  if (stamp === undefined && (await mayHaveLostStart(log, observed, signal)))
     addGap(reading, rotated('may have been'));
   const reader = new EntryReader(position, onLine);
   let isFound = false;
-  for (const tail of position.last && !log.garblesTail ? TAILS : [])
+  // After the clock was set back, a search by time would miss new lines.
+  const isAhead = Date.parse(stamp ?? '') > options.host.wallMs();
+  const usesTail = !log.garblesTail && (!log.needsSince || isAhead);
+  for (const tail of position.last && usesTail ? TAILS : [])
     isFound ||= await reader.readAfter(logEntries(log, `tail=${tail}`, signal), false);
-  const all = () => logEntries(log, sinceQuery(position.last?.stamp), signal);
+  const since = isAhead && !position.last ? new Date(options.host.wallMs()).toISOString() : stamp;
+  const all = () => logEntries(log, sinceQuery(since), signal);
   if (!isFound && !(await reader.readAfter(all(), true))) {
     addGap(reading, rotated('was'));
     await reader.readNewer(all());
   }
   reading.isBehind = reader.isBehind;
-  return reader.finish();
+  const next = reader.finish();
+  return next.last === undefined && position.since !== undefined ? { ...next, since } : next;
 }
 
 async function endOf(log: ContainerLog, options: ContainerOptions): Promise<EntryPosition> {
   const skipping = { ...options, onLine: () => true };
+  if (log.needsSince)
+    return read(log, { since: new Date(options.host.wallMs()).toISOString() }, skipping);
   const reader = new EntryReader({}, skipping.onLine);
   await reader.readAfter(
     logEntries(log, await tailQuery(log, 10, options.signal), options.signal),

@@ -1,4 +1,4 @@
-import { type ContainerLog, type LogEntry, logEntries, tailQuery } from './container-log';
+import { type ContainerLog, type LogEntry, logEntries, sinceQuery, tailQuery } from './container-log';
 import type { ObservedStart } from './lost-start';
 import { NameEvents } from './missed-containers';
 
@@ -32,8 +32,11 @@ export class LastOutput {
     return events;
   }
 
-  /** @param key a log alert */
-  follow(key: string, log: ContainerLog): void {
+  /**
+   * @param key a log alert
+   * @param stamp the time up to which the log was read
+   */
+  follow(key: string, log: ContainerLog, stamp: string | undefined): void {
     const known = this.#followers.get(key);
     const isSameRun = known?.id === log.id && known.startedMs === log.startedMs;
     if (isSameRun && !(known.hasEnded && (log.isRunning || known.hasFailed))) return;
@@ -49,7 +52,7 @@ export class LastOutput {
       ...{ isWhole: true, hasEnded: false, hasFailed: false },
     };
     this.#followers.set(key, follower);
-    void read(follower, log);
+    void read(follower, log, stamp);
   }
 
   /** @returns `undefined` unless the container was followed to its end */
@@ -89,10 +92,10 @@ export class LastOutput {
   }
 }
 
-async function read(follower: Follower, log: ContainerLog): Promise<void> {
+async function read(follower: Follower, log: ContainerLog, stamp: string | undefined): Promise<void> {
   const { entries, stream } = follower;
   try {
-    const query = await tailQuery(log, TAIL, stream.signal);
+    const query = log.needsSince ? sinceQuery(stamp) : await tailQuery(log, TAIL, stream.signal);
     for await (const entry of logEntries(log, `follow=1&${query}`, stream.signal)) {
       // Copied, because a part would keep its whole chunk in memory.
       entries.push({ ...entry, bytes: Buffer.from(entry.bytes) });
