@@ -73,7 +73,7 @@ const SUITES = [
   {
     name: 'services',
     config: 'tests/services/vitest.config.ts',
-    needs: ['build'],
+    needs: ['build', 'roots'],
     environment: { OPSBRO_TEST_SERVICES: '1' },
   },
   {

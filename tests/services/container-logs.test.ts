@@ -2,30 +2,25 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ExecJob } from '@/agent/cluster/exec/exec-job';
 import { isLogAllowed, readLog } from '@/agent/cluster/exec/read-log';
+import { EngineApi } from '@/agent/collectors/containers/engine-api';
 import { FirstOutput } from '@/agent/collectors/logs/first-output';
 import { systemClock } from '@/common/node/system-clock';
 import logAlerts from '@/packs/system/collectors/log_alerts';
 import { PackRig } from '../packs/pack-rig';
-import {
-  canRunPodman,
-  type DockerEngine,
-  IMPORT_BUSYBOX,
-  INSTALL_PODMAN,
-  servePodman,
-  startDockerEngine,
-} from '../support/docker-engine';
+import { canRunPodman, type DockerEngine, servePodman } from '../support/docker-engine';
 import { packParameters } from '../support/pack-parameters';
+import { PODMAN_ENGINES } from './support/podman-engines';
 
 /** Runs /in/script whenever /in/start is written. */
 const SHELL = `busybox:test sh -c 'while :; do read _ </in/start; . /in/script; echo >/in/done; done'`;
 const LONG_LINE = `head -c 40000 /dev/zero | tr '\\0' x; echo ' ERROR end'; seq -s, 99`;
 
-describe.runIf(canRunPodman())('container logs', () => {
+describe.runIf(canRunPodman()).each(PODMAN_ENGINES)('container logs: %s', (title, startEngine) => {
   let engine: DockerEngine;
 
   beforeAll(async () => {
-    engine = await startDockerEngine();
-    await engine.sh(`${IMPORT_BUSYBOX}\n${INSTALL_PODMAN}\n${servePodman('$PWD/podman.sock')}
+    engine = await startEngine();
+    await engine.sh(`${servePodman('$PWD/podman.sock')}
       mkdir in; mkfifo in/start in/done`);
   });
   afterAll(() => engine[Symbol.asyncDispose]());
@@ -93,6 +88,7 @@ describe.runIf(canRunPodman())('container logs', () => {
     ['docker', '--tty --log-driver local'],
     ['podman', ''],
     ['podman', '--tty'],
+    ['podman', '--log-driver k8s-file'],
   ])('%s %s: each new line is counted once', async (program, options) => {
     const rig = await watching(program, options);
     await write(program, 'echo old ERROR; echo old ERROR');
@@ -126,6 +122,30 @@ describe.runIf(canRunPodman())('container logs', () => {
     expect(gapsOf(rig)).toBe(0);
   });
 
+  test.each(['docker', 'podman'])('%s: colours hide no line', async (program) => {
+    const rig = await watching(program);
+    await countOf(rig);
+    await write(program, `printf '\\033[31mERROR\\033[0m end\\n'`);
+    expect(await countOf(rig)).toBe(1);
+    expect(await shown(program, 'container:shop', 'error end')).toContain('ERROR');
+  });
+
+  if (title.startsWith('Podman 5')) {
+    test.each([0, 7])('a journal that was idle for %i s is never read from its start', async (seconds) => {
+      const rig = await watching('podman');
+      await write('podman', 'echo old ERROR');
+      await engine.sh(`sleep ${seconds}`);
+      using open = vi.spyOn(EngineApi.prototype, 'open');
+      await countOf(rig);
+      rig.restart();
+      expect(await countOf(rig)).toMatch(/^ok: container:shop: 0 lines/);
+      await write('podman', 'echo ERROR');
+      expect([await countOf(rig), await countOf(rig), gapsOf(rig)]).toEqual([1, 1, 0]);
+      const paths = open.mock.calls.map(([path]) => path);
+      expect(paths.filter((path) => /\/logs\?(?!.*since=)/.test(path))).toEqual([]);
+    });
+  }
+
   test('rotation loses no line, or is reported', async () => {
     const rig = await watching('docker', '--log-opt max-size=10k --log-opt max-file=3');
     await write('docker', 'echo start');
@@ -146,7 +166,7 @@ describe.runIf(canRunPodman())('container logs', () => {
     await countOf(rig);
     await remove(program);
     using watch = vi.spyOn(FirstOutput.prototype, 'watch');
-    await create(program, `--log-opt max-size=${size}`);
+    await create(program, `--log-driver json-file --log-opt max-size=${size}`);
     await write(program, 'echo ERROR');
     if (program === 'docker') await vi.waitFor(() => expect(watch).toHaveResolved(), 60_000);
     await write(program, 'seq 1000');

@@ -1,15 +1,9 @@
 // Covers: packs/docker, agent/collectors/containers
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { EngineApi } from '@/agent/collectors/containers/engine-api';
-import {
-  canRunPodman,
-  type DockerEngine,
-  IMPORT_BUSYBOX,
-  INSTALL_PODMAN,
-  servePodman,
-  startDockerEngine,
-} from '../support/docker-engine';
+import { canRunPodman, type DockerEngine, servePodman } from '../support/docker-engine';
 import { ContainerRig } from './support/container-rig';
+import { PODMAN_ENGINES } from './support/podman-engines';
 
 const RUN = 'podman run -d --network none --stop-timeout 0 --name';
 const SERVE = 'busybox:test sleep 1000';
@@ -20,12 +14,12 @@ const OF_USER = '/run/user/65534/podman/podman.sock';
 const exited = (name: string) =>
   `until [ "$(podman inspect -f '{{.State.Status}}' ${name})" = exited ]; do sleep 0.2; done`;
 
-describe.runIf(canRunPodman())('podman', () => {
+describe.runIf(canRunPodman()).each(PODMAN_ENGINES)('%s', (_, startEngine) => {
   let engine: DockerEngine;
 
   beforeAll(async () => {
-    engine = await startDockerEngine();
-    await engine.sh(`${IMPORT_BUSYBOX}\n${INSTALL_PODMAN}\n${RUN} web ${SERVE}`);
+    engine = await startEngine();
+    await engine.sh(`${RUN} web ${SERVE}`);
   });
   afterAll(() => engine[Symbol.asyncDispose]());
 
@@ -106,6 +100,28 @@ END
       'containers critical: container gone exited with code 1 and was removed',
       'containers critical: container killed exited with code 137 (SIGKILL)',
       'containers critical: container sick is unhealthy: no database',
+    ]);
+  });
+
+  test('a stop of a service is no crash, but its own exit with code 0 is', async () => {
+    await engine.sh('podman rm -af -t 0');
+    const rig = withoutDocker();
+    const names = ['left', 'removed', 'resumed', 'reloaded', 'retired'];
+    const start = (name: string, at: number) =>
+      `podman run -d --name ${name} -p ${8080 + at}:80 busybox:test \\
+        sh -c 'trap "exit 0" TERM; sleep 1000 & wait'`;
+    await engine.sh(names.map(start).join('\n'));
+    await rig.run();
+    await engine.sh(`podman kill -s HUP reloaded; podman exec retired kill 1 || :
+      for name in left removed resumed; do podman stop $name; done
+      sleep 11; podman rm removed; podman start resumed; podman stop reloaded; ${exited('retired')}`);
+    expect(await rig.run(4)).toEqual(['containers critical: container retired exited with code 0']);
+    await engine.sh('podman stop retired');
+    rig.restart();
+    rig.aheadMs = 660_000;
+    expect(await rig.run(4)).toEqual([
+      'containers warning: container left was stopped over 10 minutes ago',
+      'containers warning: container reloaded was stopped over 10 minutes ago',
     ]);
   });
 

@@ -8,8 +8,9 @@ import { must } from './run';
 /**
  * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo,
  * `stock` has wget instead of curl, like a standard Debian installation, and `services` is a web
- * and database server. `docker` adds Docker and Compose to `services`. `balancer` has HAProxy, and
- * `rules` the programs of every rule type. `stock` is Debian 12, and the others are Debian 13.
+ * and database server. `docker` adds Docker and Compose to `services`. `podman` has both engines,
+ * `balancer` HAProxy, and `rules` the programs of every rule type. `stock` is Debian 12, and the
+ * others are Debian 13.
  */
 export type RootKind =
   | 'systemd'
@@ -20,6 +21,7 @@ export type RootKind =
   | 'stock'
   | 'services'
   | 'docker'
+  | 'podman'
   | 'balancer'
   | 'rules';
 
@@ -36,6 +38,15 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
     ...['iputils-ping', 'nftables', 'monitoring-plugins-basic'],
   ],
   docker: ['docker.io', 'docker-cli', 'busybox-static'],
+  podman: [
+    'dbus',
+    'docker.io',
+    'docker-cli',
+    'busybox-static',
+    'podman',
+    'podman-compose',
+    'nftables',
+  ],
   balancer: ['dbus', 'haproxy'],
   rules: ['nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
@@ -53,6 +64,7 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   postgres: 'systemd',
   services: 'postgres',
   docker: 'services',
+  podman: 'systemd',
   balancer: 'systemd',
   rules: 'ssh',
   openrc: 'init',

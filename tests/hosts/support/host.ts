@@ -50,7 +50,7 @@ export interface HostOptions {
   readonly hasFullPackageLists?: boolean;
   /** A directory whose files appear in its root without being copied. */
   readonly layer?: string;
-  /** Block devices that it may mount. */
+  /** Block devices that it may mount, or directories that it shares with this machine. */
   readonly devices?: readonly string[];
 }
 
@@ -69,7 +69,7 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
   writeFileSync(join(root, 'etc/hostname'), `${name}\n`);
   writeFileSync(join(root, 'etc/machine-id'), `${machineId()}\n`);
   if (hasNode) copyFileSync(process.execPath, join(root, 'usr/local/bin/node'));
-  const hasDocker = kind === 'docker';
+  const hasDocker = kind === 'docker' || kind === 'podman';
   const hasServices = hasDocker || kind === 'services';
   if (hasServices) poseAsVirtualMachine(root);
   const cgroup = hostCgroup(basename(directory), { hasControllers: hasDocker });
@@ -192,6 +192,7 @@ const UP: Record<RootKind, string> = {
   postgres: SYSTEMD_UP,
   services: SYSTEMD_UP,
   docker: SYSTEMD_UP,
+  podman: SYSTEMD_UP,
   balancer: SYSTEMD_UP,
   rules: SYSTEMD_UP,
   ssh: 'systemctl is-active ssh',
