@@ -4,6 +4,7 @@ import type { CollectContext } from '@/agent/collectors/define-collector';
 import { isTemporary } from './container-record';
 import { engineHistory, RECENT_MS } from './container-tracker';
 import { EventFeed } from './event-feed';
+import { ImageCache } from './image-cache';
 import { type EngineReading, readEngine } from './read-engine';
 
 const savedEngine = engineHistory.extend({
@@ -25,6 +26,7 @@ const MISSED_MS = 30 * 86_400_000;
 export class EngineRegistry {
   readonly #saved: z.output<typeof savedEngines>;
   readonly #feeds = new Map<string, EventFeed>();
+  readonly #imageCaches = new Map<string, ImageCache>();
   readonly #idle = new Map<string, { readonly atMs: number; readonly reading: EngineReading }>();
 
   constructor({ memory }: CollectContext) {
@@ -42,10 +44,13 @@ export class EngineRegistry {
     this.#idle.delete(socket);
     const feed = this.#feeds.get(socket) ?? new EventFeed();
     this.#feeds.set(socket, feed);
+    const imageCache = this.#imageCaches.get(socket) ?? new ImageCache();
+    this.#imageCaches.set(socket, imageCache);
     const known = this.#saved[socket];
     const sinceMs = host.wallMs();
     const history = known ?? { sinceMs, eventsMs: sinceMs - RECENT_MS, records: {} };
-    const reading = await readEngine(context, { engine, feed, history, isFirst: !known }, signal);
+    const task = { engine, feed, imageCache, history, isFirst: !known };
+    const reading = await readEngine(context, task, signal);
     // Without lingering, a user's containers end with the session.
     const outlivesSessions = !uid || host.exists(`/var/lib/systemd/linger/${engine.user}`);
     const isExpected = Object.values(history.records).some(
@@ -86,6 +91,7 @@ export class EngineRegistry {
     );
     const names = unread.flatMap(([socket, saved]) => {
       this.#feeds.get(socket)?.close();
+      this.#imageCaches.delete(socket);
       this.#idle.delete(socket);
       saved.missedMs ??= host.wallMs();
       const hasLoggedOut = saved.suffix !== '' && !saved.isExpected && !host.exists(socket);

@@ -16,9 +16,8 @@ import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { healthOf, type KnownContainer } from './container-metrics';
 import { type EngineHistory, type MonitoredContainer, trackContainers } from './container-tracker';
 import type { EventFeed } from './event-feed';
+import type { Image, ImageCache } from './image-cache';
 import { hasExited, readStoppedByUser } from './podman-stops';
-
-export type Image = { id: string; tags: string[]; size_bytes: number };
 
 /** What one engine reported in one run. */
 export interface EngineReading {
@@ -36,6 +35,7 @@ export interface EngineReading {
 export interface EngineTask {
   readonly engine: Engine;
   readonly feed: EventFeed;
+  readonly imageCache: ImageCache;
   /** Updated in place. */
   readonly history: EngineHistory;
   readonly isFirst: boolean;
@@ -56,7 +56,7 @@ const CHANGED_MAX = 100;
  */
 export async function readEngine(
   context: CollectContext,
-  { engine, feed, history, isFirst }: EngineTask,
+  { engine, feed, imageCache, history, isFirst }: EngineTask,
   signal: AbortSignal,
 ): Promise<EngineReading> {
   const { api } = engine;
@@ -83,21 +83,29 @@ export async function readEngine(
   const known = await mapConcurrently(AT_ONCE, containers.slice(0, max), (each) =>
     withStats(api, each, limit),
   );
-  const images = await api.get('/images/json', imageList, limit).catch(orNothing);
+  const imageKey = [info?.Images, ...new Set(listed.map(({ Image }) => Image))].sort().join();
+  const readImages = () => listImages(api, limit);
+  // For a local Podman, the list is also the only source of the image count.
+  const images = await (isLocalPodman ? readImages() : imageCache.get(imageKey, context.host.nowMs(), readImages));
   const wallMs = context.host.wallMs();
   return {
     kind: isPodman ? 'Podman' : 'Docker',
     version: info?.ServerVersion ?? api.podmanVersion ?? '',
     memoryBytes: info?.MemTotal ?? memoryOfHost(context),
     imageCount: info?.Images ?? images?.length ?? 0,
-    images: images?.slice(0, IMAGES_MAX).map(({ Id, RepoTags, Size }) => ({
-      id: Id.replace('sha256:', '').slice(0, 12),
-      tags: RepoTags ?? [],
-      size_bytes: Size,
-    })),
+    images: images?.slice(0, IMAGES_MAX),
     ...{ listed, known },
     monitored: trackContainers(history, { containers, batch, isFirst, isPodman, wallMs }),
   };
+}
+
+async function listImages(api: EngineApi, signal: AbortSignal): Promise<Image[] | undefined> {
+  const images = await api.get('/images/json', imageList, signal).catch(orNothing);
+  return images?.map(({ Id, RepoTags, Size }) => ({
+    id: Id.replace('sha256:', '').slice(0, 12),
+    tags: RepoTags ?? [],
+    size_bytes: Size,
+  }));
 }
 
 function rankOf({ State }: ListedContainer): number {

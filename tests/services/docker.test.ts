@@ -1,5 +1,6 @@
 // Covers: packs/docker, agent/collectors/containers
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { EngineApi } from '@/agent/collectors/containers/engine-api';
 import {
   canRunDocker,
   type DockerEngine,
@@ -71,6 +72,16 @@ describe.runIf(canRunDocker())('docker', () => {
       0,
     );
     expect(rig.checks.runner.report('docker.answers').state).toBe('ok');
+  });
+
+  test('images are listed when their count changes, and every ten minutes', async () => {
+    const rig = await started();
+    using get = vi.spyOn(EngineApi.prototype, 'get');
+    await rig.run(20);
+    expect(get.mock.calls.filter(([path]) => path === '/images/json')).toHaveLength(1);
+    await engine.sh('tar -c daemon.json | docker import - added:1');
+    await rig.run();
+    expect(rig.data.image_list).toContainEqual(expect.objectContaining({ tags: ['added:1'] }));
   });
 
   test('a socket is read although its engine process is not visible', async () => {

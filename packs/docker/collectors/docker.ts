@@ -24,7 +24,7 @@ import type { MonitoredContainer } from '../container-tracker';
 import { containerData, type ReadEngine } from '../engine-data';
 import { EngineRegistry } from '../engine-registry';
 import { type EngineStatus, readOtherEngine } from '../other-engines';
-import type { Image } from '../read-engine';
+import type { Image } from '../image-cache';
 import { ENGINE_LIMIT_MS } from '../read-engine';
 
 const watch = new ServiceWatch({
