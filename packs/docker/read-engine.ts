@@ -86,7 +86,9 @@ export async function readEngine(
   const imageKey = [info?.Images, ...new Set(listed.map(({ Image }) => Image))].sort().join();
   const readImages = () => listImages(api, limit);
   // For a local Podman, the list is also the only source of the image count.
-  const images = await (isLocalPodman ? readImages() : imageCache.get(imageKey, context.host.nowMs(), readImages));
+  const images = await (isLocalPodman
+    ? readImages()
+    : imageCache.get(imageKey, context.host.nowMs(), readImages));
   const wallMs = context.host.wallMs();
   return {
     kind: isPodman ? 'Podman' : 'Docker',

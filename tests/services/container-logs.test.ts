@@ -131,19 +131,22 @@ describe.runIf(canRunPodman()).each(PODMAN_ENGINES)('container logs: %s', (title
   });
 
   if (title.startsWith('Podman 5')) {
-    test.each([0, 7])('a journal that was idle for %i s is never read from its start', async (seconds) => {
-      const rig = await watching('podman');
-      await write('podman', 'echo old ERROR');
-      await engine.sh(`sleep ${seconds}`);
-      using open = vi.spyOn(EngineApi.prototype, 'open');
-      await countOf(rig);
-      rig.restart();
-      expect(await countOf(rig)).toMatch(/^ok: container:shop: 0 lines/);
-      await write('podman', 'echo ERROR');
-      expect([await countOf(rig), await countOf(rig), gapsOf(rig)]).toEqual([1, 1, 0]);
-      const paths = open.mock.calls.map(([path]) => path);
-      expect(paths.filter((path) => /\/logs\?(?!.*since=)/.test(path))).toEqual([]);
-    });
+    test.each([0, 7])(
+      'a journal that was idle for %i s is never read from its start',
+      async (seconds) => {
+        const rig = await watching('podman');
+        await write('podman', 'echo old ERROR');
+        await engine.sh(`sleep ${seconds}`);
+        using open = vi.spyOn(EngineApi.prototype, 'open');
+        await countOf(rig);
+        rig.restart();
+        expect(await countOf(rig)).toMatch(/^ok: container:shop: 0 lines/);
+        await write('podman', 'echo ERROR');
+        expect([await countOf(rig), await countOf(rig), gapsOf(rig)]).toEqual([1, 1, 0]);
+        const paths = open.mock.calls.map(([path]) => path);
+        expect(paths.filter((path) => /\/logs\?(?!.*since=)/.test(path))).toEqual([]);
+      },
+    );
   }
 
   test('rotation loses no line, or is reported', async () => {

@@ -1,4 +1,10 @@
-import { type ContainerLog, type LogEntry, logEntries, sinceQuery, tailQuery } from './container-log';
+import {
+  type ContainerLog,
+  type LogEntry,
+  logEntries,
+  sinceQuery,
+  tailQuery,
+} from './container-log';
 import type { ObservedStart } from './lost-start';
 import { NameEvents } from './missed-containers';
 
@@ -92,7 +98,11 @@ export class LastOutput {
   }
 }
 
-async function read(follower: Follower, log: ContainerLog, stamp: string | undefined): Promise<void> {
+async function read(
+  follower: Follower,
+  log: ContainerLog,
+  stamp: string | undefined,
+): Promise<void> {
   const { entries, stream } = follower;
   try {
     const query = log.needsSince ? sinceQuery(stamp) : await tailQuery(log, TAIL, stream.signal);

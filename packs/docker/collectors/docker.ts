@@ -23,8 +23,8 @@ import { CONTAINER } from '../container-metrics';
 import type { MonitoredContainer } from '../container-tracker';
 import { containerData, type ReadEngine } from '../engine-data';
 import { EngineRegistry } from '../engine-registry';
-import { type EngineStatus, readOtherEngine } from '../other-engines';
 import type { Image } from '../image-cache';
+import { type EngineStatus, readOtherEngine } from '../other-engines';
 import { ENGINE_LIMIT_MS } from '../read-engine';
 
 const watch = new ServiceWatch({

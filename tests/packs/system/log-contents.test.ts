@@ -246,7 +246,9 @@ describe('only * is a wildcard', () => {
       rig.watch = { log: { source: `${rig.directory}/${name}`, pattern: 'ERROR' } };
       const advice = `write ${rig.directory}/app*.log`;
       const { log } = watch.parse(documentOf(rig.watch.log));
-      expect(watchWarnings(log)).toEqual([{ key: 'source', message: expect.stringContaining(advice) }]);
+      expect(watchWarnings(log)).toEqual([
+        { key: 'source', message: expect.stringContaining(advice) },
+      ]);
       expect(await check()).toMatch(/^unknown: .* write app\*\.log\.$/);
     },
   );

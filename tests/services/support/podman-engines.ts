@@ -15,7 +15,7 @@ const NETWORK_ID = 172;
 /** Only what a nested engine needs. Logs and events keep their default, journald. */
 const SET_UP = `systemctl disable --now podman.socket podman.service; rm -f /run/podman/podman.sock
 printf '[containers]\\ndefault_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]\\n' >/etc/containers/containers.conf
-printf '[storage]\\ndriver = "vfs"\\ngraphroot = "/var/lib/containers/storage"\\nrunroot = "/run/containers/storage"\\n' >/etc/containers/storage.conf
+printf '[storage]\\ndriver = "vfs"\\ngraphroot = "%s/data"\\nrunroot = "/run/containers/storage"\\n' "$PWD" >/etc/containers/storage.conf
 ${IMPORT_BUSYBOX}
 ${IMPORT_BUSYBOX.replace('docker import', 'podman import -q')}`;
 
