@@ -128,17 +128,13 @@ async function read(
     first: lastOutput.firstOf(key, log.id),
     since: lastOutput.followedSince(key, log.id),
   };
-  const stamp = position.last?.stamp ?? position.since;
-  if (stamp === undefined && (await mayHaveLostStart(log, observed, signal)))
+  const { tails, since } = searchPlan(log, position, options.host.wallMs());
+  if (since === undefined && (await mayHaveLostStart(log, observed, signal)))
     addGap(reading, rotated('may have been'));
   const reader = new EntryReader(position, onLine);
   let isFound = false;
-  // After the clock was set back, a search by time would miss new lines.
-  const isAhead = Date.parse(stamp ?? '') > options.host.wallMs();
-  const usesTail = !log.garblesTail && (!log.needsSince || isAhead);
-  for (const tail of position.last && usesTail ? TAILS : [])
+  for (const tail of tails)
     isFound ||= await reader.readAfter(logEntries(log, `tail=${tail}`, signal), false);
-  const since = isAhead && !position.last ? new Date(options.host.wallMs()).toISOString() : stamp;
   const all = () => logEntries(log, sinceQuery(since), signal);
   if (!isFound && !(await reader.readAfter(all(), true))) {
     addGap(reading, rotated('was'));
@@ -147,6 +143,20 @@ async function read(
   reading.isBehind = reader.isBehind;
   const next = reader.finish();
   return next.last === undefined && position.since !== undefined ? { ...next, since } : next;
+}
+
+/** The tails in which to look for a position, and the time from which to read otherwise. */
+function searchPlan(
+  log: ContainerLog,
+  { last, since }: EntryPosition,
+  wallMs: number,
+): { tails: readonly number[]; since: string | undefined } {
+  // After the clock was set back, a search by time would miss new lines.
+  const isAhead = Date.parse(last?.stamp ?? since ?? '') > wallMs;
+  if (last === undefined)
+    return { tails: [], since: isAhead ? new Date(wallMs).toISOString() : since };
+  const usesTail = !log.garblesTail && (!log.needsSince || isAhead);
+  return { tails: usesTail ? TAILS : [], since: last.stamp };
 }
 
 async function endOf(log: ContainerLog, options: ContainerOptions): Promise<EntryPosition> {
