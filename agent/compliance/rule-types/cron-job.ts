@@ -78,7 +78,7 @@ async function daemonFinding(machine: MachineView): Promise<Finding> {
     manualFinding([{ what: 'cron daemon', expected: 'running', found }], remark);
   let found = 'not installed';
   for (const path of DAEMONS) {
-    if ((await machine.files.facts(path)) === undefined) continue;
+    if (!(await isInstalled(path, machine))) continue;
     if (path.endsWith('-generator')) return COMPLIANT;
     if (!(await machine.files.link(path))?.includes('busybox'))
       return (await isDisabled(machine))
@@ -87,6 +87,13 @@ async function daemonFinding(machine: MachineView): Promise<Finding> {
     found = 'BusyBox, which ignores /etc/cron.d';
   }
   return drift(found, 'install cron or cronie');
+}
+
+/** Rules do not follow links. Where these two are links, their targets are listed too. */
+async function isInstalled(path: string, { files }: MachineView): Promise<boolean> {
+  const folder = ['/lib', '/usr/sbin'].find((one) => path.startsWith(`${one}/`));
+  if (folder !== undefined && (await files.link(folder)) !== undefined) return false;
+  return (await files.facts(path)) !== undefined;
 }
 
 async function isDisabled(machine: MachineView): Promise<boolean> {

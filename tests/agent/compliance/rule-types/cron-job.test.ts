@@ -42,3 +42,17 @@ test('a job is not compliant without a daemon that runs it', async () => {
   machine.view.service = async () => ({ isThere: true, isRunning: false, isEnabled: false });
   expect(await daemon()).toBe('stopped and disabled');
 });
+
+test.each([
+  ['crond', false],
+  ['sh', true],
+])(
+  'with merged directories and /usr/bin/%s, the daemon is missing: %s',
+  async (name, isMissing) => {
+    machine.put(`/usr/bin/${name}`, '');
+    symlinkSync('usr/lib', machine.at('/lib'));
+    symlinkSync('bin', machine.at('/usr/sbin'));
+    const { differences } = await machine.inspect(cronJob, wanted);
+    expect(differences.some(({ what }) => what === 'cron daemon')).toBe(isMissing);
+  },
+);
