@@ -93,6 +93,18 @@ const WINDOWS_AGENT = {
   isSensitive: true,
 };
 
+/** @type {(name: string, titles: string) => Step} */
+function gameDay(name, titles) {
+  return {
+    name,
+    command: ['npm', 'run', 'test:game-day', '--', 'game-day.test.ts', '-t', titles],
+    environment: { ...PACKAGES, OPSBRO_GAME_DAY: '' },
+    needs: ['packages', 'roots'],
+    isIsolated: true,
+    isSensitive: true,
+  };
+}
+
 /** What only a full run includes. .ci/run installs the programs. @returns {Step[]} */
 export function fullRunSteps() {
   const node24 = process.env.OPSBRO_TEST_NODE_24 ?? 'OPSBRO_TEST_NODE_24-is-not-set';
@@ -104,15 +116,9 @@ export function fullRunSteps() {
       environment: { ...ONE_WORKER, PATH: `${dirname(node24)}:${process.env.PATH}` },
     },
     postgresSuite(),
-    {
-      name: 'whole game day',
-      // The file's own job runs the container faults.
-      command: ['npm', 'run', 'test:game-day', '--', 'game-day.test.ts', '-t', '^game day'],
-      environment: { ...PACKAGES, OPSBRO_GAME_DAY: '' },
-      needs: ['packages', 'roots'],
-      isIsolated: true,
-      isSensitive: true,
-    },
+    // The file's own job runs the container faults.
+    gameDay('whole game day', '^game day'),
+    gameDay('application game day', '^application game day'),
     {
       name: 'package matrix',
       command: ['npm', 'run', 'test:package:matrix'],

@@ -7,7 +7,9 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
 import { sh } from '../hosts/support/host';
 import { CONTAINER_FAULTS, ROUTINE_CONTAINER_WORK } from './container-faults';
-import { doRoutineWork, ROUTINE_HOST } from './routine-work';
+import { INTENT_ROUTINE } from './intent-faults';
+import { doRoutineWork, doSteps, ROUTINE_HOST } from './routine-work';
+import { SERVICE_ROUTINE } from './service-faults';
 import { type Fault, isAbout, isOfDetour } from './support/fault';
 import { FaultRun } from './support/fault-run';
 import { Fleet } from './support/fleet';
@@ -111,7 +113,7 @@ function testFaults(fleet: Fleet, { faults, results, start, doRoutine, settleMs 
   }
 }
 
-if (!IS_QUICK) {
+if (!IS_QUICK && (selected.faults.length > 0 || selected.hasRoutine)) {
   describe.skipIf(!canRunHosts)('game day', () => {
     const fleet = new Fleet();
     const { faults, hasRoutine } = selected;
@@ -124,6 +126,26 @@ if (!IS_QUICK) {
         await sleep(130_000);
       },
       doRoutine: hasRoutine ? () => doRoutineWork(fleet) : undefined,
+      settleMs: 130_000,
+    });
+  });
+}
+
+if (selected.applicationFaults.length > 0 || selected.hasRoutine) {
+  describe.skipIf(!canRunHosts)('application game day', () => {
+    const fleet = new Fleet();
+    const { applicationFaults: faults, hasRoutine } = selected;
+    const routines = hasRoutine ? [INTENT_ROUTINE, SERVICE_ROUTINE] : [];
+    const doRoutine = () => Promise.all(routines.map(({ steps }) => doSteps(fleet, steps, 360_000)));
+    testFaults(fleet, {
+      faults,
+      results: `${RESULTS}-applications`,
+      async start(logPath) {
+        const setUps = routines.map((each) => ({ ...each, host: 'routine' as const }));
+        await fleet.start([...faults, ...setUps], logPath);
+        await sleep(130_000);
+      },
+      doRoutine: hasRoutine ? () => doRoutine().then(() => sleep(240_000)) : undefined,
       settleMs: 130_000,
     });
   });

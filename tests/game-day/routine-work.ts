@@ -82,10 +82,19 @@ const STEPS = {
 /** Twenty minutes of administration, none of which deserves a notification. */
 export async function doRoutineWork(fleet: Fleet): Promise<void> {
   const finished = sleep(DURATION_MS, undefined, { ref: false });
-  const steps = Object.entries(STEPS);
+  await doSteps(fleet, STEPS, WORK_MS);
+  await finished;
+}
+
+/** Spreads scripts evenly over a period, on the host `routine`. */
+export async function doSteps(
+  fleet: Fleet,
+  scripts: Readonly<Record<string, string>>,
+  periodMs: number,
+): Promise<void> {
+  const steps = Object.entries(scripts);
   for (const [name, script] of steps) {
     process.stdout.write(`routine work: ${name}\n`);
-    await Promise.all([fleet.act('routine', script), sleep(WORK_MS / steps.length)]);
+    await Promise.all([fleet.act('routine', script), sleep(periodMs / steps.length)]);
   }
-  await finished;
 }
