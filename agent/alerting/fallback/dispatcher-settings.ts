@@ -1,7 +1,7 @@
 import { deliveryTerms } from '@/common/alerting/channels/delivery-terms';
 import type { MemberView } from '@/common/fleet/member';
+import type { DispatcherSettings } from '@/common/node/delivery/alert-dispatcher';
 import type { FallbackConfig } from '@/common/protocol/fallback-config';
-import type { DispatcherSettings } from './alert-dispatcher';
 
 /** Alert routing, from the server or the local configuration. */
 export type AlertPlan = Pick<

@@ -8,7 +8,7 @@ import {
   type AlertDispatcherDeps,
   type DispatcherSettings,
   type ObservedConditions,
-} from './alert-dispatcher';
+} from '@/common/node/delivery/alert-dispatcher';
 import { nodeConditions } from './node-conditions';
 import type { ProblemRegistry } from './problem-registry';
 

@@ -4,7 +4,7 @@ import { isPostponed } from '@/common/base/check-state';
 import { grouped } from '@/common/base/grouped';
 import type { MemberView } from '@/common/fleet/member';
 import type { CheckReport } from '@/common/monitoring/check-report';
-import type { ObservedConditions } from './alert-dispatcher';
+import type { ObservedConditions } from '@/common/node/delivery/alert-dispatcher';
 import {
   KEYS_MAX,
   PROBLEM_TEXT_MAX,

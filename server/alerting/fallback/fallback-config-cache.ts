@@ -4,6 +4,7 @@ import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import { bytesOf, notificationStateOf } from '@/common/node/delivery/notification-state';
 import {
   FALLBACK_CONFIG_MAX,
   type FallbackConfig,
@@ -21,7 +22,6 @@ import { readSavedAlerts } from '../incidents/incident-store';
 import { markUndelivered } from '../incidents/notification-queries';
 import { listRoutes } from '../route-store';
 import { findSilences } from '../silences/silence-store';
-import { bytesOf, notificationStateOf } from './notification-state';
 import { findAgentsWithout, findAnnouncer, findNotifiers, findStandalone } from './notifier-store';
 import { withResolvedRotas } from './resolved-rotas';
 

@@ -2,9 +2,9 @@ import type { Condition } from '@/common/alerting/alert';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Incident } from '@/common/alerting/engine/incident';
 import { isServerOutage } from '@/common/alerting/server-outage';
+import { notificationStateOf } from '@/common/node/delivery/notification-state';
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { FallbackLog } from './fallback-log-store';
-import { notificationStateOf } from './notification-state';
 
 /**
  * Filters an agent's log. It accepts notifications about its own nodes through existing channels,

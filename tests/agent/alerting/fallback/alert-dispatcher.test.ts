@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { AlertDispatcher } from '@/agent/alerting/fallback/alert-dispatcher';
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import { channelTerms } from '@/common/alerting/alert-route';
 import { seededRandom } from '@/common/base/random';
+import { AlertDispatcher } from '@/common/node/delivery/alert-dispatcher';
 import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
 import { NOTHING_SAVED, savedAlerts } from '@/common/protocol/saved-alerts';
 import { checkOf, routeOf, settingsOf } from '../../../common/alerting/engine/fleet';

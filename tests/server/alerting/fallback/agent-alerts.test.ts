@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AlertConfigStore } from '@/agent/alerting/fallback/alert-config-store';
-import { AlertDispatcher } from '@/agent/alerting/fallback/alert-dispatcher';
 import { dispatcherSettings } from '@/agent/alerting/fallback/dispatcher-settings';
 import type { User } from '@/common/admin/user';
 import type { Condition } from '@/common/alerting/alert';
 import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
 import { seededRandom } from '@/common/base/random';
+import { AlertDispatcher } from '@/common/node/delivery/alert-dispatcher';
 import { createChannelSender } from '@/common/node/delivery/channel-sender';
 import { systemClock } from '@/common/node/system-clock';
 import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';

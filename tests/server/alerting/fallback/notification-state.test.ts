@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
-import { bytesOf, notificationStateOf } from '@/server/alerting/fallback/notification-state';
+import { bytesOf, notificationStateOf } from '@/common/node/delivery/notification-state';
 import { checkOf, START_MS } from '../../../common/alerting/engine/fleet';
 
 /** Each incident has one check and ten notified channels. */

@@ -11,9 +11,9 @@ import { AppError, messageOf } from '@/common/base/errors';
 import { grouped } from '@/common/base/grouped';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
-import type { ChannelSender } from '@/common/node/delivery/channel-sender';
-import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
+import type { ChannelSender } from './channel-sender';
+import type { DeliveryOutcome } from './delivery-outcome';
 import { NotificationLog } from './notification-log';
 
 /** The configured notification settings of this agent. */
@@ -41,7 +41,7 @@ export interface ObservedConditions {
 }
 
 /**
- * Runs the server's alert engine while this agent is the notifier, and sends messages immediately.
+ * Runs the alert engine without a database, and sends messages immediately.
  */
 export class AlertDispatcher {
   readonly #deps: AlertDispatcherDeps;

@@ -1,8 +1,8 @@
 import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { NotifiedChannel, NotifiedIncident } from '@/common/alerting/engine/notified';
-import type { DeliveryOutcome } from '@/common/node/delivery/delivery-outcome';
-import { cappedPauseMs, earlyRetryMs, newProblemsOf } from '@/common/node/delivery/early-retry';
 import { applyEffects } from './apply-effects';
+import type { DeliveryOutcome } from './delivery-outcome';
+import { cappedPauseMs, earlyRetryMs, newProblemsOf } from './early-retry';
 
 interface Unreached {
   /** The state last delivered to the channel. */
