@@ -69,15 +69,31 @@ export function parseJsonAssertion(text: string): JsonAssertion {
     : expected.replace(/^None$/, 'null');
   const isExact = isLargeInteger(expected);
   const limit = isExact ? BigInt(expected) : Number(expected);
+  const alternatives = alternativesOf(expected);
   const holds = (value: unknown): boolean => {
     if (operator === '') return value !== null && value !== false;
     if (ordering !== undefined) return ordering(numberOf(value), limit);
     const isEqual =
       value === expected || JSON.stringify(value) === JSON.stringify(parseJson(constant));
-    return operator.startsWith('!') ? !isEqual : isEqual;
+    return operator.startsWith('!') ? !isEqual && !isAmong(value, alternatives) : isEqual;
   };
   const paths = countOf(place) ?? pathOf(tokens);
   return { text, place: place.trim(), comparison, holds, isExact, ...paths };
+}
+
+/** The words of an unquoted list such as `DOWN|FAILED`. Compared as one text, it would exclude nothing. */
+function alternativesOf(expected: string): readonly string[] {
+  if (typeof parseJson(expected) === 'string') return [];
+  const list = expected.replace(/^[[({](.*)[\])}]$/s, '$1');
+  const separator = /^[A-Z_ /]+$/.test(list) ? /[ /]+/ : /[,|]|\s(?:or|and)\s/i;
+  const words = list.split(separator).map((word) => word.trim().replace(/^(["'])(.*)\1$/s, '$2'));
+  return words.every((word) => /^[\w.-]+$/.test(word))
+    ? words.filter((word) => word !== expected)
+    : [];
+}
+
+function isAmong(value: unknown, words: readonly string[]): boolean {
+  return value !== Object(value) && words.includes(String(value));
 }
 
 function countOf(place: string): Pick<JsonAssertion, 'query' | 'path' | 'countedIn'> | undefined {

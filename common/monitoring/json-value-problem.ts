@@ -47,5 +47,7 @@ function unquotedProblem(value: string, isNegated: boolean): string | undefined 
   if (problem === undefined) return undefined;
   const advice =
     problem === ONE_VALUE && !isNegated ? 'expected one value, not alternatives' : problem;
+  if (advice === ONE_VALUE)
+    return `${advice}. To compare the whole text only, put it in straight quotes: ${JSON.stringify(value)}`;
   return `${advice}. It is compared as literal text; if that is meant, put it in straight quotes: ${JSON.stringify(value)}`;
 }
