@@ -1,10 +1,10 @@
 import { readdirSync, rmSync } from 'node:fs';
-import { rm, statfs } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
-import { AppError } from '@/common/base/errors';
+import { rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { Database } from '@/server/db/database';
 import type { TransferJob } from '@/server/db/transfer/transfer-job';
 import { runTransferProcess, type TransferDone } from '@/server/db/transfer/transfer-process';
+import { assertBackupSpace } from './backup-space';
 
 export interface TakeBackupDeps {
   readonly database: Database;
@@ -29,8 +29,6 @@ export interface TakenBackup extends TransferDone {
   readonly pauseMs: number;
 }
 
-/** Free space required in addition to the backup's own needs. */
-const FREE_BYTES_FLOOR = 512 * 1024 * 1024;
 const COPY = 'pg.copy-';
 
 /**
@@ -43,7 +41,7 @@ export async function takeBackup(
   { file, withKeys, isUrgent, madeAtMs, onStep, signal }: TakeBackupOptions,
 ): Promise<TakenBackup> {
   const { database, databaseUrl, directory, version } = deps;
-  await assertSpace(deps, dirname(file));
+  await assertBackupSpace(database, directory, dirname(file));
   const write = (source: Extract<TransferJob, { kind: 'dump' }>['source']) => {
     return runTransferProcess(
       {
@@ -77,23 +75,5 @@ export async function takeBackup(
 export function removeStaleCopies(directory: string): void {
   for (const name of readdirSync(directory)) {
     if (name.startsWith(COPY)) rmSync(join(directory, name), { recursive: true, force: true });
-  }
-}
-
-/** Needs space for the file copy and a backup of up to the same size, possibly on one disk. */
-async function assertSpace({ database, directory }: TakeBackupDeps, target: string): Promise<void> {
-  const { sizeBytes } = database.health();
-  const needed = (sizeBytes ?? 0) + FREE_BYTES_FLOOR;
-  for (const [folder, bytes] of [
-    [target, needed],
-    [directory, database.kind === 'pglite' ? needed * 2 : 0],
-  ] as const) {
-    const { bavail, bsize } = await statfs(folder);
-    if (bavail * bsize >= bytes) continue;
-    const [want, have] = [bytes, bavail * bsize].map((size) => Math.ceil(size / 1024 / 1024));
-    throw new AppError(
-      'BUSY',
-      `A backup may need ${want} MiB in ${basename(folder) === '' ? '/' : folder}, and ${have} MiB are free; free some space, or select another disk with OPSBRO_BACKUP_DIRECTORY.`,
-    );
   }
 }
