@@ -111,12 +111,19 @@ export function titleOf(
   if (names.length === 1 && first.summary && first.item === undefined)
     return summaryTitle(first, subjects, tense);
   if (names.length > CHECKS_MAX) return checksTitle(subjects, tense, names.length);
-  return listed(
-    names.map((name) => {
-      const own = names.length === 1 ? subjects : subjects.filter((one) => checkOf(one) === name);
-      return checkTitle(name, own, tense);
-    }),
+  const groups = names.map((name) => subjects.filter((one) => checkOf(one) === name));
+  const outputs = groups.map((own) => outputTitle(own, tense));
+  if (outputs.every((output) => output !== undefined)) return joinedOutputs(outputs);
+  return listed(names.map((name, at) => checkTitle(name, groups[at] ?? [], tense)));
+}
+
+/** `web-1: nginx is not responding; shop.service is frozen` */
+function joinedOutputs([first = '', ...others]: readonly string[]): string {
+  const place = first.slice(0, first.indexOf(': ') + 2);
+  const rest = others.map((one) =>
+    place.length > 2 && one.startsWith(place) ? one.slice(place.length) : one,
   );
+  return [first, ...rest].join('; ');
 }
 
 /** The output itself, if the subjects are the same check or item and agree on it. */

@@ -11,7 +11,8 @@ export interface TextTemplates {
 const SUBJECT = `
 {%- if kind == 'escalation' %}Unacknowledged: {% endif %}
 {{- incidents[0].title | default('no problems') }}
-{%- set more = others.firing + left_out %}
+{%- for title in others.critical_titles %}; {{ title }}{% endfor %}
+{%- set more = others.firing + left_out - others.critical_titles | len %}
 {%- if more %}; {{ more }} more alert{{ 's' if more > 1 }}{% endif %}
 {%- if others.resolved %}; {{ others.resolved }} other alert{{ 's' if others.resolved > 1 }} resolved{% endif %}
 {%- if others.closed %}; {{ others.closed }} other alert{{ 's' if others.closed > 1 }} closed{% endif %}
@@ -43,7 +44,8 @@ shortly before: {{ each }}
 {% endfor %}
 {% if left_out %}and {{ left_out }} more alert{{ 's' if left_out > 1 }}
 {% endif %}
-{{ source.name }}{% if fleet.nodes_down %}: {{ fleet.nodes_down }} of {{ fleet.nodes }} nodes down{% endif %}
+{% if fleet.nodes_down %}{{ fleet.nodes_down }} of {{ fleet.nodes }} nodes down. {% endif %}
+OpsBro on {{ source.name }}
 `;
 
 const LONG = `
@@ -88,7 +90,7 @@ And {{ left_out }} more alert{{ 's' if left_out > 1 }}.
 
 {% endif %}
 {% if fleet.nodes_down %}{{ fleet.nodes_down }} of {{ fleet.nodes }} nodes down. {% endif %}
-{{ source.name | link(source.url) }}
+OpsBro on {{ source.name | link(source.url) }}
 `;
 
 export const DEFAULT_TEXTS: TextTemplates = { subject: SUBJECT, short: SHORT, long: LONG };

@@ -32,12 +32,25 @@ export function messageData(message: AlertMessage): ReadonlyMap<string, Value> {
   return new Map(Object.entries(data).map(([name, value]) => [name, fromJson(value)]));
 }
 
+const OTHER_TITLES_MAX = 2;
+const OTHER_TITLE_LENGTH_MAX = 60;
+/** Leaves room for the counts in a subject. */
+const TITLES_LENGTH_MAX = 140;
+
 /** Counts the incidents after the first, which gives the subject. */
 function othersData({ incidents }: AlertMessage): Json {
   const others = incidents.slice(1);
   const resolved = others.filter(({ severity }) => severity === 'ok').length;
   const closed = others.filter((one) => one.severity !== 'ok' && one.closedMs !== null).length;
-  return { firing: others.length - resolved - closed, resolved, closed };
+  const titles = others
+    .filter(({ severity, closedMs }) => severity === 'critical' && closedMs === null)
+    .slice(0, OTHER_TITLES_MAX)
+    .map(({ title }) => clipped(cleanText(title), OTHER_TITLE_LENGTH_MAX));
+  const length = incidents[0]?.title.length ?? 0;
+  const fitting = titles.filter(
+    (_, at) => length + titles.slice(0, at + 1).join('; ').length <= TITLES_LENGTH_MAX,
+  );
+  return { firing: others.length - resolved - closed, resolved, closed, critical_titles: fitting };
 }
 
 /** The words with which the engine begins a title. Any other title begins with a name. */

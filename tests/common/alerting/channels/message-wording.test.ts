@@ -55,10 +55,11 @@ test.each([
 
 test.each([
   [1, 3, '; 3 other alerts resolved'],
-  [2, 1, '; 1 more alert; 1 other alert resolved'],
-  [2, 2, '; 1 more alert; 2 other alerts resolved'],
-  [3, 1, '; 2 more alerts; 1 other alert resolved'],
-  [3, 0, '; 2 more alerts'],
+  [2, 1, '; new1 is down: refused; 1 other alert resolved'],
+  [2, 2, '; new1 is down: refused; 2 other alerts resolved'],
+  [3, 1, '; new1 is down: refused; new2 is down: refused; 1 other alert resolved'],
+  [4, 0, '; new1 is down: refused; new2 is down: refused; 1 more alert'],
+  [3, 0, '; new1 is down: refused; new2 is down: refused'],
 ])(
   'a subject with %i problems and %i recoveries counts them apart',
   (problems, recoveries, end) => {

@@ -63,7 +63,7 @@ test('many incidents are notified in one message with a count', () => {
 test('the subject counts further recoveries as resolved', () => {
   const subjects = roomOf('ntfy').sent.map(({ message }) => messageTexts(message).subject(200));
   expect(subjects).toEqual([
-    expect.stringMatching(/; 129 more alerts$/),
+    expect.stringMatching(/^(app.part-\d+ is critical on web-1; ){3}127 more alerts$/),
     expect.stringMatching(/is OK again on web-1; 129 other alerts resolved$/),
   ]);
 });
