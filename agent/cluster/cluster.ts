@@ -7,8 +7,9 @@ import type { Random } from '@/common/base/random';
 import { type ClusterEvent, DEFAULT_ZONE, type MemberChange } from '@/common/fleet/member';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
 import type { ClusterStatus } from './cluster-api';
+import { FormerAddresses, findOriginal } from './former-addresses';
 import type { Gossip } from './gossip/gossip';
-import { type Interfaces, type Listening, listeningOf } from './listening';
+import { advertisedAddresses, type Interfaces, type Listening, listeningOf } from './listening';
 import { LiveMembership } from './live-membership';
 import type { LocalMetadata } from './local-metadata';
 import type { RpcHandler } from './peer-rpc';
@@ -57,6 +58,7 @@ export class Cluster {
   #serverZone = DEFAULT_ZONE;
   #isLeaving = false;
   #isStarted = false;
+  #isClone = false;
   #serverSeeds: readonly string[] = [];
   #places: () => readonly ZonePlace[] = () => [];
   #status: Status = { state: 'off', reason: 'Gossip has not started yet.' };
@@ -92,6 +94,11 @@ export class Cluster {
   /** Whether traffic is encrypted with a zone key. */
   get isSealed(): boolean {
     return this.#live?.wire.isSealed ?? false;
+  }
+
+  /** Gossip is off, because another running host has this identity. */
+  get isClone(): boolean {
+    return this.#isClone;
   }
 
   get status(): Status {
@@ -200,7 +207,7 @@ export class Cluster {
 
   /** Reopens gossip for a join after a leave. */
   async ready(): Promise<LiveMembership> {
-    if (this.#status.state === 'left') await this.start();
+    if (this.#status.state === 'left' || this.#isClone) await this.start();
     return this.requireGossip();
   }
 
@@ -230,7 +237,7 @@ export class Cluster {
       return;
     }
     try {
-      this.#use(await this.#openWire(listeningOf(choice, keys.has(this.#zone))));
+      await this.#startUnlessClone(await this.#openWire(listeningOf(choice, keys.has(this.#zone))));
     } catch (error) {
       const reason = messageOf(error);
       if (reason !== this.#status.reason) log.error('gossip cannot start', { reason });
@@ -256,18 +263,48 @@ export class Cluster {
     }
   }
 
-  #use(wire: ClusterTransport): void {
+  /** A clone must not send anything to its peers, because they would prefer its later start. */
+  async #startUnlessClone(wire: ClusterTransport): Promise<void> {
+    const { choice, interfaces, directory, log } = this.#deps;
+    const former = new FormerAddresses(directory, log);
+    const current = advertisedAddresses(choice, wire.address, interfaces());
+    const original = await findOriginal(wire, former.otherThan(current));
+    this.#isClone = false;
+    if (original === undefined) return this.#use(wire, former);
+    await wire.close();
+    await this.#closeAsClone(` at ${original}`);
+  }
+
+  async #closeAsClone(place = ''): Promise<void> {
+    const reason = `Another agent${place} has this identity. On a clone, run "opsbro agent rekey". If this host replaces the other, stop that one, then ${COMES_BACK}`;
+    if (reason !== this.#status.reason) this.#deps.log.error('gossip cannot run', { reason });
+    this.#isClone = true;
+    await this.#close({ state: 'refused', reason });
+    this.#openOnceSelected();
+  }
+
+  /** The server accepts only the host that an admin has selected. */
+  #openOnceSelected(): void {
+    this.#cancelAgain = this.#deps.clock.after(AGAIN_MS, () => {
+      if (this.#deps.own().reachesServer) void this.#then(() => this.#open());
+      else this.#openOnceSelected();
+    });
+  }
+
+  #use(wire: ClusterTransport, formerAddresses: FormerAddresses): void {
     const { log, directory } = this.#deps;
     for (const [topic, handler] of this.#rpcHandlers) wire.rpc.serve(topic, handler);
     this.#live = new LiveMembership({
       ...this.#deps,
       wire,
+      formerAddresses,
       zone: this.#zone,
       path: join(directory, 'members.json'),
       places: () => this.#places(),
       onChange: (change) => {
         emit(this.#changeListeners, change);
         this.#closeIfEvicted();
+        if (change.change === 'twice') void this.#then(() => this.#closeAsClone());
       },
       onEvent: (event) => emit(this.#eventListeners, event),
     });

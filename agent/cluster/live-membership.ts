@@ -4,6 +4,7 @@ import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { ClusterEvent, MemberChange } from '@/common/fleet/member';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
+import type { FormerAddresses } from './former-addresses';
 import { type GossipConfig, LAN, LOCAL, WAN } from './gossip/config';
 import { Gossip } from './gossip/gossip';
 import { electRelays } from './gossip/relay-election';
@@ -21,6 +22,7 @@ export interface LiveMembershipDeps {
   readonly choice: ResolvedGossipSettings;
   readonly zone: string;
   readonly wire: ClusterTransport;
+  readonly formerAddresses: FormerAddresses;
   /** The path of the member snapshot file. */
   readonly path: string;
   readonly interfaces: () => Interfaces;
@@ -72,6 +74,8 @@ export class LiveMembership {
     this.#published = JSON.stringify(facts);
     const places = deps.places();
     this.#places = JSON.stringify(places);
+    const isAtFormerAddress = deps.formerAddresses.otherThan(facts.addresses).length === 0;
+    if (isAtFormerAddress) deps.formerAddresses.save(facts.addresses);
     this.gossip = new Gossip({
       clock,
       random,
@@ -83,6 +87,7 @@ export class LiveMembership {
       store: this.#store,
       facts,
       places,
+      isAtFormerAddress,
     });
     this.#search = new NeighbourSearch({ clock, log, zone, wire, gossip: this.gossip });
     this.gossip.onChange((change) => {
@@ -155,6 +160,7 @@ export class LiveMembership {
     this.#cancelLook = this.#deps.clock.after(LOOK_EVERY_MS, () => {
       this.factsChanged();
       this.placesChanged();
+      this.#deps.formerAddresses.save(this.gossip.self.metadata.addresses);
       void this.#resolveSeeds();
       this.#lookLater();
     });

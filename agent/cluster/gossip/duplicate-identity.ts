@@ -9,6 +9,8 @@ import type { StreamFailure } from './stream-failure';
 /** Runs with the same boot epoch pick a new one within this range. */
 const SPREAD_MS = 1_000;
 const RENEWALS_MAX = 16;
+/** A rival that also reclaims the ID does so within this time. */
+const CONTEST_MS = 600_000;
 
 interface DuplicateIdentityParts {
   readonly own: LocalMember;
@@ -20,13 +22,14 @@ interface DuplicateIdentityParts {
 
 /**
  * Handles broadcasts in this member's name that this run did not send. They come from an earlier
- * run or a running clone. The later run wins.
+ * run or a running clone. A run at its former address wins, and otherwise the later one.
  */
 export class DuplicateIdentity {
   readonly #deps: GossipDeps;
   readonly #parts: DuplicateIdentityParts;
   #isAsking = false;
   #renewals = 0;
+  #reclaimedMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: GossipDeps, parts: DuplicateIdentityParts) {
     this.#deps = deps;
@@ -62,10 +65,19 @@ export class DuplicateIdentity {
     const request = { kind: 'ping', target: own.metadata.id } as const;
     mail.ask(address, request, config.probeTimeoutMsMax, (answer) => {
       this.#isAsking = false;
-      if (isDuplicate(answer)) {
+      if (isDuplicate(answer) && !this.#reclaim()) {
         this.#silence(`at ${address}: one host appears to be a clone of the other`);
       } else this.#renew(broadcast);
     });
+  }
+
+  /** Once in a contest, so that it ends. */
+  #reclaim(): boolean {
+    const { clock, isAtFormerAddress, log } = this.#deps;
+    if (!isAtFormerAddress || clock.nowMs() - this.#reclaimedMs < CONTEST_MS) return false;
+    this.#reclaimedMs = clock.nowMs();
+    log.warn('a clone uses this identity, reclaiming it');
+    return true;
   }
 
   #renew({ metadata }: MetadataBroadcast): void {

@@ -22,6 +22,8 @@ export interface GossipDeps {
   /** The initial member list, for simulating a converged zone. Empty by default. */
   readonly roster?: Roster;
   readonly facts: MetadataFacts;
+  /** This run started where the previous one ran, so it is not a clone on its first boot. */
+  readonly isAtFormerAddress?: boolean;
   /** The known zone hierarchy; absent for a single zone. */
   readonly places?: readonly ZonePlace[];
 }

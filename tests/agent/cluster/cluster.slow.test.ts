@@ -233,26 +233,45 @@ describe('beyond this machine', () => {
     expect(other.api.clusterEvents()).toEqual([]);
   });
 
-  test('of an agent and its clone, the newer continues and the older stops gossiping', async () => {
-    const keys = parseKeyFile(makeZoneKeyText(), 'default', 'here');
-    const start = async (name: string, seeds: readonly string[] = []) => {
-      const member = rig.create(name, { seeds });
-      writeKeyFile(member.dataDirectory, 'default', keys);
-      await member.cluster.start();
-      return member;
-    };
-    const witness = await start('web-1');
-    const seeds = [witness.api.cluster().address];
-    const original = await start('web-2', seeds);
-    await untilAllSee([witness, original]);
-    cpSync(original.dataDirectory, join(rig.directory, 'copy'), { recursive: true });
-    const copy = await start('copy', seeds);
-    const isTold = () => original.api.memberHistory().some(({ change }) => change === 'twice');
-    await vi.waitUntil(isTold, WITHIN);
-    expect(copy.api.memberHistory().map(({ change }) => change)).not.toContain('twice');
-    await vi.waitUntil(() => witness.api.member(original.nodeId).metadata.name === 'copy', WITHIN);
-    expect(stateOf(witness, copy)).toBe('alive');
-  });
+  test.each(['finds', 'misses'])(
+    'the original keeps its address if its clone %s it at startup',
+    async (how) => {
+      const keys = parseKeyFile(makeZoneKeyText(), 'default', 'here');
+      const start = async (name: string, seeds: readonly string[] = []) => {
+        const member = rig.create(name, { seeds });
+        writeKeyFile(member.dataDirectory, 'default', keys);
+        await member.cluster.start();
+        return member;
+      };
+      const witness = await start('web-1');
+      const seeds = [witness.api.cluster().address];
+      const original = await start('web-2', seeds);
+      await untilAllSee([witness, original]);
+      cpSync(original.dataDirectory, join(rig.directory, 'copy'), { recursive: true });
+      const { address } = original.api.cluster();
+      const bystander = witness.api.cluster().address;
+      if (how === 'misses') writeFileSync(join(rig.directory, 'copy/gossip/addresses'), bystander);
+      const copy = await start('copy', seeds);
+      await vi.waitUntil(() => copy.cluster.isClone, WITHIN);
+      expect(copy.api.cluster().reason).toContain('opsbro agent rekey');
+      await vi.waitUntil(
+        () => witness.api.member(original.nodeId).metadata.name === 'web-2',
+        WITHIN,
+      );
+      expect(witness.api.member(original.nodeId).metadata.addresses).toEqual([address]);
+      expect(original.api.cluster().state).toBe('on');
+      await untilAllSee([witness, original]);
+      if (how === 'finds')
+        expect(witness.api.memberHistory().map(({ name }) => name)).not.toContain('copy');
+
+      await original.cluster.stop();
+      await copy.api.joinMembers(bystander);
+      await vi.waitUntil(
+        () => witness.api.member(original.nodeId).metadata.name === 'copy',
+        WITHIN,
+      );
+    },
+  );
 
   test('a key readable by others is rejected with advice', async () => {
     const first = rig.create('web-1');
