@@ -1,8 +1,11 @@
 import { alertmanagerProblems } from './alerting/alertmanager-service';
 import { channelProblems } from './alerting/channels/channel-problems';
 import { serverOutageProblems } from './alerting/fallback/notifier-return';
+import { serverFailureProblems } from './alerting/server-failure';
+import { quarantineProblems } from './ingest/quarantine-problems';
 import { ruleProblems } from './metric-rules/rule-alerts';
 import { sampleStoreProblems } from './metrics/victoria/store-status';
+import { setupProblems } from './monitoring/collectors/setup-problems';
 import { monitorProblems } from './monitors/monitor-problems';
 import { rollbackProblems } from './packs/rollouts/rollback-problems';
 import { deploymentProblems } from './packs/status/deployment-problems';
@@ -22,5 +25,8 @@ export const PROBLEM_SOURCES: readonly ProblemSource[] = [
   deploymentProblems,
   patchRunProblems(),
   patchScheduleProblems(),
+  quarantineProblems,
+  setupProblems,
   serverOutageProblems,
+  serverFailureProblems,
 ];

@@ -8,6 +8,7 @@ import type { PasswordCost } from './access/auth/password-hash';
 import { openSecretsModule } from './access/secrets/secrets-module';
 import { scopesOf } from './access/tokens/token-scopes';
 import { openAlertingModule } from './alerting/alerting-module';
+import { FrozenAgents } from './alerting/frozen-agents';
 import { findMaintenance } from './alerting/silences/node-maintenance';
 import { appRouter } from './api/app-router';
 import { createDemonstrationService } from './api/demonstration/demonstration-service';
@@ -157,6 +158,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     ...topic('alerts'),
     sources: PROBLEM_SOURCES,
     parents: new ParentFeed(shared),
+    frozenAgents: new FrozenAgents(clock, requests.ask),
   });
   const { revisions, packEditor: editor } = packs.services;
   const writeForm = createFormWriter({ database, clock, revisions });
@@ -192,6 +194,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     ...enrolment,
     zones: zones.agents,
     agentAlerts: alerting.agents,
+    isFailureNotified: alerting.isFailureNotified,
     packs: packs.agents,
     enforcement: new AgentEnforcement(shared),
     requests: requestModule.endpoint,

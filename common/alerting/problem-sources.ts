@@ -12,7 +12,7 @@ interface SourceTraits {
   readonly mayNameNode?: boolean;
   /** Their end is not a measured OK. Completes "… is". */
   readonly endedState?: string;
-  /** They last until a scheduled time, which may be weeks away. */
+  /** They are notified once, however long they last. */
   readonly hasNoReminders?: boolean;
 }
 
@@ -44,6 +44,18 @@ const EXTERNAL_SOURCES = {
     page: () => '/settings/health',
   },
   'server-outage': { prefix: 'server.reachable', label: () => 'the OpsBro server' },
+  'server-failure': {
+    prefix: 'server.alerting',
+    label: () => 'the OpsBro server',
+    page: () => '/settings/health',
+    hasNoReminders: true,
+  },
+  quarantine: { prefix: 'server.quarantine', label: () => 'the node identity', mayNameNode: true },
+  setup: {
+    prefix: 'server.setup-',
+    label: (name) => `the set-up of ${name}`,
+    hasNoReminders: true,
+  },
   rollback: {
     prefix: 'packs.rollback',
     label: () => 'the pack rollback',

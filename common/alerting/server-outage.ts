@@ -2,13 +2,22 @@ import type { Condition } from './alert';
 import { checkOf, externalSubject } from './problem-sources';
 
 /** The alert that a zone's fallback notifier raises. The server resolves it when it returns. */
-export function serverOutage(zone: string, observer: string, sinceMs: number): Condition {
+export function serverOutage(
+  zone: string,
+  observer: string,
+  sinceMs: number,
+  rejection?: string,
+): Condition {
+  const problem =
+    rejection === undefined
+      ? `${observer} cannot reach the server`
+      : `the server rejects the reports of ${observer} (${rejection})`;
   return {
     ...externalSubject(`server-${zone}`, checkOf('server-outage')),
     zone,
     severity: 'critical',
     sinceMs,
-    text: `${observer} cannot reach the server; devices may no longer be polled, and monitors and Prometheus rules may not be evaluated`,
+    text: `${problem}; devices may no longer be polled, and monitors and Prometheus rules may not be evaluated`,
   };
 }
 

@@ -15,12 +15,15 @@ const brand = Symbol.for('opsbro.app-error');
 interface AppErrorOptions extends ErrorOptions {
   /** Delay before a retry may succeed. Also stated in the message. */
   readonly retryAfterMs?: number;
+  /** Identifies the cause for programs, where `code` is too general. */
+  readonly reasonCode?: string | undefined;
 }
 
 /** An expected failure. `message` is safe to show to users; `cause` is only logged. */
 export class AppError extends Error {
   readonly code: ErrorCode;
   readonly retryAfterMs: number | undefined;
+  readonly reasonCode: string | undefined;
   readonly [brand] = true;
 
   constructor(code: ErrorCode, message: string, options?: AppErrorOptions) {
@@ -28,6 +31,7 @@ export class AppError extends Error {
     this.name = 'AppError';
     this.code = code;
     this.retryAfterMs = options?.retryAfterMs;
+    this.reasonCode = options?.reasonCode;
   }
 
   /** Use instead of `instanceof`: Next loads its own copies of this module. */

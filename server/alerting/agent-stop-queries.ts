@@ -3,9 +3,11 @@ import { AGENT_REFUSED_TEXT, HOST_SHUTDOWN, isOnlyAgentDown } from '@/common/fle
 import type { SuspicionReport } from '@/common/fleet/member';
 import { namesText } from '@/common/patching/patch-gaps';
 import type { Sql } from '@/server/db/database';
+import type { FrozenAgents } from './frozen-agents';
 
 interface LastSigns {
   readonly id: string;
+  readonly address: string | null;
   /** The agent's own stop event, unless it has started since. */
   readonly stop: string | null;
   readonly suspicions: readonly SuspicionReport[] | null;
@@ -17,13 +19,15 @@ interface LastSigns {
 export async function withStopReasons(
   sql: Sql,
   conditions: readonly Condition[],
+  frozen?: FrozenAgents,
 ): Promise<readonly Condition[]> {
   const ids = conditions.flatMap(({ severity, nodeId }) =>
     severity === 'ok' ? [] : (nodeId ?? []),
   );
+  frozen?.keepOnly(ids);
   if (ids.length === 0) return conditions;
   const { rows } = await sql.query<LastSigns>(
-    `SELECT node.id,
+    `SELECT node.id, node."gossipAddresses"[1] AS address,
        (SELECT CASE WHEN kind = 'agent-stopped' THEN text END FROM "TimelineEntry" entry
         WHERE entry."nodeId" = node.id AND kind IN ('agent-started', 'agent-stopped')
           AND at > node."lastReportAt" - interval '1 minute'
@@ -45,7 +49,7 @@ export async function withStopReasons(
   return conditions.map((condition) => {
     const own = signs.get(condition.nodeId ?? '');
     if (own === undefined) return condition;
-    const stopped = { ...condition, ...reasonOf(own) };
+    const stopped = { ...condition, ...reasonOf(own, frozen) };
     if (own.devices.length === 0) return stopped;
     return {
       ...stopped,
@@ -54,10 +58,16 @@ export async function withStopReasons(
   });
 }
 
-function reasonOf({ stop, suspicions }: LastSigns): Partial<Condition> {
+function reasonOf(
+  { id, address, stop, suspicions }: LastSigns,
+  frozen?: FrozenAgents,
+): Partial<Condition> {
   if (stop?.endsWith(HOST_SHUTDOWN)) return { text: 'the host was shut down or is rebooting' };
   if (stop !== null) return { isAgentStopped: true, text: `${stop}; the host is not monitored` };
-  return isOnlyAgentDown(suspicions ?? [])
-    ? { isAgentStopped: true, text: AGENT_REFUSED_TEXT }
-    : {};
+  if (isOnlyAgentDown(suspicions ?? [])) return { isAgentStopped: true, text: AGENT_REFUSED_TEXT };
+  const peerId = suspicions?.[0]?.accuser;
+  if (!address || !peerId || !frozen?.isFrozen(id, address, peerId)) return {};
+  const text =
+    'the agent does not respond, but its host accepts connections: the agent is frozen, or the host is overloaded';
+  return { isAgentStopped: true, text };
 }

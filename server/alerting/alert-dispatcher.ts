@@ -12,6 +12,7 @@ import { readAlertSettings } from './alert-settings-store';
 import { type Changed, ConditionFeed, type Listening } from './condition-feed';
 import { EffectsWriter } from './effects-writer';
 import { mergeFallbackLog } from './fallback/merge-fallback-log';
+import type { FrozenAgents } from './frozen-agents';
 import { type AckRequest, findAckRequests } from './incidents/ack-store';
 import type { Suppressions } from './incidents/incident-record';
 import { dropStrayMembers, readSavedAlerts } from './incidents/incident-store';
@@ -32,6 +33,7 @@ export interface AlertDispatcherDeps {
   readonly source: MessageSource;
   readonly sources: readonly ProblemSource[];
   readonly parents: ParentResults;
+  readonly frozenAgents?: FrozenAgents;
 }
 
 /** Possible changes since the last evaluation. */

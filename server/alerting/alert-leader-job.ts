@@ -10,6 +10,8 @@ export interface AlertLeaderJobDeps extends AlertDispatcherDeps {
   readonly log: Log;
   /** Called when notifications are queued. */
   readonly onMessages: () => void;
+  /** While reports are rejected, stored statuses are outdated and agents notify. */
+  readonly isSuspended?: () => boolean;
 }
 
 /** Polled, because nodes become stale without an event. */
@@ -27,7 +29,8 @@ export class AlertLeaderJob {
   readonly #job: Job;
   #dispatcher: AlertDispatcher | undefined;
   readonly #pending = new PendingEvents();
-  readonly #notifiers: NotifierReturn;
+  #notifiers: NotifierReturn;
+  #error: string | undefined;
   /** Since when reports have arrived, while waiting for fallback notifiers. */
   #listening: Listening | undefined;
   #lookedMs: number;
@@ -44,6 +47,11 @@ export class AlertLeaderJob {
   /** Null while this server is not the leader. */
   get lookedMs(): number | null {
     return this.#dispatcher === undefined ? null : this.#lookedMs;
+  }
+
+  /** Why the last evaluation failed, if it did. */
+  get error(): string | undefined {
+    return this.#error;
   }
 
   start(): void {
@@ -67,9 +75,12 @@ export class AlertLeaderJob {
     const { clock, log } = this.#deps;
     const startMs = clock.nowMs();
     try {
-      if (this.#deps.claim.isHeld) await this.#round(startMs);
+      if (this.#deps.isSuspended?.()) this.#suspend();
+      else if (this.#deps.claim.isHeld) await this.#round(startMs);
       else this.#dispatcher = undefined;
+      this.#error = undefined;
     } catch (error) {
+      this.#error = messageOf(error);
       // Its state has diverged from the database, from which the next dispatcher resumes.
       this.#dispatcher = undefined;
       log.warn('failed to evaluate alerts', { reason: messageOf(error) });
@@ -78,6 +89,13 @@ export class AlertLeaderJob {
     const nextMs = this.#dispatcher?.nextMs ?? Number.POSITIVE_INFINITY;
     const restMs = Math.min(ROUND_MS, nextMs - clock.wallMs());
     return Math.max(BATCH_DELAY_MS, this.#spentMs, restMs);
+  }
+
+  /** It resumes as after a restart: nodes get time to report, and notifiers to upload their logs. */
+  #suspend(): void {
+    this.#dispatcher = undefined;
+    this.#listening = undefined;
+    this.#notifiers = new NotifierReturn(this.#deps.database, this.#deps.clock);
   }
 
   async #round(nowMs: number): Promise<void> {

@@ -17,13 +17,15 @@ import { createAlertmanagerService } from './alertmanager-service';
 import { createChannelService } from './channels/channel-service';
 import { listChannels } from './channels/channel-store';
 import { DeliveryWorker } from './channels/delivery-worker';
+import { FailureWatch } from './failure-watch';
 import { createAgentAlerts } from './fallback/agent-alerts';
 import { HeartbeatSender } from './heartbeat';
 import { expireAlerts } from './retention-store';
 import { createRouteService } from './route-service';
 import { createSilenceService } from './silences/silence-service';
 
-export interface AlertingModuleDeps extends Pick<AlertDispatcherDeps, 'sources' | 'parents'> {
+export interface AlertingModuleDeps
+  extends Pick<AlertDispatcherDeps, 'sources' | 'parents' | 'frozenAgents'> {
   readonly lifecycle: Lifecycle;
   readonly database: Database;
   readonly entries: TimelineStore;
@@ -52,7 +54,15 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
   const claim = claims.claim('alerts');
   const source = { name: hostname(), url: origin };
   const worker = new DeliveryWorker({ ...deps, courier, claim, seal });
-  const leaderJob = new AlertLeaderJob({ ...deps, claim, source, onMessages: () => worker.wake() });
+  const leaderJob = new AlertLeaderJob({
+    ...deps,
+    claim,
+    source,
+    onMessages: () => worker.wake(),
+    isSuspended: (): boolean => failures.isStorageFailing,
+  });
+  const evaluationError = (): string | undefined => leaderJob.error;
+  const failures = new FailureWatch({ ...deps, claim, source, seal, courier, evaluationError });
 
   /** One working channel is enough. */
   async function isWorking(): Promise<boolean> {
@@ -64,18 +74,21 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
 
   const heartbeat = new HeartbeatSender({ ...deps, seal, isWorking });
   leaderJob.start();
+  failures.start();
   worker.start();
   heartbeat.start();
   const silences = createSilenceService(deps, deps.sources);
   deps.lifecycle.onStop(async () => {
     await heartbeat.stop();
     await leaderJob.stop();
+    await failures.stop();
     await worker.stop();
   });
   deps.lifecycle.onExpire('alerts', (nowMs) => expireAlerts(database, nowMs));
   const channelDeps = { ...deps, courier, seal, source, heartbeat };
   return {
     channelDeps,
+    isFailureNotified: (): boolean => failures.hasNotified,
     agents: createAgentAlerts({ ...deps, silences, seal, sourceName: source.name }),
     services: {
       alerts: createAlertService(deps),

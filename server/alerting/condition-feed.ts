@@ -12,7 +12,9 @@ import {
 import { type ProblemSource, readSource } from '@/server/platform/problem-source';
 import { withStopReasons } from './agent-stop-queries';
 import { findCheckConditions, findFailingNodes } from './check-condition-queries';
+import type { FrozenAgents } from './frozen-agents';
 import { nodeCondition, nodeKey } from './node-conditions';
+import { OutdatedNodes } from './outdated-nodes';
 import { withCauses } from './shared-cause-queries';
 
 /** The inputs to re-evaluate. */
@@ -39,6 +41,7 @@ export interface ConditionFeedDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly sources: readonly ProblemSource[];
+  readonly frozenAgents?: FrozenAgents;
   /** The server's public URL, for links. */
   readonly origin?: string | undefined;
   /** Problems known to the previous feed. */
@@ -60,10 +63,12 @@ export class ConditionFeed {
   readonly #wrong = new Map<string, Map<string, Condition>>();
   /** Nodes with a problem that a source expects. They are read again in every round. */
   readonly #deferred = new Set<string>();
+  readonly #outdated: OutdatedNodes;
   #listening: Listening;
 
   constructor(deps: ConditionFeedDeps) {
     this.#deps = deps;
+    this.#outdated = new OutdatedNodes(deps.clock);
     this.#listening = deps.listening ?? fromNowOn(deps.clock);
     for (const condition of deps.known) this.#keep(condition);
   }
@@ -88,7 +93,14 @@ export class ConditionFeed {
   async *look({ nodeIds, isOutside }: Changed): AsyncGenerator<ObservedConditions> {
     yield await this.#lookAtSilence();
     // After stale nodes, so that a node removed while down does not briefly expose its checks.
-    const ids = [...new Set([...nodeIds, ...this.#deferred, ...(await this.#inactiveNodeIds())])];
+    const ids = [
+      ...new Set([
+        ...nodeIds,
+        ...this.#deferred,
+        ...this.#outdated.takeReturned(),
+        ...(await this.#inactiveNodeIds()),
+      ]),
+    ];
     for (let from = 0; from < ids.length; from += NODES_AT_ONCE) {
       yield await this.#lookAtChecks(ids.slice(from, from + NODES_AT_ONCE));
     }
@@ -107,7 +119,7 @@ export class ConditionFeed {
     return this.#compared(found, before);
   }
 
-  /** Nodes with problems that were removed, revoked or quarantined and are no longer monitored. */
+  /** Nodes with problems that were removed or revoked and are no longer monitored. */
   async #inactiveNodeIds(): Promise<readonly string[]> {
     const known = [...this.#wrong.keys()].filter((nodeId) => nodeId !== '');
     if (known.length === 0) return [];
@@ -119,10 +131,11 @@ export class ConditionFeed {
     const { database, clock } = this.#deps;
     const nowMs = clock.wallMs();
     const silent = await findStaleNodes(database, nowMs);
+    this.#outdated.update(silent);
     const ids = new Set(silent.map(({ id }) => id));
-    const before = [...this.#wrong.entries()].flatMap(
-      ([id, found]) => found.get(nodeKey(id)) ?? [],
-    );
+    const before = [...this.#wrong.entries()]
+      .filter(([id]) => !this.#outdated.isQuarantined(id))
+      .flatMap(([id, found]) => found.get(nodeKey(id)) ?? []);
     const back = before.flatMap(({ nodeId }) =>
       nodeId === null || ids.has(nodeId) ? [] : [nodeId],
     );
@@ -131,26 +144,32 @@ export class ConditionFeed {
       .filter((node) => node.admission === 'active' && nodeState(node, nowMs) !== 'left')
       .filter((node) => this.#isStalenessConfirmed(node))
       .map((node) => nodeCondition(node, nowMs));
-    return this.#compared(await withStopReasons(database, found), before);
+    return this.#compared(await withStopReasons(database, found, this.#deps.frozenAgents), before);
   }
 
-  /** Whether missing reports are due to the node, rather than a server outage or a full disk. */
+  /** Whether missing reports are due to the node, rather than a server outage or a quarantine. */
   #isStalenessConfirmed({ id, peers }: WatchedNode): boolean {
     if (this.#wrong.get(id)?.has(nodeKey(id))) return true;
     const { clock, database } = this.#deps;
-    if (database.health().full) return false;
+    if (database.health().full || this.#outdated.wasJustQuarantined(id)) return false;
     if (clock.nowMs() - this.#listening.nowMs >= RETURN_MS_MAX) return true;
     return (peers?.confirmedMs ?? 0) > this.#listening.wallMs;
   }
 
   async #lookAtChecks(nodeIds: readonly string[]): Promise<ObservedConditions> {
     const { database, clock, sources } = this.#deps;
-    const active = (await findNodes(database, nodeIds)).filter((one) => one.admission === 'active');
-    const nodes = new Map(active.map((node) => [node.id, node]));
+    const watched = (await findNodes(database, nodeIds)).filter(({ admission }) =>
+      ['active', 'quarantined'].includes(admission),
+    );
+    const nodes = new Map(watched.map((node) => [node.id, node]));
     const before = nodeIds.flatMap((id) =>
       [...(this.#wrong.get(id)?.values() ?? [])].filter(({ kind }) => kind === 'check'),
     );
-    const all = await findCheckConditions(database, nodes, before);
+    const stored = await findCheckConditions(database, nodes, before);
+    const all = this.#outdated.withOpenProblems(
+      stored,
+      before.filter(({ nodeId }) => nodes.has(nodeId ?? '')),
+    );
     const known = new Map(before.map((one) => [one.key, one]));
     const unknown = all.filter(({ key }) => !known.has(key));
     const expected: Condition[] = [];

@@ -2,7 +2,14 @@ import type { LiveEventOf } from '@/server/platform/live/bus';
 import type { DispatchInput } from './alert-dispatcher';
 
 /** The events that alerting subscribes to. */
-export const WATCHED_EVENTS = ['checks', 'groups', 'alerts', 'packs', 'resync'] as const;
+export const WATCHED_EVENTS = [
+  'checks',
+  'groups',
+  'alerts',
+  'packs',
+  'enrolment',
+  'resync',
+] as const;
 type WatchedEvent = LiveEventOf<(typeof WATCHED_EVENTS)[number]>;
 
 /** Refresh interval for fleet changes and missed events. */
@@ -31,6 +38,7 @@ export class PendingEvents {
     else if (event.kind === 'alerts') return this.#onAlertEvent(event);
     // Monitor files name their parents.
     else if (event.kind === 'packs') this.#isSettings = true;
+    else if (event.kind === 'enrolment') this.#isOutside = true;
     else this.#nodeIds.add(event.nodeId);
     return true;
   }

@@ -51,7 +51,7 @@ export class FreeSpace {
       this.bytes = null;
       return log.debug('free space unknown', { directory, reason: messageOf(error) });
     }
-    const full = this.bytes < floorBytes;
+    const full = this.bytes < floorBytes * (this.full ? RESUME_FACTOR : 1);
     if (!full) this.#options.onSpace?.();
     if (this.bytes < NOTHING_BYTES) this.#options.onNothing?.();
     if (full === this.full) return;
@@ -68,6 +68,8 @@ async function freeBytes(directory: string): Promise<number> {
   return bavail * bsize;
 }
 
+/** The queued reports must not fill the disk again at once. */
+const RESUME_FACTOR = 9 / 8;
 const PERIOD_MS = 10_000;
 /** Below this, the next WAL segment cannot be written. */
 const NOTHING_BYTES = 16 * 1024 * 1024;

@@ -25,6 +25,8 @@ import type { GossipSelf, ZoneConfig, ZonesApplied } from '@/common/protocol/zon
  * `enrol` and `open` are called before `open` succeeds.
  */
 export interface AgentConnection {
+  /** Whether this server has notified of its own failure, so that no agent needs to. */
+  isFailureNotified?(): boolean;
   /**
    * Authenticates the server and returns the challenge to sign, once per connection.
    * @throws {AppError} INVALID for an unsupported protocol

@@ -50,6 +50,7 @@ export interface AgentSessionsDeps {
   readonly requests: RequestEndpoint;
   readonly zones: AgentZones;
   readonly agentAlerts: AgentAlerts;
+  readonly isFailureNotified: () => boolean;
   readonly packs: AgentPacks;
   readonly enforcement: AgentEnforcement;
   readonly samples: SampleStore;
@@ -157,6 +158,8 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
       if (isOver) live.remove({ nodeId, sessionId });
       return opened;
     },
+
+    isFailureNotified: deps.isFailureNotified,
 
     confirm: (ticket) => opener.confirm(member(), ticket),
 

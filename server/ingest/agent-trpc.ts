@@ -1,5 +1,6 @@
 import { initTRPC, TRPCError } from '@trpc/server';
 import { AppError } from '@/common/base/errors';
+import { REJECTION_CODES } from '@/common/protocol/rejection';
 import { asTrpcError } from '@/server/platform/trpc/error-codes';
 import type { AgentConnection } from './agent-connection';
 
@@ -27,7 +28,8 @@ const OPEN_FIRST = 'Open a session first: sign the challenge and call "open".';
  */
 const t = initTRPC.context<AgentContext>().create({
   isDev: false,
-  errorFormatter({ shape, error }) {
+  errorFormatter({ shape, error, ctx }) {
+    const failure = ctx?.connection.isFailureNotified?.() ? REJECTION_CODES.serverFailure : null;
     const internal = shape.data.code === 'INTERNAL_SERVER_ERROR';
     return {
       ...shape,
@@ -35,6 +37,7 @@ const t = initTRPC.context<AgentContext>().create({
       data: {
         ...shape.data,
         appCode: AppError.is(error.cause) ? error.cause.code : null,
+        reasonCode: (AppError.is(error.cause) && error.cause.reasonCode) || failure,
         retryAfterMs: AppError.is(error.cause) ? (error.cause.retryAfterMs ?? null) : null,
       },
     };

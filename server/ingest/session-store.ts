@@ -6,6 +6,7 @@ import type { Admission } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { nodeIdOf } from '@/common/node/node-id';
 import { inferredBuild } from '@/common/protocol/capabilities';
+import { REJECTION_CODES } from '@/common/protocol/rejection';
 import { REVOKED } from '@/common/protocol/revocation';
 import type { ReceivedRange, SessionOpened, SessionProof } from '@/common/protocol/session';
 import { makeTicket, ticketIssuedMs } from '@/common/protocol/ticket';
@@ -74,7 +75,7 @@ export function openSession(deps: SessionStoreDeps, asking: SessionRequest): Pro
         return opened(node, answer(deps, node, { admission: 'pending' }));
       case 'quarantined':
         await recordDuplicate(sql, node, suspectOf(asking), deps.clock.wallMs());
-        return refuse(node.id, 'FORBIDDEN', IN_USE_TWICE);
+        return refuse(node.id, 'FORBIDDEN', IN_USE_TWICE, REJECTION_CODES.quarantined);
       case 'revoked':
         return refuse(node.id, 'FORBIDDEN', revoked(node));
     }
@@ -111,11 +112,15 @@ async function openActive(
     case 'late':
       return refuse(node.id, 'BUSY', 'Replaced by a newer connection from this node; try again.');
     case 'other-chosen':
-      return refuse(node.id, 'FORBIDDEN', OTHER_CHOSEN);
+      return refuse(node.id, 'FORBIDDEN', OTHER_CHOSEN, REJECTION_CODES.replaced);
     case 'copy': {
       const doubt = { node, suspect: suspectOf(asking), nowMs: deps.clock.wallMs() };
       const entries = await quarantine(sql, deps, doubt);
-      return { ...refuse(node.id, 'FORBIDDEN', IN_USE_TWICE), isFound: true, timeline: entries };
+      return {
+        ...refuse(node.id, 'FORBIDDEN', IN_USE_TWICE, REJECTION_CODES.quarantined),
+        isFound: true,
+        timeline: entries,
+      };
     }
   }
 }
@@ -241,8 +246,8 @@ function opened(
   return { kind: 'opened', opened: answered, skewMsBefore: clockSkewMs, timeline: entries };
 }
 
-function refuse(nodeId: string, code: AppError['code'], message: string) {
-  const error = new AppError(code, message);
+function refuse(nodeId: string, code: AppError['code'], message: string, reasonCode?: string) {
+  const error = new AppError(code, message, { reasonCode });
   return { kind: 'refused', nodeId, error, isFound: false, timeline: [] } as const;
 }
 

@@ -41,12 +41,12 @@ export async function findNodesNamed(sql: Sql, names: readonly string[]) {
   return readNodes(sql, `node.admission = 'active' AND ${isNamed}`, [names]);
 }
 
-/** Admitted nodes that have reported before but are now stale, and devices whose polls fail. */
+/** Nodes that have reported before but are now stale or quarantined, and devices whose polls fail. */
 export async function findStaleNodes(sql: Sql, nowMs: number) {
   const isLive = isLiveSql({ node: 'node', staleBefore: '$1' });
   return readNodes(
     sql,
-    `node.admission = 'active' AND NOT ${isLive}
+    `node.admission = 'quarantined' OR node.admission = 'active' AND NOT ${isLive}
      AND coalesce(node."deviceState" <> 'pending', node."lastReportAt" IS NOT NULL)`,
     [new Date(nowMs - STALE_AFTER_MS)],
   );

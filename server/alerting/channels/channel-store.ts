@@ -98,3 +98,11 @@ function channelOf({ terms, sent, deliveredAt, troubleAt, trouble, ...row }: Row
     trouble: troubleAt === null ? null : { sinceMs: troubleAt.getTime(), reason: trouble },
   };
 }
+
+/** A write that changes nothing, and waits for no other transaction. */
+export async function touchChannel(sql: Sql): Promise<void> {
+  await sql.query(
+    `UPDATE "AlertChannel" SET "isOn" = "isOn"
+     WHERE id = (SELECT id FROM "AlertChannel" LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED)`,
+  );
+}

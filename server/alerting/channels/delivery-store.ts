@@ -87,7 +87,7 @@ export async function addAgentDelivery(
       BigInt(incidentId),
       new Date(lastMs),
       isUndelivered ? 'refused' : 'delivered',
-      `${isUndelivered ? 'rejected when sent' : 'sent'} by ${nodeName} while the server was unreachable`,
+      `${isUndelivered ? 'rejected when sent' : 'sent'} by ${nodeName} while the server was unavailable`,
     ],
   );
 }

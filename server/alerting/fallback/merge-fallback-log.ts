@@ -56,6 +56,29 @@ async function join(
   const ids = fallbackLog.told.incidents.map(({ id }) => id);
   const saved = await readSavedAlerts(sql, ids);
   const joined = mergeSaved(saved, trustedEntries(fallbackLog, saved, nowMs));
+  const incidents = await writeChanges(sql, saved, joined, fallbackLog.nodeName);
+  const { nodeIds, told: notifications } = fallbackLog;
+  await endSilencesOf(sql, notifications.endedSilenceIds, { nodeIds: [...nodeIds], nowMs });
+  return incidents;
+}
+
+/** Stores what this server sent from memory. */
+export async function mergeOwnLog(sql: Sql, sent: SavedAlerts, serverName: string): Promise<void> {
+  const saved = await readSavedAlerts(
+    sql,
+    sent.incidents.map(({ id }) => id),
+  );
+  const channelIds = new Set(saved.channels.map(({ channelId }) => channelId));
+  const told = sent.told.filter(({ channelId }) => channelIds.has(channelId));
+  await writeChanges(sql, saved, mergeSaved(saved, { ...sent, told, channels: [] }), serverName);
+}
+
+async function writeChanges(
+  sql: Sql,
+  saved: SavedAlerts,
+  joined: SavedAlerts,
+  sender: string,
+): Promise<readonly Incident[]> {
   const incidents = changedOf(saved.incidents, joined.incidents, ({ id }) => id);
   const notified = changedOf(saved.told, joined.told, notificationKey);
   const channels = changedOf(saved.channels, joined.channels, ({ channelId }) => channelId);
@@ -63,9 +86,7 @@ async function join(
   await replaceMembers(sql, incidents, rows.members);
   await writeIncidents(sql, rows.incidents);
   await writeNotified(sql, { told: notified, channels });
-  await recordSent(sql, fallbackLog.nodeName, saved, joined);
-  const { nodeIds, told: notifications } = fallbackLog;
-  await endSilencesOf(sql, notifications.endedSilenceIds, { nodeIds: [...nodeIds], nowMs });
+  await recordSent(sql, sender, saved, joined);
   return incidents;
 }
 
@@ -99,7 +120,7 @@ async function recordSent(
     const title = titles.get(incidentId) ?? '';
     await addAgentDelivery(sql, { notified, channelName, title, nodeName });
     const what = isUndelivered ? 'rejected a notification from' : 'was notified by';
-    const text = `${channelName} ${what} ${nodeName} while the server was unreachable`;
+    const text = `${channelName} ${what} ${nodeName} while the server was unavailable`;
     await addEvents(sql, [{ incidentId, atMs: lastMs, kind: 'told', actor: nodeName, text }]);
   }
 }

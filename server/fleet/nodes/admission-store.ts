@@ -4,7 +4,7 @@ import type { Sql } from '@/server/db/database';
 export async function findInactiveNodes(sql: Sql, ids: readonly string[]) {
   const { rows } = await sql.query<{ id: string }>(
     `SELECT known.id FROM unnest($1::text[]) AS known(id)
-     LEFT JOIN "Node" node ON node.id = known.id AND node.admission = 'active'
+     LEFT JOIN "Node" node ON node.id = known.id AND node.admission IN ('active', 'quarantined')
      WHERE node.id IS NULL`,
     [ids],
   );
@@ -100,4 +100,17 @@ export async function saveQuarantine(
 
 export async function saveDuplicates(sql: Sql, id: string, duplicatesJson: string): Promise<void> {
   await sql.query(`UPDATE "Node" SET claimants = $2::jsonb WHERE id = $1`, [id, duplicatesJson]);
+}
+
+interface QuarantinedRow {
+  readonly id: string;
+  readonly admissionAt: Date | null;
+  readonly claimants: unknown;
+}
+
+export async function findQuarantined(sql: Sql): Promise<readonly QuarantinedRow[]> {
+  const { rows } = await sql.query<QuarantinedRow>(
+    `SELECT id, "admissionAt", claimants FROM "Node" WHERE admission = 'quarantined'`,
+  );
+  return rows;
 }

@@ -6,6 +6,7 @@ import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT, isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { deployTargetSql } from '../rollouts/rollout-store';
 import { findWithheldSecrets } from '../secrets/secret-assignment';
+import { findLoadErrors } from './load-error-queries';
 import { problemText, unsupportedText } from './problem-text';
 import { findUnsupportedSettings } from './unsupported-setting-queries';
 
@@ -37,17 +38,19 @@ export async function listNodes(
   );
   // Read second, so that a revision that is applied in between cannot appear fully supported.
   const unsupported = await findUnsupportedSettings(sql, scope);
-  const withheld = new Map<string, string[]>();
+  const shortfalls = new Map<string, string[]>();
   for (const { node, problem } of await findWithheldSecrets(sql))
-    withheld.set(node.id, [...(withheld.get(node.id) ?? []), problem]);
+    shortfalls.set(node.id, [...(shortfalls.get(node.id) ?? []), problem]);
+  for (const { nodeId, text } of await findLoadErrors(sql, scope))
+    shortfalls.set(nodeId, [...(shortfalls.get(nodeId) ?? []), text]);
   return rows
     .map(({ at, ...node }) => ({
       ...node,
       atMs: at?.getTime() ?? null,
-      status: statusOf(node, unsupported.has(node.nodeId) || withheld.has(node.nodeId)),
+      status: statusOf(node, unsupported.has(node.nodeId) || shortfalls.has(node.nodeId)),
       problem: [
         problemText({ ...node, scope }, unsupported.get(node.nodeId)),
-        ...(withheld.get(node.nodeId) ?? []),
+        ...(shortfalls.get(node.nodeId) ?? []),
       ]
         .join(' ')
         .trim(),
@@ -92,6 +95,8 @@ export async function findDeploymentProblems(sql: Sql): Promise<DeploymentProble
   for (const { scope } of scopes.rows) {
     for (const [nodeId, settings] of await findUnsupportedSettings(sql, scope))
       problems.push({ nodeId, text: unsupportedText(settings), alertMs: null });
+    for (const { nodeId, text, isAlerted } of await findLoadErrors(sql, scope))
+      if (!isAlerted) problems.push({ nodeId, text, alertMs: null });
   }
   for (const { node, problem } of await findWithheldSecrets(sql))
     problems.push({ nodeId: node.id, text: problem, alertMs: null });

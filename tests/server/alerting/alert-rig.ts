@@ -147,6 +147,19 @@ export class AlertRig implements AsyncDisposable {
     });
   }
 
+  /** Stores the status of the PostgreSQL collector as ingest would. */
+  async collector(nodeId: string, state: string, facts = {}, ageMs = 0): Promise<void> {
+    const [collector, nowMs] = ['postgresql', this.clock.wallMs()];
+    const advice = { reason: 'role "root" does not exist', fix: 'Run: createuser root' };
+    const status = { pack: collector, state, sinceMs: nowMs - ageMs, ...advice };
+    const row = { state, status, facts, statusAt: new Date(nowMs) };
+    await this.database.prisma.nodeCollector.upsert({
+      where: { nodeId_collector: { nodeId, collector } },
+      create: { nodeId, collector, ...row },
+      update: row,
+    });
+  }
+
   /** Evaluates all alerts and sends due notifications. */
   async look(): Promise<void> {
     const { nodeIds } = await this.desk.everything();

@@ -159,6 +159,16 @@ export function faultsOf(rig: AlertRig) {
       recover: expire,
       remove: expire,
     },
+    quarantine: {
+      fail: () => sql(`UPDATE "Node" SET admission = 'quarantined'`),
+      recover: () => sql(`UPDATE "Node" SET admission = 'active'`),
+      remove: revoke,
+    },
+    setup: {
+      fail: () => rig.collector('web', 'missing-configuration', { limited: 'no role' }, 86_400_000),
+      recover: () => rig.collector('web', 'ok'),
+      remove: () => rig.collector('web', 'not-eligible'),
+    },
     deployment: { fail: deploy(1, 'invalid check'), recover: deploy(0, ''), remove: revoke },
     'patch-run': {
       async fail() {

@@ -14,9 +14,9 @@ beforeAll(async () => {
 });
 afterAll(() => rig[Symbol.asyncDispose]());
 
-/** Only agents raise a server outage: see `recoveries.test.ts`. */
+/** Only agents raise a server outage: see `recoveries.test.ts`. For its own failure, see `failure-watch.test.ts`. */
 const SOURCES = ['check', 'node', 'device', ...PROBLEM_SOURCES.map(({ name }) => name)].filter(
-  (name) => name !== 'server-outage',
+  (name) => name !== 'server-outage' && name !== 'server-failure',
 );
 
 /** Runs a step and restarts the server. Returns the kinds of the resulting messages. */

@@ -1,0 +1,9 @@
+/** Why a server does not accept an agent, where that changes the agent's fallback alerting. */
+export const REJECTION_CODES = {
+  /** The server has failed, and has notified of that itself. */
+  serverFailure: 'server-failure',
+  /** The server alerts on the duplicate identity. */
+  quarantined: 'quarantined',
+  /** An admin has selected another host for this identity. */
+  replaced: 'replaced',
+} as const;

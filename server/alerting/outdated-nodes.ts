@@ -1,0 +1,51 @@
+import type { Condition } from '@/common/alerting/alert';
+import type { Clock } from '@/common/base/clock';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
+import type { WatchedNode } from '@/server/monitoring/watched-node-queries';
+
+/** The nodes that do not report, whose stored statuses therefore end no alert. */
+export class OutdatedNodes {
+  readonly #clock: Clock;
+  readonly #quarantinedMs = new Map<string, number>();
+  /** Those with a problem that was kept open. */
+  readonly #keptIds = new Set<string>();
+  #nodes: ReadonlyMap<string, WatchedNode> = new Map();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** @param nodes all that are stale or quarantined */
+  update(nodes: readonly WatchedNode[]): void {
+    const nowMs = this.#clock.nowMs();
+    const agents = nodes.filter(({ deviceState }) => deviceState === undefined);
+    this.#nodes = new Map(agents.map((node) => [node.id, node]));
+    for (const { id } of agents) if (this.isQuarantined(id)) this.#quarantinedMs.set(id, nowMs);
+    for (const [id, atMs] of this.#quarantinedMs)
+      if (nowMs - atMs >= RETURN_MS_MAX) this.#quarantinedMs.delete(id);
+  }
+
+  isQuarantined(id: string): boolean {
+    return this.#nodes.get(id)?.admission === 'quarantined';
+  }
+
+  /** Whether its agent may still be about to reconnect. */
+  wasJustQuarantined(id: string): boolean {
+    return this.#quarantinedMs.has(id);
+  }
+
+  /** Keeps the open problems of these nodes, which a fallback notifier may have found later. */
+  withOpenProblems(stored: readonly Condition[], open: readonly Condition[]): readonly Condition[] {
+    const kept = open.filter(({ nodeId }) => this.#nodes.has(nodeId ?? ''));
+    for (const { nodeId } of kept) this.#keptIds.add(nodeId ?? '');
+    const keys = new Set(kept.map(({ key }) => key));
+    return [...stored.filter(({ key }) => !keys.has(key)), ...kept];
+  }
+
+  /** The nodes that report again, and whose problems must be read once more. */
+  takeReturned(): readonly string[] {
+    const ids = [...this.#keptIds].filter((id) => !this.#nodes.has(id));
+    for (const id of ids) this.#keptIds.delete(id);
+    return ids;
+  }
+}
