@@ -41,6 +41,8 @@ interface Why {
 /** Reporting intervals for output-only changes: in general, and of a passing check's figures. */
 const TEXT_INTERVAL_MS = 60_000;
 const OK_FIGURES_INTERVAL_MS = 300_000;
+/** A status from just before the last accepted report may have been in the next one. */
+const IN_FLIGHT_MS = 2_000;
 
 /**
  * Reports state changes immediately and output changes periodically. Unchanged checks cost nothing.
@@ -61,6 +63,14 @@ export class CheckReporter {
   /** Forgets what was reported. */
   forget(): void {
     this.#reported.clear();
+  }
+
+  /** Repeats the statuses that may be waiting in the backlog, so that they overtake it. */
+  repeatSince(sinceMs: number): void {
+    for (const report of this.#deps.reports()) {
+      const atMs = this.#reported.get(report.id)?.atMs;
+      if (atMs !== undefined && atMs >= sinceMs - IN_FLIGHT_MS) this.#report(report, []);
+    }
   }
 
   /** Scans all checks for unreported ones. */

@@ -52,6 +52,11 @@ export class Reporter {
     });
   }
 
+  /** Repeats the check statuses since a monotonic time. */
+  repeatChecksSince(sinceMs: number): void {
+    if (!this.#isStopped) this.#checks.repeatSince(sinceMs);
+  }
+
   /** Sends a full report. */
   reportAll(): void {
     if (this.#cancelAgain !== undefined) return;

@@ -8,6 +8,8 @@ import type { ServerLink } from './server-link';
 export interface AlertFollower {
   /** Notifications that the server may lack, if any. */
   readonly unreported: SavedAlerts | undefined;
+  /** The server has outdated statuses, by which it would resolve the alerts of that log. */
+  readonly isWithheld?: boolean;
   /** Records that the server has received these notifications. */
   reported(saved: SavedAlerts): void;
   /** Calls the listener when there are unreported notifications. */
@@ -29,7 +31,7 @@ export async function followAlerts(link: ServerLink, { alerts, log }: FollowAler
   if (alerts === undefined) return;
   const report = async () => {
     const saved = alerts.unreported;
-    if (saved === undefined) return;
+    if (saved === undefined || alerts.isWithheld) return;
     try {
       await link.reportNotifications(saved);
       alerts.reported(saved);

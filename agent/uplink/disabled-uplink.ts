@@ -26,6 +26,8 @@ export function disabledUplink(
     onDesired: (apply) => applier.onDesired(apply),
     onRequest() {},
     onResyncRequired() {},
+    onResumed() {},
+    rejectedChecks: () => new Map(),
     onKeyChanged() {},
     follow() {},
     setRelays() {},

@@ -30,6 +30,8 @@ export interface ReconnectorOptions {
   /** The epoch for a new session. */
   readonly epoch: () => string;
   readonly startSession: (link: ServerLink, opened: Opened) => Promise<Session>;
+  /** Called when a connection has ended, or could not be opened. */
+  readonly onEnd: (reason: AppError) => void;
 }
 
 type LinkStatus = Pick<UplinkStatus, 'state' | 'reason' | 'sinceMs' | 'clockSkewMs' | 'through'>;
@@ -154,6 +156,7 @@ export class Reconnector {
       link.close(asAppError(error));
     }
     const reason = await link.ended;
+    this.#options.onEnd(reason);
     this.#directWatch.stop();
     this.#session?.close();
     this.#session = undefined;

@@ -11,6 +11,7 @@ import { ITEMS_PROTOCOL } from '@/common/protocol/version';
 import type { EpochState } from './epoch-state';
 import { addLoss, type Loss } from './outbox/loss';
 import type { Outbox } from './outbox/outbox';
+import type { ReportAcceptance } from './report-acceptance';
 import { asAppError } from './server-error';
 import type { ReportResponse, ServerLink } from './server-link';
 
@@ -18,6 +19,7 @@ export interface ReportSenderOptions {
   readonly link: ServerLink;
   readonly outbox: Outbox;
   readonly current: EpochState;
+  readonly acceptance: ReportAcceptance;
   readonly log: Log;
   /** The server's protocol version. */
   readonly protocol: number;
@@ -28,16 +30,18 @@ export class ReportSender {
   readonly #link: ServerLink;
   readonly #outbox: Outbox;
   readonly #current: EpochState;
+  readonly #acceptance: ReportAcceptance;
   readonly #log: Log;
   readonly #protocol: number;
   #announcing: Promise<void> = Promise.resolve();
   #announcedSlots = 0;
   #earlier: { readonly epoch: string; readonly slots: ReadonlySet<number> } | undefined;
 
-  constructor({ link, outbox, current, log, protocol }: ReportSenderOptions) {
+  constructor({ link, outbox, current, acceptance, log, protocol }: ReportSenderOptions) {
     this.#link = link;
     this.#outbox = outbox;
     this.#current = current;
+    this.#acceptance = acceptance;
     this.#log = log;
     this.#protocol = protocol;
   }
@@ -55,7 +59,8 @@ export class ReportSender {
   async send(report: Report): Promise<ReportResponse['kind']> {
     this.#outbox.hold(report);
     try {
-      const { kind, reason } = await this.#send(report);
+      const response = await this.#send(report);
+      const { kind, reason } = response;
       if (kind === 'taken') {
         this.#outbox.acknowledge(report.epoch, report.sequence, report.sequence);
         if (report.epoch === this.#current.epoch) this.#current.accepted.note(report.sequence);
@@ -64,6 +69,7 @@ export class ReportSender {
         this.#log.warn('report rejected', { epoch, sequence, kind, reason });
         if (kind === 'refused') this.#outbox.discard(report);
       }
+      this.#acceptance.noteResponse(report, response);
       return kind;
     } catch (error) {
       this.#link.close(asAppError(error));

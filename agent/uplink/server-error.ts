@@ -18,6 +18,7 @@ const RETRY_AFTER_MS_MAX = 600_000;
 const errorData = z.object({
   code: z.string(),
   appCode: z.string().nullish(),
+  reasonCode: z.string().max(64).nullish().catch(null),
   retryAfterMs: z.number().min(0).max(RETRY_AFTER_MS_MAX).nullish().catch(null),
 });
 
@@ -31,6 +32,7 @@ export interface ServerError {
   readonly code: ErrorCode | 'FAILED';
   readonly message: string;
   readonly retryAfterMs: number | undefined;
+  readonly reasonCode: string | undefined;
 }
 
 /** @returns undefined if the error came from the connection instead of the server */
@@ -39,7 +41,8 @@ export function serverErrorOf(error: unknown): ServerError | undefined {
   const { data } = errorData.safeParse(error.data);
   if (data === undefined) return undefined;
   const retryAfterMs = data.retryAfterMs ?? undefined;
-  return { code: codeOf(data), message: error.message, retryAfterMs };
+  const reasonCode = data.reasonCode ?? undefined;
+  return { code: codeOf(data), message: error.message, retryAfterMs, reasonCode };
 }
 
 /** Converts to an `AppError`. Internal server errors are retryable. */
@@ -49,11 +52,10 @@ export function asAppError(error: unknown): AppError {
   if (response === undefined) {
     return new AppError('UNREACHABLE', messageOf(error), { cause: error });
   }
-  const { message, retryAfterMs } = response;
-  if (retryAfterMs !== undefined) return tryLater(message, retryAfterMs, { cause: error });
-  return new AppError(response.code === 'FAILED' ? 'BUSY' : response.code, message, {
-    cause: error,
-  });
+  const { message, retryAfterMs, reasonCode } = response;
+  const options = { cause: error, reasonCode };
+  if (retryAfterMs !== undefined) return tryLater(message, retryAfterMs, options);
+  return new AppError(response.code === 'FAILED' ? 'BUSY' : response.code, message, options);
 }
 
 function codeOf({ code, appCode }: z.infer<typeof errorData>): ServerError['code'] {

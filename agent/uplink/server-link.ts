@@ -36,6 +36,7 @@ export interface ReportResponse {
   readonly kind: 'taken' | 'busy' | 'failed' | 'refused';
   /** The server's message, unless the report was accepted. */
   readonly reason: string;
+  readonly reasonCode?: string | undefined;
 }
 
 /** One connection to the server. It does not reconnect. */
@@ -173,9 +174,11 @@ async function sendReport(client: Client, report: Report): Promise<ReportRespons
     return { kind: 'taken', reason: '' };
   } catch (error) {
     const response = serverErrorOf(error);
-    if (response?.code === 'BUSY') return { kind: 'busy', reason: response.message };
-    if (response?.code === 'FAILED') return { kind: 'failed', reason: response.message };
-    if (response?.code === 'INVALID') return { kind: 'refused', reason: response.message };
+    if (response === undefined) throw error;
+    const { code, message: reason, reasonCode } = response;
+    if (code === 'BUSY') return { kind: 'busy', reason, reasonCode };
+    if (code === 'FAILED') return { kind: 'failed', reason, reasonCode };
+    if (code === 'INVALID') return { kind: 'refused', reason, reasonCode };
     throw error;
   }
 }

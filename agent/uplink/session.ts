@@ -13,6 +13,7 @@ import { LiveLane } from './live-lane';
 import type { Outbox } from './outbox/outbox';
 import { followPacks, type PackFollower } from './pack-follower';
 import type { RepeatGuard } from './repeat-guard';
+import type { ReportAcceptance } from './report-acceptance';
 import { ReportSender } from './report-sender';
 import type { ServerLink } from './server-link';
 import { followZones, type ZoneFollower } from './zone-follower';
@@ -33,6 +34,7 @@ export interface SessionOptions extends Followers {
   readonly outbox: Outbox;
   readonly epoch: EpochState;
   readonly guard: RepeatGuard;
+  readonly acceptance: ReportAcceptance;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -70,7 +72,7 @@ export class Session {
    * sending.
    */
   static async start(link: ServerLink, opened: Opened, options: SessionOptions): Promise<Session> {
-    const { outbox, epoch, log, onMissing, onResyncRequired } = options;
+    const { outbox, epoch, acceptance, log, onMissing, onResyncRequired } = options;
     for (const range of opened.received) outbox.acknowledge(range.epoch, range.first, range.last);
     const missing = epoch.accepted.takeMissing(
       opened.received.filter((range) => range.epoch === epoch.epoch),
@@ -79,7 +81,7 @@ export class Session {
     if (isMissing) onMissing(missing);
     const { protocol } = opened;
     if (isMissing || epoch.learntProtocol(protocol)) onResyncRequired();
-    const sender = new ReportSender({ link, outbox, current: epoch, log, protocol });
+    const sender = new ReportSender({ link, outbox, current: epoch, acceptance, log, protocol });
     await sender.announceCurrent();
     if (protocol >= 7) followEnforcement(link, opened.clockSkewMs, options);
     link.desired(options.onDesired);

@@ -17,6 +17,16 @@ export interface UplinkStatus {
   readonly desiredRevision: number;
   /** The local clock minus the server's at the last session; null before the first. */
   readonly clockSkewMs: number | null;
+  /** Present while no report is accepted, even if the agent is connected. */
+  readonly rejection?: Rejection;
+}
+
+export interface Rejection {
+  readonly text: string;
+  /** One of `REJECTION_CODES`, or empty. */
+  readonly code: string;
+  /** The server itself rejected the reports, so it is running. */
+  readonly hasResponded: boolean;
 }
 
 /** The prefix of `reason` while the node awaits manual approval. */

@@ -23,6 +23,7 @@ import type { AnnouncedSeries } from './outbox/series-file';
 import { Reconnector } from './reconnector';
 import type { Relays } from './relays';
 import { RepeatGuard } from './repeat-guard';
+import { ReportAcceptance } from './report-acceptance';
 import { ReportCollector } from './report-collector';
 import { type Connect, connectServer } from './server-link';
 import { agentSocketUrl, connectTcp } from './server-url';
@@ -59,6 +60,10 @@ export interface Uplink {
   onRequest(answer: HandleRequest): void;
   /** Calls the listener when the server needs a full report. */
   onResyncRequired(reportAll: () => void): void;
+  /** Calls the listener when reports are accepted again, with the monotonic time of the last one before. */
+  onResumed(listener: (acceptedMs: number) => void): void;
+  /** The checks whose status the server rejects while it accepts other reports, with its error. */
+  rejectedChecks(): ReadonlyMap<string, string>;
   /** Calls the listener after a key rotation, once the server knows the new key. */
   onKeyChanged(changed: () => void): void;
   /** Adds configuration receivers, effective from the next session. */
@@ -103,6 +108,7 @@ class LinkedUplink implements Uplink {
   readonly #reconnector: Reconnector;
   readonly #applier: DesiredApplier;
   readonly #guard = new RepeatGuard();
+  readonly #acceptance: ReportAcceptance;
   #epoch: EpochState;
   #stopping = false;
   #reportAll: () => void = () => undefined;
@@ -113,6 +119,7 @@ class LinkedUplink implements Uplink {
     const { epoch, dataDirectory, clock, random, log, serverKey = '' } = options;
     this.#options = options;
     this.#url = url;
+    this.#acceptance = new ReportAcceptance(clock);
     this.#credentials = new Credentials({
       ...options,
       serverUrl: options.serverUrl ?? '',
@@ -143,11 +150,13 @@ class LinkedUplink implements Uplink {
       random,
       log,
       epoch: () => this.#epoch.epoch,
+      onEnd: (reason) => this.#acceptance.noteEnd(reason),
       startSession: (link, opened) =>
         Session.start(link, opened, {
           outbox: this.#outbox,
           epoch: this.#epoch,
           guard: this.#guard,
+          acceptance: this.#acceptance,
           clock,
           random,
           log,
@@ -185,6 +194,14 @@ class LinkedUplink implements Uplink {
     this.#reportAll = reportAll;
   }
 
+  onResumed(listener: (acceptedMs: number) => void): void {
+    this.#acceptance.onResumed = listener;
+  }
+
+  rejectedChecks(): ReadonlyMap<string, string> {
+    return this.#acceptance.rejectedChecks;
+  }
+
   onKeyChanged(changed: () => void): void {
     this.#credentials.onKeyChanged = changed;
   }
@@ -206,8 +223,10 @@ class LinkedUplink implements Uplink {
   }
 
   status(): UplinkStatus {
+    const { rejection } = this.#acceptance;
     return {
       ...this.#reconnector.status,
+      ...(rejection && { rejection }),
       serverUrl: this.#options.serverUrl,
       outbox: this.#outbox.status,
       desiredRevision: this.#applier.current.revision,

@@ -22,6 +22,7 @@ export class AlertConfigStore implements AlertFollower {
   #unknown = '';
   /** Undefined when the server is up to date. */
   #unreported: SavedAlerts | undefined;
+  #isWithheld = false;
 
   constructor(dataDirectory: string, log: Log) {
     this.#log = log;
@@ -45,6 +46,16 @@ export class AlertConfigStore implements AlertFollower {
 
   get unreported(): SavedAlerts | undefined {
     return this.#unreported;
+  }
+
+  get isWithheld(): boolean {
+    return this.#isWithheld;
+  }
+
+  set isWithheld(isWithheld: boolean) {
+    const isReleased = this.#isWithheld && !isWithheld;
+    this.#isWithheld = isWithheld;
+    if (isReleased) for (const notify of this.#listeners) notify();
   }
 
   /** Records notifications sent by this agent or reported by a peer. */

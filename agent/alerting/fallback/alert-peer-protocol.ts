@@ -53,7 +53,11 @@ export type ProblemReport = z.infer<typeof problemReport>;
 /** Alert requests between agents while their server is offline. */
 export const alertPeerRequest = z.discriminatedUnion('kind', [
   /** All problems of the sender, for the notifier. */
-  problemReport.extend({ kind: z.literal('problems') }),
+  problemReport.extend({
+    kind: z.literal('problems'),
+    /** The server serves other members, so the receiver would not notify by itself. */
+    isLeftOut: z.boolean().exactOptional(),
+  }),
   /** The current notification log, for members that may take over. */
   z.object({ kind: z.literal('told'), told: savedAlerts }),
   /** The sender's local silences that its server lacks, for the notifier and its standbys. */

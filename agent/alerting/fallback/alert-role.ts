@@ -5,14 +5,21 @@ import { type NotifierRanking, notifierRanking } from './notifier-ranking';
 export type AlertRole =
   | { readonly is: 'rest' }
   /** Reports its node's problems to the notifier. */
-  | { readonly is: 'say'; readonly to: string }
-  /** @property isWhole notifies for all members, not only for itself */
-  | { readonly is: 'tell'; readonly isWhole: boolean };
+  | { readonly is: 'say'; readonly to: string; readonly isLeftOut?: true }
+  /**
+   * @property isWhole notifies for all members, not only for itself
+   * @property leftOutIds notifies only of these members' checks, beside a working server
+   */
+  | { readonly is: 'tell'; readonly isWhole: boolean; readonly leftOutIds?: readonly string[] };
 
 export interface RoleInputs {
   /** The server has been unreachable for long enough, or none is configured. */
   readonly isAlone: boolean;
   readonly hasServer: boolean;
+  /** The server works, but not for this agent. */
+  readonly isLeftOut?: boolean;
+  /** Such members that have no channels of their own. */
+  readonly leftOutPeerIds?: readonly string[];
   /** This agent has notification channels. */
   readonly canNotify: boolean;
   readonly selfId: string;
@@ -23,7 +30,7 @@ export interface RoleInputs {
 /** Deterministic, so members with the same view choose the same notifier. */
 export function alertRole(signs: RoleInputs): AlertRole {
   const { isAlone, hasServer, canNotify, selfId, members } = signs;
-  if (!isAlone) return { is: 'rest' };
+  if (!isAlone || signs.isLeftOut) return roleBesideServer(signs);
   if (members.length === 0) return canNotify ? { is: 'tell', isWhole: true } : { is: 'rest' };
   const order = notifierRanking(members);
   // A server notifies for its own nodes, but does not know a standalone one.
@@ -32,6 +39,14 @@ export function alertRole(signs: RoleInputs): AlertRole {
   const [first] = order.ids;
   if (first === undefined) return { is: 'rest' };
   return first === selfId ? { is: 'tell', isWhole: true } : { is: 'say', to: first };
+}
+
+function roleBesideServer(inputs: RoleInputs): AlertRole {
+  const { isLeftOut, leftOutPeerIds = [], canNotify, selfId, members } = inputs;
+  const leftOutIds = [...(isLeftOut ? [selfId] : []), ...leftOutPeerIds];
+  if (canNotify && leftOutIds.length > 0) return { is: 'tell', isWhole: false, leftOutIds };
+  const [to] = isLeftOut ? notifierRanking(members).ids : [];
+  return to === undefined ? { is: 'rest' } : { is: 'say', to, isLeftOut: true };
 }
 
 /** Members besides the notifier that hold a copy of the notification log. */

@@ -20,6 +20,8 @@ import { type AlertRole, alertRole, standbysOf } from './alert-role';
 import { type AlertPlan, dispatcherSettings } from './dispatcher-settings';
 import { FallbackNotifier } from './fallback-notifier';
 import { HostProber } from './host-prober';
+import { inheritedAlerts, leftOutIdsOf } from './inherited-alerts';
+import { LeftOutMembers } from './left-out-members';
 import { LocalSilenceStore } from './local-silence-store';
 import { MemberAlerts } from './member-alerts';
 import { notifierRanking } from './notifier-ranking';
@@ -36,6 +38,8 @@ export interface FallbackAlertingDeps extends Pick<ServerWatchDeps, 'clock' | 'a
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
     readonly wire: { readonly rpc: PeerRpc } | undefined;
+    /** Another running host has this identity, and notifies for it. */
+    readonly isClone?: boolean;
     factsChanged(): void;
   };
   readonly checks: () => readonly CheckReport[];
@@ -70,6 +74,7 @@ export class FallbackAlerting {
   readonly #deps: FallbackAlertingDeps;
   readonly #server: ServerWatch;
   readonly #problems = new ProblemRegistry();
+  readonly #leftOut: LeftOutMembers;
   readonly #post: AlertPeerSender;
   readonly #notifier: FallbackNotifier;
   readonly #silences: LocalSilenceStore;
@@ -89,6 +94,7 @@ export class FallbackAlerting {
   constructor(deps: FallbackAlertingDeps) {
     this.#deps = deps;
     this.#server = new ServerWatch(deps);
+    this.#leftOut = new LeftOutMembers(deps.clock);
     this.configStore = new AlertConfigStore(deps.dataDirectory, deps.log);
     this.#isOwing = this.configStore.unreported !== undefined;
     this.#post = new AlertPeerSender(deps.log);
@@ -98,10 +104,18 @@ export class FallbackAlerting {
       ...deps,
       problems: this.#problems,
       isAgentStopped: (member) => hosts.isAgentStopped(member),
-      notificationLog: () => this.configStore.notificationLog,
+      notificationLog: () => {
+        const rejected = this.#server.rejection ? [deps.self(), ...this.#members()] : [];
+        return inheritedAlerts(this.configStore.notificationLog, this.#role, rejected);
+      },
       notes: () => this.#notes(),
       onNotified: (notified) => {
-        this.configStore.keep(notified);
+        const { configStore } = this;
+        // A partial log would make the other alerts look expired.
+        const isPartial = leftOutIdsOf(this.#role) !== undefined;
+        configStore.keep(
+          isPartial ? mergeSaved(configStore.config?.told ?? notified, notified) : notified,
+        );
         this.#spread(this.#members());
       },
     });
@@ -130,7 +144,7 @@ export class FallbackAlerting {
   status(): AlertStatus {
     const role = this.#role;
     const channels = this.#plan().channels.length;
-    if (role.is === 'tell') return { by: 'self', member: '', channels };
+    if (role.is === 'tell' && this.#server.isAlone) return { by: 'self', member: '', channels };
     if (role.is === 'say') {
       const member = this.#deps.cluster.membership?.find(role.to)?.metadata.name ?? role.to;
       return { by: 'member', member, channels };
@@ -157,19 +171,37 @@ export class FallbackAlerting {
   }
 
   #look(): void {
-    const { clock, cluster, self } = this.#deps;
+    const { clock, cluster } = this.#deps;
     const rpc = cluster.wire?.rpc;
     if (rpc !== this.#wire) rpc?.serve(ALERTS, (from, body) => this.#handlePeerRequest(from, body));
     this.#wire = rpc;
     this.#server.look();
-    const canNotify = this.#plan().channels.length > 0;
+    const canNotify = this.#plan().channels.length > 0 && !cluster.isClone;
     this.#show(this.#server.notifierState(canNotify));
-    const { isAlone, hasServer } = this.#server;
     const members = this.#members();
-    this.#take(alertRole({ isAlone, hasServer, canNotify, selfId: self().metadata.id, members }));
+    this.#take(this.#findRole(members, canNotify));
+    this.configStore.isWithheld =
+      this.#server.rejection !== undefined || leftOutIdsOf(this.#role) !== undefined;
     this.#asked.syncSilences();
     this.#act(members);
     this.#cancel = atNextTick(clock, LOOK_EVERY_MS, () => this.#look());
+  }
+
+  #findRole(members: readonly MemberView[], canNotify: boolean): AlertRole {
+    const { isAlone, hasServer, isRevoked, isQuarantined } = this.#server;
+    const hasLostServer = isAlone && hasServer && !isRevoked;
+    const isException = this.#leftOut.reviewSelf(
+      hasLostServer && notifierRanking(members).isServed,
+    );
+    return alertRole({
+      isAlone,
+      hasServer,
+      canNotify,
+      members,
+      selfId: this.#deps.self().metadata.id,
+      isLeftOut: isException || (hasLostServer && isQuarantined),
+      leftOutPeerIds: this.#leftOut.peerIds(members),
+    });
   }
 
   #show(notifierState: NotifierState): void {
@@ -202,10 +234,12 @@ export class FallbackAlerting {
   #take(role: AlertRole): void {
     if (JSON.stringify(role) === JSON.stringify(this.#role)) return;
     this.#deps.log.info('notifier changed', { role });
+    const before = this.#role;
     this.#role = role;
     this.#roleMs = this.#deps.clock.nowMs();
     this.#post.forget();
-    if (role.is === 'tell') return;
+    // Without the flag, the peer stops notifying and uploads its log.
+    if (before.is === 'say' && before.isLeftOut) this.#logTransition(before.to);
     void this.#notifier.close().then((hasNotified) => {
       this.#isOwing ||= hasNotified;
     });
@@ -214,15 +248,18 @@ export class FallbackAlerting {
   #act(members: readonly MemberView[]): void {
     const role = this.#role;
     const { clock, self, checks } = this.#deps;
-    if (role.is === 'say') this.#logTransition(role.to);
+    if (role.is === 'say') this.#logTransition(role.to, role.isLeftOut);
     if (role.is !== 'tell' || clock.nowMs() - this.#roleMs < SETTLE_MS) return;
-    const watched = role.isWhole && members.length > 0 ? members : [self()];
+    const selected = members.filter(
+      ({ metadata }) => role.isWhole || role.leftOutIds?.includes(metadata.id),
+    );
+    const watched = selected.length > 0 ? selected : [self()];
     const { id } = self().metadata;
     this.#problems.note(id, problemReportOf(id, checks()));
     this.#notifier.look(
       dispatcherSettings(this.#planOf(watched), watched),
       watched,
-      this.#outage(watched),
+      role.leftOutIds ? [] : this.#outage(watched),
     );
     this.#spread(members);
   }
@@ -234,16 +271,19 @@ export class FallbackAlerting {
     if (sinceMs === undefined || !watched.some(({ metadata }) => metadata.id === announcerId))
       return [];
     const { zone, name } = this.#deps.self().metadata;
-    return [serverOutage(zone, name, sinceMs)];
+    return [serverOutage(zone, name, sinceMs, this.#server.rejection?.text)];
   }
 
-  #logTransition(to: string): void {
+  #logTransition(to: string, isLeftOut?: true): void {
     const { clock, checks } = this.#deps;
     const live = this.#live();
     if (live === undefined) return;
     const isRepeated = clock.nowMs() - this.#loggedMs >= REPEAT_MS;
     if (isRepeated) this.#loggedMs = clock.nowMs();
-    const report = problemReportOf(live.membership.self.metadata.id, checks());
+    const report = {
+      ...problemReportOf(live.membership.self.metadata.id, checks()),
+      ...(isLeftOut && { isLeftOut }),
+    };
     const mark = JSON.stringify(report);
     this.#post.send(live, to, { request: { kind: 'problems', ...report }, mark, isRepeated });
     const unreported = this.#isOwing ? this.configStore.unreported : undefined;
@@ -262,7 +302,7 @@ export class FallbackAlerting {
   #spread(members: readonly MemberView[]): void {
     const live = this.#live();
     const unreported = this.configStore.unreported;
-    if (live === undefined || unreported === undefined) return;
+    if (live === undefined || unreported === undefined || leftOutIdsOf(this.#role)) return;
     for (const heir of standbysOf(notifierRanking(members), live.membership.self.metadata.id)) {
       this.#post.send(live, heir, {
         request: { kind: 'told', told: unreported },
@@ -281,6 +321,7 @@ export class FallbackAlerting {
     switch (request.kind) {
       case 'problems':
         this.#problems.note(id, request);
+        this.#leftOut.notePeer(id, request.isLeftOut === true);
         return true;
       case 'silences':
         this.#silences.replace(id, request.silences);
@@ -305,9 +346,10 @@ export class FallbackAlerting {
   /** Notes added to fallback notifications. */
   #notes(): readonly string[] {
     const { self } = this.#deps;
-    const offline = this.#server.hasServer
-      ? [`sent by ${self().metadata.name} because the server is unreachable`]
-      : [];
+    const sender = `sent by ${self().metadata.name} because the server`;
+    if (leftOutIdsOf(this.#role)) return [`${sender} has no reports from the affected node`];
+    const reason = this.#server.rejection ? 'does not accept reports' : 'is unreachable';
+    const offline = this.#server.hasServer ? [`${sender} ${reason}`] : [];
     const others = this.#members()
       .filter(({ metadata, state }) => state === 'dead' && metadata.teller !== 'none')
       .map(({ metadata }) => metadata.name);

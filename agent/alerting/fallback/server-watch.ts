@@ -1,25 +1,27 @@
-import type { UplinkStatus } from '@/agent/uplink/uplink-status';
+import type { Rejection, UplinkStatus } from '@/agent/uplink/uplink-status';
 import type { Clock } from '@/common/base/clock';
 import type { NotifierState } from '@/common/fleet/member';
 import { RECONNECT_MS_MAX } from '@/common/fleet/node';
+import { REJECTION_CODES } from '@/common/protocol/rejection';
 import { REVOKED } from '@/common/protocol/revocation';
 
 export interface ServerWatchDeps {
   readonly clock: Clock;
-  readonly uplink: { status(): Pick<UplinkStatus, 'serverUrl' | 'state' | 'reason'> };
-  /** Time without a response before the server is considered offline. */
+  readonly uplink: { status(): Pick<UplinkStatus, 'serverUrl' | 'state' | 'reason' | 'rejection'> };
+  /** Time without an accepted report before the server is considered offline. */
   readonly afterMs: number;
 }
 
 /** A minute for a restart, plus the longest pause before the agent reconnects. */
 const OUTAGE_AFTER_MS = 60_000 + RECONNECT_MS_MAX;
 
-/** Tracks whether the server is reachable by any route. */
+/** Tracks whether the server accepts reports, by any route. */
 export class ServerWatch {
   readonly #deps: ServerWatchDeps;
   readonly #startedMs: number;
   #servedMs: number | undefined;
   #isRevoked = false;
+  #rejection: Rejection | undefined;
 
   constructor(deps: ServerWatchDeps) {
     this.#deps = deps;
@@ -28,9 +30,11 @@ export class ServerWatch {
 
   look(): void {
     const { clock, uplink } = this.#deps;
-    const { state, reason } = uplink.status();
+    const { state, reason, rejection } = uplink.status();
+    this.#rejection = rejection?.hasResponded ? rejection : undefined;
+    if (rejection?.code === REJECTION_CODES.replaced) this.#isRevoked = true;
     if (state === 'refused' && reason.startsWith(REVOKED)) this.#isRevoked = true;
-    if (state !== 'connected') return;
+    if (state !== 'connected' || rejection !== undefined) return;
     this.#servedMs = clock.nowMs();
     this.#isRevoked = false;
   }
@@ -38,6 +42,15 @@ export class ServerWatch {
   /** Other rejections do not count: a restored server may merely have forgotten this node. */
   get isRevoked(): boolean {
     return this.#isRevoked;
+  }
+
+  /** Set while a running server rejects all reports. */
+  get rejection(): Rejection | undefined {
+    return this.#rejection;
+  }
+
+  get isQuarantined(): boolean {
+    return this.#rejection?.code === REJECTION_CODES.quarantined;
   }
 
   get hasServer(): boolean {
@@ -52,6 +65,9 @@ export class ServerWatch {
 
   /** When the outage began; undefined until a restarted server would have been reached again. */
   get outageSinceMs(): number | undefined {
+    // The server has its own alert for these.
+    if (this.isQuarantined || this.#rejection?.code === REJECTION_CODES.serverFailure)
+      return undefined;
     const { clock } = this.#deps;
     const offlineMs = clock.nowMs() - (this.#servedMs ?? this.#startedMs);
     return offlineMs < OUTAGE_AFTER_MS ? undefined : Math.round(clock.wallMs() - offlineMs);

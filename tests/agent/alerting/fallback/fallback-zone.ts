@@ -113,6 +113,8 @@ export class ZoneAgent {
   readonly #views = new Map<string, MemberView>();
   alerts: FallbackAlerting;
   isUp = true;
+  /** Why the server accepts none of this agent's reports, although it is connected. */
+  rejection: { text: string; code: string; hasResponded: boolean } | undefined;
   changedMs = Number.NEGATIVE_INFINITY;
   #isServed = false;
 
@@ -214,14 +216,14 @@ export class ZoneAgent {
     if (isServerUp && this.isUp) this.#meetServer();
     this.#isServed = isServerUp;
     const state = isServerUp ? ('connected' as const) : ('waiting' as const);
-    return { serverUrl: 'wss://ops.example', state, reason };
+    return { serverUrl: 'wss://ops.example', state, reason, rejection: this.rejection };
   }
 
   #meetServer(): void {
     const zone = this.#zone;
     const { configStore } = this.alerts ?? {};
     if (configStore === undefined) return;
-    const { unreported } = configStore;
+    const unreported = configStore.isWithheld ? undefined : configStore.unreported;
     if (unreported !== undefined) {
       zone.told = mergeSaved(zone.told, unreported);
       configStore.reported(unreported);
