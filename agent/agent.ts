@@ -39,6 +39,7 @@ import { EvidenceReporter } from './reporting/evidence-reporter';
 import { MembershipReporter } from './reporting/membership-reporter';
 import type { Reporter } from './reporting/reporter';
 import type { AgentDeps } from './runtime/agent-deps';
+import { type AgentProblem, agentProblems } from './runtime/agent-problems';
 import { isHostShuttingDown } from './runtime/host-shutdown';
 import { Monitoring } from './runtime/monitoring';
 import { ClusterUplink } from './uplink/cluster-uplink';
@@ -70,6 +71,7 @@ export class Agent {
   /** Checks, detectors and roles of this machine. */
   readonly monitoring: Monitoring;
   readonly #startedMs: number;
+  readonly #startedNowMs: number;
   readonly #clusterUplink: ClusterUplink;
   /** Handlers and fallback notifications. */
   readonly reactions: Reactions;
@@ -85,6 +87,7 @@ export class Agent {
     this.#packs = packs;
     this.#deps = deps;
     this.#startedMs = clock.wallMs();
+    this.#startedNowMs = clock.nowMs();
     this.watches = new Watches({
       allowedLogs: config.logs,
       groups: () => this.groups.names(),
@@ -156,12 +159,13 @@ export class Agent {
       text: `agent ${version} started`,
     });
     this.watches.load(this.#packs.tree.packs);
-    this.monitoring.load(this.#packs.tree.packs);
+    this.monitoring.load(this.#packs.tree.packs, this.#packs.tree.faults);
     this.#reporter.reportAll();
     uplink.onResyncRequired(() => {
       this.#reporter.reportAll();
       this.#runner.reportAll();
     });
+    uplink.onResumed((acceptedMs) => this.#reporter.repeatChecksSince(acceptedMs));
     uplink.onRequest((asked) => this.#requests.answer(asked));
     this.monitoring.start();
     this.#runner.start();
@@ -206,7 +210,7 @@ export class Agent {
     this.watches.load(packs.tree.packs);
     this.#runner.use(packs.collectors);
     this.reactions.usePacks(packs);
-    this.monitoring.load(packs.tree.packs);
+    this.monitoring.load(packs.tree.packs, packs.tree.faults);
     this.#reporter.packsChanged();
     this.#deps.log.info('packs loaded', {
       packs: packs.tree.packs.length,
@@ -218,6 +222,18 @@ export class Agent {
   get name(): string {
     const { config, host } = this.#deps;
     return this.#desired.displayName || config.name || host.hostname;
+  }
+
+  /** What keeps this agent from monitoring its host. */
+  problems(): AgentProblem[] {
+    return agentProblems({
+      tree: this.#packs.tree,
+      monitoring: this.monitoring,
+      rejectedChecks: this.#deps.uplink.rejectedChecks(),
+      zone: this.cluster.zone,
+      raftProblem: this.modules.raftProblem,
+      uptimeMs: this.#deps.clock.nowMs() - this.#startedNowMs,
+    });
   }
 
   info(): AgentInfo {

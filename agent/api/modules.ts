@@ -145,6 +145,13 @@ export class Modules {
     };
   }
 
+  /** Empty while Raft works or is not used. */
+  get raftProblem(): string {
+    const error = this.#errors.get('raft');
+    const failure = error ? `Raft in ${this.#deps.peers.zone} cannot start: ${error}` : '';
+    return this.find('raft')?.problem ?? failure;
+  }
+
   status(): ModuleStatus[] {
     return NAMES.map((name) => ({ name, ...(this.find(name)?.status() ?? this.#inactive(name)) }));
   }

@@ -11,7 +11,8 @@ import { Detection } from '@/agent/monitoring/detection/detection';
 import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { Roles } from '@/agent/monitoring/roles/roles';
-import type { Pack } from '@/agent/packs/pack-tree';
+import { type LoadFailureOf, loadFailures, NO_LOAD_FAILURE } from '@/agent/packs/load-failure';
+import type { Pack, PackError } from '@/agent/packs/pack-tree';
 import type { AgentEvents } from '@/agent/platform/agent-events';
 import type { RolledBackRevision } from '@/agent/uplink/pushed-packs/rolled-back-revision';
 import type { Clock } from '@/common/base/clock';
@@ -62,6 +63,7 @@ export class Monitoring {
   readonly #bus: AgentEvents;
   readonly #clock: Clock;
   readonly #fleet: FleetRestrictions;
+  #rulesFailureOf: LoadFailureOf = NO_LOAD_FAILURE;
 
   constructor(deps: MonitoringDeps) {
     const { clock, random, log, evaluator, groups, bus, fleet, searchPath = DEFAULT_PATH } = deps;
@@ -149,12 +151,25 @@ export class Monitoring {
   }
 
   /** Replaces all definitions with those of these packs. */
-  load(packs: readonly Pack[]): void {
-    this.detection.load(packs);
-    this.checks.load(packs);
+  load(packs: readonly Pack[], faults: readonly PackError[] = []): void {
+    this.#rulesFailureOf =
+      faults.length > 0 ? loadFailures({ packs, faults }, 'compliance') : NO_LOAD_FAILURE;
+    this.detection.load(packs, loadFailures({ packs, faults }, 'detectors'));
+    this.checks.load(packs, loadFailures({ packs, faults }, 'checks'));
     this.roles.load(packs);
     this.compliance.load(packs);
     this.generators.load(packs);
+  }
+
+  /** The names of the drifted items of `system.rules` whose rule file no longer loads. */
+  unloadedRules(): readonly string[] {
+    if (this.#rulesFailureOf === NO_LOAD_FAILURE) return [];
+    const { items = [] } = this.checks.reports().find(({ id }) => id === 'system.rules') ?? {};
+    return items
+      .filter(
+        ({ name, state }) => state !== 'ok' && this.#rulesFailureOf(name.split(': ', 1).join()),
+      )
+      .map(({ name }) => name);
   }
 
   /** Reverts the changes of a rolled-back revision and reports them as rule events. */

@@ -67,6 +67,8 @@ export interface ClusterFacts {
   handlers(): Value;
   /** Collectors that worked and then failed, each with `name` and `problem`. */
   collectorOutages(): Value;
+  /** What keeps the agent from monitoring its host. */
+  agentProblems(): Value;
   isHostingDriverActive(name: string): Value;
   /** A value from the zone's key-value store. */
   keyValue(key: string): Value;

@@ -21,6 +21,7 @@ export const CAPABILITIES = {
   'node-parameters': 'stored secrets, and parameters for groups and nodes',
   'fix-rule': 'fixing a single rule',
   rotas: 'rotas in fallback alerting',
+  'agent-problems': 'alerts on pack files that do not load',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;

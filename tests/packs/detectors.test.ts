@@ -32,6 +32,7 @@ const noCluster = {
   isLeader: () => false,
   complianceState: () => '',
   driftedRules: () => [],
+  agentProblems: () => [],
   collectorOutages: () => [],
   failedHandlers: () => [],
   isHostingDriverActive: () => false,

@@ -223,6 +223,11 @@ export const SAMPLES = {
     text: ['sda failed its self-assessment', 'sda is healthy'],
   },
   sshd: { failed_logins_per_minute: [42, 0], ports: [22] },
+  'system.agent': {
+    name: ['Raft in paris'],
+    problem: ['Raft in paris has no leader'],
+    resolved: ['Raft in paris is no longer failing'],
+  },
   'system.collectors': { name: ['redis'], problem: ['Redis denied access (incorrect password)'] },
   'system.handlers': { name: ['mail.mail'], detail: ['connection refused'] },
   'system.rules': {

@@ -49,6 +49,14 @@ export class RaftModule implements AgentModule {
     return this.#replica?.node.hasLeaderLease ?? false;
   }
 
+  /** Why this voter cannot serve locks; empty if it can, or is no voter. */
+  get problem(): string {
+    const node = this.#replica?.node;
+    if (this.#failure !== '') return `Raft in ${this.#zone} has lost a voter. ${this.#failure}`;
+    if (!node?.voters.includes(this.#deps.peers.selfId) || node.leader !== undefined) return '';
+    return `Raft in ${this.#zone} has no leader, so locks and leader-only jobs have stopped; see "opsbro raft state"`;
+  }
+
   /** The leader's view of the cluster with this node's role, or the local view without a leader. */
   async state(): Promise<RaftStatus> {
     const found = await this.#client.discover();

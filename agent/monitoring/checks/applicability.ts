@@ -20,11 +20,15 @@ export type Applicability =
       readonly isAbsent?: boolean;
     };
 
-/** Whether a check applies to this host. */
+/**
+ * Whether a check applies to this host.
+ * @param hasResult an error in its condition then leaves it unknown, instead of ending it
+ */
 export async function applicability(
   { definition, isFor, condition }: CompiledCheck,
   around: EvaluationContext,
   groups: ReadonlySet<string>,
+  hasResult = false,
 ): Promise<Applicability> {
   if (isFor?.(groups) === false)
     return { applies: false, reason: notApplicable(definition.group ?? '') };
@@ -41,7 +45,8 @@ export async function applicability(
     return { applies: false, reason: `${condition.text} is not true here` };
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
-    return { applies: false, reason: `if: ${error.sentence}` };
+    const reason = `if: ${error.sentence}`;
+    return hasResult ? { applies: true, failure: reason } : { applies: false, reason };
   }
 }
 

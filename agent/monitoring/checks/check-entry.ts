@@ -44,6 +44,8 @@ export class CheckEntry {
   readonly results = new ResultCache();
   life: CheckLifecycle;
   overrides: readonly CheckOverride[] = [];
+  /** Why its definition no longer loads. `check` is then a placeholder. */
+  loadError: string | undefined;
   /** The variant that produced the last result, for explanations. */
   variant: CheckVariant | undefined;
   #runs = 0;

@@ -1,6 +1,7 @@
 import type { ReportSink } from '@/agent/collectors/report-sink';
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
+import { type LoadFailureOf, NO_LOAD_FAILURE } from '@/agent/packs/load-failure';
 import { type CollectorTiming, RunSchedule } from '@/agent/platform/run-schedule';
 import { StateWriter } from '@/agent/platform/state-writer';
 import { rankOf } from '@/common/base/check-counts';
@@ -101,9 +102,9 @@ export class CheckRunner {
 
   /**
    * Replaces all checks with those of these packs. Existing checks keep their state, so packs can
-   * be reloaded at any time. Invalid checks are logged and skipped.
+   * be reloaded at any time. A check that stops loading becomes unknown.
    */
-  load(packs: readonly CheckPack[]): void {
+  load(packs: readonly CheckPack[], failureOf: LoadFailureOf = NO_LOAD_FAILURE): void {
     const { evaluator, log } = this.#deps;
     const at = this.#at();
     const { language } = evaluator;
@@ -113,6 +114,7 @@ export class CheckRunner {
       log,
       at,
       before,
+      failureOf,
       retained: this.#retained,
       retainedItems: this.#retainedItems,
     });
@@ -175,6 +177,12 @@ export class CheckRunner {
 
   definitions(): CompiledCheck[] {
     return [...this.#entries.values()].map(({ check }) => check);
+  }
+
+  /** The files whose errors a check reports as its result. */
+  unloadedPaths(): ReadonlySet<string> {
+    const unloaded = [...this.#entries.values()].filter(({ loadError }) => loadError !== undefined);
+    return new Set(unloaded.map(({ check }) => check.file.path));
   }
 
   /** The events of whole checks, or those of one item. Oldest first. */
@@ -275,7 +283,8 @@ export class CheckRunner {
   async #found(entry: CheckEntry): Promise<CheckResult | ItemRun | undefined> {
     const selection = await this.#look(entry);
     if (!selection.applies) return undefined;
-    if (selection.failure !== undefined) return plainResult('unknown', selection.failure);
+    const failure = entry.loadError ?? selection.failure;
+    if (failure !== undefined) return plainResult('unknown', failure);
     const contexts = this.#contexts;
     if (entry.check.items !== null) {
       const isMissing = (name: string) =>
@@ -311,7 +320,7 @@ export class CheckRunner {
       found = { applies: false, reason: 'disabled by an override' };
     else if (!isForAll) {
       const [around, groups] = [this.#contexts.ofCheck(entry)(), this.#deps.groups()];
-      found = await applicability(check, around, groups);
+      found = await applicability(check, around, groups, entry.life.state !== 'pending');
       if (!found.applies && found.isAbsent && entry.expectsItems) found = { applies: true };
       // An outage of the service ends neither its other problems nor what was learned about it.
       const mustWait =

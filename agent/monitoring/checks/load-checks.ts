@@ -1,3 +1,4 @@
+import type { LoadFailureOf } from '@/agent/packs/load-failure';
 import type { Pack } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
 import { AppError } from '@/common/base/errors';
@@ -14,6 +15,7 @@ import { CheckEntry, type CheckEntryHistory } from './check-entry';
 import { readOverrides } from './check-variants';
 import { compileCheck } from './compiled-check';
 import type { ItemRegistry } from './item-registry';
+import { unloadedCheck } from './unloaded-check';
 
 /** The parts of a pack that checks use. */
 export type CheckPack = Pick<Pack, 'name' | 'parameters' | 'files'>;
@@ -27,6 +29,7 @@ export interface CheckLoading {
   /** The states saved by an earlier run. */
   readonly retained: ReadonlyMap<string, CheckLifecycle>;
   readonly retainedItems: ReadonlyMap<string, ItemRegistry>;
+  readonly failureOf: LoadFailureOf;
 }
 
 /** The enabled checks of these packs, by ID. Invalid ones are logged and skipped. */
@@ -55,7 +58,23 @@ export function loadChecks(
       }
     }
   }
+  for (const entry of unloadedEntries(loading)) entries.set(entry.check.id, entry);
   return entries;
+}
+
+/** The checks that had a result, and whose definitions now fail to load. */
+function unloadedEntries(loading: CheckLoading): CheckEntry[] {
+  const { before, retained, failureOf, language, at } = loading;
+  return [...before.keys(), ...retained.keys()].flatMap((id) => {
+    const failure = failureOf(id);
+    const history = failure && historyOf(id, loading);
+    if (!failure || !history?.life.hasWorked || history.life.state === 'pending') return [];
+    const check = unloadedCheck(id, failure, history.items?.hasListed === true, language);
+    const parameters = parameterScope({ name: check.file.pack, parameters: [] });
+    const entry = new CheckEntry(check, parameters, history, at.nowMs);
+    entry.loadError = `its definition no longer loads: ${failure.message}`;
+    return [entry];
+  });
 }
 
 /** The pack store returns the same file only while its pack and all functions are unchanged. */

@@ -1,5 +1,6 @@
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
+import { type LoadFailureOf, NO_LOAD_FAILURE } from '@/agent/packs/load-failure';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
 import { type CollectorTiming, RunSchedule } from '@/agent/platform/run-schedule';
@@ -64,15 +65,16 @@ export class Detection {
 
   /**
    * Replaces all detectors with those of these packs. Existing ones keep their state, and invalid
-   * ones are logged and skipped. A removed detector's groups are removed too.
+   * ones are logged and skipped. A removed detector's groups are removed too, while one that
+   * stops loading keeps them.
    */
-  load(packs: readonly DetectorPack[]): void {
+  load(packs: readonly DetectorPack[], failureOf: LoadFailureOf = NO_LOAD_FAILURE): void {
     const before = new Map(this.#entries);
     this.#entries.clear();
     for (const pack of packs) {
       for (const file of pack.files.detectors) if (file.enabled) this.#add(file, pack, before);
     }
-    this.#forgetGone();
+    this.#forgetGone(failureOf);
     const markOf = definitionFingerprints(packs);
     this.#schedule.replace(
       [...this.#entries.values()].map(({ detector }) => ({
@@ -105,6 +107,14 @@ export class Detection {
 
   descriptors(): readonly DetectorDescriptor[] {
     return [...this.#entries.values()].map((entry) => this.#descriptor(entry));
+  }
+
+  /** The detectors that assigned groups and now end with an error. */
+  failing(): readonly DetectorDescriptor[] {
+    return [...this.#entries.values()]
+      .filter(({ state }) => state === 'error')
+      .map((entry) => this.#descriptor(entry))
+      .filter(({ gives }) => gives.length > 0);
   }
 
   /**
@@ -155,9 +165,7 @@ export class Detection {
   }
 
   #runIfChanged(id: string): void {
-    const entry = this.#entries.get(id);
-    if (entry?.isCurrent()) entry.settledMs = this.#deps.clock.nowMs();
-    else void this.#run(id);
+    if (!this.#entries.get(id)?.isCurrent()) void this.#run(id);
   }
 
   /** Concurrent calls for a detector share the run in progress. */
@@ -204,12 +212,12 @@ export class Detection {
     if (entry.state !== before || entry.reason !== reasonBefore) this.#deps.onChange();
   }
 
-  #forgetGone(): void {
+  #forgetGone(failureOf: LoadFailureOf): void {
     const { groups } = this.#deps;
     for (const giver of groups.givers()) {
       const { source, detector } = giver;
       const isGone = detector !== '' && this.#entries.get(detector)?.giver.source !== source;
-      if (isGone) groups.give(giver, []);
+      if (isGone && failureOf(detector) === undefined) groups.give(giver, []);
     }
   }
 

@@ -14,15 +14,9 @@ export interface Finding extends Detected {
 }
 
 /** The state that `DetectorEntry` keeps across reloads of its file. */
-type Status = Pick<DetectorEntry, 'state' | 'reason' | 'sinceMs' | 'settledMs'>;
+type Status = Pick<DetectorEntry, 'state' | 'reason' | 'sinceMs'>;
 
 const REASON_LENGTH = 1_024;
-
-/**
- * How long a membership survives an inconclusive detector. A restart or collector failure must not
- * remove groups, but stale groups must expire.
- */
-const HOLD_MS = 3_600_000;
 
 /** A detector's definition and status. */
 export class DetectorEntry {
@@ -32,8 +26,6 @@ export class DetectorEntry {
   state: DetectorState = 'pending';
   reason = '';
   sinceMs: number;
-  /** Monotonic time of the last conclusive run, or of the start of the wait. */
-  settledMs: number;
   /** Whether its last run was conclusive, and its inputs have not changed since. */
   isCurrent = isNever;
 
@@ -46,12 +38,11 @@ export class DetectorEntry {
     this.parameters = parameters;
     this.giver = { source: detector.definition.source, detector: detector.id };
     this.sinceMs = at.wallMs;
-    this.settledMs = at.nowMs;
   }
 
   /** Restores the status from before a reload. */
-  resume({ state, reason, sinceMs, settledMs }: Status): void {
-    Object.assign(this, { state, reason, sinceMs, settledMs });
+  resume({ state, reason, sinceMs }: Status): void {
+    Object.assign(this, { state, reason, sinceMs });
   }
 
   /**
@@ -67,9 +58,8 @@ export class DetectorEntry {
     if (state !== this.state) this.sinceMs = at.wallMs;
     this.state = state;
     this.reason = finding.reason.slice(0, REASON_LENGTH);
-    if (!finding.isUnsettled) this.settledMs = at.nowMs;
-    const holds = finding.isUnsettled && at.nowMs - this.settledMs <= HOLD_MS;
-    return holds ? [...new Set([...held, ...finding.gives])] : finding.gives;
+    // A failure must not remove groups, and with them checks and their alerts.
+    return finding.isUnsettled ? [...new Set([...held, ...finding.gives])] : finding.gives;
   }
 
   /** @param gives its recorded group memberships */

@@ -34,6 +34,7 @@ interface KnownAgent {
   readonly keyValues?: { readonly store: KnownStore };
   /** Accessed lazily, because monitoring itself depends on expressions. */
   readonly monitoring?: {
+    unloadedRules?(): readonly string[];
     readonly compliance: {
       stateOf(rule: string): string | undefined;
       reports(): readonly ComplianceReport[];
@@ -42,6 +43,7 @@ interface KnownAgent {
       readonly waivers: { compliance(rules: string, rule: string): string | undefined };
     };
   };
+  problems?(): readonly { name: string; problem: string; resolved: string }[];
   readonly collectorOutages?: { list(): { name: string; problem: string }[] };
   readonly reactions?: {
     readonly handlers: { reports(): readonly { id: string; state: string; text: string }[] };
@@ -98,6 +100,7 @@ export function clusterFacts(
     rules: (mode, packs) => listRules(agent, mode, packs, ruleItems),
     violations: (packs) => listRules(agent, 'all', packs, violationItems),
     collectorOutages: () => fromJson(agent.collectorOutages?.list() ?? []),
+    agentProblems: () => fromJson(agent.problems?.() ?? []),
     failedHandlers: () =>
       withHandlers(agent, (all) =>
         all.filter(({ failed }) => failed).map(({ name, detail }) => `${name}: ${detail}`),
@@ -132,9 +135,18 @@ function listRules(
   const selected = (monitoring?.compliance.reports() ?? [])
     .filter((report) => mode === 'all' || report.mode === mode)
     .filter(({ pack }) => packs.includes('*') || packs.includes(pack));
-  if (selected.length === 0) return new Missing('this node has no matching rules');
-  return fromJson(
-    selected.flatMap(({ id, rules }) =>
+  const unloaded = (packs.includes('*') ? (monitoring?.unloadedRules?.() ?? []) : []).map(
+    (name) => ({
+      name,
+      state: 'error',
+      detail: 'its file no longer loads',
+    }),
+  );
+  if (selected.length + unloaded.length === 0)
+    return new Missing('this node has no matching rules');
+  return fromJson([
+    ...unloaded,
+    ...selected.flatMap(({ id, rules }) =>
       rules
         .filter(({ state }) => state !== 'not-eligible')
         .filter(
@@ -144,7 +156,7 @@ function listRules(
         )
         .flatMap((rule) => itemsOf(`${id}: ${rule.title ?? rule.name}`, rule)),
     ),
-  );
+  ]);
 }
 
 function withHandlers(

@@ -247,6 +247,16 @@ export const CLUSTER_FUNCTIONS = [
     ask: (_given, { cluster }) => cluster.collectorOutages(),
   }),
   defineFunction({
+    name: 'agent_get_problems',
+    group: 'gossip',
+    summary: 'Lists invalid pack files, failing detectors, rejected reports and Raft failures.',
+    parameters: [],
+    returns: 'a list of mappings with name, problem and resolved, the text for its end',
+    examples: [['agent_get_problems()', '[]']],
+    needs: 'host',
+    ask: (_given, { cluster }) => cluster.agentProblems(),
+  }),
+  defineFunction({
     name: 'handlers_get_failed',
     group: 'gossip',
     summary: 'Lists the pack handlers whose last run failed or whose files are invalid.',

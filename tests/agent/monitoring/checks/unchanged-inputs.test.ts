@@ -160,7 +160,7 @@ test.each(['', '{"version":1,', '[]'])('a partial file with "%s" loses no state'
   expect(agent.states('item-limit')).toEqual({ mail: 'ok' });
 });
 
-test('a detector that was skipped for hours keeps its group for an hour after a failure', async () => {
+test('a detector that was skipped for hours keeps its group until its collector works again', async () => {
   const { clock, directory } = start([]);
   const [log, random] = [new QuietLog(), seededRandom(1)];
   const shop = { state: 'ok', reason: '', intervalMs: 60_000, pack: 'test', jobs: 0 };
@@ -205,5 +205,7 @@ test('a detector that was skipped for hours keeps its group for an hour after a 
   expect(await isBusyAfter(120)).toBe(true);
   shop.state = 'error';
   expect(await isBusyAfter(55)).toBe(true);
-  expect(await isBusyAfter(10)).toBe(false);
+  expect(await isBusyAfter(10)).toBe(true);
+  Object.assign(shop, { state: 'ok', jobs: 0 });
+  expect(await isBusyAfter(1)).toBe(false);
 });

@@ -64,7 +64,7 @@ describe('detectors', () => {
     });
   });
 
-  test('keep their groups for at most an hour while their condition errors', async () => {
+  test('keep their groups while their condition errors, and are listed as failing', async () => {
     const agent = rig({
       ...FILES,
       bad: 'summary: x\nif: "{{collector.a.b}} + 1 > 0"\ngroups: [bad]',
@@ -76,7 +76,8 @@ describe('detectors', () => {
     expect(agent.detection.descriptors()[1]).toMatchObject({ state: 'error', gives: ['bad'] });
     expect(agent.detection.descriptors()[1]?.reason).toMatch(/^column 1: /);
     await agent.clock.advance(3_600_000);
-    expect(agent.groups.all()).toEqual([]);
+    expect(agent.groups.all()).toEqual(['bad']);
+    expect(agent.detection.failing()).toMatchObject([{ gives: ['bad'] }]);
     expect(agent.log.lines.filter(({ message }) => message === 'detector is failing')).toHaveLength(
       1,
     );
@@ -170,14 +171,16 @@ describe('groups across a restart', () => {
     expect(second.groups.all()).toEqual([]);
   });
 
-  test('expire if the collector never runs again', async () => {
+  test('stay until the collector has run again', async () => {
     const first = rig();
     await first.collect('system', { os: 'linux' });
     first.stop();
     const second = rig();
     second.states = { system: 'pending' };
     await second.clock.advance(3_700_000);
-    expect(second.groups.all()).toEqual([]);
+    expect(second.groups.all()).toEqual(['linux']);
+    await second.collect('system', { os: 'bsd' });
+    expect(second.groups.all()).toEqual(['bsd']);
   });
 
   test('are redetected if the file is corrupt, with a log entry', async () => {

@@ -31,6 +31,7 @@ const cluster: ClusterFacts = {
   driftedRules: () => ['ssh.hardened: no root over SSH'],
   rules: () => fromJson([{ name: 'ssh.hardened: no root over SSH', state: 'drifted', detail: '' }]),
   handlers: () => fromJson([{ name: 'mail.mail', failed: true, detail: 'refused' }]),
+  agentProblems: () => [],
   collectorOutages: () => fromJson([{ name: 'redis', problem: 'password required' }]),
   failedHandlers: () => ['mail.mail: connect ECONNREFUSED 127.0.0.1:25'],
   isHostingDriverActive: () => false,
