@@ -1,5 +1,6 @@
 import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { RuleGroupStatus } from '@/common/metrics/rules/rule-status';
 import {
   deleteExternalAlerts,
@@ -62,6 +63,7 @@ export class RuleJob {
   readonly #schedules = new Map<string, Schedule>();
   /** Mirrors the database while this server holds the claim. */
   #statuses: Map<string, RuleGroupStatus> | undefined;
+  #diskFullMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: RuleJobDeps) {
     this.#retries = new ReadRetries(deps.prometheus, deps.clock);
@@ -101,8 +103,10 @@ export class RuleJob {
     const { database, deployed, clock } = this.#deps;
     this.#statuses ??= await findGroupStatuses(database);
     const groups = new Map((await deployed.groups()).map((group) => [groupKey(group), group]));
-    for (const key of this.#statuses.keys()) {
-      if (groups.has(key)) continue;
+    // The groups of a file that no longer loads keep their alerts.
+    const invalidFiles = [...groups.values()].flatMap(({ file, error }) => (error ? file : []));
+    for (const [key, { file }] of this.#statuses) {
+      if (groups.has(key) || invalidFiles.includes(file)) continue;
       await this.#commit(key, undefined);
       await this.#schedules.get(key)?.recorder.retain(new Set(), clock.wallMs());
       this.#schedules.delete(key);
@@ -117,7 +121,10 @@ export class RuleJob {
 
   /** Incomplete samples would end firing alerts and start those about absent data. */
   async #isPaused(): Promise<boolean> {
-    const isPaused = (await this.#deps.externalStore?.isComplete()) === false;
+    const { database, clock, externalStore } = this.#deps;
+    if (database.health().full) this.#diskFullMs = clock.nowMs();
+    const lacksReports = clock.nowMs() - this.#diskFullMs < RETURN_MS_MAX;
+    const isPaused = lacksReports || (await externalStore?.isComplete()) === false;
     if (isPaused) this.#retries.reset();
     return isPaused;
   }
