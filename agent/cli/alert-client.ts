@@ -103,8 +103,10 @@ function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
     },
     async serverOutage() {
       const { uplink, alerts } = await (await agent()).info();
-      if (uplink.state === 'connected' || uplink.serverUrl === null) return '';
       const who = alerts.by === 'member' ? `this node and ${alerts.member}` : 'this node';
+      if (uplink.rejection?.hasResponded)
+        return `The server does not accept reports. Showing data from ${who}.`;
+      if (uplink.state === 'connected' || uplink.serverUrl === null) return '';
       return `The server is unreachable. Showing data from ${who}.`;
     },
     server:

@@ -69,6 +69,7 @@ describe.skipIf(!canRunHosts)('lost sight', { timeout: 1_200_000 }, () => {
     expect(await expectOnly('server.alerting critical')).toMatch(/on h1 .* disk is full/);
     await fleet.act('h2', 'touch /srv/fault');
     await expectOnly('h1 linux.tmpfs critical', 'h2 shop.queue critical');
+    expect((await fleet.host('h2').sh('opsbro alerts list')).output).toContain('shop.queue');
     await sleep(60_000);
     await fleet.act('h1', `rm ${FILLER}`);
     await expectOnly('server.alerting ok', 'h1 linux.tmpfs ok');

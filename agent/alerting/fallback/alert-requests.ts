@@ -46,7 +46,9 @@ export class AlertRequests {
    */
   async ask(request: NodeAlertRequest): Promise<unknown> {
     const { uplink } = this.#deps;
-    if (uplink.status().state !== 'connected') return this.#answer(request);
+    const { state, rejection } = uplink.status();
+    // A server that rejects reports does not know the current problems.
+    if (state !== 'connected' || rejection?.hasResponded) return this.#answer(request);
     try {
       return await uplink.askAlerts(request);
     } catch (error) {

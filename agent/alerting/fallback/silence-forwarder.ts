@@ -12,7 +12,7 @@ export interface SilenceForwarderDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly uplink: {
-    status(): Pick<UplinkStatus, 'serverUrl' | 'state' | 'reason'>;
+    status(): Pick<UplinkStatus, 'serverUrl' | 'state' | 'reason' | 'rejection'>;
     askAlerts(request: AgentAlertRequest): Promise<unknown>;
   };
   readonly silenceStore: LocalSilenceStore;

@@ -85,7 +85,10 @@ function serverText({ uplink }: AgentInfo, out: Output, nowMs: number): string {
   const { serverUrl, state, reason, sinceMs, through } = uplink;
   const mark = out.paint(...LINK_MARKS[state]);
   if (serverUrl === null) return `${mark}; standalone`;
-  const why = reason === '' ? '' : `: ${reason}`;
+  const rejected = uplink.rejection?.hasResponded
+    ? `  ${out.paint('red', '▲ reports are rejected')}: ${uplink.rejection.text}`
+    : '';
+  const why = reason === '' ? rejected : `: ${reason}`;
   const via = through === null ? '' : ` through ${through}`;
   return `${serverUrl}  ${mark}${via} for ${formatDuration(nowMs - sinceMs)}${why}`;
 }
