@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { createChannelSender } from '@/common/node/delivery/channel-sender';
+import { systemRandom } from '@/common/node/system-random';
 import type { SecretCipher } from '@/server/access/secrets/secret-cipher';
 import type { Database } from '@/server/db/database';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
@@ -62,7 +63,15 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
     isSuspended: (): boolean => failures.isStorageFailing,
   });
   const evaluationError = (): string | undefined => leaderJob.error;
-  const failures = new FailureWatch({ ...deps, claim, source, seal, courier, evaluationError });
+  const failures = new FailureWatch({
+    ...deps,
+    claim,
+    source,
+    seal,
+    courier,
+    evaluationError,
+    random: systemRandom,
+  });
 
   /** One working channel is enough. */
   async function isWorking(): Promise<boolean> {

@@ -4,6 +4,7 @@ import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import type { Random } from '@/common/base/random';
 import { AlertDispatcher, type DispatcherSettings } from '@/common/node/delivery/alert-dispatcher';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import { notificationStateOf } from '@/common/node/delivery/notification-state';
@@ -27,6 +28,7 @@ export interface FailureNotifierDeps {
   readonly source: MessageSource;
   readonly bus: Bus;
   readonly clock: Clock;
+  readonly random: Random;
   readonly log: Log;
 }
 
@@ -77,7 +79,7 @@ export class FailureNotifier {
       this.#unstored = notified;
     };
     this.#dispatcher ??= new AlertDispatcher(
-      { ...this.#deps, random: { next: Math.random }, notes: () => [], onNotified },
+      { ...this.#deps, notes: () => [], onNotified },
       this.#settings,
       this.#saved ?? NOTHING_SAVED,
     );

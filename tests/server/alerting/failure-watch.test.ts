@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { seededRandom } from '@/common/base/random';
 import { FailureWatch } from '@/server/alerting/failure-watch';
 import { quietLog } from '../../support/test-database';
 import { AlertRig } from './alert-rig';
@@ -42,6 +43,7 @@ async function start(isLeader = true) {
       health: () => ({ full: fault === 'full', freeBytes: 60 * 2 ** 20 }),
     },
     ...{ clock, bus, seal, log: quietLog, source: { name: 'ops-1', url: null } },
+    random: seededRandom(1),
     claim: {
       get isHeld() {
         return isLeader && fault !== 'down';

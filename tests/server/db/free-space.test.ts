@@ -20,7 +20,10 @@ test('low free space and its recovery are each reported once', async () => {
   expect(space).toMatchObject({ bytes: 255, full: true });
   expect(log.messages('warn')).toEqual(['disk nearly full, rejecting new samples']);
 
-  free = 256;
+  free = 287;
+  await clock.advance(PERIOD_MS);
+  expect(space.full).toBe(true);
+  free = 288;
   await clock.advance(PERIOD_MS);
   expect(space.full).toBe(false);
   expect(log.messages('info')).toEqual(['disk space recovered']);
