@@ -73,13 +73,13 @@ async function importExport(
         ? 'The export has no checks. Use an API key of the project that has them.'
         : `The export has no monitors. ${KUMA_COPY_ADVICE}`,
     );
-  const monitors = planExport(
-    source.monitors,
-    await deployed.listWithOriginals(),
-    await onlyNode(channelDeps),
-  );
-  // Lets other requests run between the long steps of a large import.
-  await setImmediate();
+  const [existing, node] = [await deployed.listWithOriginals(), await onlyNode(channelDeps)];
+  const monitors: PlannedMonitor[] = [];
+  for (const monitor of planExport(source.monitors, existing, node)) {
+    monitors.push(monitor);
+    // Lets other requests run during a large import.
+    await setImmediate();
+  }
   // Whatever could refuse the channels does so before a monitor is added.
   const alerting = await importChannels(channelDeps, { source, monitors, by, isDryRun: true });
   await setImmediate();

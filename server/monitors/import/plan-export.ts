@@ -25,18 +25,18 @@ const WITHOUT_URL =
  * @param onlyNode the node that can probe, if there is exactly one
  * @throws {AppError} INVALID if they would exceed the limit
  */
-export function planExport(
+export function* planExport(
   monitors: readonly ExportedMonitor[],
   existing: readonly NamedDefinition[],
   onlyNode?: string,
-): PlannedMonitor[] {
+): Generator<PlannedMonitor> {
   const tooMany = new AppError(
     'INVALID',
     `Nothing was imported. These ${monitors.length} monitors and the ${existing.length} existing ones exceed the limit of ${MONITORS_MAX}.`,
   );
   if (monitors.length > 2 * MONITORS_MAX) throw tooMany;
   const [names, exported] = [new ImportNames(existing), new ImportNames([])];
-  const planned = monitors.map((monitor): PlannedMonitor => {
+  const plan = (monitor: ExportedMonitor): PlannedMonitor => {
     const draft: MonitorDraft = { notes: [], secrets: {} };
     const { line, title, channelIds } = monitor;
     try {
@@ -51,9 +51,9 @@ export function planExport(
         channelIds,
       };
     }
-  });
+  };
+  for (const monitor of monitors) yield plan(monitor);
   if (names.size > MONITORS_MAX) throw tooMany;
-  return planned;
 }
 
 /** Two monitors of an export may have the same title and target, and differ in a keyword. */

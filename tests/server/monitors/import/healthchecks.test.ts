@@ -7,7 +7,7 @@ const CHECK = { name: 'Backup', tags: 'prod  db', grace: 3_600, status: 'up', uu
 const FILTERED = { timeout: 60, filter_http_body: true, failure_kw: '[ERROR], rc=1.,' };
 
 const plan = (json: unknown, existing = []) =>
-  planExport(readExport(JSON.stringify(json)).monitors, existing).map(({ line }) => line);
+  [...planExport(readExport(JSON.stringify(json)).monitors, existing)].map(({ line }) => line);
 
 test.each([
   [{ timeout: 86_400 }, { period: '1d', grace: '1h', tags: ['prod', 'db'], paused: false }],

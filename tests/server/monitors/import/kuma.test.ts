@@ -161,11 +161,14 @@ test.each([
 ])('%o never moves between nodes', async (row) => {
   const proxies = [{ protocol: 'http', host: '127.0.0.1', port: 3128 }];
   const { monitors } = await exported({ monitor: [{ ...SHOP, ...row }], proxy: proxies });
-  expect(planExport(monitors, [], 'web-1')[0].line.definition).toMatchObject({
+  expect([...planExport(monitors, [], 'web-1')][0].line.definition).toMatchObject({
     nodes: ['web-1'],
     paused: false,
   });
-  expect(planExport(monitors, [])[0].line.definition).toMatchObject({ nodes: [], paused: true });
+  expect([...planExport(monitors, [])][0].line.definition).toMatchObject({
+    nodes: [],
+    paused: true,
+  });
 });
 
 const RESPONSE = JSON.stringify({
@@ -299,7 +302,7 @@ test('a monitor gets the names, tags and notifications of its groups', async () 
     maintenance: [{ title: 'Sunday' }],
     status_page: [{ title: 'Public' }],
   });
-  expect(planExport(source.monitors, [])).toMatchObject([
+  expect([...planExport(source.monitors, [])]).toMatchObject([
     {
       channelIds: [3, 1],
       line: { definition: { paused: false, tags: ['Shop EU', 'Production', 'env:prod'] } },
@@ -330,13 +333,13 @@ test('the JSON backup gives the same monitors as the database', async () => {
     notificationIDList: { 4: true, 5: false },
   };
   const backup = readExport(JSON.stringify({ notificationList: [], monitorList: [monitor] }));
-  expect(planExport(backup.monitors, [])).toEqual(planExport(database.monitors, []));
+  expect([...planExport(backup.monitors, [])]).toEqual([...planExport(database.monitors, [])]);
 });
 
 test('one push URL cannot keep two monitors up', async () => {
   const job = { name: 'Job', type: 'push', push_token: 'Ab3dEf7hIj' };
   const source = await exported({ monitor: [job, { ...job, name: 'Copy' }] });
-  expect(planExport(source.monitors, []).map(({ line }) => line.error)).toEqual([
+  expect([...planExport(source.monitors, [])].map(({ line }) => line.error)).toEqual([
     '',
     'it has the same URL as "Job"',
   ]);
@@ -431,10 +434,12 @@ test.each([
 
 const LOGIN = { basic_auth_user: 'probe', basic_auth_pass: 'hush' };
 const fromBackup = (row: object, wrap = (json: string) => json) =>
-  planExport(
-    readExport(wrap(JSON.stringify({ monitorList: [{ ...SHOP, ...row }] }))).monitors,
-    [],
-  )[0].line.definition;
+  [
+    ...planExport(
+      readExport(wrap(JSON.stringify({ monitorList: [{ ...SHOP, ...row }] }))).monitors,
+      [],
+    ),
+  ][0].line.definition;
 
 test.each([
   [
