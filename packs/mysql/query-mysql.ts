@@ -49,7 +49,7 @@ export function queryMysql<Data>(
   });
 }
 
-const watch = new ServiceWatch({
+export const watch = new ServiceWatch({
   pack: 'mysql',
   name: 'MariaDB or MySQL',
   programs: ['mariadbd', 'mysqld'],

@@ -81,6 +81,14 @@ export class ServiceWatch {
     return true;
   }
 
+  /** Lets the further collectors of a pack skip the search that its main one has made. */
+  undetected({ host, memory, parameters }: ServiceContext): NotEligible | undefined {
+    const { pack, name } = this.#signs;
+    const isLocal = host.platform === 'linux' && isThisMachine(parameters.text('host'));
+    if (!isLocal || recallService(memory, pack) !== undefined || this.runs(host)) return undefined;
+    return notEligible(`${name} not found`);
+  }
+
   answered(context: ServiceContext, hadMetrics = true): void {
     const { host } = context;
     const known = recallService(context.memory, this.#signs.pack);

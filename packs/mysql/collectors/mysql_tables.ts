@@ -13,7 +13,7 @@ import { isRemote } from '@/agent/collectors/service/service-presence';
 import { fact } from '@/agent/collectors/shape';
 import { messageOf } from '@/common/base/errors';
 import { errorLog, followErrorLog } from '../error-log';
-import { addressOf, queryMysql } from '../query-mysql';
+import { addressOf, queryMysql, watch } from '../query-mysql';
 import type { Session } from '../session';
 import { readTables, SCAN_SETTINGS } from '../tables';
 
@@ -46,6 +46,8 @@ export default defineCollector({
     corrupt: fact<ScanItem[]>('Corrupt tables with name and text, and what cannot be read.'),
   },
   async collect(context) {
+    const absence = watch.undetected(context);
+    if (absence !== undefined) return absence;
     const before = context.memory.get(NAME, tableState);
     const outcome = await queryMysql(context, (session) => read(context, session, before), 45_000);
     if (outcome.kind === 'not-eligible') return outcome;

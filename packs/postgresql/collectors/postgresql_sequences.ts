@@ -19,7 +19,7 @@ import { recallClusters } from '../cluster-memory';
 import { localClusters } from '../local-cluster';
 import { queryPostgresql } from '../query-postgresql';
 import { checkpointedValue, type Sequence, sequencesOf } from '../sequences';
-import { AccessDeniedError, addressOf, roleOf } from '../session';
+import { AccessDeniedError, addressOf, roleOf, watch } from '../session';
 
 const NAME = 'postgresql_sequences';
 /** A standby has the sequences of its primary, which reports them. */
@@ -40,6 +40,8 @@ export default defineCollector({
     ),
   },
   async collect(context) {
+    const absence = watch.undetected(context);
+    if (absence !== undefined) return absence;
     const { host, memory, parameters } = context;
     const outcome = await queryPostgresql(context, DATABASES, (rows) =>
       rows.map(({ datname }) => String(datname)),
