@@ -3,7 +3,7 @@ import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact, gauge, optional } from '@/agent/collectors/shape';
 import { declaredMounts } from '../mounts/declared-mounts';
-import { declaredMode, readFstab } from '../mounts/fstab';
+import { declaredMode, parseFstab } from '../mounts/fstab';
 import { lastingMounts } from '../mounts/lasting-mounts';
 import { type MountItem, mountItems } from '../mounts/mount-items';
 import { type Mount, parseMountinfo } from '../mounts/mount-table';
@@ -56,7 +56,8 @@ export default defineCollector({
     const table = parseMountinfo(host.tryText('/proc/self/mountinfo') ?? '');
     const mounts = realMounts(table);
     if (mounts.length === 0) return notEligible('no file systems found in /proc/self/mountinfo');
-    const fstab = readFstab(host);
+    const fstabText = host.tryText('/etc/fstab') ?? '';
+    const fstab = parseFstab(fstabText);
     const { hoursLeft, unreachable } = await measureAll(host, mounts);
     const filling = new Map(
       [...hoursLeft]
@@ -85,7 +86,7 @@ export default defineCollector({
             : undefined,
         mounted: withinBytes(mounted),
         declared: withinBytes([...declared.keys()]),
-        has_fstab: fstab.size > 0 || Boolean(host.sizeBytes('/etc/fstab')),
+        has_fstab: fstabText !== '',
         tmpfs: await tmpfsUsage(host, table, fstab),
         file_systems: withinBytes(fileSystems),
       },

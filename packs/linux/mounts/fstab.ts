@@ -1,4 +1,3 @@
-import type { Host } from '@/agent/collectors/host';
 import { unescapeOctal } from './mount-table';
 
 export interface FstabEntry {
@@ -9,8 +8,8 @@ export interface FstabEntry {
 /** By mount point; see fstab(5). */
 export type Fstab = ReadonlyMap<string, FstabEntry>;
 
-export function readFstab(host: Host): Fstab {
-  const lines = (host.tryText('/etc/fstab') ?? '').split('\n');
+export function parseFstab(text: string): Fstab {
+  const lines = text.split('\n');
   return new Map(
     lines.flatMap((line): [string, FstabEntry][] => {
       const [source = '', point, , options = ''] = line.trim().split(/\s+/);
