@@ -48,7 +48,7 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
     'nftables',
   ],
   balancer: ['dbus', 'haproxy'],
-  rules: ['nftables', 'kmod', 'libxml2'],
+  rules: ['cron', 'nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
   stock: ['systemd', 'systemd-sysv', 'wget', 'curl-'],
   init: ['sysvinit-core'],
