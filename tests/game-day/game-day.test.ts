@@ -136,7 +136,8 @@ if (selected.applicationFaults.length > 0 || selected.hasRoutine) {
     const fleet = new Fleet();
     const { applicationFaults: faults, hasRoutine } = selected;
     const routines = hasRoutine ? [INTENT_ROUTINE, SERVICE_ROUTINE] : [];
-    const doRoutine = () => Promise.all(routines.map(({ steps }) => doSteps(fleet, steps, 360_000)));
+    const doRoutine = () =>
+      Promise.all(routines.map(({ steps }) => doSteps(fleet, steps, 360_000)));
     testFaults(fleet, {
       faults,
       results: `${RESULTS}-applications`,

@@ -193,7 +193,7 @@ describe.skipIf(!canRunHosts)('under the default unit', () => {
   test("a command runs outside the agent's cgroup and umask, and survives its restart", async () => {
     await sh(host, 'opsbro agent service-install');
     const { stdout } = await exec('x=$(umask); echo "$x"; env; cat /proc/$$/cgroup');
-    expect(stdout).toMatch(/^0022\n.*HOME=\/root.*\/run-\w+\.scope/s);
+    expect(stdout).toMatch(/^0022\n.*HOME=\/root.*\/run-p\d+-i\d+\.scope/s);
     expect(stdout).not.toMatch(/opsbro-agent|OPSBRO/);
     expect(await exec('systemctl restart opsbro-agent && seq 99999 && exit 7')).toMatchObject({
       state: 'failed',

@@ -4,7 +4,10 @@ import { SERVICE_FAULTS } from '../service-faults';
 import type { Fault } from './fault';
 
 /** They have their own fleet, where they share one round. */
-const APPLICATION_FAULTS = [...INTENT_FAULTS, ...SERVICE_FAULTS].map((fault) => ({ ...fault, round: 1 }));
+const APPLICATION_FAULTS = [...INTENT_FAULTS, ...SERVICE_FAULTS].map((fault) => ({
+  ...fault,
+  round: 1,
+}));
 const ALL = [...FAULTS, ...APPLICATION_FAULTS];
 
 /**
@@ -28,7 +31,10 @@ function faultsOf(name: string): readonly Fault[] {
   if (name === 'quick') return QUICK.flatMap(faultsOf);
   if (name === 'intent') return INTENT_FAULTS;
   if (name === 'services') return SERVICE_FAULTS;
-  const found = [...FAULTS.filter(({ round }) => name === `round-${round}`), ...ALL.filter(({ id }) => name === id)];
+  const found = [
+    ...FAULTS.filter(({ round }) => name === `round-${round}`),
+    ...ALL.filter(({ id }) => name === id),
+  ];
   if (found.length > 0) return found;
   throw new Error(
     `Unknown fault "${name}" in OPSBRO_GAME_DAY. Use quick, routine, intent, services, round-N or one of ${ALL.map(({ id }) => id).join(', ')}.`,
