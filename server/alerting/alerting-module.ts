@@ -70,7 +70,7 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
     seal,
     courier,
     evaluationError,
-    random: systemRandom,
+    random: systemRandom(),
   });
 
   /** One working channel is enough. */
