@@ -20,6 +20,7 @@ export interface NodeRecord {
   readonly machineId: string;
   readonly bootId: string;
   readonly lastAddress: string;
+  readonly lastReportAt: Date | null;
   readonly rotateKeyAsked: boolean;
   readonly enrolmentTokenId: string;
   /** From the previous session; null if there was none. */
@@ -29,7 +30,7 @@ export interface NodeRecord {
 
 const COLUMNS = `id, name, hostname, "publicKey", "nextPublicKey", admission, "admissionReason", ticket,
   "nextTicket", claimants, "machineId", "bootId", "lastAddress", "rotateKeyAsked", "enrolmentTokenId", "clockSkewMs",
-  "deviceState" IS NOT NULL AS "isDevice"`;
+  "lastReportAt", "deviceState" IS NOT NULL AS "isDevice"`;
 
 /** Finds a node by its current or next key and locks its row. */
 export async function nodeOfKey(sql: Sql, key: Uint8Array): Promise<NodeRecord | undefined> {

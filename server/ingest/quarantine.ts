@@ -1,3 +1,4 @@
+import { REPORT_INTERVAL_MS } from '@/common/fleet/node';
 import type { SessionProof } from '@/common/protocol/session';
 import type { Sql } from '@/server/db/database';
 import { saveDuplicates, saveQuarantine } from '@/server/fleet/nodes/admission-store';
@@ -20,6 +21,17 @@ export type Suspect = Pick<SessionProof, 'hostname' | 'machineId' | 'bootId' | '
 };
 
 const REASON = 'Duplicate identity: the host was cloned, or an old image was started.';
+
+/**
+ * Whether another host presents the ticket of one that has just reported. If it were admitted, a
+ * clone's statuses would resolve the original's alerts before the conflict is found.
+ */
+export function mayBeClone(node: NodeRecord, suspect: Suspect, nowMs: number): boolean {
+  const ageMs = nowMs - (node.lastReportAt?.getTime() ?? 0);
+  if (Math.abs(ageMs) > 1.5 * REPORT_INTERVAL_MS || node.bootId === '') return false;
+  const hasMoved = suspect.address !== node.lastAddress || suspect.hostname !== node.hostname;
+  return hasMoved && suspect.bootId !== node.bootId;
+}
 
 /**
  * Blocks a node and its clone until an operator decides.

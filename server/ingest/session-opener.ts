@@ -28,6 +28,7 @@ export interface SessionPlace {
 type OpenedSession = Extract<OpenResult, { readonly kind: 'opened' }>;
 
 const REPLACED = 'replaced by a newer connection from this node';
+const CONTESTED = 'another host claims this identity';
 
 /** Opens sessions and notifies pages and the node's other sessions. */
 export function createSessionOpener(deps: SessionOpenerDeps) {
@@ -41,6 +42,13 @@ export function createSessionOpener(deps: SessionOpenerDeps) {
       for (const entry of result.timeline) bus.publish({ kind: 'timeline', entry });
       if (result.kind === 'refused') {
         if (result.isFound) publishQuarantine(result.nodeId, proof.hostname);
+        if (result.isContested)
+          bus.publish({
+            kind: 'agent-session',
+            nodeId: result.nodeId,
+            holder: '',
+            reason: CONTESTED,
+          });
         throw result.error;
       }
       const { nodeId, admission, ticket } = result.opened;

@@ -14,7 +14,7 @@ import type { Database, Sql } from '@/server/db/database';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { type NodeRecord, nodeOfKey } from './node-identity-queries';
-import { quarantine, recordDuplicate, type Suspect } from './quarantine';
+import { mayBeClone, quarantine, recordDuplicate, type Suspect } from './quarantine';
 import type { Tick } from './tick';
 import { isEqual, lastIssuedMs, verifyTicket } from './verify-ticket';
 
@@ -49,6 +49,8 @@ export type OpenResult =
       readonly error: AppError;
       /** Whether this attempt revealed a clone. */
       readonly isFound: boolean;
+      /** The connected host must reconnect. If it can, its new ticket reveals this one as a clone. */
+      readonly isContested?: boolean;
       readonly timeline: Reported;
     };
 
@@ -108,6 +110,7 @@ async function openActive(
   deps.tick.witness(lastIssuedMs(node));
   switch (verdict) {
     case 'good':
+      if (mayBeClone(node, suspectOf(asking), deps.clock.wallMs())) return contested(node.id);
       return letIn(sql, deps, node, asking);
     case 'late':
       return refuse(node.id, 'BUSY', 'Replaced by a newer connection from this node; try again.');
@@ -249,6 +252,12 @@ function opened(
 function refuse(nodeId: string, code: AppError['code'], message: string, reasonCode?: string) {
   const error = new AppError(code, message, { reasonCode });
   return { kind: 'refused', nodeId, error, isFound: false, timeline: [] } as const;
+}
+
+function contested(nodeId: string): OpenResult {
+  const message = 'Another host has just reported with this identity; try again in 5 s.';
+  const error = new AppError('BUSY', message, { retryAfterMs: 5_000 });
+  return { kind: 'refused', nodeId, error, isFound: false, isContested: true, timeline: [] };
 }
 
 function unknown({ publicKey }: SessionProof): string {
