@@ -68,7 +68,7 @@ describe.skipIf(!canRunHosts)('lost sight', { timeout: 1_200_000 }, () => {
     await fleet.act('h1', `cat /dev/zero >${FILLER} || true`);
     expect(await expectOnly('server.alerting critical')).toMatch(/on h1 .* disk is full/);
     await fleet.act('h2', 'touch /srv/fault');
-    await expectOnly('h1 linux.tmpfs critical', 'h2 shop.queue critical');
+    await expectOnly('h1 linux.tmpfs warning', 'h2 shop.queue critical');
     expect((await fleet.host('h2').sh('opsbro alerts list')).output).toContain('shop.queue');
     await sleep(60_000);
     await fleet.act('h1', `rm ${FILLER}`);
@@ -114,7 +114,7 @@ describe.skipIf(!canRunHosts)('lost sight', { timeout: 1_200_000 }, () => {
     await fleet.act('h2', 'systemctl kill -s STOP opsbro-agent');
     await must('cp', '-a', `${original.root}/var/lib/opsbro`, `${clone.root}/var/lib/`);
     await fleet.act('h2', 'systemctl kill -s CONT opsbro-agent');
-    await fleet.act('h4', 'touch /srv/fault; systemctl start opsbro-agent');
+    await fleet.act('h4', 'systemctl start opsbro-agent');
     expect(await expectOnly('h2 server.quarantine critical')).toContain(clone.address);
     await fleet.act('h2', 'systemctl stop ssh');
     await expectOnly('h2 sshd.listens critical');

@@ -93,7 +93,7 @@ export class Installation {
     const target = isGlobal ? ['--global', '--prefix', this.prefix] : [];
     // A tarball must install without a registry and with an empty cache.
     const offline = source.startsWith('git+')
-      ? []
+      ? ['--allow-git=all']
       : ['--offline', '--cache', join(this.#directory, 'cache')];
     await exec('npm', ['install', '--no-audit', ...target, ...offline, source], {
       cwd: this.prefix,
