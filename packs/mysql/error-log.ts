@@ -6,7 +6,6 @@ import { followFile } from '@/agent/collectors/logs/follow-file';
 import { followJournal, journalCursor } from '@/agent/collectors/logs/follow-journal';
 import { newReading } from '@/agent/collectors/logs/log-reading';
 import {
-  activeErrors,
   LOGGED_ERRORS_MAX,
   loggedErrors,
   trackErrors,
@@ -19,6 +18,8 @@ export const errorLog = z.object({
   journal: journalCursor.optional(),
   /** By `DATABASE.TABLE`, or by `TABLE` if several databases have one of that name. */
   corrupt: loggedErrors.optional(),
+  /** The log's timestamp of each table's last error, if the table was visible then. */
+  loggedAt: z.record(z.string(), z.string()).optional(),
 });
 type ErrorLog = z.output<typeof errorLog>;
 
@@ -30,14 +31,13 @@ const TABLE = /^(?:\.\/([^/]+)\/)?([^/#.]+)(?:#[pP]#[^/.]*)?(?:\.\w+)?$/;
 const SAMPLE_BYTES = 262_144;
 const LINES_MAX = 5_000;
 
-/**
- * What a repair changes. A MyISAM or Aria table that is marked as crashed accepts no rows. The last
- * term changes by itself if the repair preceded the first reading.
- */
-const VERSIONS = `
-SELECT table_schema AS db, CONCAT_WS(' ', engine, create_time, check_time,
-  IF(engine = 'InnoDB', NULL, table_rows),
-  COALESCE(check_time, create_time) > NOW() - INTERVAL 2 MINUTE) AS version
+/** MariaDB logs the system's time, and MySQL adds a time zone. */
+const TIMESTAMP = /^([\d-]{10})[T ]+([\d:]{7,8})(?:\.\d+)?(Z|[+-][\d:]{5})?/;
+
+/** A rebuild sets create_time. A repair or check sets check_time only if it succeeds. */
+const REPAIRS = `
+SELECT table_schema AS db, GREATEST(create_time, COALESCE(check_time, create_time))
+  >= CONVERT_TZ(?, ?, @@time_zone) AS repaired
 FROM information_schema.tables WHERE table_name = ?`;
 
 /**
@@ -49,33 +49,55 @@ export async function followErrorLog(
   session: Session,
   before: ErrorLog,
 ): Promise<ErrorLog> {
-  const logged = new Set<string>();
+  const logged = new Map<string, string>();
   let lines = 0;
-  const { pid, ...cursors } = await readLog(context, session, before, (line) => {
+  const cursors = await readLog(context, session, before, (line) => {
     const [, database, table] = TABLE.exec(CORRUPT.exec(line)?.slice(1).join('') ?? '') ?? [];
     if (table !== undefined && logged.size < LOGGED_ERRORS_MAX)
-      logged.add(decoded(database ? `${database}.${table}` : table));
+      logged.set(
+        decoded(database ? `${database}.${table}` : table),
+        TIMESTAMP.exec(line)?.[0] ?? '',
+      );
     lines += 1;
     return lines < LINES_MAX;
   });
-  const [found, versions] = [new Map<string, string>(), new Map<string, string>()];
-  const names = [...new Set([...logged, ...activeErrors(before.corrupt).map(({ name }) => name)])];
-  for (const written of names) {
-    const [table = '', database] = written.split('.').reverse();
-    if (!database && names.some((other) => other.endsWith(`.${table}`) && logged.has(other)))
-      continue;
-    const rows = await (database
-      ? session.rows(`${VERSIONS} AND table_schema = ?`, [table, database])
-      : session.rows(VERSIONS, [table]));
-    const name = rows.length === 1 ? `${rows[0]?.db}.${table}` : written;
-    if (rows.length > 0) versions.set(name, [pid, ...rows.map(({ version }) => version)].join());
-    if (logged.has(written)) found.set(name, 'is corrupt, according to the error log');
+  return { ...cursors, ...(await trackTables(session, before, logged, context.host.wallMs())) };
+}
+
+/** @param logged the timestamps of the errors since the last run, by table */
+async function trackTables(
+  session: Session,
+  before: ErrorLog,
+  logged: ReadonlyMap<string, string>,
+  nowMs: number,
+): Promise<ErrorLog> {
+  const found = new Map<string, string>();
+  const times = new Map(Object.entries(before.loggedAt ?? {}));
+  for (const [written, timestamp] of logged) {
+    if ([...logged.keys()].some((other) => other.endsWith(`.${written}`))) continue;
+    const rows = await repairsOf(session, written, timestamp);
+    const name = rows.length === 1 ? `${rows[0]?.db}.${written.split('.').at(-1)}` : written;
+    found.set(name, 'is corrupt, according to the error log');
+    if (rows.length > 0) times.set(name, timestamp);
   }
-  const nowMs = context.host.wallMs();
-  return {
-    ...cursors,
-    corrupt: trackErrors(before.corrupt, found, nowMs, (name) => versions.get(name)),
-  };
+  const repaired = new Set<string>();
+  for (const [name, timestamp] of times) {
+    const rows = await repairsOf(session, name, timestamp);
+    if (rows.every((row) => Number(row.repaired) === 1)) repaired.add(name);
+  }
+  const corrupt = trackErrors(before.corrupt, found, nowMs, (name) => repaired.has(name));
+  const loggedAt = Object.fromEntries([...times].filter(([name]) => corrupt[name]?.isActive));
+  return { corrupt, loggedAt };
+}
+
+/** @returns a row for each table of this name; none if it was dropped */
+function repairsOf(session: Session, name: string, timestamp: string): ReturnType<Session['rows']> {
+  const [table = '', database] = name.split('.').reverse();
+  const [, date = '', time = '', zone = 'SYSTEM'] = TIMESTAMP.exec(timestamp) ?? [];
+  const values = [`${date} ${time}`, zone === 'Z' ? '+00:00' : zone, table];
+  return database
+    ? session.rows(`${REPAIRS} AND table_schema = ?`, [...values, database])
+    : session.rows(REPAIRS, values);
 }
 
 /** A file name has `@002d` for a hyphen. */
@@ -88,7 +110,7 @@ async function readLog(
   session: Session,
   before: ErrorLog,
   onLine: (line: string) => boolean,
-): Promise<ErrorLog & { pid: string }> {
+): Promise<ErrorLog> {
   const [paths = {}] = await session.rows(
     'SELECT @@log_error AS log, @@datadir AS data, @@pid_file AS pid',
   );
@@ -96,9 +118,9 @@ async function readLog(
   const pid = /^\d+/.exec(host.tryText(resolved(paths.pid)) ?? '')?.[0] ?? '';
   const options = { onLine, reading: newReading(), backlogBytesMax: SAMPLE_BYTES };
   if (paths.log && host.exists(resolved(paths.log)))
-    return { pid, file: await followFile(resolved(paths.log), before.file, options) };
+    return { file: await followFile(resolved(paths.log), before.file, options) };
   const unit = journalUnitOf(host, pid);
-  if (unit === undefined) return { pid };
+  if (unit === undefined) return {};
   const rest = { host, signal, readMs: host.wallMs() };
-  return { pid, journal: await followJournal(unit, before.journal, { ...options, ...rest }) };
+  return { journal: await followJournal(unit, before.journal, { ...options, ...rest }) };
 }

@@ -48,7 +48,8 @@ export async function followLog(
 ): Promise<ServerLog> {
   const { pid, directory } = cluster;
   const path = logPath(host, cluster);
-  if (path === undefined) return { pid, problem: '' };
+  if (path === undefined)
+    return { pid, problem: '', exhausted: before?.exhausted, corrupt: before?.corrupt };
   const known = before?.pid === pid ? before : undefined;
   const log: ServerLog = { problem: '', ...known, pid, path };
   const [exhausted, corrupt] = [new Map<string, string>(), new Map<string, string>()];
@@ -65,12 +66,30 @@ export async function followLog(
   log.cursor = await followFile(path, isSameFile ? before?.cursor : undefined, options);
   // A restart has loaded the configuration.
   if (known === undefined) log.problem = '';
-  log.exhausted = trackErrors(before?.exhausted, exhausted, host.wallMs());
-  // A rebuild empties the old file, and a restore needs a restart.
-  log.corrupt = trackErrors(before?.corrupt, corrupt, host.wallMs(), (file) =>
-    host.sizeBytes(`${directory}/${file}`) ? pid : undefined,
+  const nowMs = host.wallMs();
+  log.exhausted = trackErrors(
+    before?.exhausted,
+    exhausted,
+    nowMs,
+    (_, { lastMs, gapMs }) => nowMs - lastMs > 2.5 * gapMs,
+  );
+  log.corrupt = trackErrors(before?.corrupt, corrupt, nowMs, (object, { text }) =>
+    isReplaced(host, directory, object, text),
   );
   return log;
+}
+
+/**
+ * A rebuild empties the old file, and the next checkpoint removes it. The file of an index or a
+ * TOAST table that the log only names is not known.
+ */
+function isReplaced(host: Host, directory: string, object: string, error: string): boolean {
+  const root = /^(?:base|global|pg_tblspc\/\d+\/\w+)(?=\/)/.exec(object)?.[0];
+  // Its tablespace may be unmounted or unreadable.
+  if (root === undefined || host.list(`${directory}/${root}`).length === 0) return false;
+  const bytes = host.sizeBytes(`${directory}/${object}`);
+  if (error.startsWith('could not open')) return Boolean(bytes);
+  return bytes === undefined || (bytes === 0 && error.startsWith('invalid page'));
 }
 
 function logPath(host: Host, { pid, directory }: LocalCluster): string | undefined {

@@ -141,8 +141,9 @@ export const SAMPLES = {
     xid_age: [1.9e9, 2e8],
   },
   'postgresql.corruption': {
-    name: ['postgresql:5432'],
-    corruption: ['invalid page in block 0 of relation base/5/16384'],
+    name: ['postgresql:5432/base/5/16384'],
+    repaired: [false, true],
+    error: ['invalid page in block 0 of relation base/5/16384'],
   },
   'postgresql.locks': {
     lock_wait_seconds: [130, 0],

@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { CollectorMemory } from '@/agent/collectors/collector-memory';
+import { DAY_MS } from '@/common/base/duration';
 import { forgetDroppedCluster } from '@/packs/postgresql/cluster-memory';
 import clusters from '@/packs/postgresql/collectors/postgresql_clusters';
 import { watch } from '@/packs/postgresql/session';
@@ -245,20 +246,73 @@ test.each([
   expect(await rig.check(check)).toMatch(expected);
 });
 
-test('a corrupt PostgreSQL file stays critical without further errors, until it is rebuilt', async () => {
-  const rig = new PackRig('postgresql', clusters);
-  const log = rig.write('postgresql.log', '');
-  rig.setFiles(postgres({}, { '/proc/7/fd/2': log }));
-  rig.host.sizeBytes = () => 8_192;
-  await rig.check('corruption');
-  const error = 'ERROR:  invalid page in block 0 of relation base/5/16384\n';
-  appendFileSync(log, `09:00 UTC [8] app@shop STATEMENT:  -- ${error}`);
-  expect(await rig.check('corruption')).toMatch(/^ok/);
-  appendFileSync(log, `09:00 UTC [8] app@shop ${error}`);
-  for (const delayMs of [10_000, 3_600_000])
-    expect(await rig.check('corruption', delayMs)).toMatch(/^critical: .*16384 \(database shop\)/);
-  rig.host.sizeBytes = () => 0;
-  expect(await rig.check('corruption')).toMatch(/^ok/);
+/** A server with a log, whose relation files all have one size. */
+async function loggingPostgres(collectors = [clusters]) {
+  const watched = watchedHost('postgresql', collectors, {
+    socket_directory: '/var/run/postgresql',
+  });
+  const { agent } = watched;
+  agent.data.postgresql = 'not-eligible';
+  const path = `${agent.directory}/postgresql.log`;
+  const running = (bytes: number | undefined, pid = 7) => ({
+    ...postgres(
+      {
+        '/var/run/postgresql/.s.PGSQL.5432.lock': `${pid}\n/data\n`,
+        [`/proc/${pid}/comm`]: 'postgres\n',
+        '/data/base/1/PG_VERSION': '17',
+      },
+      { [`/proc/${pid}/fd/2`]: path },
+    ),
+    sizeBytes: () => bytes,
+    wallMs: () => agent.clock.wallMs(),
+  });
+  await watched.see(running(8_192), 1);
+  const log = (line: string) => appendFileSync(path, `09:00 UTC [8] app@shop ${line}\n`);
+  return { ...watched, running, log };
+}
+
+const INVALID_PAGE = 'invalid page in block 0 of relation base/5/9';
+const SHORT_FILE = 'could not read block 0 in file "base/5/9": read only 0 of 8192 bytes';
+const NO_FILE = 'could not open file "base/5/9": No such file or directory';
+const CORRUPT = [expect.stringMatching(/^corruption critical: .*\(database shop\).*Forget/)];
+
+test.each([
+  [INVALID_PAGE, 8_192, 0],
+  [SHORT_FILE, 0, undefined],
+  [NO_FILE, undefined, 8_192],
+])('"%s" recovers when its file is replaced', async (error, damaged, repaired) => {
+  const { see, running, log } = await loggingPostgres();
+  log(`STATEMENT:  -- ERROR:  ${error}`);
+  expect(await see(running(damaged))).toEqual([]);
+  log(`ERROR:  ${error}`);
+  expect(await see(running(damaged), 9)).toEqual(CORRUPT);
+  expect(await see(running(repaired))).toEqual([
+    'corruption ok: postgresql:5432/base/5/9 was replaced or removed',
+  ]);
+});
+
+test.each([
+  [INVALID_PAGE, 'base/5/9', 8_192],
+  [NO_FILE, 'base/5/9', undefined],
+  ['invalid page in block 0 of relation pg_tblspc/1/PG_17/5/9', 'pg_tblspc/1/PG_17/5/9', undefined],
+  ['index "ids" contains unexpected zero page at block 0', 'ids', undefined],
+  ['missing chunk number 0 for toast value 1 in pg_toast_9', 'pg_toast_9', undefined],
+])('"%s" outlasts silence and restarts, until it is forgotten', async (error, object, bytes) => {
+  const { agent, see, restart, running, log } = await loggingPostgres();
+  log(`ERROR:  ${error}`);
+  expect(await see(running(bytes), 9)).toEqual(CORRUPT);
+  agent.data.postgresql = { available: 0 };
+  await see(hostWith({}), 9);
+  restart({ keepsMemory: true });
+  agent.data.postgresql = { available: 1 };
+  const later = { ...running(bytes, 70), wallMs: () => agent.clock.wallMs() + 2 * DAY_MS };
+  await see(later, 9);
+  const name = `postgresql:5432/${object}`;
+  expect(agent.states('corruption')[name]).toBe('critical');
+  expect(agent.runner.forget(name)).toEqual(['postgresql.corruption']);
+  expect(await see(later, 9)).toEqual([expect.stringContaining('forgotten')]);
+  log(`ERROR:  ${error}`);
+  expect(await see(later)).toEqual(CORRUPT);
 });
 
 const MAIN = '/etc/postgresql/17/main/postgresql.conf';

@@ -26,7 +26,12 @@ export type DatabaseScan = z.output<typeof databaseScan>;
 export type Finding = z.output<typeof finding>;
 
 /** A check item: a finding, or what could not be read. */
-export type ScanItem = Finding & { is_list?: true; pending_reason?: string };
+export type ScanItem = Finding & {
+  is_list?: true;
+  pending_reason?: string;
+  /** Only for a logged error: whether it has stopped recurring. */
+  silent?: boolean;
+};
 
 export interface DatabaseReading {
   readonly findings: readonly Finding[];

@@ -6,7 +6,6 @@ import {
 import type { Host } from '@/agent/collectors/host';
 import { isThisMachine } from '@/agent/collectors/network/service-address';
 import { LOCK_WAITS, trackLockWaits } from '@/agent/collectors/service/lock-waits';
-import { activeErrors } from '@/agent/collectors/service/logged-errors';
 import { recallService } from '@/agent/collectors/service/service-memory';
 import { fact, optional } from '@/agent/collectors/shape';
 import { CLUSTERS, type KnownCluster, recallClusters } from '../cluster-memory';
@@ -27,8 +26,9 @@ type ClusterState = {
   standby: boolean;
   write_problem: string;
   reload_problem: string;
-  corruption?: string;
 };
+
+type CorruptionItem = { name: string; error?: string; repaired?: boolean };
 
 /** Sources: each local server's configuration files, process titles and log. It needs no login. */
 export default defineCollector({
@@ -37,7 +37,10 @@ export default defineCollector({
   intervalMs: 30_000,
   shape: {
     clusters: fact<ClusterState[]>(
-      'Each server with name, standby, write_problem, reload_problem and, if it has a log file, corruption. Problems are empty if there are none.',
+      'Each server with name, standby, write_problem and reload_problem. Problems are empty if there are none.',
+    ),
+    corruption: fact<CorruptionItem[]>(
+      'Each server that has a log file, and its recently logged or repaired objects with name, error and repaired.',
     ),
     standby_problem: optional(
       fact('Streaming standbys that are not connected to their primary; otherwise empty.'),
@@ -65,6 +68,7 @@ export default defineCollector({
       .sort((a, b) => b.lock_wait_seconds - a.lock_wait_seconds);
     const data = {
       clusters: all.map(({ state }) => state),
+      corruption: all.flatMap(({ state, known }) => corruptionItems(state.name, known)),
       standby_problem: joined(all.map(({ standby }) => standby)),
       archive_problem: joined(all.map(({ archive }) => archive)),
       ...locks,
@@ -72,6 +76,19 @@ export default defineCollector({
     return { kind: 'data', data };
   },
 });
+
+/** The check keeps the alert of a silent error open. */
+function corruptionItems(server: string, { path, corrupt = {} }: KnownCluster): CorruptionItem[] {
+  if (path === undefined) return [];
+  const objects = Object.entries(corrupt)
+    .filter(([, { isActive, isSilent }]) => !(isActive && isSilent))
+    .map(([object, { text, isActive }]) => ({
+      name: `${server}/${object}`,
+      error: text,
+      repaired: !isActive,
+    }));
+  return [{ name: server }, ...objects];
+}
 
 /** `undefined` if the feature is used by no server. */
 function joined(problems: readonly (string | undefined)[]): string | undefined {
@@ -106,7 +123,6 @@ async function inspect(context: CollectContext, cluster: LocalCluster, before?: 
     ),
     write_problem: writeProblem(settings, processes),
     reload_problem: log.problem,
-    ...(log.corrupt && { corruption: activeErrors(log.corrupt)[0]?.text ?? '' }),
   };
   const needsTitles = processes.length > 0 && usesTitles(context, port, settings);
   const named = sample && { ...sample, text: `${name}: ${sample.text}` };

@@ -126,8 +126,8 @@ function findingOf(name: string, percent: number, limit: string, column?: string
 }
 
 /** The log names no schema, and no database unless its prefix does. */
-function withLogged({ memory, parameters }: CollectContext, scanned: Finding[]): Finding[] {
-  const findings = new Map(scanned.map((finding) => [finding.name, finding]));
+function withLogged({ memory, parameters }: CollectContext, scanned: Finding[]): ScanItem[] {
+  const findings = new Map<string, ScanItem>(scanned.map((finding) => [finding.name, finding]));
   const forms = ({ name }: Finding): string[] => [
     name.replace(/\..*\./, '.'),
     name.replace(/.*\./, ''),
@@ -137,7 +137,8 @@ function withLogged({ memory, parameters }: CollectContext, scanned: Finding[]):
     for (const error of activeErrors(exhausted)) {
       const same = worstOf(scanned).find((each) => forms(each).includes(error.name + suffix));
       const name = same?.name ?? error.name + suffix;
-      if (same?.percent !== 100) findings.set(name, findingOf(name, 100, error.text));
+      if (same?.percent !== 100)
+        findings.set(name, { ...findingOf(name, 100, error.text), silent: error.silent });
     }
   }
   return [...findings.values()];
