@@ -75,6 +75,7 @@ export const SAMPLES = {
   'linux.enabled-units': { name: ['logrotate.timer'], deleted_units: [[]] },
   'linux.failed-units': { ...unit, cause: ['killed by signal 9'] },
   'linux.frozen': { ...unit, text: ['billing.service is frozen: its process is suspended'] },
+  'linux.fstab': { name: ['/data'], problem: ['unmounted'] },
   'linux.mounts': { unreachable: [true], declared: [['/data']] },
   'linux.packages': {
     name: ['dpkg'],

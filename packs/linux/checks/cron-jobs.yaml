@@ -1,4 +1,4 @@
-summary: Cron jobs that call a missing program
+summary: Cron jobs whose first program is missing
 if: "len({{collector.cron_jobs.missing}}) >= 0"
 interval: 2m
 for_each: "{{collector.cron_jobs.missing}}"

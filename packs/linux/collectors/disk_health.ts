@@ -11,6 +11,7 @@ import { isReadOnly, unexpectedlyReadOnly } from '../mounts/read-only';
 import { realMounts } from '../mounts/real-mounts';
 import { SpaceForecast } from '../mounts/space-forecast';
 import { type TmpfsUsage, tmpfsUsage } from '../mounts/tmpfs-usage';
+import { type FstabItem, unmetEntries } from '../mounts/unmet-entries';
 import { perHost } from '../per-host';
 import { detectContainer } from '../virtualisation/container';
 
@@ -36,6 +37,9 @@ export default defineCollector({
     declared: fact<string[]>(
       'Mount points that /etc/fstab or an enabled mount unit mounts at boot.',
     ),
+    fstab: fact<FstabItem[]>(
+      '/etc/fstab, and its entries that are not in effect: name, parent_item, problem (unmounted or other_source).',
+    ),
     has_fstab: fact<boolean>('Whether /etc/fstab exists and is not empty.'),
     tmpfs: fact<TmpfsUsage[]>(
       'Writable file systems in memory that diskusage omits, such as /run: name, pct_used, files_pct_used.',
@@ -52,7 +56,7 @@ export default defineCollector({
       'Each file system once: name, read_only, fstab (ro, rw or empty), has_forecast, full_in_hours.',
     ),
   },
-  async collect({ host, parameters, signal }) {
+  async collect({ host, memory, parameters, signal }) {
     const table = parseMountinfo(host.tryText('/proc/self/mountinfo') ?? '');
     const mounts = realMounts(table);
     if (mounts.length === 0) return notEligible('no file systems found in /proc/self/mountinfo');
@@ -86,6 +90,7 @@ export default defineCollector({
             : undefined,
         mounted: withinBytes(mounted),
         declared: withinBytes([...declared.keys()]),
+        fstab: withinBytes(unmetEntries({ host, memory }, fstab, table, lasting)),
         has_fstab: fstabText !== '',
         tmpfs: await tmpfsUsage(host, table, fstab),
         file_systems: withinBytes(fileSystems),

@@ -2,7 +2,7 @@ import type { Host } from '@/agent/collectors/host';
 import { mountUnitLinks } from '../systemd/unit-links';
 import type { Fstab, FstabEntry } from './fstab';
 
-export interface DeclaredMount extends FstabEntry {
+export interface DeclaredMount extends Omit<FstabEntry, 'type'> {
   /** The link that enables its mount unit, unless it is in fstab. */
   readonly unitLink?: string;
 }

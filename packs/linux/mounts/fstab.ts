@@ -2,6 +2,7 @@ import { unescapeOctal } from './mount-table';
 
 export interface FstabEntry {
   readonly source: string;
+  readonly type: string;
   readonly options: readonly string[];
 }
 
@@ -12,12 +13,12 @@ export function parseFstab(text: string): Fstab {
   const lines = text.split('\n');
   return new Map(
     lines.flatMap((line): [string, FstabEntry][] => {
-      const [source = '', point, , options = ''] = line.trim().split(/\s+/);
+      const [source = '', point, type = 'auto', options = ''] = line.trim().split(/\s+/);
       if (source.startsWith('#') || point === undefined) return [];
       return [
         [
           unescapeOctal(point).replace(/(.)\/$/, '$1'),
-          { source: unescapeOctal(source), options: options.split(',') },
+          { source: unescapeOctal(source), type, options: options.split(',') },
         ],
       ];
     }),

@@ -39,7 +39,7 @@ test.each([
   ]);
   const fstab = '/dev/sda /Data ext4 defaults';
   expect(await see(mounted(broken, fstab))).toEqual([`mounts critical: /Data ${text}`]);
-  restart();
+  restart({ keepsMemory: true });
   expect(await see(mounted(broken, fstab), 6)).toEqual([]);
   expect(await see(mounted({ '/Data': { free: 0 } }))).toEqual(['mounts ok: /Data is mounted']);
   expect(await see(mounted({ '/Data': {} }))).toEqual(['disks ok: /Data is 50 % full']);

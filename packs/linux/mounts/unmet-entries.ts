@@ -1,0 +1,74 @@
+import { posix } from 'node:path';
+import { z } from 'zod';
+import type { CollectContext } from '@/agent/collectors/define-collector';
+import type { Host } from '@/agent/collectors/host';
+import type { Fstab, FstabEntry } from './fstab';
+import { type Mount, parseMountinfo } from './mount-table';
+import { isNetwork } from './real-mounts';
+import { hasNamedSource, hasOtherSource } from './source-comparison';
+
+/** An item of the `fstab` check: the file itself, or an entry that is not in effect. */
+export type FstabItem = {
+  readonly name: string;
+  readonly parent_item?: string;
+  readonly problem?: 'unmounted' | 'other_source';
+};
+
+const FSTAB = '/etc/fstab';
+const MEMORY_KEY = 'disk_health.seen';
+const points = z.array(z.string());
+/** cloud-init lists scratch disks that an instance may not have. */
+const OPTIONAL =
+  /^(?:noauto|comment=cloudconfig|(?:x-|comment=)systemd\.(?:automount|(?:wanted|required)-by=.*))$/;
+const LINKS_MAX = 8;
+
+/** @param lasting the mounts whose later loss the `mounts` check reports */
+export function unmetEntries(
+  { host, memory }: Pick<CollectContext, 'host' | 'memory'>,
+  fstab: Fstab,
+  table: readonly Mount[],
+  lasting: readonly Mount[],
+): FstabItem[] {
+  const seen = new Set(memory.get(MEMORY_KEY, points)?.filter((point) => fstab.has(point)));
+  const items: FstabItem[] = [{ name: FSTAB }];
+  for (const [name, entry] of fstab) {
+    if (!isRequired(name, entry)) continue;
+    const mount =
+      table.findLast(({ point }) => point === name) ?? unconfinedMount(host, table, name);
+    if (seen.has(name) && !(mount && hasNamedSource(mount))) continue;
+    if (mount === undefined || hasOtherSource(entry, mount)) {
+      seen.delete(name);
+      items.push({ name, parent_item: FSTAB, problem: mount ? 'other_source' : 'unmounted' });
+    } else if (lasting.includes(mount)) seen.add(name);
+  }
+  memory.set(MEMORY_KEY, [...seen]);
+  return items;
+}
+
+function isRequired(point: string, { source, type, options }: FstabEntry): boolean {
+  const isRemovable =
+    /^\/dev\/(?:sr|scd|fd|cdrom|dvd)\d*$/.test(source) ||
+    (point.startsWith('/media/') && options.includes('nofail'));
+  return (
+    /^\/(?!(?:proc|sys|dev)(?:\/|$))./.test(point) &&
+    !/^(?:swap|ignore)$/.test(type) &&
+    !isRemovable &&
+    !options.some((option) => OPTIONAL.test(option))
+  );
+}
+
+/** The agent's sandbox can hide a mount, and mount(8) follows symbolic links. */
+function unconfinedMount(host: Host, table: readonly Mount[], path: string): Mount | undefined {
+  const all = [...table, ...parseMountinfo(host.tryText('/proc/1/mountinfo') ?? '')];
+  // A look-up below one of these can block.
+  const remote = all.filter((mount) => isNetwork(mount) || mount.type === 'autofs');
+  const resolve = (target: string, links: number): string =>
+    target.split('/').reduce((parent, name) => {
+      const next = posix.resolve(parent, name);
+      const isLocal = !remote.some(({ point }) => `${next}/`.startsWith(`${point}/`));
+      const link = isLocal && links > 0 ? host.readLink(next) : undefined;
+      return link === undefined ? next : resolve(posix.resolve(parent, link), links - 1);
+    }, '/');
+  const resolved = resolve(path, LINKS_MAX);
+  return all.findLast(({ point }) => point === resolved);
+}
