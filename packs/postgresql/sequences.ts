@@ -8,7 +8,7 @@ export interface Sequence {
   readonly schema: string;
   readonly name: string;
   readonly first: string;
-  /** Its own limit, or that of the narrowest column that it fills. */
+  /** Its own limit, or that of the narrowest column that it fills, also through foreign keys. */
   readonly limit: string;
   /** Such as `orders.id, integer`. */
   readonly column: string | null;
@@ -39,15 +39,22 @@ SELECT seqrelid AS oid, relnamespace::regnamespace::text AS schema, relname AS n
   -- Checkpoints do not write an unlogged sequence.
   CASE WHEN relpersistence = 'p' THEN pg_relation_filepath(seqrelid) END AS file
 FROM page LEFT JOIN LATERAL (
-  SELECT format('%s.%s, %s', filled.relname, attname, format_type(atttypid, NULL)) AS "column",
-    CASE attlen WHEN 2 THEN 32767 WHEN 4 THEN 2147483647 END::bigint AS top
-  FROM (
+  WITH RECURSIVE uses AS (
     SELECT refobjid AS relation, refobjsubid AS number FROM pg_depend
     WHERE classid = 'pg_class'::regclass AND objid = seqrelid AND deptype IN ('a', 'i')
-    UNION ALL
+    UNION
     SELECT adrelid, adnum FROM pg_depend JOIN pg_attrdef ON pg_attrdef.oid = objid
     WHERE classid = 'pg_attrdef'::regclass AND refclassid = 'pg_class'::regclass AND refobjid = seqrelid
-  ) AS uses
+    UNION
+    -- pg_constraint has no index on the referenced table.
+    SELECT conrelid, conkey[array_position(confkey, number::smallint)]
+    FROM uses JOIN pg_depend ON refobjid = relation AND refobjsubid = number
+    JOIN pg_constraint ON pg_constraint.oid = objid AND confrelid = relation
+    WHERE classid = 'pg_constraint'::regclass AND refclassid = 'pg_class'::regclass
+  )
+  SELECT format('%s.%s, %s', filled.relname, attname, format_type(atttypid, NULL)) AS "column",
+    CASE attlen WHEN 2 THEN 32767 WHEN 4 THEN 2147483647 END::bigint AS top
+  FROM uses
   JOIN pg_attribute ON attrelid = relation AND attnum = number
   JOIN pg_class AS filled ON filled.oid = relation
   JOIN pg_type ON pg_type.oid = atttypid

@@ -296,6 +296,26 @@ describe.runIf(isReady)('postgresql', () => {
       ],
       ['CREATE TABLE t (id serial); ALTER TABLE t ALTER id TYPE bigint', 2.1e9, /^critical/],
       ['CREATE SEQUENCE t_id_seq AS int INCREMENT -1', -2.1e9, /^critical: .*-2147483648/],
+      [
+        'CREATE TABLE t (id bigserial UNIQUE, up int REFERENCES t (id))',
+        2.1e9,
+        /^critical: .*t\.up, integer/,
+      ],
+      [
+        'CREATE TABLE t (id serial PRIMARY KEY); CREATE TABLE u (t int PRIMARY KEY REFERENCES t); CREATE TABLE v (u smallint REFERENCES u)',
+        4e4,
+        /^critical: .*v\.u, smallint/,
+      ],
+      [
+        'CREATE TABLE t (a int, id bigserial, PRIMARY KEY (a, id)); CREATE TABLE u (t int, a smallint, FOREIGN KEY (a, t) REFERENCES t)',
+        2.1e9,
+        /^critical: .*u\.t, integer/,
+      ],
+      [
+        'CREATE TABLE t (id bigserial PRIMARY KEY, a int UNIQUE); CREATE TABLE u (t bigint REFERENCES t, a int REFERENCES t (a))',
+        3e9,
+        /^ok/,
+      ],
       ['CREATE TABLE t (id bigserial)', 3e9, /^ok/],
       ['CREATE SEQUENCE t_id_seq MAXVALUE 9 CYCLE', 9, /^ok/],
     ] as const) {
