@@ -4,7 +4,9 @@ import { chownSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createConnection } from 'mysql2/promise';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { DAY_MS } from '@/common/base/duration';
+import { systemClock } from '@/common/node/system-clock';
 import { builtAgentPrints } from './support/built-agent';
 import { holdConnections } from './support/hold-connections';
 import { packOnMachine } from './support/pack-on-machine';
@@ -269,6 +271,38 @@ describe.runIf(isReady)('mysql', () => {
     damage('used.MYI');
     expect(() => shop('INSERT used VALUES ()')).toThrow(/corrupt/);
     await expect.poll(() => check('corruption')).toMatch(/^critical: .*my-shop\.used is corrupt/);
+  });
+
+  test('logged corruption outlasts silence and a failed check, and ends with a repair', async () => {
+    const { server, socket, sql } = await startMariadb(
+      await freePort(),
+      '--log-error=error.log',
+      '--myisam-recover-options=OFF',
+      '--default-time-zone=+05:00',
+    );
+    await using _server = server;
+    const wallMs = vi.spyOn(systemClock, 'wallMs');
+    onTestFinished(() => wallMs.mockRestore());
+    using pack = await packOnMachine('mysql', { socket });
+    const corrupt = async () => {
+      for (let run = 0; run < 3; run++) {
+        wallMs.mockReturnValue(systemClock.wallMs() + DAY_MS);
+        await pack.runOf('mysql_tables');
+      }
+      return pack.factsOf('mysql_tables').corrupt;
+    };
+    sql('CREATE DATABASE shop');
+    for (const repair of ['REPAIR TABLE t USE_FRM', 'CHECK TABLE t', 'DROP TABLE t']) {
+      // Table times have a resolution of one second.
+      sql(`USE shop; CREATE OR REPLACE TABLE t (id serial) ENGINE = MyISAM SELECT seq AS id FROM seq_1_to_5000;
+        FLUSH TABLES; SELECT count(*) FROM t; DO SLEEP(1)`);
+      expect(await corrupt()).toEqual([]);
+      truncateSync(join(server.directory, 'data/shop/t.MYI'), 2_048);
+      expect(() => sql('INSERT shop.t VALUES ()')).toThrow(/corrupt/);
+      expect(await corrupt()).toMatchObject([{ name: 'shop.t', silent: true }]);
+      sql(`USE shop; ${repair}`);
+      expect(await corrupt()).toHaveLength(repair.startsWith('CHECK') ? 1 : 0);
+    }
   });
 
   test('TLS requires a trusted certificate', async () => {

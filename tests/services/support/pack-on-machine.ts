@@ -31,6 +31,7 @@ export interface PackOnMachine extends Disposable {
   value(path: string): number | undefined;
   numberOf(collector: string, path: string): number | undefined;
   readonly facts: Readonly<Record<string, unknown>>;
+  factsOf(collector: string): Readonly<Record<string, unknown>>;
   readonly verdicts: ReturnType<typeof packVerdicts>;
   /** All reports and logs as one string. */
   everything(): string;
@@ -129,6 +130,7 @@ export async function packOnMachine(
     get facts() {
       return Object(runner.tree(name)?.facts ?? {}) as Readonly<Record<string, unknown>>;
     },
+    factsOf: (collector) => Object(runner.tree(collector)?.facts),
     verdicts: packVerdicts(pack, (roots) => evaluator.surroundings(roots)),
     everything: () => JSON.stringify([told, log.lines, runner.state(), runner.tree(name)]),
     [Symbol.dispose]() {
