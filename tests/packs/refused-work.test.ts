@@ -171,6 +171,14 @@ const STANDBY = {
 };
 const ready = (number: number) => ({ [`/data/pg_wal/archive_status/0${number}.ready`]: '' });
 const session = (command: string) => `app shop ::1(5000) ${command}`;
+const OPEN = 'idle in transaction';
+const sessions = (...commands: string[]) =>
+  postgres({
+    '/proc/7/task/7/children': commands.map((_, at) => 8 + at).join(' '),
+    ...Object.fromEntries(
+      commands.map((command, at) => [`/proc/${8 + at}/cmdline`, `postgres: ${session(command)}`]),
+    ),
+  });
 const ticks = (count: number) => ({
   '/proc/8/stat': `8 (postgres) S ${'0 '.repeat(10)}${count} 0`,
 });
@@ -205,6 +213,32 @@ test.each([
     'an advisory lock and a standby',
     () => titled(session('SELECT waiting'), 'walsender shop ::1(4) START REPLICATION'),
     /^ok/,
+  ],
+  [
+    'an advisory lock beside a transaction',
+    () => sessions('SELECT waiting', OPEN, 'idle'),
+    /^ok: .*login is needed/,
+  ],
+  [
+    'an advisory lock during a dump',
+    () => sessions('SELECT waiting', 'COPY', 'idle'),
+    /^ok: .*login is needed/,
+  ],
+  ['a read behind the only other session', () => sessions('SELECT waiting', OPEN), /^warning/],
+  [
+    'a read behind a migration',
+    () => sessions('SELECT waiting', 'ALTER TABLE', 'idle'),
+    /^warning/,
+  ],
+  [
+    'reads that accumulate',
+    () => sessions(...new Array(5).fill('SELECT waiting'), OPEN, 'idle'),
+    /^critical/,
+  ],
+  [
+    'a blocked read and a late idle session',
+    (run) => sessions('SELECT waiting', OPEN, run > 3 ? 'idle' : OPEN),
+    /^warning/,
   ],
   [
     'a concurrent index build',
@@ -247,12 +281,9 @@ test.each([
 });
 
 /** A server with a log, whose relation files all have one size. */
-async function loggingPostgres(collectors = [clusters]) {
-  const watched = watchedHost('postgresql', collectors, {
-    socket_directory: '/var/run/postgresql',
-  });
+async function loggingPostgres() {
+  const watched = watchPostgres();
   const { agent } = watched;
-  agent.data.postgresql = 'not-eligible';
   const path = `${agent.directory}/postgresql.log`;
   const running = (bytes: number | undefined, pid = 7) => ({
     ...postgres(
@@ -301,7 +332,9 @@ test.each([
   const { agent, see, restart, running, log } = await loggingPostgres();
   log(`ERROR:  ${error}`);
   expect(await see(running(bytes), 9)).toEqual(CORRUPT);
+  expect(await see(hostWith({}))).toEqual([]);
   agent.data.postgresql = { available: 0 };
+  await see(running(bytes));
   await see(hostWith({}), 9);
   restart({ keepsMemory: true });
   agent.data.postgresql = { available: 1 };

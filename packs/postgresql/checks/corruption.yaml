@@ -1,6 +1,6 @@
 summary: Corrupt tables and indexes in the PostgreSQL log
 if_group: postgresql
-if: "len({{collector.postgresql_clusters.clusters}}) > 0 and (is_missing({{collector.postgresql.available}}) or {{collector.postgresql.available}} == 1)"
+if: "len({{collector.postgresql_clusters.corruption}}) >= 0 and (is_missing({{collector.postgresql.available}}) or {{collector.postgresql.available}} == 1)"
 interval: 30s
 for_each: "{{collector.postgresql_clusters.corruption}}"
 variables:

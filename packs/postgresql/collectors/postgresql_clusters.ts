@@ -6,6 +6,7 @@ import {
 import type { Host } from '@/agent/collectors/host';
 import { isThisMachine } from '@/agent/collectors/network/service-address';
 import { LOCK_WAITS, trackLockWaits } from '@/agent/collectors/service/lock-waits';
+import { activeErrors } from '@/agent/collectors/service/logged-errors';
 import { recallService } from '@/agent/collectors/service/service-memory';
 import { fact, optional } from '@/agent/collectors/shape';
 import { CLUSTERS, type KnownCluster, recallClusters } from '../cluster-memory';
@@ -46,14 +47,21 @@ export default defineCollector({
       fact('Streaming standbys that are not connected to their primary; otherwise empty.'),
     ),
     archive_problem: optional(fact('Archivers that make no progress; otherwise empty.')),
+    ambiguous_waits: fact<boolean>(
+      'Whether sessions wait that may be blocked reads or waits for an advisory lock.',
+    ),
     ...LOCK_WAITS,
   },
   async collect(context) {
     const { host, parameters, memory } = context;
     const found = localClusters(host, parameters.text('socket_directory'));
-    if (found.length === 0)
-      return notEligible('no running server has a socket in socket_directory');
     const before = recallClusters(memory);
+    // A restart must not end the check that keeps these alerts open.
+    const hasCorruption = Object.values(before).some(
+      ({ corrupt }) => activeErrors(corrupt).length > 0,
+    );
+    if (found.length === 0 && !hasCorruption)
+      return notEligible('no running server has a socket in socket_directory');
     const all = await Promise.all(found.map((each) => inspect(context, each, before[each.port])));
     const stopped = Object.entries(before).filter(
       ([port, { configFile }]) =>
@@ -71,6 +79,7 @@ export default defineCollector({
       corruption: all.flatMap(({ state, known }) => corruptionItems(state.name, known)),
       standby_problem: joined(all.map(({ standby }) => standby)),
       archive_problem: joined(all.map(({ archive }) => archive)),
+      ambiguous_waits: all.some(({ hasAmbiguousWaits }) => hasAmbiguousWaits),
       ...locks,
     };
     return { kind: 'data', data };
@@ -110,7 +119,7 @@ async function inspect(context: CollectContext, cluster: LocalCluster, before?: 
   const processes = serverProcesses(host, cluster);
   const titleOf = (kind: RegExp): string | undefined =>
     processes.find(({ title }) => kind.test(title))?.title;
-  const { sample, history: waits } = titleLocks(host, processes, before?.waits);
+  const { sample, history: waits, isAmbiguous } = titleLocks(host, processes, before?.waits);
   const archiver = titleOf(/^archiver(?: process)?(?:$| +(?:archiving|failed on|last was) )/);
   const unarchived = archiver && oldestUnarchived(host, cluster);
   const log = await followLog(host, cluster, before);
@@ -133,6 +142,7 @@ async function inspect(context: CollectContext, cluster: LocalCluster, before?: 
     state,
     standby: streams ? standbyProblem(name, titleOf(/^wal ?receiver\b/), known) : undefined,
     archive: archiver && archiveProblem(name, archiver, known, before),
+    hasAmbiguousWaits: needsTitles && isAmbiguous,
     locks: needsTitles ? trackLockWaits(context, `${name}:locks`, named) : undefined,
   };
 }
