@@ -30,19 +30,20 @@ export function unmetEntries(
   lasting: readonly Mount[],
 ): FstabItem[] {
   const seen = new Set(memory.get(MEMORY_KEY, points)?.filter((point) => fstab.has(point)));
-  const items: FstabItem[] = [{ name: FSTAB }];
-  for (const [name, entry] of fstab) {
-    if (!isRequired(name, entry)) continue;
+  const required = [...fstab].filter(([name, entry]) => isRequired(name, entry));
+  const unmet = required.flatMap(([name, entry]): FstabItem | [] => {
     const mount =
       table.findLast(({ point }) => point === name) ?? unconfinedMount(host, table, name);
-    if (seen.has(name) && !(mount && hasNamedSource(mount))) continue;
-    if (mount === undefined || hasOtherSource(entry, mount)) {
-      seen.delete(name);
-      items.push({ name, parent_item: FSTAB, problem: mount ? 'other_source' : 'unmounted' });
-    } else if (lasting.includes(mount)) seen.add(name);
-  }
+    const item = { name, parent_item: FSTAB };
+    if (mount === undefined) return seen.has(name) ? [] : { ...item, problem: 'unmounted' };
+    // The `mounts` check reports a change to a local file system.
+    if (seen.has(name) && !hasNamedSource(mount)) return [];
+    return hasOtherSource(entry, mount) ? { ...item, problem: 'other_source' } : [];
+  });
+  for (const { point } of lasting) seen.add(point);
+  for (const { name } of unmet) seen.delete(name);
   memory.set(MEMORY_KEY, [...seen]);
-  return items;
+  return [{ name: FSTAB }, ...unmet];
 }
 
 function isRequired(point: string, { source, type, options }: FstabEntry): boolean {
