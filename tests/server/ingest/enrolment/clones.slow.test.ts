@@ -64,6 +64,26 @@ describe('two agents on copies of one data directory', () => {
     expect(await rowsOf('node.quarantine')).toBe(1);
   });
 
+  test.each([
+    ['never replace a running original', true, { admission: 'quarantined', hostname: 'original' }],
+    ['move the node if the original has stopped', false, { admission: 'active', hostname: 'copy' }],
+  ])(
+    '%s',
+    async (_, isRunning, expected) => {
+      await machine.startConnected(server.url);
+      await using copy = machine.copy({ hostname: 'copy' });
+      if (!isRunning) await machine.stop();
+      const data = { bootId: 'an earlier boot', lastReportAt: new Date() };
+      await server.database.prisma.node.update({ where: { id: nodeId }, data });
+      copy.start(server.url);
+      await expect
+        .poll(() => copy.state, { timeout: 60_000 })
+        .toBe(isRunning ? 'refused' : 'connected');
+      expect(await find()).toMatchObject(expected);
+    },
+    90_000,
+  );
+
   test('are detected on the same host, where only the ticket differs', async () => {
     await machine.startConnected(server.url);
     await using copy = machine.copy();
