@@ -20,6 +20,8 @@ export class ServerWatch {
   readonly #deps: ServerWatchDeps;
   readonly #startedMs: number;
   #servedMs: number | undefined;
+  /** When the server last gave a rejection for which it has its own alert. */
+  #alertedMs = Number.NEGATIVE_INFINITY;
   #isRevoked = false;
   #rejection: Rejection | undefined;
 
@@ -32,6 +34,8 @@ export class ServerWatch {
     const { clock, uplink } = this.#deps;
     const { state, reason, rejection } = uplink.status();
     this.#rejection = rejection?.hasResponded ? rejection : undefined;
+    if (this.isQuarantined || rejection?.code === REJECTION_CODES.serverFailure)
+      this.#alertedMs = clock.nowMs();
     if (rejection?.code === REJECTION_CODES.replaced) this.#isRevoked = true;
     if (state === 'refused' && reason.startsWith(REVOKED)) this.#isRevoked = true;
     if (state !== 'connected' || rejection !== undefined) return;
@@ -65,11 +69,8 @@ export class ServerWatch {
 
   /** When the outage began; undefined until a restarted server would have been reached again. */
   get outageSinceMs(): number | undefined {
-    // The server has its own alert for these.
-    if (this.isQuarantined || this.#rejection?.code === REJECTION_CODES.serverFailure)
-      return undefined;
     const { clock } = this.#deps;
-    const offlineMs = clock.nowMs() - (this.#servedMs ?? this.#startedMs);
+    const offlineMs = clock.nowMs() - Math.max(this.#servedMs ?? this.#startedMs, this.#alertedMs);
     return offlineMs < OUTAGE_AFTER_MS ? undefined : Math.round(clock.wallMs() - offlineMs);
   }
 

@@ -76,3 +76,15 @@ test.each([
   await zone.pass(300);
   expect(sent()).toEqual([]);
 });
+
+test.each([
+  [60, []],
+  [180, ['problem: the OpsBro server is unreachable']],
+])('a failed server that is also down for %i s', async (seconds, expected) => {
+  await start();
+  for (const agent of zone.agents) agent.rejection = rejection('server-failure');
+  await zone.pass(600);
+  for (const agent of zone.agents) agent.rejection = rejection('', false);
+  await zone.pass(seconds);
+  expect(sent()).toEqual(expected);
+});
