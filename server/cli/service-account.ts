@@ -32,7 +32,7 @@ export async function prepareServiceAccount(
   if (statSync(data).uid !== uid) {
     throw new AppError(
       'CONFLICT',
-      `${data} is not owned by ${user}. Pass its owner with --user, or select another directory with --data.`,
+      `${data} is not owned by ${user}. Change its owner with chown, pass its owner with --user, or select another directory with --data.`,
     );
   }
 }

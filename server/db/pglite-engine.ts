@@ -205,10 +205,12 @@ function isNoSpace(failure: unknown): boolean {
 }
 
 function openFailed(directory: string, cause: unknown): AppError {
-  const reason = messageOf(cause);
+  const advice = isNoSpace(cause)
+    ? 'free some space on its disk, but delete nothing in this directory'
+    : 'restore a backup there or choose another data directory with --data';
   return new AppError(
     'UNREACHABLE',
-    `cannot open the database in ${directory}: ${reason}; restore a backup there or choose another data directory with --data`,
+    `cannot open the database in ${directory}: ${messageOf(cause)}; ${advice}`,
     { cause },
   );
 }
