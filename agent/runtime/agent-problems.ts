@@ -53,13 +53,16 @@ function openProblems({ monitoring }: AgentProblemSources): AgentProblem[] {
     }));
 }
 
-/** A check that stopped loading reports the error itself. */
-function invalidFiles({ tree, monitoring }: AgentProblemSources): AgentProblem[] {
+/** A check that stopped loading reports the error itself, but that does not end an open problem. */
+function invalidFiles(sources: AgentProblemSources): AgentProblem[] {
+  const { tree, monitoring } = sources;
+  if (tree.faults.length === 0) return [];
+  const open = new Set(openProblems(sources).map(({ name }) => name));
   const reported = monitoring.checks.unloadedPaths();
   const problems = new Map<string, AgentProblem>();
   for (const { pack, path, message } of tree.faults) {
     const name = [...new Set([pack, basename(dirname(path)), basename(path)])].join('/');
-    if (reported.has(path) || problems.has(name)) continue;
+    if ((reported.has(path) && !open.has(name)) || problems.has(name)) continue;
     const problem = `${name} does not load: ${message}`;
     problems.set(name, { name, problem, resolved: `${name} no longer has an error` });
   }

@@ -60,39 +60,43 @@ function host(files: Record<string, string>) {
   });
 
   /** Edits the pack and restarts the agent, as an upgrade would. */
-  const restartWith = (edits: Record<string, string | null>) => async () => {
-    await agent?.stop('restart');
-    write('packs/local/shop', edits);
-    const shared = { clock, random, log, dataDirectory };
-    const store = new PackStore({
-      ...shared,
-      places: packLocations(config),
-      validators: packValidators,
-    });
-    const uplink = createUplink({
-      ...shared,
-      serverUrl: null,
-      identity: openIdentity(dataDirectory),
-      epoch: newEpoch(clock, random),
-    });
-    agent = new Agent({
-      ...{ ...shared, config, uplink, version: '0.0.0', variables: {}, process: processMeter() },
-      host: recordedHost('debian-12-nspawn'),
-      packs: await store.open(),
-      gossip: systemGossip(shared),
-      ownerDirectory: dataDirectory,
-      async courier(_, message) {
-        messages.push(message);
-        return { is: 'delivered', response: '' };
-      },
-    });
-    agent.start();
-    for (let seconds = 0; seconds < 900; seconds += 5) {
-      await clock.advance(5_000);
-      await fileOperationsEnded();
-    }
-    return messages.splice(0);
-  };
+  const restartWith =
+    (edits: Record<string, string | null>, laterEdits = {}) =>
+    async () => {
+      await agent?.stop('restart');
+      write('packs/local/shop', edits);
+      const shared = { clock, random, log, dataDirectory };
+      const store = new PackStore({
+        ...shared,
+        places: packLocations(config),
+        validators: packValidators,
+      });
+      const uplink = createUplink({
+        ...shared,
+        serverUrl: null,
+        identity: openIdentity(dataDirectory),
+        epoch: newEpoch(clock, random),
+      });
+      agent = new Agent({
+        ...{ ...shared, config, uplink, version: '0.0.0', variables: {}, process: processMeter() },
+        host: recordedHost('debian-12-nspawn'),
+        packs: await store.open(),
+        gossip: systemGossip(shared),
+        ownerDirectory: dataDirectory,
+        async courier(_, message) {
+          messages.push(message);
+          return { is: 'delivered', response: '' };
+        },
+      });
+      agent.start();
+      write('packs/local/shop', laterEdits);
+      if (Object.keys(laterEdits).length > 0) agent.usePacks(await store.open());
+      for (let seconds = 0; seconds < 900; seconds += 5) {
+        await clock.advance(5_000);
+        await fileOperationsEnded();
+      }
+      return messages.splice(0);
+    };
   const setFault = (isFailing: boolean) => () => {
     write('', { FAULT: isFailing ? '' : null, MODE: isFailing ? 'bad\n' : 'good\n' });
     return restartWith({})();
@@ -179,3 +183,13 @@ test.each([
   },
   120_000,
 );
+
+test('a restart that loses the last valid version does not resolve the alert of its file', async () => {
+  const { restartWith } = host({ [QUEUE]: CHECK });
+  const titles = async (step) =>
+    (await step()).flatMap(({ incidents }) => incidents.map(({ title }) => title));
+  expect(await titles(restartWith({}, { [QUEUE]: INVALID }))).toEqual([
+    expect.stringContaining('does not load'),
+  ]);
+  expect(await titles(restartWith({}))).toEqual([expect.stringContaining('has no result')]);
+}, 120_000);
