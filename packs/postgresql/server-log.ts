@@ -67,12 +67,8 @@ export async function followLog(
   // A restart has loaded the configuration.
   if (known === undefined) log.problem = '';
   const nowMs = host.wallMs();
-  log.exhausted = trackErrors(
-    before?.exhausted,
-    exhausted,
-    nowMs,
-    (_, { lastMs, gapMs }) => nowMs - lastMs > 2.5 * gapMs,
-  );
+  // Only a scan shows that a sequence was repaired.
+  log.exhausted = trackErrors(before?.exhausted, exhausted, nowMs, () => false);
   log.corrupt = trackErrors(before?.corrupt, corrupt, nowMs, (object, { text }) =>
     isReplaced(host, directory, object, text),
   );

@@ -1,9 +1,11 @@
 import { appendFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { DAY_MS } from '@/common/base/duration';
 import { forgetDroppedCluster } from '@/packs/postgresql/cluster-memory';
 import clusters from '@/packs/postgresql/collectors/postgresql_clusters';
+import sequences from '@/packs/postgresql/collectors/postgresql_sequences';
+import * as queries from '@/packs/postgresql/query-postgresql';
 import { watch } from '@/packs/postgresql/session';
 import { parseInfo } from '@/packs/redis/protocol/info';
 import { writeProblem } from '@/packs/redis/write-refusals';
@@ -72,8 +74,8 @@ function postgres(files = {}, links = {}) {
   );
 }
 
-function watchPostgres() {
-  const watched = watchedHost('postgresql', [clusters], {
+function watchPostgres(collectors = [clusters]) {
+  const watched = watchedHost('postgresql', collectors, {
     socket_directory: '/var/run/postgresql',
   });
   watched.agent.data.postgresql = 'not-eligible';
@@ -281,8 +283,8 @@ test.each([
 });
 
 /** A server with a log, whose relation files all have one size. */
-async function loggingPostgres() {
-  const watched = watchPostgres();
+async function loggingPostgres(collectors = [clusters]) {
+  const watched = watchPostgres(collectors);
   const { agent } = watched;
   const path = `${agent.directory}/postgresql.log`;
   const running = (bytes: number | undefined, pid = 7) => ({
@@ -346,6 +348,24 @@ test.each([
   expect(await see(later, 9)).toEqual([expect.stringContaining('forgotten')]);
   log(`ERROR:  ${error}`);
   expect(await see(later)).toEqual(CORRUPT);
+});
+
+test('without a login, an exhausted sequence stays critical until it is forgotten', async () => {
+  vi.spyOn(watch, 'undetected').mockReturnValue(undefined);
+  vi.spyOn(queries, 'queryPostgresql').mockResolvedValue({
+    kind: 'not-eligible',
+    reason: 'no login',
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { agent, see, running, log } = await loggingPostgres([clusters, sequences]);
+  for (let round = 0; round < 2; round++) {
+    log('ERROR:  nextval: reached maximum value of sequence "ids" (32767)');
+    expect(await see(running(0), 12)).toEqual([
+      expect.stringMatching(/^sequences critical.*Forget/),
+    ]);
+    expect(agent.runner.forget('shop.ids')).toEqual(['postgresql.sequences']);
+    expect(await see(running(0), 6)).toEqual([expect.stringContaining('forgotten')]);
+  }
 });
 
 const MAIN = '/etc/postgresql/17/main/postgresql.conf';

@@ -4,8 +4,6 @@ import { HOUR_MS } from '@/common/base/duration';
 const loggedError = z.object({
   text: z.string(),
   lastMs: z.number(),
-  /** The time between the last two runs that found it. */
-  gapMs: z.number(),
   /** The runs since the last one that found it. */
   quietRuns: z.number().default(0),
   /** It has stopped recurring, which does not show a repair. */
@@ -47,8 +45,7 @@ export function trackErrors(
       errors.set(name, { ...error, quietRuns, isSilent });
   }
   for (const [name, text] of found) {
-    const gapMs = nowMs - (errors.get(name)?.lastMs ?? nowMs);
-    errors.set(name, { text, lastMs: nowMs, gapMs, quietRuns: 0, isSilent: false, isActive: true });
+    errors.set(name, { text, lastMs: nowMs, quietRuns: 0, isSilent: false, isActive: true });
   }
   const rank = ({ isActive, isSilent }: LoggedError): number => (isActive ? Number(isSilent) : 2);
   const ranked = [...errors].sort(([, a], [, b]) => rank(a) - rank(b));

@@ -58,9 +58,8 @@ export default defineCollector({
       readDatabase(context, database, directory, before).catch(refusal);
     const scan = names ? await scanDatabases(host, names, before, read) : before;
     memory.set(NAME, scan);
-    const findings = Object.values(scan).flatMap((database) => database.findings);
     const gaps = names ? gapsOf(scan) : [gapItem('sequences', WITHOUT_LOGIN)];
-    const sequences = [...worstOf(withLogged(context, findings)), ...gaps];
+    const sequences = [...worstOf(withLogged(context, scan)), ...gaps];
     return { kind: 'data', data: { sequences } };
   },
 });
@@ -126,20 +125,38 @@ function findingOf(name: string, percent: number, limit: string, column?: string
 }
 
 /** The log names no schema, and no database unless its prefix does. */
-function withLogged({ memory, parameters }: CollectContext, scanned: Finding[]): ScanItem[] {
+function withLogged({ memory, parameters }: CollectContext, scan: DatabaseScan): ScanItem[] {
+  const scanned = Object.values(scan).flatMap((database) => database.findings);
   const findings = new Map<string, ScanItem>(scanned.map((finding) => [finding.name, finding]));
   const forms = ({ name }: Finding): string[] => [
     name.replace(/\..*\./, '.'),
     name.replace(/.*\./, ''),
   ];
-  for (const [port, { exhausted }] of Object.entries(recallClusters(memory))) {
-    const suffix = Number(port) === parameters.whole('port') ? '' : ` on port ${port}`;
-    for (const error of activeErrors(exhausted)) {
-      const same = worstOf(scanned).find((each) => forms(each).includes(error.name + suffix));
-      const name = same?.name ?? error.name + suffix;
-      if (same?.percent !== 100)
-        findings.set(name, { ...findingOf(name, 100, error.text), silent: error.silent });
-    }
+  const logged = Object.entries(recallClusters(memory)).flatMap(([port, { exhausted = {} }]) =>
+    Number(port) === parameters.whole('port')
+      ? activeErrors(exhausted).filter(
+          ({ name, silent }) => !(silent && wasScanned(scan, name, exhausted[name]?.lastMs ?? 0)),
+        )
+      : activeErrors(exhausted).map((error) => ({
+          ...error,
+          name: `${error.name} on port ${port}`,
+        })),
+  );
+  for (const { name: written, text, silent } of logged) {
+    const same = worstOf(scanned).find((each) => forms(each).includes(written));
+    const name = same?.name ?? written;
+    if (same === undefined || (!silent && same.percent !== 100))
+      findings.set(name, { ...findingOf(name, 100, text), silent });
   }
   return [...findings.values()];
+}
+
+/** Whether each database that may hold the sequence was read in full after its error. */
+function wasScanned(scan: DatabaseScan, sequence: string, errorMs: number): boolean {
+  const databases = Object.entries(scan).filter(
+    ([name]) => !sequence.includes('.') || sequence.startsWith(`${name}.`),
+  );
+  return (
+    databases.length > 0 && databases.every(([, { gap, atMs }]) => gap === '' && atMs > errorMs)
+  );
 }
