@@ -110,7 +110,10 @@ const FAULTS: readonly Omit<Fault, 'round'>[] = [
     cause: `${psql("select setval('events_id_seq', 2147483647)")}
       ${startLoop('events', `sleep 4; ${psql('insert into events default values')}`)}`,
     repair: `${psql('alter table events alter id type bigint', 'alter sequence events_id_seq as bigint')}
-      ${stopLoop('events')}`,
+      ${stopLoop('events')}
+      ${startLoop('forget', 'sleep 20; opsbro monitoring forget postgres.events_id_seq && break')}`,
+    // Without a login, the repair is not visible.
+    isForgotten: true,
     check: 'postgresql.sequences',
     item: 'events_id_seq',
     text: /events_id_seq has reached its limit of 2147483647/,
