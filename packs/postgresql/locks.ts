@@ -66,20 +66,11 @@ const CLIENT =
 /** A title does not show whether these wait on purpose. Sessions that they block still count. */
 const MAINTENANCE = /^(?:CREATE INDEX|DROP INDEX|REINDEX)$/;
 
-/** Commands that do not block a read by themselves. */
-const SHARING = /^(?:SELECT|INSERT|UPDATE|DELETE|MERGE|COPY|FETCH|idle in transaction)$/;
-/** Blocked reads accumulate, whereas an election has few candidates. */
-const CANDIDATES_MAX = 4;
-/** After these, an alert may be open, and only the end of the waits is a recovery. */
-const CONFIRMED_RUNS = 4;
-
 export const titleHistory = z.object({
   /** The PIDs that have been in a transaction ever since the waits began. */
   holders: z.array(z.string()).optional(),
   /** The PIDs that were found to wait for an advisory lock. */
   advisory: z.array(z.string()),
-  /** Consecutive samples in which the waits counted as blocked. */
-  blockedRuns: z.number().optional(),
 });
 type TitleHistory = z.output<typeof titleHistory>;
 
@@ -88,7 +79,7 @@ export function titleLocks(
   host: Host,
   processes: readonly ServerProcess[],
   before: TitleHistory | undefined,
-): { sample?: LockSample; history: TitleHistory; isAmbiguous?: true } {
+): { sample?: LockSample; history: TitleHistory } {
   const sessions = processes.flatMap(({ pid, title }) => {
     const [, user, database = '', command = '', waits] = CLIENT.exec(title) ?? [];
     return user === undefined ? [] : { pid, user, database, command, waits };
@@ -105,14 +96,6 @@ export function titleLocks(
   // Only an advisory lock outlasts its holder's transaction.
   if (holders.length === 0 && waiting.every(({ command }) => command === 'SELECT'))
     return { history: { advisory: pids } };
-  const blockedRuns = before?.blockedRuns ?? 0;
-  // An idle session may hold an advisory lock, and an open transaction may hold a table lock.
-  const isAmbiguous =
-    blockedRuns < CONFIRMED_RUNS &&
-    waiting.length <= CANDIDATES_MAX &&
-    waiting.every((each) => each.command === 'SELECT' && hasIdlePeer(each, processes)) &&
-    lasting.every(({ command }) => SHARING.test(command));
-  if (isAmbiguous) return { history: { holders, advisory }, isAmbiguous };
   const idle = lasting.filter(({ command }) => command === 'idle in transaction');
   const suspects = (lasting.length > 0 ? lasting : open).map(
     ({ pid, user, command }) => `PID ${pid} (${user}, ${command})`,
@@ -121,18 +104,9 @@ export function titleLocks(
     suspects.length > 0 ? `possible blocker: ${listSessions(suspects)}` : 'see pg_locks';
   const keys = [...idle, ...waiting].map(({ pid }) => `${pid} ${cpuTicks(host, pid)}`);
   return {
-    history: { holders, advisory, blockedRuns: blockedRuns + 1 },
+    history: { holders, advisory },
     sample: { sessions: waiting.length, keys, text: `${waitText(waiting)}; ${cause}` },
   };
-}
-
-function hasIdlePeer(
-  { user, database }: { user: string; database: string },
-  processes: readonly ServerProcess[],
-): boolean {
-  return processes.some(
-    ({ title }) => title.startsWith(`${user} ${database} `) && title.endsWith(' idle'),
-  );
 }
 
 /** Distinguishes one long wait from many short ones. */

@@ -216,16 +216,7 @@ test.each([
     () => titled(session('SELECT waiting'), 'walsender shop ::1(4) START REPLICATION'),
     /^ok/,
   ],
-  [
-    'an advisory lock beside a transaction',
-    () => sessions('SELECT waiting', OPEN, 'idle'),
-    /^ok: .*login is needed/,
-  ],
-  [
-    'an advisory lock during a dump',
-    () => sessions('SELECT waiting', 'COPY', 'idle'),
-    /^ok: .*login is needed/,
-  ],
+  ['a read beside an idle session', () => sessions('SELECT waiting', OPEN, 'idle'), /^warning/],
   ['a read behind the only other session', () => sessions('SELECT waiting', OPEN), /^warning/],
   [
     'a read behind a migration',

@@ -13,12 +13,8 @@ variables:
   seconds: "{{collector.postgresql.lock_wait_seconds}} if {{variables.by_login}} else {{collector.postgresql_clusters.lock_wait_seconds}}"
   sessions: "{{collector.postgresql.lock_wait_sessions}} if {{variables.by_login}} else {{collector.postgresql_clusters.lock_wait_sessions}}"
   waits: "'PostgreSQL: ' + {{collector.postgresql.lock_wait}} if {{variables.by_login}} else {{collector.postgresql_clusters.lock_wait}}"
-  status: >-
-    'has no sustained lock waits'
-    if is_missing({{collector.postgresql_clusters.ambiguous_waits}}) or not {{collector.postgresql_clusters.ambiguous_waits}}
-    else 'has waiting SELECT statements; a login is needed to distinguish advisory locks from blocked reads'
 critical_if: "{{variables.seconds}} > {{parameters.lock_wait_warning}} and {{variables.sessions}} >= {{parameters.lock_sessions_critical}}"
 warning_if: "{{variables.seconds}} > {{parameters.lock_wait_warning}}"
-ok_output: "PostgreSQL {{variables.status}}"
+ok_output: "PostgreSQL has no sustained lock waits"
 warning_output: "{{variables.waits}}"
 critical_output: "{{variables.waits}}"

@@ -47,9 +47,6 @@ export default defineCollector({
       fact('Streaming standbys that are not connected to their primary; otherwise empty.'),
     ),
     archive_problem: optional(fact('Archivers that make no progress; otherwise empty.')),
-    ambiguous_waits: fact<boolean>(
-      'Whether sessions wait that may be blocked reads or waits for an advisory lock.',
-    ),
     ...LOCK_WAITS,
   },
   async collect(context) {
@@ -79,7 +76,6 @@ export default defineCollector({
       corruption: all.flatMap(({ state, known }) => corruptionItems(state.name, known)),
       standby_problem: joined(all.map(({ standby }) => standby)),
       archive_problem: joined(all.map(({ archive }) => archive)),
-      ambiguous_waits: all.some(({ hasAmbiguousWaits }) => hasAmbiguousWaits),
       ...locks,
     };
     return { kind: 'data', data };
@@ -119,7 +115,7 @@ async function inspect(context: CollectContext, cluster: LocalCluster, before?: 
   const processes = serverProcesses(host, cluster);
   const titleOf = (kind: RegExp): string | undefined =>
     processes.find(({ title }) => kind.test(title))?.title;
-  const { sample, history: waits, isAmbiguous } = titleLocks(host, processes, before?.waits);
+  const { sample, history: waits } = titleLocks(host, processes, before?.waits);
   const archiver = titleOf(/^archiver(?: process)?(?:$| +(?:archiving|failed on|last was) )/);
   const unarchived = archiver && oldestUnarchived(host, cluster);
   const log = await followLog(host, cluster, before);
@@ -142,7 +138,6 @@ async function inspect(context: CollectContext, cluster: LocalCluster, before?: 
     state,
     standby: streams ? standbyProblem(name, titleOf(/^wal ?receiver\b/), known) : undefined,
     archive: archiver && archiveProblem(name, archiver, known, before),
-    hasAmbiguousWaits: needsTitles && isAmbiguous,
     locks: needsTitles ? trackLockWaits(context, `${name}:locks`, named) : undefined,
   };
 }
