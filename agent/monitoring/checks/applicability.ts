@@ -2,7 +2,7 @@ import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { isGroupName } from '@/common/expression/group-set/group-set';
 import { createPath } from '@/common/expression/path';
-import { isTrue, Missing } from '@/common/expression/values';
+import { isTrue, Missing, type Value } from '@/common/expression/values';
 import { CollectorAbsence, CollectorFailure } from '../expression/collector-scope';
 import type { CompiledCheck } from './compiled-check';
 
@@ -50,14 +50,28 @@ export async function applicability(
   }
 }
 
-/** Whether a service that the check reads is down, so that its values are temporarily absent. */
-export function readsUnavailableService(
-  { collectors }: CompiledCheck,
+/** Why a check's values are temporarily absent. */
+export type Interruption =
+  | { readonly is: 'outage' }
+  | { readonly is: 'failure'; readonly reason: string }
+  /** One collector has lost the service, and the one that reports its outage may not have run yet. */
+  | { readonly is: 'unconfirmed' };
+
+/** Reads the check's collectors, and the one named after its pack, which tracks the service. */
+export function findInterruption(
+  { collectors, file, items }: CompiledCheck,
   { scope }: EvaluationContext,
-): boolean {
-  return [...collectors].some(
-    (name) => scope.lookup(createPath('collector', [name, 'available'])) === 0,
-  );
+): Interruption | undefined {
+  const availabilityOf = (name: string): Value =>
+    scope.lookup(createPath('collector', [name, 'available']));
+  const read = [...collectors].map(availabilityOf);
+  const isOfService = [...collectors].some((name) => name.startsWith(`${file.pack}_`));
+  const all = isOfService ? [...read, availabilityOf(file.pack)] : read;
+  if (all.includes(0)) return { is: 'outage' };
+  const failure = all.find((value) => value instanceof CollectorFailure);
+  if (failure !== undefined) return { is: 'failure', reason: failure.reason };
+  const isLost = read.some((value) => value instanceof CollectorAbsence);
+  return isLost && (isOfService || items?.usesMemory) ? { is: 'unconfirmed' } : undefined;
 }
 
 function notApplicable(group: string): string {

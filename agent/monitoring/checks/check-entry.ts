@@ -46,6 +46,8 @@ export class CheckEntry {
   overrides: readonly CheckOverride[] = [];
   /** Why its definition no longer loads. `check` is then a placeholder. */
   loadError: string | undefined;
+  /** The monotonic time since which its service may be stopping or starting. */
+  unconfirmedSinceMs: number | undefined;
   /** The variant that produced the last result, for explanations. */
   variant: CheckVariant | undefined;
   #runs = 0;
@@ -96,6 +98,14 @@ export class CheckEntry {
   /** Whether it has learned items whose absence is a problem. */
   get expectsItems(): boolean {
     return this.#alertsOnAbsence && this.items.all().some(({ isRemembered }) => isRemembered);
+  }
+
+  /** Whether its end would close an alert, or discard what it has learned. */
+  get hasStateToKeep(): boolean {
+    if (this.life.problem !== null || this.expectsItems) return true;
+    return (
+      this.check.items?.usesMemory === true && this.items.all().some((item) => item.isRemembered)
+    );
   }
 
   misses(name: string): boolean {

@@ -17,7 +17,12 @@ import type {
   CheckHistoryEntry,
   CheckReport,
 } from '@/common/monitoring/check-report';
-import { type Applicability, applicability, readsUnavailableService } from './applicability';
+import {
+  type Applicability,
+  applicability,
+  findInterruption,
+  type Interruption,
+} from './applicability';
 import { type CheckContextDeps, CheckContexts } from './check-contexts';
 import type { CheckEntry } from './check-entry';
 import { CheckHistory } from './check-history';
@@ -59,6 +64,8 @@ export interface SubmittedResult {
 
 /** Groups often change several at a time. */
 const GROUPS_SETTLE_MS = 100;
+/** Every collector of a service has run again by then. */
+const UNCONFIRMED_MS_MAX = 180_000;
 
 /** Runs this host's checks, stores their states and detects stale ones. */
 export class CheckRunner {
@@ -322,20 +329,31 @@ export class CheckRunner {
       const [around, groups] = [this.#contexts.ofCheck(entry)(), this.#deps.groups()];
       found = await applicability(check, around, groups, entry.life.state !== 'pending');
       if (!found.applies && found.isAbsent && entry.expectsItems) found = { applies: true };
-      // An outage of the service ends neither its other problems nor what was learned about it.
-      const mustWait =
-        !found.applies &&
-        (entry.life.problem !== null || entry.expectsItems) &&
-        check.isFor?.(groups) !== false &&
-        readsUnavailableService(check, around);
-      if (mustWait) {
-        entry.wait(this.#at());
-        return found;
-      }
+      const interruption = this.#interruptionOf(entry, found);
+      if (interruption?.is === 'failure') found = { applies: true, failure: interruption.reason };
+      if (this.#waitsFor(interruption, entry)) return found;
     }
     const events = entry.applyIf(found, this.#at(), isUnchanged);
     if (events.length > 0 && this.#isInForce(entry)) this.#happened(entry, events);
     return found;
+  }
+
+  #interruptionOf(entry: CheckEntry, { applies }: Applicability): Interruption | undefined {
+    if (applies || !entry.hasStateToKeep) return undefined;
+    if (entry.check.isFor?.(this.#deps.groups()) === false) return undefined;
+    return findInterruption(entry.check, this.#contexts.ofCheck(entry)());
+  }
+
+  /** An outage of the service ends neither its other problems nor what was learned about it. */
+  #waitsFor(interruption: Interruption | undefined, entry: CheckEntry): boolean {
+    const at = this.#at();
+    const sinceMs =
+      interruption?.is === 'unconfirmed' ? (entry.unconfirmedSinceMs ?? at.nowMs) : undefined;
+    entry.unconfirmedSinceMs = sinceMs;
+    const isRecent = sinceMs !== undefined && at.nowMs - sinceMs < UNCONFIRMED_MS_MAX;
+    if (interruption?.is !== 'outage' && !isRecent) return false;
+    entry.wait(at);
+    return true;
   }
 
   /** A check that has become applicable runs immediately. */
