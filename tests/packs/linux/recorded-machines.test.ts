@@ -12,9 +12,9 @@ const FOLDER = fileURLToPath(new URL('../../../packs/linux/collectors/', import.
 
 async function linuxCollectors(): Promise<Collector[]> {
   const names = readdirSync(FOLDER).map((file) => file.replace('.ts', ''));
-  return Promise.all(
-    names.map(async (name) => (await import(`../../../packs/linux/collectors/${name}.ts`)).default),
-  );
+  // Vite would expand a template into a list of files, which its cache keeps after one is added.
+  const paths = names.map((name) => `${process.cwd()}/packs/linux/collectors/${name}.ts`);
+  return Promise.all(paths.map(async (path) => (await import(path)).default));
 }
 
 const collectors = await linuxCollectors();
