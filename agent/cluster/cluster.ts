@@ -276,7 +276,7 @@ export class Cluster {
   }
 
   async #closeAsClone(place = ''): Promise<void> {
-    const reason = `Another agent${place} has this identity. On a clone, run "opsbro agent rekey". If this host replaces the other, stop that one, then ${COMES_BACK}`;
+    const reason = `Another agent${place} has this identity. On a clone, stop the agent and run "opsbro agent rekey". If this host replaces the other, stop that one, then ${COMES_BACK}`;
     if (reason !== this.#status.reason) this.#deps.log.error('gossip cannot run', { reason });
     this.#isClone = true;
     await this.#close({ state: 'refused', reason });

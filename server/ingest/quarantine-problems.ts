@@ -21,7 +21,7 @@ export const quarantineProblems: ProblemSource = {
         severity: 'critical',
         sinceMs: row?.admissionAt?.getTime() ?? nowMs,
         title: 'quarantined, because a clone or an old image uses the same identity',
-        text: `The identity was used from ${places}. Its reports are rejected until an admin selects the real host on the node's page. On a clone, run "opsbro agent rekey".`,
+        text: `The identity was used from ${places}. Its reports are rejected until an admin selects the real host on the node's page. On a clone, stop the agent and run "opsbro agent rekey".`,
       };
     });
   },
