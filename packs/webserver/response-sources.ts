@@ -100,12 +100,21 @@ function responseCounter(
   const requests = new AbandonedRequests(known.routes, atMs);
   let { unparsed = 0 } = known;
   let backendError: string | undefined;
+  let isReloaded = known.backendErrors?.isReloaded;
+  const noteBackend = (entry: LogEntry = {}): void => {
+    backendError ??= entry.backendError;
+    if (entry.isReload || entry.backendError) isReloaded = entry.isReload;
+  };
+  const currentErrors = (): ResponseSource['backendErrors'] => {
+    const errors = withBackendError(known.backendErrors, backendError, atMs);
+    return errors && { ...errors, isReloaded };
+  };
   return {
     onLine(line) {
       const entry = read(line);
       const { status, route } = entry ?? {};
       unparsed = entry === undefined ? unparsed + 1 : 0;
-      backendError ??= entry?.backendError;
+      noteBackend(entry);
       // The client left before any response.
       if (status === 499) requests.abandoned(route);
       if (status === undefined || status === 499) return true;
@@ -120,7 +129,7 @@ function responseCounter(
       unparsed,
       recent: withBatch(known.recent, batch),
       routes: requests.history,
-      backendErrors: withBackendError(known.backendErrors, backendError, atMs),
+      backendErrors: currentErrors(),
     }),
   };
 }

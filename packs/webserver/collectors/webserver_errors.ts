@@ -1,7 +1,9 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
+import type { Host } from '@/agent/collectors/host';
 import { each, fact, gauge, group } from '@/agent/collectors/shape';
+import { listeningPorts } from '../../linux/sockets/listening';
 import { stalledRequests } from '../abandoned-requests';
-import { persistentError } from '../caddy-log';
+import { persistentError, refusedPort } from '../caddy-log';
 import { totalOf } from '../recent-responses';
 import {
   type ResponseSources,
@@ -40,6 +42,7 @@ export default defineCollector({
   },
   async collect(context) {
     const before = context.memory.get('webserver_errors', responseSources) ?? {};
+    await renewRefusals(context.host, before);
     const after: ResponseSources = {};
     for (const server of detectedServers(context))
       Object.assign(
@@ -85,3 +88,12 @@ export default defineCollector({
     return { kind: 'data', data: { source_count: rows.length, sources } };
   },
 });
+
+/** A backend that still does not listen would refuse the next request too. */
+async function renewRefusals(host: Host, sources: ResponseSources): Promise<void> {
+  for (const { backendErrors } of Object.values(sources)) {
+    const port = refusedPort(backendErrors);
+    if (backendErrors && port !== undefined && !(await listeningPorts(host)).has(port))
+      backendErrors.lastMs = host.wallMs();
+  }
+}

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { caddyEntry, persistentError, withBackendError } from '@/packs/webserver/caddy-log';
+import {
+  caddyEntry,
+  persistentError,
+  refusedPort,
+  withBackendError,
+} from '@/packs/webserver/caddy-log';
 import { readCaddyConfig } from '@/packs/webserver/config/caddy';
 import { hostWith } from '../../support/recorded-host';
 
@@ -48,4 +53,15 @@ test.each([
     undefined,
   );
   expect(persistentError(errors)).toBe(expected);
+});
+
+test.each([
+  [{ text: REFUSED }, 8000],
+  [{ text: REFUSED.replace('127.0.0.1', '[::1]') }, 8000],
+  [{ text: REFUSED.replace('127.0.0.1', '') }, 8000],
+  [{ text: REFUSED.replace('127.0.0.1', '192.0.2.1') }, undefined],
+  [{ text: REFUSED, isReloaded: true }, undefined],
+  [{ text: REFUSED, runs: 2 }, undefined],
+])('the port that must listen again after %j', (errors, port) => {
+  expect(refusedPort({ runs: 7, lastMs: 0, ...errors })).toBe(port);
 });
