@@ -16,6 +16,8 @@ export const serverLog = z.object({
   /** Why streaming from the primary ended, until it starts again. */
   streamError: z.string().optional(),
   archiveError: z.string().optional(),
+  /** A client was rejected, and no connection has been free since. */
+  isFull: z.boolean().optional(),
   /** By sequence, as `NAME` or `DATABASE.NAME`. The text is the limit. */
   exhausted: loggedErrors.optional(),
   /** By file, index or TOAST table. */
@@ -100,6 +102,7 @@ function readServerMessage(log: ServerLog, severity: string, message: string): v
   else if (severity === 'LOG') log.problem ||= REJECTION.exec(message)?.[0] ?? '';
   if (/^(?:started streaming WAL|restarted WAL streaming)/.test(message))
     log.streamError = undefined;
+  if (/^(?:sorry, too many clients|remaining connection slots)/.test(message)) log.isFull = true;
   const [, cause, ending] = STREAM_ERROR.exec(message) ?? [];
   log.streamError = cause ?? ending ?? log.streamError;
   log.archiveError = ARCHIVE_ERROR.exec(message)?.[0] ?? log.archiveError;

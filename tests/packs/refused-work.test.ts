@@ -381,3 +381,22 @@ test.each([
   forgetDroppedCluster(later);
   expect(watch.isExpected(later)).toBe(isExpected);
 });
+
+test('PostgreSQL rejects clients from its log line until a connection is free', async () => {
+  const { agent, see } = watchPostgres();
+  const log = `${agent.directory}/postgresql.log`;
+  const client = `postgres: ${session('idle')}`;
+  const host = (second: string) =>
+    postgres(
+      {
+        '/etc/pg/conf.d/a.conf': 'max_connections = 5',
+        '/proc/8/cmdline': client,
+        '/proc/9/cmdline': second,
+      },
+      { '/proc/7/fd/2': log },
+    );
+  expect(await see(host(client))).toEqual([]);
+  appendFileSync(log, '09:00 UTC [10] app@shop FATAL:  sorry, too many clients already\n');
+  expect(await see(host(client), 9)).toEqual([expect.stringMatching(/critical: .*are in use/)]);
+  expect(await see(host('postgres: checkpointer'))).toEqual([expect.stringMatching(/^writes ok/)]);
+});

@@ -121,15 +121,18 @@ async function inspect(context: CollectContext, cluster: LocalCluster, before?: 
   const log = await followLog(host, cluster, before);
   const known: KnownCluster = { ...log, directory, configFile, waits, unarchived };
   if (unarchived === undefined) known.archiveError = undefined;
+  const needsTitles = processes.length > 0 && usesTitles(context, port, settings);
+  known.isFull &&= needsTitles && usesAllConnections(settings, processes);
   const state: ClusterState = {
     name,
     standby: ['standby.signal', 'recovery.conf'].some((file) =>
       host.exists(`${directory}/${file}`),
     ),
-    write_problem: writeProblem(settings, processes),
+    write_problem: known.isFull
+      ? 'all its connections are in use, and new clients are rejected'
+      : writeProblem(settings, processes),
     reload_problem: log.problem,
   };
-  const needsTitles = processes.length > 0 && usesTitles(context, port, settings);
   const named = sample && { ...sample, text: `${name}: ${sample.text}` };
   const streams = state.standby && processes.length > 0 && settings.get('primary_conninfo');
   return {
@@ -151,6 +154,19 @@ function usesTitles(
   if (isConfigured(context, port) && recallService(context.memory, 'postgresql')?.hadMetrics)
     return false;
   return !/^(?:of|f|n|0)/i.test(settings.get('update_process_title') ?? '');
+}
+
+function usesAllConnections(
+  settings: ReadonlyMap<string, string>,
+  processes: readonly ServerProcess[],
+): boolean {
+  const count = (name: string, standard: number): number =>
+    Number.parseInt(settings.get(name) ?? `${standard}`, 10);
+  const reserved = count('superuser_reserved_connections', 3) + count('reserved_connections', 0);
+  const clients = processes.filter(({ title }) =>
+    /^(?!walsender ).* (?:\[local\]|\S+\(\d+\)) /.test(title),
+  );
+  return clients.length >= count('max_connections', 100) - reserved;
 }
 
 function writeProblem(
