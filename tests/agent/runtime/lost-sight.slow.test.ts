@@ -90,7 +90,7 @@ function host(files: Record<string, string>) {
       });
       agent.start();
       write('packs/local/shop', laterEdits);
-      if (Object.keys(laterEdits).length > 0) agent.usePacks(await store.open());
+      agent.usePacks(await store.open());
       for (let seconds = 0; seconds < 900; seconds += 5) {
         await clock.advance(5_000);
         await fileOperationsEnded();
