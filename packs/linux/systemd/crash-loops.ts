@@ -7,14 +7,14 @@ import { causeOf, type UnitProblem } from './unit-failures';
 
 const LOOP_RESTARTS = 3;
 const RESTART_WINDOW_MS = 15 * 60_000;
-/** Longer, because a service may exit cleanly or reach RuntimeMaxSec by design, but not crash. */
-const CRASH_WINDOW_MS = 60 * 60_000;
+/** The longest pause within a loop. A service may exit cleanly that often by design, but not crash. */
+const PAUSE_MS_MAX = 60 * 60_000;
 const CRASHES = ['signal', 'core-dump', 'exit-code', 'oom-kill', 'watchdog'];
 /** A loop ends after this many of its longest intervals without a restart. */
 const STABLE_INTERVALS = 2;
 const STABLE_MS_MIN = 5 * 60_000;
 /** How long the history of a stopped service is kept. */
-const RETENTION_MS = STABLE_INTERVALS * CRASH_WINDOW_MS;
+const RETENTION_MS = STABLE_INTERVALS * PAUSE_MS_MAX;
 
 const restartHistory = z.object({
   /** The latest ones, oldest first. */
@@ -89,16 +89,21 @@ function afterRestarts(
   const wasLoop = before?.intervalMs !== undefined;
   // Without a journal, the exit is known only while the service awaits its restart.
   const cause = wasLoop && exit.Result === 'success' ? before.cause : causeOf({ properties: exit });
-  const windowMs = restarts.every(({ isCrash }) => isCrash) ? CRASH_WINDOW_MS : RESTART_WINDOW_MS;
-  const isLoop =
-    wasLoop || restarts.filter((one) => atMs - one.atMs < windowMs).length === LOOP_RESTARTS;
+  const isLoop = wasLoop || startsLoop(restarts, atMs);
   if (!isLoop) return { ...before, restarts, cause };
   // For a service that crashes in bursts, the pause between them is its interval.
   const times = [before?.endedMs ?? [], (wasLoop ? all : restarts).map((one) => one.atMs)].flat();
   const gaps = times
     .map((time, at) => time - (times[at - 1] ?? time))
-    .filter((gap) => gap < CRASH_WINDOW_MS);
+    .filter((gap) => gap < PAUSE_MS_MAX);
   return { restarts, cause, intervalMs: Math.max(before?.intervalMs ?? 0, ...gaps) };
+}
+
+function startsLoop(restarts: History['restarts'], nowMs: number): boolean {
+  if (restarts.length < LOOP_RESTARTS) return false;
+  return restarts.every(({ isCrash }) => isCrash)
+    ? restarts.every(({ atMs }, at) => (restarts[at + 1]?.atMs ?? nowMs) - atMs < PAUSE_MS_MAX)
+    : restarts.every(({ atMs }) => nowMs - atMs < RESTART_WINDOW_MS);
 }
 
 function afterUptime(history: History, unit: Unit): History {
@@ -106,7 +111,8 @@ function afterUptime(history: History, unit: Unit): History {
   const isManual = countOf(unit) === 0;
   if (intervalMs === undefined)
     return isManual && latestMs(history) > 0 ? { cause, restarts: [] } : history;
-  const stableMs = Math.max(STABLE_INTERVALS * intervalMs, isManual ? 0 : STABLE_MS_MIN);
+  // Unless an operator has intervened, a shorter silence may be the pause between two bursts.
+  const stableMs = Math.max(STABLE_INTERVALS * intervalMs, isManual ? 0 : PAUSE_MS_MAX);
   const isStable = unit.state === 'active' && unit.unchangedMs >= stableMs;
   return isStable ? { cause, restarts: [], endedMs: latestMs(history) } : history;
 }

@@ -149,7 +149,7 @@ test('a crash loop is found between polls, and lasts until the service stays up'
     expect.stringContaining('critical: web.service is restarting'),
   ]);
   restart();
-  expect(await see(after(14), 9)).toEqual([]);
+  expect(await see(after(14), 119)).toEqual([]);
   expect(await see(after(14))).toEqual([expect.stringContaining('crash-loops ok: web.service')]);
 });
 
@@ -283,24 +283,34 @@ const SEGFAULT =
 const crashed = (NRestarts: number, journalctl = SEGFAULT) =>
   systemd({ web: { NRestarts } }, 'first', { journalctl });
 
-test.each([[[6, 6, 6, 6, 6]], [[4, 7, 1, 1, 1, 12]], [[25, 25, 25]], [[1, 1, 4, 7, 13]]])(
-  'crashes after %j minutes are one alert, also across an agent restart',
-  async (gaps) => {
-    const { see, restart } = start();
-    const changes = await see(crashed(0));
-    for (const [at, minutes] of gaps.entries()) {
-      changes.push(...(await see(crashed(at + 1), 2 * minutes - 1)));
-      if (at === 2) restart({ keepsMemory: true });
-      changes.push(...(await see(crashed(at + 1), 1)));
-    }
-    const last = crashed(gaps.length + 1);
-    changes.push(...(await see(last, 4 * Math.max(...gaps) - 1)));
-    expect(changes).toEqual([
-      'crash-loops critical: web.service is restarting repeatedly: killed by signal 11 (SIGSEGV)',
-    ]);
-    expect(await see(last, 4)).toEqual([expect.stringContaining('crash-loops ok')]);
-  },
-);
+test.each([
+  [[6, 6, 6, 6, 6]],
+  [[4, 7, 1, 1, 1, 12]],
+  [[25, 25, 25]],
+  [[1, 1, 4, 7, 13]],
+  [[1, 1, 20, 1, 1]],
+  [[1, 1, 55, 1]],
+  [[45, 45, 45]],
+])('crashes after %j minutes are one alert, also across an agent restart', async (gaps) => {
+  const { see, restart } = start();
+  const changes = await see(crashed(0));
+  for (const [at, minutes] of gaps.entries()) {
+    changes.push(...(await see(crashed(at + 1), 2 * minutes - 1)));
+    if (at === 2) restart({ keepsMemory: true });
+    changes.push(...(await see(crashed(at + 1), 1)));
+  }
+  const last = crashed(gaps.length + 1);
+  changes.push(...(await see(last, 4 * Math.max(30, ...gaps) - 1)));
+  expect(changes).toEqual([
+    'crash-loops critical: web.service is restarting repeatedly: killed by signal 11 (SIGSEGV)',
+  ]);
+  expect(await see(last, 4)).toEqual([expect.stringContaining('crash-loops ok')]);
+});
+
+test('crashes more than an hour apart are no loop', async () => {
+  const { see } = start();
+  for (const count of [0, 1, 2, 3]) expect(await see(crashed(count), 125)).toEqual([]);
+});
 
 test('a manual restart does not end a slow loop at once', async () => {
   const { see } = start();
