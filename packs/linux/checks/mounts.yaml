@@ -14,13 +14,17 @@ variables:
     else 'has the wrong file system: %s is not the configured %s' % ({{item.device}}, {{item.declared_device}})
   forget: "'select Forget, or run: opsbro monitoring forget ' + {{item.name}}"
   advice: "'' if {{variables.is_declared}} else '. It is not in /etc/fstab; if it is no longer needed, ' + {{variables.forget}}"
+  caveat: >-
+    '; without udev, it is unknown whether this is the same disk'
+    if not is_missing({{item.identity}}) and {{item.identity}} != '' and ' ' not in {{item.identity}}
+    and '/dev/' in {{item.device}} else ''
 skip_if: "{{item.unreachable}} and not {{item.remembered}}"
 critical_if: "{{item.unreachable}} or (not is_missing({{item.matches}}) and not {{item.matches}})"
 warning_if: >-
   {{variables.is_compared}} and not is_missing({{item.identity}})
   and {{item.identity}} not in ['', {{item.last_ok.identity}}] and not {{variables.is_redeclared}}
 unknown_if: "{{variables.is_compared}} and is_missing({{item.identity}})"
-ok_output: "{{item.name}} is mounted"
+ok_output: "{{item.name}} is mounted{{variables.caveat}}"
 critical_output: "{{item.name}} {{variables.problem}}"
 warning_output: "{{item.name}} has a different file system than before. If that is intended, {{variables.forget}}"
 unknown_output: "cannot identify the file system at {{item.name}}"

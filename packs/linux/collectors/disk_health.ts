@@ -38,7 +38,7 @@ export default defineCollector({
       'Mount points that /etc/fstab or an enabled mount unit mounts at boot.',
     ),
     fstab: fact<FstabItem[]>(
-      'The file /etc/fstab, and its entries that are not in effect: name, parent_item, problem (unmounted or other_source).',
+      'The file /etc/fstab, and its entries that are not in effect: name, parent_item, problem (unmounted, other_source or read_only).',
     ),
     has_fstab: fact<boolean>('Whether /etc/fstab exists and is not empty.'),
     tmpfs: fact<TmpfsUsage[]>(

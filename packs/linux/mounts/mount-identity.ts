@@ -24,7 +24,7 @@ const EXT = /^ext[234]$/;
 
 /**
  * The agent's sandbox may not open devices. The UUID comes from udev, and for ext2 to ext4 from
- * statfs(2), which also works in a container. Other file systems are known only by their type.
+ * statfs(2), which also works in a container. See `otherIdentity` for the others.
  * @param declared the source in fstab or in the mount unit
  */
 export async function identify(
@@ -43,7 +43,8 @@ export async function identify(
     key && new RegExp(`^E:${key}=(.+)$`, 'm').exec(record)?.[1];
   const [uuid, actual] = [property(TAGS.UUID), property(TAGS[tag])];
   const isDeclared = actual === undefined ? undefined : normalised(actual) === normalised(value);
-  if (!EXT.test(mount.type)) return { identity: udevIdentity(host, mount, uuid), isDeclared };
+  if (!EXT.test(mount.type))
+    return { identity: await otherIdentity(host, mount, { device, uuid }, signal), isDeclared };
   const id = idOfUuid(uuid ?? '') ?? (await readId(host, mount, device, signal));
   if (id === undefined) return { identity: undefined, isDeclared };
   return {
@@ -52,22 +53,39 @@ export async function identify(
   };
 }
 
-function udevIdentity(
+/** Without a UUID, XFS is known by the creation time of its root, and the rest only by type. */
+async function otherIdentity(
   host: Host,
-  { type, source }: Mount,
-  uuid: string | undefined,
-): string | undefined {
+  mount: Mount,
+  { device, uuid }: { device: string; uuid: string | undefined },
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { type, source, root } = mount;
   if (uuid !== undefined) return `${type} ${uuid}`;
-  return source.startsWith('/dev/') && host.exists('/run/udev/control') ? undefined : type;
+  if (!source.startsWith('/dev/')) return type;
+  if (host.exists('/run/udev/control')) return undefined;
+  if (type !== 'xfs' || root !== '/') return type;
+  const created = await readId(host, mount, device, signal);
+  return created === '0' ? type : created && `${type} ${created}`;
+}
+
+/** Btrfs lists the devices of each UUID in sysfs. The result has the form of a udev record. */
+function btrfsRecord(host: Host, device: string): string {
+  const uuid = host
+    .list('/sys/fs/btrfs')
+    .find((name) => host.list(`/sys/fs/btrfs/${name}/devices`).includes(device));
+  return uuid === undefined ? '' : `E:${TAGS.UUID}=${uuid}`;
 }
 
 /** Btrfs has a device number of its own, which udev does not know. */
-function udevRecord(host: Host, { deviceNumber, source }: Mount, device: string): string {
+function udevRecord(host: Host, { deviceNumber, source, type }: Mount, device: string): string {
   if (!source.startsWith('/dev/')) return '';
   const number = deviceNumber.startsWith('0:')
     ? host.tryText(`/sys/class/block/${device}/dev`)?.trim()
     : deviceNumber;
-  return host.tryText(`/run/udev/data/b${number}`) ?? '';
+  return (
+    host.tryText(`/run/udev/data/b${number}`) || (type === 'btrfs' ? btrfsRecord(host, device) : '')
+  );
 }
 
 function normalised(text: string): string {
@@ -91,14 +109,15 @@ const ids = perHost(() => new Map<string, { id: string | undefined; atMs: number
 /** Node.js omits the ID from its statfs, so stat(1) runs once each time a file system is mounted. */
 async function readId(
   host: Host,
-  { point, deviceNumber }: Mount,
+  { point, deviceNumber, type }: Mount,
   device: string,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const key = `${deviceNumber} ${host.modifiedMs(`/sys/fs/ext4/${device}`)}`;
+  const [driver, format] = type === 'xfs' ? [type, ['-c', '%W']] : ['ext4', ['-f', '-c', '%i']];
+  const key = `${deviceNumber} ${host.modifiedMs(`/sys/fs/${driver}/${device}`)}`;
   const known = ids(host).get(key);
   if (known && (known.id !== undefined || host.nowMs() - known.atMs < RETRY_MS)) return known.id;
-  const output = await programOutput(host, ['stat', '-f', '-c', '%i', point], {
+  const output = await programOutput(host, ['stat', ...format, point], {
     timeoutMs: 3_000,
     signal,
   }).catch(() => '');

@@ -2,8 +2,9 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
-import type { Fstab, FstabEntry } from './fstab';
+import { declaredMode, type Fstab, type FstabEntry } from './fstab';
 import { type Mount, parseMountinfo } from './mount-table';
+import { isReadOnly } from './read-only';
 import { isNetwork } from './real-mounts';
 import { hasNamedSource, hasOtherSource } from './source-comparison';
 
@@ -11,7 +12,7 @@ import { hasNamedSource, hasOtherSource } from './source-comparison';
 export type FstabItem = {
   readonly name: string;
   readonly parent_item?: string;
-  readonly problem?: 'unmounted' | 'other_source';
+  readonly problem?: 'unmounted' | 'other_source' | 'read_only';
 };
 
 const FSTAB = '/etc/fstab';
@@ -31,9 +32,13 @@ export function unmetEntries(
 ): FstabItem[] {
   const seen = new Set(memory.get(MEMORY_KEY, points)?.filter((point) => fstab.has(point)));
   const required = [...fstab].filter(([name, entry]) => isRequired(name, entry));
+  // The agent's sandbox can hide a mount, and makes the others read-only.
+  const unconfined =
+    required.length > 0 ? parseMountinfo(host.tryText('/proc/1/mountinfo') ?? '') : [];
   const unmet = required.flatMap(([name, entry]): FstabItem | [] => {
     const mount =
-      table.findLast(({ point }) => point === name) ?? unconfinedMount(host, table, name);
+      table.findLast(({ point }) => point === name) ??
+      mountAt(host, [...table, ...unconfined], name);
     const item = { name, parent_item: FSTAB };
     if (mount === undefined) return seen.has(name) ? [] : { ...item, problem: 'unmounted' };
     // The `mounts` check reports a change to a local file system.
@@ -43,7 +48,28 @@ export function unmetEntries(
   for (const { point } of lasting) seen.add(point);
   for (const { name } of unmet) seen.delete(name);
   memory.set(MEMORY_KEY, [...seen]);
-  return [{ name: FSTAB }, ...unmet];
+  const readOnly = required
+    .filter(
+      ([name]) => declaredMode(fstab, name) === 'rw' && !unmet.some((one) => one.name === name),
+    )
+    .filter(([name, entry]) => isMountReadOnly(mountAt(host, unconfined, name), entry, unconfined))
+    .map(([name]): FstabItem => ({ name, parent_item: FSTAB, problem: 'read_only' }));
+  return [{ name: FSTAB }, ...unmet, ...readOnly];
+}
+
+/** The `read-only` check reports whole file systems. A bind mount inherits the mode of its source. */
+function isMountReadOnly(
+  mount: Mount | undefined,
+  { source, options }: FstabEntry,
+  table: readonly Mount[],
+): boolean {
+  if (mount?.options[0] !== 'ro' || mount.superOptions.includes('ro') || isReadOnly(mount))
+    return false;
+  if (options.includes('rw') || !options.some((option) => /^r?bind$/.test(option))) return true;
+  const parents = table
+    .filter((other) => other !== mount && `${source}/`.startsWith(posix.join(other.point, '/')))
+    .sort((a, b) => a.point.length - b.point.length);
+  return parents.at(-1)?.options[0] !== 'ro';
 }
 
 function isRequired(point: string, { source, type, options }: FstabEntry): boolean {
@@ -58,9 +84,10 @@ function isRequired(point: string, { source, type, options }: FstabEntry): boole
   );
 }
 
-/** The agent's sandbox can hide a mount, and mount(8) follows symbolic links. */
-function unconfinedMount(host: Host, table: readonly Mount[], path: string): Mount | undefined {
-  const all = [...table, ...parseMountinfo(host.tryText('/proc/1/mountinfo') ?? '')];
+/** mount(8) follows symbolic links. */
+function mountAt(host: Host, all: readonly Mount[], path: string): Mount | undefined {
+  const exact = all.findLast(({ point }) => point === path);
+  if (exact !== undefined || all.length === 0) return exact;
   // A look-up below one of these can block.
   const remote = all.filter((mount) => isNetwork(mount) || mount.type === 'autofs');
   const resolve = (target: string, links: number): string =>

@@ -84,3 +84,31 @@ test('Forget accepts an entry, also after a restart', async () => {
   restart();
   expect(await see(host(DISK), RUNS)).toEqual([]);
 });
+
+test.each([
+  ['/srv/a /data none bind', 'rw', true],
+  ['/srv/a /link none rbind,nofail', 'rw', true],
+  ['/data /data none bind', 'rw', true],
+  ['/srv/a /data none bind,rw', 'ro', true],
+  [DISK, 'ro', true],
+  ['/srv/a /data none bind,ro', 'rw', false],
+  ['/srv/a /data none bind', 'ro', false],
+])('"%s" becomes read-only while /srv is %s', async (entry, source, isFault) => {
+  const { see } = watchedHost('linux', [diskHealth]);
+  const table = (mode: string) =>
+    `1 0 8:0 / / rw - xfs /dev/sda rw\n2 1 8:0 /srv /srv ${source} - xfs /dev/sda rw\n3 1 8:0 /srv/a /data ${mode} - xfs /dev/sda rw`;
+  const mounted = (mode: string) =>
+    hostWith(
+      {
+        '/proc/self/mountinfo': table('ro'),
+        '/proc/1/mountinfo': table(mode),
+        '/etc/fstab': entry,
+      },
+      { spaces: { '/': SPACE }, links: { '/link': 'data' } },
+    );
+  expect(await see(mounted('rw'), RUNS)).toEqual([]);
+  expect(await see(mounted('ro'), RUNS)).toEqual(
+    isFault ? [expect.stringMatching(/^fstab warning: .* is mounted read-only/)] : [],
+  );
+  expect(await see(mounted('rw'))).toHaveLength(Number(isFault));
+});

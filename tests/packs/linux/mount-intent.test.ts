@@ -18,6 +18,7 @@ function host(disk: object | undefined, source = '') {
     '/proc/self/mountinfo': table('ro'),
     '/proc/1/mountinfo': table(mode),
     '/etc/fstab': `/dev/sda / ext4 defaults\n${source && `${source} /data auto defaults`}`,
+    ...(type === 'btrfs' && { [`/sys/fs/btrfs/${id}/devices/sdb`]: '' }),
     '/run/udev/data/b8:16': uuid ? `E:ID_FS_UUID=${uuid}\nE:ID_FS_LABEL_ENC=${label}\n` : '',
   };
   const run = async () => ({ is: 'ended', code: 0, stdout: `${id}\n`, stderr: '' });
@@ -37,7 +38,10 @@ const WRONG = /^mounts critical: \/data has the wrong file system/;
 test.each([
   [{ id: ID }, { id: 'abc' }, '', DIFFERENT],
   [{ id: ID }, { id: 'abc' }, '/dev/sdb', DIFFERENT],
-  [{ id: ID }, { type: 'xfs' }, '', DIFFERENT],
+  [{ id: ID }, { type: 'xfs', id: '0' }, '', DIFFERENT],
+  [{ type: 'xfs', id: '1700000000' }, { type: 'xfs', id: '1800000000' }, '', DIFFERENT],
+  [{ type: 'btrfs', id: UUID }, { type: 'btrfs', id: OTHER }, '', DIFFERENT],
+  [{ type: 'btrfs', id: UUID }, { type: 'btrfs', id: OTHER }, `UUID=${UUID}`, WRONG],
   [{ type: 'xfs', uuid: UUID }, { type: 'xfs', uuid: OTHER }, '', DIFFERENT],
   [{ type: 'nfs4', device: 'nas:/a' }, { id: ID }, 'nas:/a', DIFFERENT],
   [{ id: ID }, { id: 'abc' }, `UUID="${UUID.toUpperCase()}"`, WRONG],
@@ -89,4 +93,12 @@ test('an unreadable identity is unknown, and does not replace the learned one', 
   await see(host({}));
   expect(agent.states('mounts')['/data']).toBe('unknown');
   expect(await see(host({ uuid: OTHER }))).toEqual([expect.stringMatching(DIFFERENT)]);
+});
+
+test('a disk that is known only by its type says so', async () => {
+  const disk = host({ type: 'exfat' }, '/dev/sdb');
+  const { see } = await afterReboot(disk, host(undefined, '/dev/sdb'));
+  expect(await see(disk)).toContainEqual(
+    expect.stringContaining('unknown whether this is the same'),
+  );
 });
