@@ -10,7 +10,8 @@ import { journalUnitOf, processesOf } from '@/agent/collectors/service/running-p
 import { messageOf } from '@/common/base/errors';
 import { parseShowStat, type StatLine } from '../haproxy/show-stat';
 import { AbandonedRequests, routeHistory, routeOf } from './abandoned-requests';
-import { backendErrors, caddyEntry, withBackendError } from './caddy-log';
+import { caddyBackends, withBackendErrors } from './caddy-backends';
+import { caddyEntry } from './caddy-log';
 import { recentResponses, withBatch } from './recent-responses';
 import { CADDY, configOf, HAPROXY, type WebServer } from './servers';
 import { type LogEntry, type StatusReader, statusReader } from './status-reader';
@@ -23,7 +24,7 @@ const responseSource = z.object({
   journal: journalCursor.optional(),
   /** The process's count of writes when its journal was read. */
   writes: z.string().optional(),
-  backendErrors: backendErrors.optional(),
+  backends: caddyBackends.optional(),
   /** Consecutive lines that match no format. */
   unparsed: z.number().optional(),
   counters: z
@@ -99,15 +100,9 @@ function responseCounter(
   const batch = { atMs, requests: 0, errors: 0, successes: 0 };
   const requests = new AbandonedRequests(known.routes, atMs);
   let { unparsed = 0 } = known;
-  let backendError: string | undefined;
-  let isReloaded = known.backendErrors?.isReloaded;
-  const noteBackend = (entry: LogEntry = {}): void => {
-    backendError ??= entry.backendError;
-    if (entry.isReload || entry.backendError) isReloaded = entry.isReload;
-  };
-  const currentErrors = (): ResponseSource['backendErrors'] => {
-    const errors = withBackendError(known.backendErrors, backendError, atMs);
-    return errors && { ...errors, isReloaded };
+  const backendErrors = new Set<string>();
+  const noteBackend = ({ backendError }: LogEntry = {}): void => {
+    if (backendError) backendErrors.add(backendError);
   };
   return {
     onLine(line) {
@@ -129,7 +124,9 @@ function responseCounter(
       unparsed,
       recent: withBatch(known.recent, batch),
       routes: requests.history,
-      backendErrors: currentErrors(),
+      ...(backendErrors.size > 0 && {
+        backends: withBackendErrors(known.backends, backendErrors, atMs),
+      }),
     }),
   };
 }

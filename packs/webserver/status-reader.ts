@@ -3,8 +3,6 @@ export interface LogEntry {
   readonly status?: number;
   readonly route?: string | undefined;
   readonly backendError?: string | undefined;
-  /** The server has loaded a configuration. */
-  readonly isReload?: boolean;
 }
 
 export type StatusReader = (line: string) => number | undefined;

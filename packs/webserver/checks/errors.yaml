@@ -12,6 +12,8 @@ variables:
     else {{variables.responses}} if {{item.stalled}} == ''
     else 'gets no response from its backend: clients abandon ' + {{item.stalled}}
   caveat: "'; without an access log, it is unknown whether requests succeed' if {{item.server}} == 'Caddy' and {{item.requests}} == 0 else ''"
+# A skipped item keeps its alert, and can be forgotten.
+skip_if: "not is_missing({{item.silent}}) and {{item.silent}}"
 critical_if: >-
   {{item.stalled}} != '' or {{variables.is_unreachable}}
   or ({{item.errors}} >= {{parameters.errors_min}} and {{item.error_percent}} >= {{parameters.errors_critical}})

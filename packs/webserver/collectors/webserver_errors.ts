@@ -1,9 +1,11 @@
-import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
-import type { Host } from '@/agent/collectors/host';
+import {
+  type CollectContext,
+  defineCollector,
+  notEligible,
+} from '@/agent/collectors/define-collector';
 import { each, fact, gauge, group } from '@/agent/collectors/shape';
-import { listeningPorts } from '../../linux/sockets/listening';
 import { stalledRequests } from '../abandoned-requests';
-import { persistentError, refusedPort } from '../caddy-log';
+import { assessBackends } from '../caddy-backends';
 import { totalOf } from '../recent-responses';
 import {
   type ResponseSources,
@@ -11,9 +13,15 @@ import {
   readProxies,
   responseSources,
 } from '../response-sources';
-import { detectedServers, HAPROXY } from '../servers';
+import { CADDY, configOf, detectedServers, HAPROXY } from '../servers';
 
 const SOURCES_MAX = 200;
+
+type Row = Record<'name' | 'server' | 'problem' | 'stalled' | 'unreachable', string> & {
+  silent: boolean;
+  requests: number;
+  errors: number;
+};
 
 /** Sources: the status field of the configured access logs, and HAProxy's counters. */
 export default defineCollector({
@@ -29,11 +37,12 @@ export default defineCollector({
     sources: each(
       'source',
       group({
-        name: fact('Access log, or HAProxy frontend or backend.'),
+        name: fact('Access log, Caddy backend, or HAProxy frontend or backend.'),
         server: fact('Web server.'),
         problem: fact('Reason that the log cannot be read; otherwise empty.'),
         stalled: fact('The requests that clients keep abandoning unanswered; otherwise empty.'),
         unreachable: fact("Caddy's persistent error in connecting to a backend; otherwise empty."),
+        silent: fact<boolean>('True if that error has stopped, without evidence of a recovery.'),
         requests: gauge('count', 'Recent requests: the last 100, or those since the previous run.'),
         errors: gauge('count', 'Recent requests with a 5xx response.'),
         error_percent: gauge('percent', 'Share of recent requests with a 5xx response.'),
@@ -42,7 +51,6 @@ export default defineCollector({
   },
   async collect(context) {
     const before = context.memory.get('webserver_errors', responseSources) ?? {};
-    await renewRefusals(context.host, before);
     const after: ResponseSources = {};
     for (const server of detectedServers(context))
       Object.assign(
@@ -52,22 +60,19 @@ export default defineCollector({
           : readAccessLogs(context, server, before)),
       );
     for (const [name, source] of Object.entries(after))
-      if (
-        before[name]?.hasStalled ||
-        stalledRequests(source.routes) ||
-        persistentError(source.backendErrors)
-      )
-        source.hasStalled = true;
+      if (before[name]?.hasStalled || stalledRequests(source.routes)) source.hasStalled = true;
+    await updateBackends(context, after);
     context.memory.set('webserver_errors', after);
     if (Object.keys(after).length === 0)
       return notEligible('no local web server with an access log or stats socket found');
     const rows = Object.entries(after)
-      .map(([name, { server, problem, recent, routes, backendErrors }]) => ({
+      .map(([name, { server, problem, recent, routes }]) => ({
         name,
         server,
         problem,
         stalled: stalledRequests(routes),
-        unreachable: persistentError(backendErrors),
+        unreachable: '',
+        silent: false,
         ...totalOf(recent),
       }))
       .filter(
@@ -79,21 +84,41 @@ export default defineCollector({
             .toSorted((a, b) => b.stalled.length - a.stalled.length || b.errors - a.errors)
             .slice(0, SOURCES_MAX)
         : rows;
+    const backends = backendRows(after);
     const sources = Object.fromEntries(
-      listed.map((row) => [
-        row.name,
-        { ...row, error_percent: (100 * row.errors) / Math.max(1, row.requests) },
-      ]),
+      [...backends, ...listed]
+        .slice(0, SOURCES_MAX)
+        .map((row) => [
+          row.name,
+          { ...row, error_percent: (100 * row.errors) / Math.max(1, row.requests) },
+        ]),
     );
-    return { kind: 'data', data: { source_count: rows.length, sources } };
+    return { kind: 'data', data: { source_count: rows.length + backends.length, sources } };
   },
 });
 
-/** A backend that still does not listen would refuse the next request too. */
-async function renewRefusals(host: Host, sources: ResponseSources): Promise<void> {
-  for (const { backendErrors } of Object.values(sources)) {
-    const port = refusedPort(backendErrors);
-    if (backendErrors && port !== undefined && !(await listeningPorts(host)).has(port))
-      backendErrors.lastMs = host.wallMs();
+async function updateBackends(context: CollectContext, sources: ResponseSources): Promise<void> {
+  for (const source of Object.values(sources)) {
+    if (source.backends === undefined) continue;
+    const config = await configOf(CADDY, context);
+    source.backends = await assessBackends(context.host, source.backends, config?.upstreams);
   }
+}
+
+/** Each backend is an item, so that it neither hides nor ends the alert of another. */
+function backendRows(sources: ResponseSources): Row[] {
+  return Object.entries(sources).flatMap(([name, { server, backends = {} }]) =>
+    Object.entries(backends)
+      .filter(([, { state }]) => state !== 'new')
+      .map(([address, { state, text }]) => ({
+        name: `${name} (${address})`,
+        server,
+        problem: '',
+        stalled: '',
+        unreachable: state === 'recovered' ? '' : text,
+        silent: state === 'silent',
+        requests: 0,
+        errors: 0,
+      })),
+  );
 }

@@ -15,7 +15,8 @@ const config = z.object({ logging: z.object({ logs: z.record(z.string(), log) })
 /** Reads the JSON that Caddy saves at each load, whichever format it was configured in. */
 export async function readCaddyConfig(host: Host, main: string): Promise<WebConfig> {
   const text = host.tryUntrustedText ? host.tryUntrustedText(main) : host.tryText(main);
-  const declared = config.safeParse(parseJson(text ?? '')).data?.logging.logs ?? {};
+  const json = parseJson(text ?? '');
+  const declared = config.safeParse(json).data?.logging.logs ?? {};
   const logs = Object.values(declared).flatMap(({ writer, encoder, include, level = 'info' }) => {
     const path = writer?.filename ?? '';
     const isUsable =
@@ -25,5 +26,6 @@ export async function readCaddyConfig(host: Host, main: string): Promise<WebConf
     // A log of errors alone has no rate.
     return isUsable && /^(?:info|debug)$/i.test(level) ? { path, format: '' } : [];
   });
-  return { listeners: [], certificates: [], logs };
+  const upstreams = [...(text ?? '').matchAll(/"dial":\s*"([^"]+)"/g)].map(([, dial = '']) => dial);
+  return { listeners: [], certificates: [], logs, ...(json !== undefined && { upstreams }) };
 }

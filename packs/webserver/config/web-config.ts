@@ -21,6 +21,8 @@ export interface AccessLog {
 
 /** What a web server's configuration files declare. */
 export interface WebConfig {
+  /** The addresses of Caddy's backends. */
+  readonly upstreams?: readonly string[];
   readonly listeners: Listener[];
   readonly certificates: CertificateUse[];
   readonly logs: AccessLog[];

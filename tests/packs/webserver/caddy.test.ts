@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  caddyEntry,
-  persistentError,
-  refusedPort,
-  withBackendError,
-} from '@/packs/webserver/caddy-log';
+import { assessBackends, withBackendErrors } from '@/packs/webserver/caddy-backends';
+import { caddyEntry } from '@/packs/webserver/caddy-log';
 import { readCaddyConfig } from '@/packs/webserver/config/caddy';
 import { hostWith } from '../../support/recorded-host';
 
@@ -42,26 +38,55 @@ test('only complete access logs are read', async () => {
   ]);
 });
 
+const REMOTE = 'dial tcp 192.0.2.1:8000: i/o timeout';
+const UNIX = 'dial unix /run/app: connect: connection refused';
+const UPSTREAMS = ['app:8000', 'other:9000'];
+const SILENT = `xxxxxxx${'.'.repeat(30)}`;
+const tcp = (socket: string) => ({ '/proc/net/tcp': `header\n0: ${socket} 0:0 0:0 0 0 0 1\n` });
+const OLD = tcp('020200C0:9000 010200C0:1F40 01');
+
+/** The files and upstreams apply to the runs without errors. */
+async function statesAfter(runs: string, errors: string[], files = OLD, upstreams = UPSTREAMS) {
+  let backends = {};
+  for (const [at, run] of [...runs].entries()) {
+    const host = { ...hostWith(run === 'x' ? OLD : files), wallMs: () => at * 10_000 };
+    backends = withBackendErrors(backends, run === 'x' ? errors : [], host.wallMs());
+    backends = await assessBackends(host, backends, run === 'x' ? UPSTREAMS : upstreams);
+  }
+  return Object.values(backends).map(({ state }) => state);
+}
+
 test.each([
-  ['xxxxxxx', REFUSED],
-  ['xxxxxxx......', REFUSED],
-  ['xxxxxxx.............', ''],
-  ['xxx....xxx....xxx', ''],
-])('backend errors in the runs %s', (runs, expected) => {
-  const errors = [...runs].reduce(
-    (before, run, at) => withBackendError(before, run === 'x' ? REFUSED : undefined, at * 10_000),
-    undefined,
+  ['xxxxxxx', 'failing'],
+  ['xxxxxxx......', 'failing'],
+  [`${SILENT}x`, 'failing'],
+  ['xxx....xxx....xxx', 'new'],
+])('backend errors in the runs %s', async (runs, state) => {
+  expect(await statesAfter(runs, [REFUSED])).toEqual([state]);
+});
+
+test.each([REFUSED, REMOTE, UNIX, 'dial tcp: lookup app: no such host', 'no upstreams available'])(
+  'silence after "%s" is no recovery',
+  async (error) => expect(await statesAfter(SILENT, [error])).toEqual(['silent']),
+);
+
+test.each([
+  ['a new connection', tcp('020200C0:9001 010200C0:1F40 01'), [REMOTE]],
+  ['a closed connection', tcp('020200C0:9001 010200C0:1F40 06'), [REMOTE]],
+  ['an attempt', tcp('020200C0:9001 010200C0:1F40 02'), []],
+  ['a connection to another host', tcp('020200C0:9001 030200C0:1F40 01'), []],
+  ['a local port', tcp('00000000:1F40 00000000:0000 0A'), [REFUSED]],
+  ['a local socket', { '/run/app': '', '/proc/net/unix': 'header\n0: 1 /run/app\n' }, [UNIX]],
+])('%s is evidence only for its own backend', async (_, files, recovered) => {
+  const errors = [REFUSED, REMOTE, UNIX];
+  expect(await statesAfter(SILENT, errors, files)).toEqual(
+    errors.map((error) => (recovered.includes(error) ? 'recovered' : 'silent')),
   );
-  expect(persistentError(errors)).toBe(expected);
 });
 
 test.each([
-  [{ text: REFUSED }, 8000],
-  [{ text: REFUSED.replace('127.0.0.1', '[::1]') }, 8000],
-  [{ text: REFUSED.replace('127.0.0.1', '') }, 8000],
-  [{ text: REFUSED.replace('127.0.0.1', '192.0.2.1') }, undefined],
-  [{ text: REFUSED, isReloaded: true }, undefined],
-  [{ text: REFUSED, runs: 2 }, undefined],
-])('the port that must listen again after %j', (errors, port) => {
-  expect(refusedPort({ runs: 7, lastMs: 0, ...errors })).toBe(port);
+  [['new:8000', 'other:9000'], 'recovered'],
+  [['app:8000'], 'silent'],
+])('after a reload with %j, the backend is %s', async (upstreams, state) => {
+  expect(await statesAfter(SILENT, [REMOTE], OLD, upstreams)).toEqual([state]);
 });
