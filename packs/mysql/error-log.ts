@@ -6,12 +6,14 @@ import { followFile } from '@/agent/collectors/logs/follow-file';
 import { followJournal, journalCursor } from '@/agent/collectors/logs/follow-journal';
 import { newReading } from '@/agent/collectors/logs/log-reading';
 import {
+  activeErrors,
   LOGGED_ERRORS_MAX,
   loggedErrors,
   trackErrors,
 } from '@/agent/collectors/service/logged-errors';
 import { journalUnitOf } from '@/agent/collectors/service/running-programs';
 import type { Session } from './session';
+import { decoded, innodbTables, repairsOf, TIMESTAMP } from './table-repairs';
 
 export const errorLog = z.object({
   file: fileCursor.optional(),
@@ -20,6 +22,8 @@ export const errorLog = z.object({
   corrupt: loggedErrors.optional(),
   /** The log's timestamp of each table's last error, if the table was visible then. */
   loggedAt: z.record(z.string(), z.string()).optional(),
+  /** The IDs of each InnoDB table's partitions at its last error. */
+  tableIds: z.record(z.string(), z.array(z.string())).optional(),
 });
 type ErrorLog = z.output<typeof errorLog>;
 
@@ -30,15 +34,8 @@ const CORRUPT =
 const TABLE = /^(?:\.\/([^/]+)\/)?([^/#.]+)(?:#[pP]#[^/.]*)?(?:\.\w+)?$/;
 const SAMPLE_BYTES = 262_144;
 const LINES_MAX = 5_000;
-
-/** MariaDB logs the system's time, and MySQL adds a time zone. */
-const TIMESTAMP = /^([\d-]{10})[T ]+([\d:]{7,8})(?:\.\d+)?(Z|[+-][\d:]{5})?/;
-
-/** A rebuild sets create_time. A repair or check sets check_time only if it succeeds. */
-const REPAIRS = `
-SELECT table_schema AS db, GREATEST(create_time, COALESCE(check_time, create_time))
-  >= CONVERT_TZ(?, ?, @@time_zone) AS repaired
-FROM information_schema.tables WHERE table_name = ?`;
+/** Represents the tables beyond the limit, whose repair is not tracked. */
+const OTHERS = '(others)';
 
 /**
  * Follows a local server's error log, because a table that is open does not show its damage.
@@ -53,7 +50,7 @@ export async function followErrorLog(
   let lines = 0;
   const cursors = await readLog(context, session, before, (line) => {
     const [, database, table] = TABLE.exec(CORRUPT.exec(line)?.slice(1).join('') ?? '') ?? [];
-    if (table !== undefined && logged.size < LOGGED_ERRORS_MAX)
+    if (table !== undefined && logged.size < 4 * LOGGED_ERRORS_MAX)
       logged.set(
         decoded(database ? `${database}.${table}` : table),
         TIMESTAMP.exec(line)?.[0] ?? '',
@@ -71,38 +68,47 @@ async function trackTables(
   logged: ReadonlyMap<string, string>,
   nowMs: number,
 ): Promise<ErrorLog> {
+  const { found, times } = await identifyTables(session, before, logged);
+  const ids = new Map(Object.entries(before.tableIds ?? {}));
+  const innodb = found.size + ids.size > 0 ? await innodbTables(session) : undefined;
+  for (const name of found.keys()) ids.delete(name);
+  for (const [id, name] of innodb ?? [])
+    if (found.has(name)) ids.set(name, [...(ids.get(name) ?? []), id]);
+  const repaired = new Set<string>();
+  for (const [name, timestamp] of times) {
+    const isRepaired =
+      ids.get(name)?.every((id) => innodb?.has(id) === false) ??
+      (await repairsOf(session, name, timestamp)).every((row) => Number(row.repaired) === 1);
+    if (isRepaired) repaired.add(name);
+  }
+  const corrupt = trackErrors(before.corrupt, found, nowMs, (name) => repaired.has(name));
+  const active = <Value>(all: ReadonlyMap<string, Value>): Record<string, Value> =>
+    Object.fromEntries([...all].filter(([name]) => corrupt[name]?.isActive));
+  return { corrupt, loggedAt: active(times), tableIds: active(ids) };
+}
+
+/** A new table never displaces a corrupt one, whose alert would end as a recovery. */
+async function identifyTables(
+  session: Session,
+  before: ErrorLog,
+  logged: ReadonlyMap<string, string>,
+): Promise<Record<'found' | 'times', ReadonlyMap<string, string>>> {
+  const tracked = new Set([OTHERS, ...activeErrors(before.corrupt).map(({ name }) => name)]);
   const found = new Map<string, string>();
   const times = new Map(Object.entries(before.loggedAt ?? {}));
   for (const [written, timestamp] of logged) {
     if ([...logged.keys()].some((other) => other.endsWith(`.${written}`))) continue;
     const rows = await repairsOf(session, written, timestamp);
     const name = rows.length === 1 ? `${rows[0]?.db}.${written.split('.').at(-1)}` : written;
+    if (!tracked.has(name) && tracked.size >= LOGGED_ERRORS_MAX) {
+      found.set(OTHERS, `represents further corrupt tables in the error log, such as ${name}`);
+      continue;
+    }
+    tracked.add(name);
     found.set(name, 'is corrupt, according to the error log');
     if (rows.length > 0) times.set(name, timestamp);
   }
-  const repaired = new Set<string>();
-  for (const [name, timestamp] of times) {
-    const rows = await repairsOf(session, name, timestamp);
-    if (rows.every((row) => Number(row.repaired) === 1)) repaired.add(name);
-  }
-  const corrupt = trackErrors(before.corrupt, found, nowMs, (name) => repaired.has(name));
-  const loggedAt = Object.fromEntries([...times].filter(([name]) => corrupt[name]?.isActive));
-  return { corrupt, loggedAt };
-}
-
-/** @returns a row for each table of this name; none if it was dropped */
-function repairsOf(session: Session, name: string, timestamp: string): ReturnType<Session['rows']> {
-  const [table = '', database] = name.split('.').reverse();
-  const [, date = '', time = '', zone = 'SYSTEM'] = TIMESTAMP.exec(timestamp) ?? [];
-  const values = [`${date} ${time}`, zone === 'Z' ? '+00:00' : zone, table];
-  return database
-    ? session.rows(`${REPAIRS} AND table_schema = ?`, [...values, database])
-    : session.rows(REPAIRS, values);
-}
-
-/** A file name has `@002d` for a hyphen. */
-function decoded(name: string): string {
-  return name.replace(/@([\da-f]{4})/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return { found, times };
 }
 
 async function readLog(

@@ -1,6 +1,6 @@
 // Covers: packs/mysql
 import { execFileSync } from 'node:child_process';
-import { chownSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { appendFileSync, chownSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createConnection } from 'mysql2/promise';
@@ -303,6 +303,30 @@ describe.runIf(isReady)('mysql', () => {
       sql(`USE shop; ${repair}`);
       expect(await corrupt()).toHaveLength(repair.startsWith('CHECK') ? 1 : 0);
     }
+
+    const logError = (table: string) =>
+      appendFileSync(
+        join(server.directory, 'data/error.log'),
+        `${new Date().toISOString()} 0 [ERROR] InnoDB: Failed to read page 4 from file './shop/${table}.ibd'\n`,
+      );
+    for (const engine of ['InnoDB', 'MyISAM', 'Aria']) {
+      sql(`CREATE OR REPLACE TABLE shop.t (id int) ENGINE = ${engine}; DO SLEEP(1)`);
+      logError('t');
+      expect(await corrupt()).toHaveLength(1);
+      for (const change of ["COMMENT 'a'", 'ALTER id SET DEFAULT 1', 'RENAME COLUMN id TO n']) {
+        sql(`ALTER TABLE shop.t ${change}`);
+        expect(await corrupt(), `${engine} ${change}`).toHaveLength(1);
+      }
+      sql('ALTER TABLE shop.t FORCE');
+      expect(await corrupt(), engine).toEqual([]);
+    }
+
+    logError('first');
+    await corrupt();
+    for (let table = 0; table < 60; table++) logError(`t${table}`);
+    expect((await corrupt()).map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['shop.first', '(others)']),
+    );
   });
 
   test('TLS requires a trusted certificate', async () => {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type CollectContext, defineCollector } from '@/agent/collectors/define-collector';
+import { withinBytes } from '@/agent/collectors/findings';
 import {
   databaseScan,
   gapItem,
@@ -66,7 +67,7 @@ export default defineCollector({
     const data = {
       sequences: [...worstOf(findings.filter((one) => 'percent' in one)), ...gaps],
       corrupt: [
-        ...worstOf([...new Map(damaged.map((one) => [one.name, one])).values()]),
+        ...withinBytes([...new Map(damaged.map((one) => [one.name, one])).values()]),
         // One check is enough to notify of a gap.
         ...gaps.map(({ name, text }) => gapItem(name, text)),
         ...(logProblem ? [gapItem('error log', logProblem, log.corrupt !== undefined)] : []),
