@@ -1,4 +1,5 @@
 import { parseJson } from '@/common/base/json';
+import { alternativesOf } from './json-alternatives';
 import { isLargeInteger, numberOf, quoteLargeIntegers } from './json-numbers';
 
 export interface JsonAssertion {
@@ -79,17 +80,6 @@ export function parseJsonAssertion(text: string): JsonAssertion {
   };
   const paths = countOf(place) ?? pathOf(tokens);
   return { text, place: place.trim(), comparison, holds, isExact, ...paths };
-}
-
-/** The words of an unquoted list such as `DOWN|FAILED`. Compared as one text, it would exclude nothing. */
-function alternativesOf(expected: string): readonly string[] {
-  if (typeof parseJson(expected) === 'string') return [];
-  const list = expected.replace(/^[[({](.*)[\])}]$/s, '$1');
-  const separator = /^[A-Z_ /]+$/.test(list) ? /[ /]+/ : /[,|]|\s(?:or|and)\s/i;
-  const words = list.split(separator).map((word) => word.trim().replace(/^(["'])(.*)\1$/s, '$2'));
-  return words.every((word) => /^[\w.-]+$/.test(word))
-    ? words.filter((word) => word !== expected)
-    : [];
 }
 
 function isAmong(value: unknown, words: readonly string[]): boolean {

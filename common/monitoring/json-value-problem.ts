@@ -1,4 +1,5 @@
 import { parseJson } from '@/common/base/json';
+import { alternativesOf } from './json-alternatives';
 import { quoteLargeIntegers } from './json-numbers';
 
 const ONE_VALUE = 'expected one value; write one assertion with != for each value to exclude';
@@ -47,7 +48,7 @@ function unquotedProblem(value: string, isNegated: boolean): string | undefined 
   if (problem === undefined) return undefined;
   const advice =
     problem === ONE_VALUE && !isNegated ? 'expected one value, not alternatives' : problem;
-  if (advice === ONE_VALUE)
+  if (advice === ONE_VALUE && alternativesOf(value).length > 0)
     return `${advice}. To compare the whole text only, put it in straight quotes: ${JSON.stringify(value)}`;
   return `${advice}. It is compared as literal text; if that is meant, put it in straight quotes: ${JSON.stringify(value)}`;
 }

@@ -3,9 +3,7 @@ import { parseJsonAssertion } from '@/common/monitoring/json-assertion';
 
 test.each([
   'DOWN|FAILED',
-  'FAILED, DOWN',
   'DOWN or FAILED',
-  'DOWN/FAILED',
   '(DOWN|FAILED)',
   '["FAILED", "DOWN"]',
   '"DOWN", "FAILED"',
@@ -23,6 +21,11 @@ test.each([
 test.each([
   ['regions != "EU,US"', 'EU', true],
   ["regions != 'EU,US'", 'EU', true],
+  ['regions != EU,US', 'EU', true],
+  ['regions != EU,US', 'EU,US', false],
+  ['state != NOT READY', 'READY', true],
+  ['grade != N/A', 'A', true],
+  ['mode != read and write', 'read', true],
   ['state != ready, 3 workers', 'ready', true],
   ['regions = EU,US', 'EU', false],
   ['regions = EU,US', 'EU,US', true],
