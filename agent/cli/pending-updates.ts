@@ -18,6 +18,7 @@ const facts = z.object({
   incomplete: z.boolean().optional(),
   uncertainty: z.string().optional(),
   unclassified: z.array(z.string()).default([]),
+  unmarked_origins: z.array(z.string()).default([]),
   left_out: z.array(z.string()).default([]),
 });
 
@@ -29,6 +30,8 @@ export interface PendingUpdates {
   readonly uncertainty: string | undefined;
   /** Repositories with pending updates that do not mark security updates. */
   readonly unclassified: readonly string[];
+  /** The same for third-party apt origins. */
+  readonly unmarkedOrigins: readonly string[];
 }
 
 /**
@@ -46,6 +49,7 @@ export async function readPendingUpdates(collect: RunCollector): Promise<Pending
     updates: found.updates,
     uncertainty: found.uncertainty,
     unclassified: found.unclassified,
+    unmarkedOrigins: found.unmarked_origins,
     warnings: [
       ...(found.incomplete
         ? [`Some package lists are unreadable: ${found.left_out.join('; ')}`]

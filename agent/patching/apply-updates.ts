@@ -19,6 +19,8 @@ export interface SecurityUpdates {
   readonly names: readonly string[];
   /** Repositories with pending updates that do not mark security updates. */
   readonly unclassified: readonly string[];
+  /** The same for third-party apt origins, which are only a warning. */
+  readonly unmarkedOrigins: readonly string[];
 }
 
 export interface ApplyDeps extends RestartDeps {
@@ -75,6 +77,7 @@ export async function applyUpdates(options: ApplyOptions, deps: ApplyDeps): Prom
       unapplied.map(({ name }) => name),
     ),
     note('Not installed:', absent),
+    note('Warning: security updates are not marked in', update.unmarkedOrigins),
     note('Restarted', restarted),
   ];
   const message = [error, result.message, ...(hasFailed ? [] : notes)].filter(Boolean).join(' ');
@@ -99,6 +102,7 @@ class Update {
   /** Named packages that are not installed. */
   absent: string[] = [];
   unapplied: readonly UnappliedUpdate[] = [];
+  unmarkedOrigins: readonly string[] = [];
   readonly #options: ApplyOptions;
   readonly #deps: ApplyDeps;
   readonly #commands: PackageCommands;
@@ -173,6 +177,7 @@ class Update {
       isSelected: (name) => updates.kind === 'all' || selected.has(withoutArchitecture(name)),
     });
     if (security === undefined) return plan;
+    this.unmarkedOrigins = security.unmarkedOrigins;
     const known = [...plan.pending.keys(), ...plan.unapplied.map(({ name }) => name)];
     const explained = new Set(known.map(withoutArchitecture));
     const unapplied = [

@@ -15,6 +15,7 @@ export interface PendingUpdates {
   /** The number of lists; zero if `apt-get update` has never run. */
   readonly lists: number;
   readonly readableLists: number;
+  readonly hasSecurityList: boolean;
   /** Origins of pending updates that have no security list. */
   readonly unclassified: readonly string[];
 }
@@ -70,6 +71,7 @@ export async function findPendingUpdates(
     leftOut,
     lists: lists.length + unreadable.length,
     readableLists,
+    hasSecurityList: found.some(({ isSecurity }) => isSecurity),
     unclassified: candidates.ordinaryOrigins().filter((origin) => !classified.includes(origin)),
   };
 }

@@ -305,6 +305,15 @@ const withOrigin = (origin: string, version: number) =>
     [`${LISTS}/y_dists_s_main_Packages`]: offering(version),
   });
 
+test('a third-party origin does not make the whole host unclassified', async () => {
+  const { data } = await collectWith(
+    packParameters('linux'),
+    packageUpdates,
+    withOrigin('Docker', 2),
+  );
+  expect(data).toMatchObject({ unclassified: [], unmarked_origins: ['Docker'] });
+});
+
 test('the updates of a listed origin count as security updates', async () => {
   const listed = packParameters('linux', { apt_security_origins: ['Proxmox'] });
   const { data } = await collectWith(listed, packageUpdates, withOrigin('Proxmox', 2));

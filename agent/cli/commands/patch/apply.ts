@@ -66,10 +66,15 @@ export default defineCommand({
         rebootReasons: () => rebootReasons(collect),
         stalePrograms: () => stalePrograms(collect),
         async securityUpdates() {
-          const { updates: pending, warnings, unclassified } = await readPendingUpdates(collect);
+          const {
+            updates: pending,
+            warnings,
+            unclassified,
+            unmarkedOrigins,
+          } = await readPendingUpdates(collect);
           if (warnings.length > 0) throw new AppError('CONFLICT', warnings.join(' '));
           const names = pending.filter(({ security }) => security).map(({ name }) => name);
-          return { names, unclassified };
+          return { names, unclassified, unmarkedOrigins };
         },
       },
     );
