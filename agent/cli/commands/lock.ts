@@ -2,14 +2,17 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { z } from 'zod';
+import { JOB_NAME_LENGTH_MAX } from '@/agent/cluster/raft/job-claims';
 import { LOCK_LIMITS, lockName } from '@/agent/cluster/raft/lock-table';
 import { environmentVariables } from '@/agent/platform/env';
 import { signalGroup } from '@/agent/platform/process-group';
 import { spawnFailure } from '@/agent/platform/spawn-failure';
+import { portableSchedule, scheduleError } from '@/common/base/crontab';
 import { AppError } from '@/common/base/errors';
 import { commandWords } from '@/common/fleet/exec';
+import { type Claim, claimPeriod } from '../claim-period';
 import { countOption } from '../count-option';
-import { defineCommand, type ExitCode } from '../define-command';
+import { type CommandTools, defineCommand, type ExitCode } from '../define-command';
 import { HeldLock } from '../held-lock';
 import { timeoutOption } from '../timeout-option';
 import { UsageError } from '../usage-error';
@@ -27,17 +30,33 @@ export default defineCommand({
     limit: countOption(LOCK_LIMITS.limit).default(1).describe('Holders at a time. Default: 1.'),
     ttl: timeoutOption(15_000).describe('Lease duration, from 3s to 60s. Default: 15s.'),
     timeout: timeoutOption(600_000).describe('Time to wait for the lock. Default: 10m.'),
+    oncePer: z
+      .string()
+      .transform(portableSchedule)
+      .optional()
+      .describe(
+        'Cron schedule, such as @daily. Only the first caller in each period runs the command.',
+      ),
   },
   arguments: {
     name: lockName.describe('Lock name.'),
     command: z.array(z.string()).min(1).describe('Program and arguments, after --.'),
   },
-  async run({ options: { limit, ttl, timeout }, arguments: { name, command }, agent, out }) {
+  async run({
+    options: { limit, ttl, timeout, oncePer },
+    arguments: { name, command },
+    agent,
+    out,
+  }) {
     if (ttl < LOCK_LIMITS.ttlMsMin || ttl > LOCK_LIMITS.ttlMsMax) {
       throw new UsageError('--ttl: expected 3s to 60s.');
     }
     const words = command.length === 1 ? commandWords(command[0] ?? '') : command;
     if (words[0] === '') throw new UsageError('command: expected the program first.');
+    if (oncePer !== undefined) {
+      requireJob(name, oncePer, limit);
+      return runClaimed(await claimPeriod(agent, name, oncePer, timeout), words, out);
+    }
     const lock = new HeldLock((await agent()).modules, { name, limit, ttlMs: Math.round(ttl) });
     const token = await lock.acquire(timeout, (reason) => out.progress(`Waiting: ${reason}`));
     if (typeof token === 'string') {
@@ -60,10 +79,39 @@ export default defineCommand({
   },
 });
 
+function requireJob(name: string, schedule: string, limit: number): void {
+  const error = schedule === '@reboot' ? '@reboot has no period' : scheduleError(schedule);
+  if (error !== undefined) throw new UsageError(`--once-per: ${error}.`);
+  if (limit !== 1) throw new UsageError('Specify either --once-per or --limit.');
+  if (name.length > JOB_NAME_LENGTH_MAX)
+    throw new UsageError(
+      `name: expected at most ${JOB_NAME_LENGTH_MAX} characters with --once-per.`,
+    );
+}
+
+/** A claim needs no renewal, so the command outlasts an agent restart or a lost quorum. */
+async function runClaimed(
+  claim: Claim,
+  words: readonly string[],
+  out: CommandTools['out'],
+): Promise<ExitCode> {
+  if (claim.is === 'held')
+    return (await runLocked(words, undefined, {
+      OPSBRO_LOCK_TOKEN: String(claim.token),
+    })) as ExitCode;
+  if (claim.is === 'failed') {
+    out.error(`The command did not run. ${claim.reason}`);
+    return EXIT_NO_LOCK as ExitCode;
+  }
+  // cron would mail any output.
+  if (process.stdout.isTTY) out.line(`Skipped: ${claim.owner} has claimed this period.`);
+  return 0;
+}
+
 /** @returns the command's exit code, or undefined if the lock was lost */
 async function runLocked(
   [program = '', ...words]: readonly string[],
-  lock: HeldLock,
+  lock: HeldLock | undefined,
   variables: Readonly<Record<string, string>>,
 ): Promise<number | undefined> {
   const env = { ...environmentVariables(), ...variables } as NodeJS.ProcessEnv;
@@ -76,7 +124,7 @@ async function runLocked(
   };
   const forward = (signal: NodeJS.Signals) => signalGroup(child.pid, signal);
   for (const signal of FORWARDED) process.on(signal, forward);
-  void lock.keepAlive({ lost: stop('SIGTERM'), expired: stop('SIGKILL') });
+  void lock?.keepAlive({ lost: stop('SIGTERM'), expired: stop('SIGKILL') });
   try {
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
     if (isLost) signalGroup(child.pid, 'SIGKILL');

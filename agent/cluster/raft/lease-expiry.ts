@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import { CLAIM_KEPT_MS, keptClaims } from './job-claims';
 import type { RaftNode } from './raft-node';
 
 const RETRY_MS = 1_000;
@@ -23,10 +24,15 @@ export class LeaseExpiry {
     const before = this.#deadlinesMs;
     this.#deadlinesMs = new Map();
     if (this.#node.role !== 'leader') return;
-    for (const { name, holder, version, ttlMs } of this.#node.locks.leases) {
+    const { leases } = this.#node.locks;
+    const kept = keptClaims(leases);
+    for (const lease of leases) {
+      const { name, holder, version, ttlMs } = lease;
       const deadlineMs = before.get(version) ?? nowMs + ttlMs;
-      this.#deadlinesMs.set(version, nowMs < deadlineMs ? deadlineMs : nowMs + RETRY_MS);
-      if (nowMs < deadlineMs) continue;
+      const keptMs = kept.has(lease) ? CLAIM_KEPT_MS : 0;
+      const isValid = nowMs < deadlineMs + keptMs;
+      this.#deadlinesMs.set(version, isValid ? deadlineMs : nowMs + RETRY_MS - keptMs);
+      if (isValid) continue;
       this.#node.propose({ op: 'expire', name, holder, version }, () => undefined);
     }
   }

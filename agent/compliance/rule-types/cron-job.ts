@@ -8,8 +8,9 @@ import {
   manualFinding,
 } from '../define-rule-type';
 import type { MachineView } from '../machine-view';
-import { accountName, entryName, oneLine, present } from '../parameter-schemas';
+import { accountName, entryName, oneLine, present, yesOrNo } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
+import { zoneJobCommand, zoneJobFinding } from '../zone-job';
 
 /** Such a schedule loads even if it never runs, so that the file's other rules still apply. */
 const FIVE_FIELDS = /^[0-9A-Za-z*,/-]+(?: [0-9A-Za-z*,/-]+){4}$/;
@@ -41,14 +42,20 @@ export const cronJob = defineRuleType({
         .optional()
         .describe('Shell command. A % is escaped for cron unless it already is.'),
       user: accountName.default('root').describe('User to run as.'),
+      once_per_zone: yesOrNo
+        .optional()
+        .describe('Run on only one host of the zone at each scheduled time. Needs Raft.'),
       present,
+    })
+    .refine(({ schedule, once_per_zone }) => !once_per_zone || schedule?.trim() !== '@reboot', {
+      error: 'once_per_zone needs a schedule other than @reboot',
     })
     .refine(
       ({ schedule, command, present }) =>
         !present || (schedule !== undefined && command !== undefined),
       { error: 'expected a schedule and a command' },
     ),
-  async inspect({ name, schedule = '', command = '', user, present }, machine) {
+  async inspect({ name, schedule = '', command = '', user, once_per_zone, present }, machine) {
     const file = `/etc/cron.d/${name}`;
     if (!present) return absentFinding(file, machine);
     const error = scheduleError(portableSchedule(schedule));
@@ -60,15 +67,19 @@ export const cronJob = defineRuleType({
       };
       return manualFinding([difference], `correct the rule: ${error}`);
     }
+    const line = once_per_zone
+      ? `root ${zoneJobCommand({ name, schedule: portableSchedule(schedule), user, command })}`
+      : `${user} ${command}`;
     // cron ends the command at an unescaped %.
-    const escaped = command.replace(/\\.|%/g, (match) => (match === '%' ? '\\%' : match));
-    const wanted = `${portableSchedule(schedule)} ${user} ${escaped}\n`;
+    const escaped = line.replace(/\\.|%/g, (match) => (match === '%' ? '\\%' : match));
+    const wanted = `${portableSchedule(schedule)} ${escaped}\n`;
     const edit = await textFinding(
       { file, owner: '0', group: '0', permissions: 0o644 },
       machine,
       (text) => (canonicalCrontab(text) === canonicalCrontab(wanted) ? text : wanted),
     );
-    return joinFindings([edit, await daemonFinding(machine)]);
+    const zone = once_per_zone ? await zoneJobFinding(machine) : COMPLIANT;
+    return joinFindings([edit, await daemonFinding(machine), zone]);
   },
 });
 

@@ -1,6 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { cronJob } from '@/agent/compliance/rule-types/cron-job';
+import { SmallMachine } from '../compliance/small-machine';
 import { AgentWithCli } from './agent-with-cli';
 import { AgentZone } from './agent-zone';
 import { exitOf } from './built-agent';
@@ -23,6 +25,23 @@ const token = async (node: string) =>
 /** Retried, because a loaded machine can cause an election at any time. */
 const raft = (node: string, ...words: string[]) =>
   expect.poll(async () => (await zone.run(node, 'raft', ...words)).stderr).toBe('');
+
+const once = (node: string, name: string, ...words: string[]) =>
+  lock(node, name, '--once-per', '0 0 29 2 *', ...words, 'echo ran');
+
+async function raftDrift(node: string): Promise<string | undefined> {
+  const machine = new SmallMachine();
+  machine.put('/usr/local/bin/opsbro', '');
+  vi.stubEnv('OPSBRO_DATA', zone.path(node));
+  try {
+    const job = { name: 'job', schedule: '@daily', command: 'true', once_per_zone: true };
+    return (await machine.inspect(cronJob, job)).differences.find(({ what }) => what === 'Raft')
+      ?.found;
+  } finally {
+    vi.unstubAllEnvs();
+    machine.remove();
+  }
+}
 
 test('a cluster exists only after an explicit bootstrap with 3 or 5 voters', async () => {
   expect(await zone.run('a', 'raft', 'state')).toMatchObject({ code: 1 });
@@ -89,12 +108,30 @@ test('an empty or missing program and the reserved name are clear errors', async
   expect((await lock('d', 'opsbro/recovery', 'true')).stderr).toContain('is reserved');
 });
 
+test('a job runs once per period, also if its leader fails or its agent restarts', async () => {
+  await expect.poll(() => raftDrift('d')).toBeUndefined();
+  const leader = (await state('d')).leader?.name ?? 'a';
+  await zone.kill(leader);
+  const late = once(leader, 'report');
+  const ends = await Promise.all(
+    NODES.filter((node) => node !== leader).map((node) => once(node, 'report')),
+  );
+  expect(ends.map(({ code, stdout, stderr }) => `${code}${stdout}${stderr}`).sort()).toEqual([
+    '0',
+    '0',
+    '0ran\n',
+  ]);
+  await zone.start(leader);
+  expect(await late).toMatchObject({ code: 0, stdout: '' });
+});
+
 test('tokens keep increasing after kill -9 of all voters', async () => {
   const before = await token('d');
   for (const node of ['a', 'b', 'c']) await zone.kill(node);
   for (const node of ['a', 'b', 'c']) await zone.start(node);
   expect(before).toBeGreaterThan(0);
   expect(await token('d')).toBeGreaterThan(before);
+  expect(await once('d', 'report')).toMatchObject({ code: 0, stdout: '' });
 });
 
 test('a voter that lost its log stays out until it is removed and added', async () => {
@@ -114,6 +151,8 @@ test('recovery needs a lost quorum, jumps the tokens and waits for unknown lease
   await zone.kill('c');
   await expect.poll(async () => (await state('a')).leader).toBeNull();
   expect((await state('a')).warnings.join()).not.toContain('One more voter failure');
+  expect(await raftDrift('a')).toBe('no quorum');
+  expect(await once('a', 'backup', '--timeout', '0')).toMatchObject({ code: 75, stdout: '' });
   expect((await zone.run('a', 'raft', 'recover')).stderr).toContain('add --force');
   await raft('a', 'recover', '--force');
   await raft('a', 'add', 'd');
@@ -122,4 +161,5 @@ test('recovery needs a lost quorum, jumps the tokens and waits for unknown lease
   await expect.poll(() => state('b')).toMatchObject({ failureTolerance: 1 });
   expect((await state('b')).commitIndex).toBeGreaterThan(1e9);
   expect((await lock('d', 'x', '--timeout', '0', 'true')).stderr).toContain('before the recovery');
+  expect(await once('d', 'export', '--timeout', '0')).toMatchObject({ code: 75 });
 });
