@@ -17,7 +17,7 @@ function host(disk: object | undefined, source = '') {
   const files = {
     '/proc/self/mountinfo': table('ro'),
     '/proc/1/mountinfo': table(mode),
-    '/etc/fstab': `/dev/sda / ext4 defaults\n${source && `${source} /data auto defaults`}`,
+    '/etc/fstab': `/dev/sda / ext4 defaults\n${source && `${source} /data auto ${mode}`}`,
     ...(type === 'btrfs' && { [`/sys/fs/btrfs/${id}/devices/sdb`]: '' }),
     '/run/udev/data/b8:16': uuid ? `E:ID_FS_UUID=${uuid}\nE:ID_FS_LABEL_ENC=${label}\n` : '',
   };
