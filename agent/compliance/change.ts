@@ -111,6 +111,8 @@ export interface CommandChange {
   /** What is changed: `package nginx`, `service ssh`. */
   readonly object: string;
   readonly words: readonly string[];
+  /** An effect that the command line does not show: `also installs nginx-common`. */
+  readonly effect?: string;
   /**
    * The output directory, if the rule chooses it. It must be allowlisted like a file. The program
    * receives it through `TARGET` as an open handle, resolved without symlinks.
@@ -179,10 +181,7 @@ export function interruptedBy(change: Change): readonly string[] {
 
 /** Describes a change: `write /etc/motd`, `run apt-get install nginx`. */
 export function changeText(change: Change): string {
-  if (change.is === 'command') {
-    const { words, target = TARGET } = change;
-    return `run ${words.map((word) => (word === TARGET ? target : word)).join(' ')}`;
-  }
+  if (change.is === 'command') return commandText(change);
   if (change.is === 'rights') return `set permissions on ${change.path}`;
   if (change.is === 'directory') return `create directory ${change.path}`;
   if (change.is === 'link') return `point ${change.path} to ${change.target}`;
@@ -191,4 +190,9 @@ export function changeText(change: Change): string {
   if (change.is === 'unpack') return `extract ${change.archive} to ${change.path}`;
   if (change.is === 'tree') return `change ${change.parts.length} files under ${change.path}`;
   return `write ${change.path}`;
+}
+
+function commandText({ words, target = TARGET, effect }: CommandChange): string {
+  const command = words.map((word) => (word === TARGET ? target : word || "''")).join(' ');
+  return effect ? `run ${command} (${effect})` : `run ${command}`;
 }

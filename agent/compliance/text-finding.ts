@@ -1,7 +1,9 @@
 import { AppError } from '@/common/base/errors';
 import { CONTENT_HIDDEN, type Difference } from '@/common/compliance/compliance';
+import { command } from '@/common/compliance/read-compliance';
 import type { FileChange } from './change';
-import { COMPLIANT, type Finding } from './define-rule-type';
+import { COMPLIANT, type Finding, manualFinding } from './define-rule-type';
+import { type FileReader, hashNow } from './files/file-reader';
 import { isPrivate } from './is-private';
 import type { MachineView } from './machine-view';
 import type { DesiredPermissions } from './parameter-schemas';
@@ -10,10 +12,18 @@ import { rightsDifferences, rightsOf } from './rights';
 const LINE_LENGTH = 200;
 const FORBIDDEN_LINES_MAX = 100;
 
+/** A validator that the rule's author chooses. Pass it with `isFree`. */
+export const checkParameter = command(false)
+  .refine((words) => words.some((word) => word.includes('{file}')), {
+    error: 'expected {file} in the command, which would otherwise validate the old content',
+  })
+  .optional()
+  .describe('Command that validates the new content, {file}, before it replaces the file.');
+
 export interface DesiredFile extends DesiredPermissions {
   readonly file: string;
   /** The command that validates the new content; see `FileChange`. */
-  readonly check?: readonly string[];
+  readonly check?: readonly string[] | undefined;
   readonly isFree?: boolean;
 }
 
@@ -57,6 +67,20 @@ export async function absentFinding(path: string, machine: MachineView): Promise
     differences: [{ what: path, expected: 'nothing', found: 'a file' }],
     changes: [{ is: 'remove', path, was: { is: 'file', content } }],
   };
+}
+
+/** Like `absentFinding`, for a symlink or a file of any content, which no diff shows. */
+export async function absentPathFinding(path: string, files: FileReader): Promise<Finding> {
+  const kind = (await files.facts(path))?.kind;
+  if (kind === undefined) return COMPLIANT;
+  const found = kind === 'other' ? 'a special file' : `a ${kind}`;
+  const differences = [{ what: path, expected: 'nothing', found }];
+  const target = await files.link(path);
+  if (target !== undefined)
+    return { differences, changes: [{ is: 'remove', path, was: { is: 'link', target } }] };
+  const hash = kind === 'file' && (await hashNow(files, path, 'sha256'));
+  if (!hash) return manualFinding(differences, `${found} exists at this path`);
+  return { differences, changes: [{ is: 'remove', path, was: { is: 'fetched', hash } }] };
 }
 
 /** The first differing line. The change holds the full content. */

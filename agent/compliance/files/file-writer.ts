@@ -184,7 +184,7 @@ export class FileWriter {
 
   /** @throws {AppError} INVALID with the validator's output */
   async #requireApproval(check: readonly string[], file: FileHandle, path: string) {
-    const words = check.map((word) => (word === '{file}' ? pathOfOpen(file) : word));
+    const words = check.map((word) => word.replaceAll('{file}', pathOfOpen(file)));
     const end = await this.#deps.run(words);
     if (end.is === 'ended' && end.code === 0) return;
     const output = end.is === 'failed' ? end.reason : `${end.stderr}${end.stdout}`.trim();

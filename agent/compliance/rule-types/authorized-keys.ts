@@ -3,16 +3,20 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import type { UserAccount } from '../accounts';
-import { defineRuleType, joinFindings, manualFinding } from '../define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../define-rule-type';
 import { isKeyLine, parseAuthorizedKey } from '../formats/authorized-key';
-import { valuesForLogin } from '../formats/sshd-match';
-import { readSshdSettings } from '../formats/sshd-settings';
+import { expandKeyPath, keyFilePatterns } from '../formats/authorized-key-files';
 import type { MachineView } from '../machine-view';
 import { accountName, oneLine, yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
+import { homeFinding } from '../users/home-directory';
 import { directory } from './directory';
-
-const DEFAULT_FILES = ['.ssh/authorized_keys', '.ssh/authorized_keys2'];
 
 /** Such a line loads even if sshd would ignore it, so that the file's other rules still apply. */
 const CONTAINS_KEY = /(?:^|\s)(?:ssh|ecdsa|sk)-[\w@.-]+\s+[A-Za-z0-9+/]{32}/;
@@ -28,12 +32,14 @@ export const authorizedKeys = defineRuleType({
   parameters: z.strictObject({
     user: accountName.describe('User name.'),
     keys: z
-      .array(authorizedKey)
-      .max(1_000)
+      .preprocess(keysOfText, z.array(authorizedKey).max(1_000))
       .describe('Public keys in authorized_keys format, including any options.'),
     exclusive: yesOrNo.default(false).describe('Whether other keys are removed.'),
+    present: yesOrNo
+      .optional()
+      .describe('Set to false to remove the listed keys and keep all others.'),
   }),
-  async inspect({ user, keys, exclusive }, machine) {
+  async inspect({ user, keys, exclusive, present = true }, machine) {
     const invalid = keys.find((line) => parseAuthorizedKey(line) === undefined);
     if (invalid !== undefined) {
       const difference = {
@@ -45,6 +51,7 @@ export const authorizedKeys = defineRuleType({
     }
     const { users } = await machine.accounts();
     const account = users.find(({ name }) => name === user);
+    if (!present) return account ? revocationFinding(account, keys, machine) : COMPLIANT;
     if (account === undefined)
       throw new AppError('NOT_FOUND', `user ${user} does not exist on this host`);
     const owned = { owner: String(account.uid), group: String(account.gid) };
@@ -52,6 +59,7 @@ export const authorizedKeys = defineRuleType({
     const file = posix.join(folder, 'authorized_keys');
     // sshd ignores a file that other users can write.
     return joinFindings([
+      await homeFinding(account, machine.files),
       await directory.inspect({ directory: folder, ...owned, permissions: 0o700 }, machine),
       await textFinding({ file, ...owned, permissions: 0o600 }, machine, (text) =>
         withKeys(text, keys, exclusive),
@@ -63,6 +71,32 @@ export const authorizedKeys = defineRuleType({
   },
 });
 
+/** A template renders a list with commas, which also occur in options. Ambiguous text is refused. */
+function keysOfText(value: unknown): unknown {
+  if (typeof value !== 'string') return value;
+  const lines = value.trim().split(/\s*\n\s*|,(?=(?:ssh|ecdsa|sk)-\S+ AAAA)/);
+  return lines.every((line) => line.match(/\sAAAA/g)?.length === 1) ? lines : value;
+}
+
+/** Removes keys, whatever their options and comments, from every file that sshd reads. */
+async function revocationFinding(
+  account: UserAccount,
+  keys: readonly string[],
+  machine: MachineView,
+): Promise<Finding> {
+  const blobs = new Set(keys.map(blobOf));
+  const isRevoked = (line: string): boolean => blobs.has(blobOf(line));
+  const edit = (text: string): string =>
+    joinLines(linesOf(text).filter((line) => !isRevoked(line)));
+  const patterns = await keyFilePatterns(account, machine);
+  const findings: Finding[] = [];
+  for (const file of new Set(patterns.map((pattern) => expandKeyPath(pattern, account)))) {
+    if (linesOf((await machine.files.text(file)) ?? '').some(isRevoked))
+      findings.push(await textFinding({ file }, machine, edit, isRevoked));
+  }
+  return joinFindings(findings);
+}
+
 /** Checks that sshd reads `file` and, if `allowed` is given, finds no other key in its other files. */
 async function otherFileDifferences(
   account: UserAccount,
@@ -71,14 +105,8 @@ async function otherFileDifferences(
   machine: MachineView,
 ): Promise<Difference[]> {
   const { files } = machine;
-  const settings = (await readSshdSettings(files)).filter(
-    ({ keyword }) => keyword === 'authorizedkeysfile',
-  );
-  const groups = (await machine.accounts()).groups
-    .filter(({ gid, members }) => gid === account.gid || members.includes(account.name))
-    .map(({ name }) => name);
-  const patterns = valuesForLogin(settings, { user: account.name, groups }, DEFAULT_FILES).flat();
-  const paths = new Set(patterns.map((pattern) => expandPath(pattern, account)));
+  const patterns = await keyFilePatterns(account, machine);
+  const paths = new Set(patterns.map((pattern) => expandKeyPath(pattern, account)));
   if (!paths.has(file)) {
     return [{ what: 'AuthorizedKeysFile of sshd', expected: file, found: patterns.join(' ') }];
   }
@@ -93,21 +121,6 @@ async function otherFileDifferences(
     }
   }
   return differences;
-}
-
-function expandPath(pattern: string, { name, uid, home }: UserAccount): string {
-  const tokens: Record<string, string> = {
-    '%h': home,
-    '~': home,
-    '%u': name,
-    '%U': String(uid),
-    '%%': '%',
-  };
-  return posix.resolve(
-    '/',
-    home,
-    pattern.replace(/%.|^~/g, (token) => tokens[token] ?? token),
-  );
 }
 
 /** A key may have several lines with different options. sshd uses the first that matches. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { defineRuleType } from '../define-rule-type';
 import { path, rightsSchema } from '../parameter-schemas';
-import { joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
+import { checkParameter, joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
 
 export const fileBlock = defineRuleType({
   name: 'file-block',
@@ -12,6 +12,7 @@ export const fileBlock = defineRuleType({
     block: z.string().max(1_048_576).describe('Text between the markers.'),
     start: z.string().min(1).max(1_024).describe('Start marker line.'),
     end: z.string().min(1).max(1_024).describe('End marker line.'),
+    check: checkParameter,
     ...rightsSchema,
   }),
   inspect: ({ block, start, end, ...file }, machine) => {
@@ -22,7 +23,9 @@ export const fileBlock = defineRuleType({
       const message = `the text must not contain its marker line ${JSON.stringify(mark)}`;
       throw new AppError('INVALID', message);
     }
-    return textFinding(file, machine, (text) => withBlock(text, marked, file.file));
+    return textFinding({ ...file, isFree: true }, machine, (text) =>
+      withBlock(text, marked, file.file),
+    );
   },
 });
 

@@ -1,15 +1,29 @@
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
-import { path, rightsSchema } from '../parameter-schemas';
-import { textFinding } from '../text-finding';
+import { path, rightsSchema, yesOrNo } from '../parameter-schemas';
+import { absentPathFinding, checkParameter, textFinding } from '../text-finding';
 
 export const fileContent = defineRuleType({
   name: 'file-content',
   summary: "Manages a file's content, creating it if missing.",
-  parameters: z.strictObject({
-    file: path.describe('File path.'),
-    content: z.string().max(1_048_576).describe('File content.'),
-    ...rightsSchema,
-  }),
-  inspect: ({ content, ...file }, machine) => textFinding(file, machine, () => content),
+  parameters: z
+    .strictObject({
+      file: path.describe('File path.'),
+      content: z
+        .string()
+        .max(1_048_576)
+        .optional()
+        .describe('File content. Required unless present is false.'),
+      present: yesOrNo.optional().describe('Set to false to remove the file.'),
+      check: checkParameter,
+      ...rightsSchema,
+    })
+    .refine(({ content, present }) => content !== undefined || present === false, {
+      path: ['content'],
+      error: 'expected content, or present: false',
+    }),
+  inspect: ({ content = '', present = true, ...file }, machine) =>
+    present
+      ? textFinding({ ...file, isFree: true }, machine, () => content)
+      : absentPathFinding(file.file, machine.files),
 });

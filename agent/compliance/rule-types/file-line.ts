@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
 import { linePattern } from '../line-pattern';
 import { path, rightsSchema, yesOrNo } from '../parameter-schemas';
-import { joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
+import { checkParameter, joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
 
 export const fileLine = defineRuleType({
   name: 'file-line',
@@ -17,6 +17,7 @@ export const fileLine = defineRuleType({
         .optional()
         .describe('RE2 pattern of lines to replace. Default: the exact line.'),
       present: yesOrNo.default(true).describe('Set to false to remove it.'),
+      check: checkParameter,
       ...rightsSchema,
     })
     .refine(({ line, match, present }) => line !== undefined || (!present && match !== undefined), {
@@ -26,7 +27,7 @@ export const fileLine = defineRuleType({
     const isSelected = meaning(line, match);
     const wanted = line === undefined || !present ? undefined : requireOneLine(line, 'line');
     return textFinding(
-      file,
+      { ...file, isFree: true },
       machine,
       (text) => withLine(text, wanted, isSelected),
       present ? undefined : isSelected,

@@ -1,15 +1,29 @@
 import { z } from 'zod';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path } from '../parameter-schemas';
+import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
+import type { FileReader } from '../files/file-reader';
+import { path, yesOrNo } from '../parameter-schemas';
+import { absentPathFinding } from '../text-finding';
 
 export const symlink = defineRuleType({
   name: 'symlink',
   summary: 'Manages a symlink. The target does not have to exist.',
-  parameters: z.strictObject({
-    link: path.describe('Symlink path.'),
-    target: z.string().min(1).max(4_095).describe('Target path, absolute or relative.'),
-  }),
-  async inspect({ link, target }, { files }) {
+  parameters: z
+    .strictObject({
+      link: path.describe('Symlink path.'),
+      target: z
+        .string()
+        .min(1)
+        .max(4_095)
+        .optional()
+        .describe('Target path, absolute or relative. Required unless present is false.'),
+      present: yesOrNo.optional().describe('Set to false to remove the link. Its target stays.'),
+    })
+    .refine(({ target, present }) => target !== undefined || present === false, {
+      path: ['target'],
+      error: 'expected a target, or present: false',
+    }),
+  async inspect({ link, target = '', present = true }, { files }) {
+    if (!present) return absentLinkFinding(link, files);
     const facts = await files.facts(link);
     const was = facts?.kind === 'link' ? ((await files.link(link)) ?? null) : null;
     if (was === target) return COMPLIANT;
@@ -27,3 +41,9 @@ export const symlink = defineRuleType({
     return { differences, changes: [{ is: 'link', path: link, target, was }] };
   },
 });
+
+async function absentLinkFinding(link: string, files: FileReader): Promise<Finding> {
+  if ((await files.facts(link))?.kind !== 'file') return absentPathFinding(link, files);
+  const difference = { what: link, expected: 'nothing', found: 'a file' };
+  return manualFinding([difference], 'a file exists at this path; remove it with file-content');
+}

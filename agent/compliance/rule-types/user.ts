@@ -1,15 +1,15 @@
 import { z } from 'zod';
-import type { Difference } from '@/common/compliance/compliance';
-import { defineRuleType } from '../define-rule-type';
-import { accountId, accountName, path } from '../parameter-schemas';
+import type { GroupAccount, UserAccount } from '../accounts';
+import { COMPLIANT, defineRuleType, type Finding, joinFindings } from '../define-rule-type';
+import { listOrText } from '../formats/list-parameter';
+import { accountId, accountName, path, yesOrNo } from '../parameter-schemas';
+import { EXPIRE, lockFinding } from '../users/account-lock';
+import { absentUserFinding, lockedUserFinding } from '../users/end-access';
+import { homeFinding } from '../users/home-directory';
+import { userCommand } from '../users/user-command';
 
-const COMMAND_MS = 30_000;
-
-export const user = defineRuleType({
-  name: 'user',
-  originalName: 'system-user',
-  summary: 'Manages a user. Omitted attributes are unchanged.',
-  parameters: z.strictObject({
+const parameters = z
+  .strictObject({
     name: accountName.describe('User name.'),
     uid: accountId.optional().describe('UID.'),
     gid: z
@@ -23,36 +23,133 @@ export const user = defineRuleType({
       .describe('Full name.'),
     home_dir: path.optional().describe('Home directory. Existing files are not moved.'),
     shell: path.optional().describe('Login shell.'),
-  }),
-  async inspect({ name, ...wanted }, machine) {
+
+    create_home: yesOrNo
+      .optional()
+      .describe(
+        'Create a missing home directory. Default: only for a new user, unless home_dir is outside /home.',
+      ),
+    groups: listOrText(z.array(accountName).max(256))
+      .optional()
+      .describe('Supplementary groups. The user is removed from all others.'),
+    append: yesOrNo.optional().describe('Set to true to keep groups that are not listed.'),
+    locked: yesOrNo
+      .optional()
+      .describe('Lock and expire the account, and end its sessions. False unlocks it.'),
+    present: yesOrNo
+      .optional()
+      .describe(
+        'Set to false to remove the user with their sessions, SSH keys, sudo entries and jobs.',
+      ),
+    remove_home: yesOrNo
+      .optional()
+      .describe('When removing the user, also delete the home directory and mailbox.'),
+  })
+  .refine(
+    ({ name, uid, locked, present }) =>
+      (name !== 'root' && uid !== 0) || (!locked && present !== false),
+    {
+      error: 'root cannot be locked or removed',
+    },
+  );
+
+type DesiredUser = z.output<typeof parameters>;
+
+export const user = defineRuleType({
+  name: 'user',
+  originalName: 'system-user',
+  summary: 'Creates, changes, locks or removes a local user. Omitted attributes are unchanged.',
+  parameters,
+  async inspect(wanted, machine) {
+    const { name, locked, present = true, remove_home = false } = wanted;
+    if (!present) return absentUserFinding(name, remove_home, machine);
     const { users, groups } = await machine.accounts();
-    const gid = groups.find((group) => group.name === wanted.gid)?.gid ?? wanted.gid;
     const found = users.find((each) => each.name === name);
-    const settings = [
-      ['--uid', 'uid', wanted.uid, found?.uid],
-      ['--gid', 'gid', gid, found?.gid],
-      ['--comment', 'display name', wanted.display_name, found?.displayName],
-      ['--home-dir', 'home', wanted.home_dir, found?.home],
-      ['--shell', 'shell', wanted.shell, found?.shell],
-    ] as const;
-    const wrong = settings.filter(([, , wants, has]) => wants !== undefined && wants !== has);
-    if (found !== undefined && wrong.length === 0) return { differences: [], changes: [] };
-    const options = wrong.flatMap(([option, , wants]) => [
-      option === '--home-dir' && found !== undefined ? '--home' : option,
-      String(wants),
+    const gid = groups.find((group) => group.name === wanted.gid)?.gid ?? wanted.gid;
+    const wrong = wrongAttributes({ ...wanted, gid }, found, groups);
+    if (found === undefined) return creationFinding(wanted, wrong);
+    const changed = {
+      ...found,
+      uid: wanted.uid ?? found.uid,
+      gid: typeof gid === 'number' ? gid : found.gid,
+      home: wanted.home_dir ?? found.home,
+    };
+    return joinFindings([
+      locked ? await lockedUserFinding(found, machine) : COMPLIANT,
+      attributesFinding(name, wrong),
+      wanted.create_home ? await homeFinding(changed, machine.files) : COMPLIANT,
+      locked === false ? await lockFinding(name, false, machine.files) : COMPLIANT,
     ]);
-    const words = [found === undefined ? 'useradd' : 'usermod', ...options, '--', name];
-    const differences: Difference[] =
-      found === undefined
-        ? [{ what: `user ${name}`, expected: 'a user', found: 'nothing' }]
-        : wrong.map(([, what, wants, has]) => {
-            return {
-              what: `${what} of user ${name}`,
-              expected: String(wants),
-              found: String(has),
-            };
-          });
-    const object = `user ${name}`;
-    return { differences, changes: [{ is: 'command', object, words, timeoutMs: COMMAND_MS }] };
   },
 });
+
+type Attribute = readonly [option: string, what: string, expected: unknown, found: unknown];
+
+function wrongAttributes(
+  wanted: DesiredUser,
+  found: UserAccount | undefined,
+  groups: readonly GroupAccount[],
+): Attribute[] {
+  const current = groups
+    .filter(({ members }) => members.includes(wanted.name))
+    .map(({ name }) => name);
+  const listed = wanted.groups?.map(
+    (each) => groups.find(({ gid }) => String(gid) === each)?.name ?? each,
+  );
+  // Membership of the primary group is implicit, and useradd creates the user's own group.
+  const gid = wanted.gid ?? found?.gid;
+  const primary = gid === undefined ? wanted.name : groups.find((each) => each.gid === gid)?.name;
+  const text = (names: readonly string[]): string =>
+    [...new Set(names)]
+      .filter((name) => name !== primary)
+      .sort()
+      .join();
+  const attributes: Attribute[] = [
+    ['--uid', 'uid', wanted.uid, found?.uid],
+    ['--gid', 'gid', wanted.gid, found?.gid],
+    ['--comment', 'display name', wanted.display_name, found?.displayName],
+    [found ? '--home' : '--home-dir', 'home', wanted.home_dir, found?.home],
+    ['--shell', 'shell', wanted.shell, found?.shell],
+    [
+      '--groups',
+      'groups',
+      listed && text(wanted.append ? [...current, ...listed] : listed),
+      text(current),
+    ],
+  ];
+  return attributes.filter(([, , expected, has]) => expected !== undefined && expected !== has);
+}
+
+function optionsOf(attributes: readonly Attribute[]): string[] {
+  return attributes.flatMap(([option, , expected]) => [option, String(expected)]);
+}
+
+function creationFinding(
+  { name, locked, home_dir, create_home }: DesiredUser,
+  attributes: readonly Attribute[],
+): Finding {
+  // Elsewhere, the home is usually a service's directory, which a package or another rule creates.
+  const createsHome = create_home ?? home_dir?.startsWith('/home/') ?? true;
+  const options = [
+    ...optionsOf(attributes),
+    ...(createsHome ? ['--create-home'] : []),
+    ...(create_home === false ? ['--no-create-home'] : []),
+    ...(locked ? EXPIRE : []),
+  ];
+  return {
+    differences: [{ what: `user ${name}`, expected: 'a user', found: 'nothing' }],
+    changes: [userCommand(name, ['useradd', ...options, '--', name])],
+  };
+}
+
+function attributesFinding(name: string, wrong: readonly Attribute[]): Finding {
+  if (wrong.length === 0) return COMPLIANT;
+  return {
+    differences: wrong.map(([, what, expected, found]) => ({
+      what: `${what} of user ${name}`,
+      expected: String(expected) || 'none',
+      found: String(found) || 'none',
+    })),
+    changes: [userCommand(name, ['usermod', ...optionsOf(wrong), '--', name])],
+  };
+}
