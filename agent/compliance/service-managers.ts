@@ -7,6 +7,10 @@ export interface ServiceFacts {
   readonly isThere: boolean;
   readonly isRunning: boolean;
   readonly isEnabled: boolean;
+  /** The unit's own name, if it was looked up by an alias. */
+  readonly realName?: string | undefined;
+  /** It is enabled only until a reboot, or only some of its sockets and timers are. */
+  readonly isPartlyEnabled?: boolean;
   /** It exited and is being restarted, so it is neither running nor stopped. */
   readonly isRestarting?: boolean;
   /** Set for a unit that cannot be enabled or disabled: the units that start it, if any. */
@@ -35,22 +39,64 @@ export interface ServiceManager {
   commands(verb: ServiceVerb, name: string): readonly (readonly string[])[];
 }
 
-const ENABLED = /^(?:enabled|static|alias|indirect|generated)$/;
+const ENABLED = /^(?:enabled|static|alias)$/;
+const PROPERTIES =
+  '--property=Id,LoadState,ActiveState,SubState,NRestarts,UnitFileState,SourcePath,WantedBy,RequiredBy,TriggeredBy';
 
 const systemd: ServiceManager = {
   name: 'systemd',
   sign: '/run/systemd/system',
   async facts(name, { ask }) {
     const unit = /\.[a-z]+$/.test(name) ? name : `${name}.service`;
-    const what =
-      '--property=LoadState,ActiveState,SubState,NRestarts,UnitFileState,WantedBy,RequiredBy';
-    const end = await ask(['systemctl', 'show', what, '--', unit]);
-    if (end.is === 'ended' && end.code === 0) return unitFacts(end.stdout);
-    const reason = end.is === 'failed' ? end.reason : end.stderr.trim();
-    throw new AppError('INVALID', `systemctl show ${unit} failed: ${reason}`);
+    const text = await systemctl(['show', PROPERTIES], unit, ask);
+    const [, id = unit] = /^Id=(.+)$/m.exec(text) ?? [];
+    const facts = { ...unitFacts(text), realName: id === unit ? undefined : id };
+    return facts.starts === 'indirect' ? { ...facts, ...(await indirectFacts(id, ask)) } : facts;
   },
   commands: (verb, name) => [['systemctl', verb, '--', name]],
 };
+
+async function systemctl(
+  words: readonly string[],
+  unit: string,
+  ask: ServiceSight['ask'],
+): Promise<string> {
+  const end = await ask(['systemctl', ...words, '--', unit]);
+  if (end.is === 'ended' && end.code === 0) return end.stdout;
+  const reason = end.is === 'failed' ? end.reason : end.stderr.trim();
+  throw new AppError('INVALID', `systemctl ${words[0]} ${unit} failed: ${reason}`);
+}
+
+/** An indirect unit is enabled through the units in its `Also=`, such as its socket. */
+async function indirectFacts(
+  unit: string,
+  ask: ServiceSight['ask'],
+): Promise<Partial<ServiceFacts>> {
+  const stem = unit.replace(/\.\w+$/, '');
+  const [prefix, instance = ''] = stem.split('@');
+  const specifiers: Record<string, string | undefined> = {
+    '%N': stem,
+    '%p': prefix,
+    '%i': instance,
+  };
+  const text = (await systemctl(['cat'], unit, ask))
+    .replaceAll('\\\n', ' ')
+    .replace(/%./g, (token) => specifiers[token] ?? token);
+  const others = [...text.matchAll(/^\s*Also\s*=(.*)/gm)].flatMap(
+    ([, list]) => list?.match(/\S+/g) ?? [],
+  );
+  const states: (readonly [unit: string, state: string])[] = [];
+  for (const other of others) {
+    const { starts } = unitFacts(await systemctl(['show', PROPERTIES], other, ask));
+    if (/^(?:enabled|disabled)/.test(starts)) states.push([other, starts]);
+  }
+  if (states.length === 0) return {};
+  return {
+    isEnabled: states.every(([, state]) => state === 'enabled'),
+    isPartlyEnabled: states.some(([, state]) => state === 'enabled'),
+    starts: `indirect (${states.map((pair) => pair.join(' is ')).join(', ')})`,
+  };
+}
 
 /** @param text the output of `systemctl show`, one property per line */
 export function unitFacts(text: string): ServiceFacts {
@@ -59,12 +105,18 @@ export function unitFacts(text: string): ServiceFacts {
   const isRestarting =
     runs === 'activating' &&
     (of('SubState').includes('auto-restart') || Number(of('NRestarts')) > 0);
+  const startedBy = `${of('WantedBy')} ${of('RequiredBy')}`.trim();
+  const isStarted = `${startedBy}${of('TriggeredBy')}` !== '';
+  // Of generated units, systemctl can enable and disable only System V scripts.
+  const isFixed =
+    starts === 'static' || (starts === 'generated' && !of('SourcePath').includes('/init.d/'));
   return {
     isThere: of('LoadState') !== 'not-found',
     isRestarting,
     isRunning: !isRestarting && ['active', 'activating', 'reloading'].includes(runs),
-    isEnabled: ENABLED.test(starts),
-    startedBy: starts === 'static' ? `${of('WantedBy')} ${of('RequiredBy')}`.trim() : undefined,
+    isEnabled: ['generated', 'indirect'].includes(starts) ? isStarted : ENABLED.test(starts),
+    isPartlyEnabled: starts === 'enabled-runtime',
+    startedBy: isFixed ? startedBy : undefined,
     runs: isRestarting ? 'restarting' : runs,
     starts,
     manager: systemd,

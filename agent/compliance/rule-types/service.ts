@@ -36,13 +36,24 @@ export const service = defineRuleType({
     if (facts.startedBy === undefined) return findingOf(name, { running, enabled }, facts);
     return joinFindings([
       findingOf(name, { running, enabled: undefined }, facts),
-      staticFinding(name, enabled, facts.startedBy),
+      staticFinding(name, enabled, facts),
     ]);
   },
 });
 
-/** A static unit counts as disabled unless another unit starts it. */
-function staticFinding(name: string, enabled: boolean | undefined, startedBy: string) {
+/** A static or generated unit counts as disabled unless another unit starts it. */
+function staticFinding(
+  name: string,
+  enabled: boolean | undefined,
+  { startedBy, starts, isEnabled }: ServiceFacts,
+) {
+  if (enabled && !isEnabled) {
+    const what = `startup mode of service ${name}`;
+    return manualFinding(
+      [{ what, expected: 'enabled', found: 'not started by any unit' }],
+      'a generated unit cannot be enabled; edit the file that it is generated from',
+    );
+  }
   const difference = {
     what: `startup mode of service ${name}`,
     expected: 'disabled',
@@ -50,7 +61,7 @@ function staticFinding(name: string, enabled: boolean | undefined, startedBy: st
   };
   return manualFinding(
     enabled === false && startedBy !== '' ? [difference] : [],
-    'a static unit cannot be disabled; use systemctl mask',
+    `a ${starts} unit cannot be disabled; use systemctl mask`,
   );
 }
 
@@ -63,16 +74,9 @@ function findingOf(
   const changes: Change[] = [];
   const change = (verb: ServiceVerb, difference: Difference) => {
     differences.push(difference);
-    const interrupts = verb === 'stop';
-    const object = `service ${name}`;
-    const opposite = REVERTED_BY[verb];
-    const back = opposite && facts.manager.commands(opposite, name).at(-1);
-    const probe = { is: interrupts ? 'running' : 'enabled', name } as const;
-    const command = { is: 'command', object, timeoutMs: COMMAND_MS, interrupts } as const;
-    for (const words of facts.manager.commands(verb, name))
-      changes.push({ ...command, words, ...(back && { back, probe }) });
+    changes.push(...commandsOf(verb, name, facts));
   };
-  if (enabled === !facts.isEnabled) {
+  if (startupDiffers(enabled, facts)) {
     const expected = enabled ? 'enabled' : 'disabled';
     const what = `startup mode of service ${name}`;
     change(enabled ? 'enable' : 'disable', { what, expected, found: facts.starts });
@@ -83,4 +87,27 @@ function findingOf(
     change(running ? 'start' : 'stop', { what, expected, found: facts.runs });
   }
   return { differences, changes };
+}
+
+function commandsOf(verb: ServiceVerb, name: string, facts: ServiceFacts): Change[] {
+  // systemctl refuses to enable an alias, and disabling a unit removes its aliases.
+  const unit = facts.realName ?? name;
+  const interrupts = verb === 'stop';
+  const object = `service ${name}`;
+  const opposite = REVERTED_BY[verb];
+  const isRuntime = verb === 'disable' && facts.starts === 'enabled-runtime';
+  const back = !isRuntime && opposite && facts.manager.commands(opposite, unit).at(-1);
+  const probe = { is: interrupts ? 'running' : 'enabled', name: unit } as const;
+  const command = { is: 'command', object, timeoutMs: COMMAND_MS, interrupts } as const;
+  return facts.manager
+    .commands(verb, unit)
+    .map((words) => ({
+      ...command,
+      words: isRuntime ? words.toSpliced(2, 0, '--runtime') : words,
+      ...(back && { back, probe }),
+    }));
+}
+
+function startupDiffers(enabled: boolean | undefined, facts: ServiceFacts): boolean {
+  return enabled === !facts.isEnabled || (enabled === false && facts.isPartlyEnabled === true);
 }

@@ -21,6 +21,9 @@ const ANSWERS = {
   static: 'LoadState=loaded\nUnitFileState=static\nWantedBy=\n',
   wanted: 'LoadState=loaded\nUnitFileState=static\nWantedBy=sysinit.target\n',
   runtime: 'LoadState=loaded\nUnitFileState=enabled-runtime\n',
+  script: 'UnitFileState=generated\nSourcePath=/etc/init.d/script\nWantedBy=\n',
+  noauto: 'UnitFileState=generated\nSourcePath=/etc/fstab\n',
+  mounted: 'UnitFileState=generated\nSourcePath=/etc/fstab\nRequiredBy=local-fs.target\n',
   none: 'LoadState=not-found\nActiveState=inactive\nUnitFileState=\n',
 };
 
@@ -89,8 +92,44 @@ test.each([
   ['static', { enabled: false }, []],
   ['wanted', { enabled: true }, []],
   ['wanted', { enabled: false }, ['started by sysinit.target']],
+  ['script', { enabled: true }, ['generated']],
+  ['script', { enabled: false }, []],
+  ['noauto', { enabled: true }, ['not started by any unit']],
+  ['mounted', { enabled: true }, []],
+  ['mounted', { enabled: false }, ['started by local-fs.target']],
+  ['runtime', { enabled: false }, ['enabled-runtime']],
   ['runtime', { enabled: true }, ['enabled-runtime']],
 ])('a %s unit with %j reports %j', async (name, wanted, expected) => {
   const { differences } = await inspect({ service: name, ...wanted });
   expect(differences.map(({ found }) => found)).toEqual(expected);
 });
+
+test.each([
+  ['disabled', 'disabled', true, 'enable'],
+  ['enabled', 'disabled', true, 'enable'],
+  ['enabled', 'static', true, undefined],
+  ['enabled', 'disabled', false, 'disable'],
+  ['disabled', 'disabled', false, undefined],
+])(
+  'an alias of an indirect unit with socket %s, timer %s and enabled: %s',
+  async (socket, timer, enabled, verb) => {
+    machine.put('/run/systemd/system/x', '');
+    const outputs: Record<string, string> = {
+      'show alias.service': 'Id=a.service\nUnitFileState=indirect\n',
+      'cat a.service': '[Install]\nAlso=%N.socket \\\n a.timer\n',
+      'show a.socket': `UnitFileState=${socket}\n`,
+      'show a.timer': `UnitFileState=${timer}\n`,
+    };
+    const view = createMachineView({
+      root: machine.root,
+      run: async (words) => ({
+        is: 'ended',
+        code: 0,
+        stdout: outputs[`${words[1]} ${words.at(-1)}`] ?? '',
+        stderr: '',
+      }),
+    });
+    const { changes } = await service.inspect({ service: 'alias', enabled }, view);
+    expect(changes).toMatchObject(verb ? [{ words: ['systemctl', verb, '--', 'a.service'] }] : []);
+  },
+);
