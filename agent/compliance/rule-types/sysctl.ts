@@ -1,5 +1,5 @@
+import { posix } from 'node:path';
 import { z } from 'zod';
-import type { Difference } from '@/common/compliance/compliance';
 import type { Change } from '../change';
 import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
 import {
@@ -9,9 +9,16 @@ import {
   settingIn,
   sysctlPath,
 } from '../formats/sysctl-config';
+import {
+  interfaceKey,
+  isAllInterfacesKey,
+  overridingInterfaces,
+  type RunningSetting,
+} from '../formats/sysctl-interfaces';
 import type { MachineView } from '../machine-view';
 import { yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
+import { directory } from './directory';
 
 /** Read last, even after `99-sysctl.conf`, so that it overrides other files; see sysctl.d(5). */
 const FILE = '/etc/sysctl.d/zz-opsbro.conf';
@@ -20,23 +27,35 @@ const SET_MS = 10_000;
 export const sysctl = defineRuleType({
   name: 'sysctl',
   summary: 'Sets a kernel parameter, now and at boot.',
-  parameters: z.strictObject({
-    key: z
-      .string()
-      .regex(/^[a-z0-9_]+(?:[./][A-Za-z0-9_-]+)+$/, 'expected a key such as net.ipv4.ip_forward')
-      .describe('Parameter name, such as net.ipv4.ip_forward.'),
-    value: z
-      .union([z.string(), z.number()])
-      .transform((value) => words(String(value)))
-      .pipe(z.string().regex(/^[^\0\n]{1,1024}$/, 'expected one line'))
-      .describe('Value. Separate multiple numbers with spaces.'),
-    kept: yesOrNo
-      .default(true)
-      .describe(
-        `Persist the value in ${FILE}, unless sysctl.d already sets it. If false, only the running kernel is checked.`,
-      ),
-  }),
-  async inspect({ key, value, kept: isKept }, machine) {
+  parameters: z
+    .strictObject({
+      key: z
+        .string()
+        .regex(/^[a-z0-9_]+(?:[./][A-Za-z0-9_-]+)+$/, 'expected a key such as net.ipv4.ip_forward')
+        .describe('Parameter name, such as net.ipv4.ip_forward.'),
+      value: z
+        .union([z.string(), z.number()])
+        .transform((value) => words(String(value)))
+        .pipe(z.string().regex(/^[^\0\n]{1,1024}$/, 'expected one line'))
+        .describe('Value. Separate multiple numbers with spaces.'),
+      kept: yesOrNo
+        .default(true)
+        .describe(
+          `Persist the value in ${FILE}, unless sysctl.d already sets it. If false, only the running kernel is checked.`,
+        ),
+      persist_changes: yesOrNo
+        .optional()
+        .describe('With kept: false, still persist a value that the rule has to change.'),
+      interfaces: yesOrNo
+        .optional()
+        .describe(
+          'For a conf.all key, also check and set each interface that overrides it. Default: true only when disabling ICMP redirects.',
+        ),
+    })
+    .refine(({ key, interfaces }) => !interfaces || isAllInterfacesKey(key), {
+      error: 'interfaces requires a key such as net.ipv4.conf.all.rp_filter',
+    }),
+  async inspect({ key, value, kept: isKept, persist_changes, interfaces }, machine) {
     const running = await machine.files.text(`/proc/sys/${sysctlPath(key)}`);
     if (running === undefined) {
       const differences = [{ what: key, expected: value, found: 'no such setting' }];
@@ -46,40 +65,89 @@ export const sysctl = defineRuleType({
         remark: 'the running kernel does not support this parameter',
       };
     }
-    const kept = isKept ? await persistenceFinding(key, value, machine) : COMPLIANT;
-    const differences: Difference[] = [];
-    const changes: Change[] = [...kept.changes];
-    if (canonicalSysctlValue(running) !== canonicalSysctlValue(value)) {
-      differences.push({
-        what: `${key} of the running kernel`,
-        expected: value,
-        found: words(running),
-      });
-      changes.push({
-        is: 'command',
-        object: `sysctl ${key}`,
-        words: ['sysctl', '-w', `${key}=${value}`],
-        back: ['sysctl', '-w', `${key}=${words(running)}`],
-        probe: { is: 'sysctl', name: key },
-        timeoutMs: SET_MS,
-      });
-    }
-    return { ...kept, differences: [...differences, ...kept.differences], changes };
+    const { wrong, changed, keys } = await runningDrift(
+      { key, found: words(running) },
+      value,
+      interfaces,
+      machine,
+    );
+    const differences = wrong.map(({ key, found }) => ({
+      what: `${key} of the running kernel`,
+      expected: value,
+      found,
+    }));
+    const persists = isKept || (persist_changes && wrong.length > 0);
+    const kept = persists ? await persistenceFinding(keys, value, machine) : COMPLIANT;
+    return {
+      ...kept,
+      differences: [...differences, ...(isKept ? kept.differences : [])],
+      changes: [...kept.changes, ...setCommands(key, changed, value)],
+    };
   },
 });
 
+interface RunningDrift {
+  /** The settings to report. */
+  readonly wrong: readonly RunningSetting[];
+  /** The settings to change now. */
+  readonly changed: readonly RunningSetting[];
+  /** The keys to persist, starting with the rule's own. */
+  readonly keys: readonly [string, ...string[]];
+}
+
+async function runningDrift(
+  own: RunningSetting,
+  value: string,
+  interfaces: boolean | undefined,
+  { files }: MachineView,
+): Promise<RunningDrift> {
+  const { key } = own;
+  const expected = canonicalSysctlValue(value);
+  const differs = ({ found }: RunningSetting): boolean => canonicalSysctlValue(found) !== expected;
+  // Other overrides are often deliberate, such as loose rp_filter or accept_ra on an uplink.
+  const coversInterfaces =
+    interfaces ?? (isAllInterfacesKey(key) && key.endsWith('_redirects') && expected === '0');
+  const overriding = coversInterfaces ? await overridingInterfaces(key, expected, files) : [];
+  const wrong = differs(own) ? [own] : overriding;
+  if (!coversInterfaces || wrong.length === 0) return { wrong, changed: wrong, keys: [key] };
+  const inherited = interfaceKey(key, 'default');
+  const found = words((await files.text(`/proc/sys/${sysctlPath(inherited)}`)) ?? value);
+  const keys: [string, ...string[]] = [key, inherited, interfaceKey(key, '*')];
+  // At boot, a pattern does not apply to a key that has its own line.
+  for (const each of overriding) if (await bootSetting(each.key, files)) keys.push(each.key);
+  return { wrong, changed: [own, { key: inherited, found }, ...overriding].filter(differs), keys };
+}
+
+function setCommands(key: string, settings: readonly RunningSetting[], value: string): Change[] {
+  const [first] = settings;
+  if (first === undefined) return [];
+  // An interface may disappear at any time.
+  const command = ['sysctl', ...(settings.length > 1 ? ['-e'] : []), '-w'];
+  return [
+    {
+      is: 'command',
+      object: `sysctl ${key}`,
+      words: [...command, ...settings.map((each) => `${each.key}=${value}`)],
+      back: [...command, ...settings.map((each) => `${each.key}=${each.found}`)],
+      probe: { is: 'sysctl', name: first.key },
+      timeoutMs: SET_MS,
+    },
+  ];
+}
+
 async function persistenceFinding(
-  key: string,
+  [key, ...others]: RunningDrift['keys'],
   value: string,
   machine: MachineView,
 ): Promise<Finding> {
   const expected = canonicalSysctlValue(value);
   const atBoot = await bootSetting(key, machine.files);
-  if (atBoot?.value !== expected) {
+  if (atBoot?.value !== expected || others.length > 0) {
     const edit = await textFinding({ file: FILE }, machine, (text) =>
-      withSetting(text, key, value),
+      [key, ...others].reduce((edited, each) => withSetting(edited, each, value), text),
     );
-    if (edit.changes.length > 0) return edit;
+    const parent = await directory.inspect({ directory: posix.dirname(FILE) }, machine);
+    if (edit.changes.length > 0) return { ...edit, changes: [...parent.changes, ...edit.changes] };
   }
   // systemd does not read this file, but `sysctl --system` applies it last.
   const atReload = await settingIn('/etc/sysctl.conf', key, machine.files);
