@@ -113,6 +113,7 @@ export interface CommandChange {
   readonly words: readonly string[];
   /** An effect that the command line does not show: `also installs nginx-common`. */
   readonly effect?: string;
+  readonly simulation?: PackageSimulation;
   /**
    * The output directory, if the rule chooses it. It must be allowlisted like a file. The program
    * receives it through `TARGET` as an open handle, resolved without symlinks.
@@ -138,6 +139,17 @@ export interface CommandChange {
   readonly probe?: StateProbe;
   /** What the enforcer read with the probe. A state is absent if it could not be read. */
   readonly states?: { readonly before?: string | undefined; readonly after?: string | undefined };
+}
+
+/** The dry run of a package command. It is costly, so an audit never runs it. */
+export interface PackageSimulation {
+  readonly manager: string;
+  readonly words: readonly string[];
+  /** The same, without updating the package index. */
+  readonly offlineWords: readonly string[];
+  /** The packages that the command names. */
+  readonly packages: readonly string[];
+  readonly removable: readonly string[] | 'any';
 }
 
 /**

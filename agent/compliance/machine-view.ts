@@ -8,7 +8,10 @@ import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 import { type Accounts, readAccounts } from './accounts';
+import type { Change } from './change';
 import { createFileReader, type FileReader } from './files/file-reader';
+import { previewChange, type SimulatedChange } from './packages/simulate-change';
+import { createProviderReader } from './packages/virtual-packages';
 import { findServiceManager, type ServiceFacts } from './service-managers';
 import { createWindowsMachine, type WindowsMachine } from './windows-machine';
 
@@ -20,6 +23,10 @@ export interface MachineView {
   accounts(): Promise<Accounts>;
   /** Looks up currently installed packages by name. */
   packages(): Promise<InstalledPackages>;
+  /** An installed package that provides a virtual package. */
+  provider(name: string, manager: string): Promise<string | undefined>;
+  /** Adds a package command's effect on other packages. For plans, not for inspections. */
+  preview(change: Change): Promise<SimulatedChange>;
   /** A service's status; `undefined` without a supported service manager. */
   service(name: string): Promise<ServiceFacts | undefined>;
   /**
@@ -53,6 +60,8 @@ export function createMachineView({
     windows,
     accounts: () => readAccounts(files),
     packages,
+    provider: createProviderReader({ root, run }),
+    preview: (change) => previewChange(change, run),
     async service(name) {
       if (windows !== undefined) return windows.service(name);
       const manager = await findServiceManager(files);

@@ -1,5 +1,13 @@
 import { compareVersions } from './compare-versions';
 import type { FileReader } from './files/file-reader';
+import {
+  apkTransaction,
+  aptTransaction,
+  dnfTransaction,
+  pacmanTransaction,
+  type ReadTransaction,
+  zypperTransaction,
+} from './packages/simulation-output';
 
 /** An additional package repository. */
 export interface Repository {
@@ -26,7 +34,20 @@ export interface PackageManager {
   readonly install: readonly string[];
   /** Absent, like `remove`, if the change cannot be applied to the running system. */
   readonly upgrade?: readonly string[];
+  readonly downgrade?: readonly string[];
   readonly remove?: readonly string[];
+  /** Joins a name and a version. Default: `=`. */
+  readonly versionSeparator?: string;
+  readonly simulator?: {
+    /** Turns one of the commands above into a dry run. */
+    readonly words: (command: readonly string[], isOffline: boolean) => readonly string[];
+    readonly read: ReadTransaction;
+  };
+  /** Makes a command fail rather than remove any other package. */
+  readonly limitRemovals?: (
+    command: readonly string[],
+    removable: readonly string[],
+  ) => readonly string[];
   /** Updates the package index. */
   readonly refresh: readonly string[];
   /** Informational exit codes. */
@@ -52,6 +73,30 @@ const APT = [
   ...['-o', 'Dpkg::Options::=--force-confdef', '-o', 'Dpkg::Options::=--force-confold'],
   ...['-o', `DPkg::Lock::Timeout=${LOCK_WAIT_SECONDS}`],
 ];
+
+/** Inserts options after the first occurrence of a word. */
+function withOptions(
+  command: readonly string[],
+  after: string,
+  options: readonly string[],
+): string[] {
+  return command.toSpliced(command.indexOf(after) + 1, 0, ...options);
+}
+
+const APT_KEEP_UNUSED = ['-o', 'APT::Get::AutomaticRemove=0'];
+
+/**
+ * The host can change after a simulation, while apt waits for its lock. The hook receives the final
+ * transaction before dpkg does; see Pre-Install-Pkgs in apt.conf(5).
+ */
+function limitAptRemovals(command: readonly string[], removable: readonly string[]): string[] {
+  const hook = `awk '$5 == "**REMOVE**" && !index(" ${removable.join(' ')} ", " " $1 " ") { print "would remove", $1; code = 1 } END { exit code }' >&2`;
+  const options =
+    removable.length === 0
+      ? ['--no-remove']
+      : ['-o', `DPkg::Pre-Install-Pkgs::=${hook}`, '-o', 'DPkg::Tools::Options::awk::Version=2'];
+  return withOptions(command, '--quiet', [...APT_KEEP_UNUSED, ...options]);
+}
 
 /** A blank line would end the paragraph, so it is written as a dot; see sources.list(5). */
 function indented(key: string): string {
@@ -84,7 +129,18 @@ function dnfLike(name: string): PackageManager {
     sign: `/usr/bin/${name}`,
     install: [name, '--assumeyes', 'install'],
     upgrade: [name, '--assumeyes', 'upgrade'],
-    remove: [name, '--assumeyes', 'remove'],
+    downgrade: [name, '--assumeyes', 'downgrade'],
+    remove: [name, '--assumeyes', '--setopt=clean_requirements_on_remove=0', 'remove'],
+    versionSeparator: '-',
+    simulator: {
+      words: (command, isOffline) => [
+        name,
+        '--assumeno',
+        ...(isOffline ? ['--cacheonly'] : []),
+        ...command.slice(2),
+      ],
+      read: dnfTransaction,
+    },
     refresh: [name, '--assumeyes', 'makecache'],
     sources: rpmFiles('/etc/yum.repos.d', redHatKey),
   };
@@ -115,7 +171,13 @@ export const MANAGERS: readonly PackageManager[] = [
     sign: '/usr/bin/apt-get',
     install: [...APT, 'install', '--'],
     upgrade: [...APT, 'install', '--'],
+    downgrade: [...APT, '--allow-downgrades', 'install', '--'],
     remove: [...APT, 'remove', '--'],
+    simulator: {
+      words: (command) => withOptions(command, '--quiet', ['--simulate', ...APT_KEEP_UNUSED]),
+      read: aptTransaction,
+    },
+    limitRemovals: limitAptRemovals,
     refresh: ['apt-get', '--quiet', 'update'],
     sources: aptFiles,
   },
@@ -124,6 +186,7 @@ export const MANAGERS: readonly PackageManager[] = [
     name: 'rpm-ostree',
     sign: '/run/ostree-booted',
     install: ['rpm-ostree', 'install', '--apply-live', '--assumeyes', '--idempotent'],
+    versionSeparator: '-',
     refresh: ['rpm-ostree', 'refresh-md'],
     sources: rpmFiles('/etc/yum.repos.d', redHatKey),
   },
@@ -134,7 +197,17 @@ export const MANAGERS: readonly PackageManager[] = [
     sign: '/usr/bin/zypper',
     install: [...ZYPPER, 'install', '--'],
     upgrade: [...ZYPPER, 'update', '--'],
+    downgrade: [...ZYPPER, 'install', '--oldpackage', '--'],
     remove: [...ZYPPER, 'remove', '--'],
+    simulator: {
+      words: (command, isOffline) =>
+        withOptions(command, 'zypper', isOffline ? ['--no-refresh'] : []).toSpliced(
+          -1,
+          0,
+          '--dry-run',
+        ),
+      read: zypperTransaction,
+    },
     refresh: [...ZYPPER, 'refresh'],
     // Updates pending, reboot or restart needed, repository skipped, scriptlet failed.
     okCodes: [100, 101, 102, 103, 106, 107],
@@ -148,7 +221,9 @@ export const MANAGERS: readonly PackageManager[] = [
     sign: '/etc/apk/world',
     install: ['apk', 'add', '--'],
     upgrade: ['apk', 'add', '--upgrade', '--'],
+    downgrade: ['apk', 'add', '--'],
     remove: ['apk', 'del', '--'],
+    simulator: { words: (command) => command.toSpliced(-1, 0, '--simulate'), read: apkTransaction },
     refresh: ['apk', 'update'],
   },
   {
@@ -156,7 +231,12 @@ export const MANAGERS: readonly PackageManager[] = [
     sign: '/usr/bin/pacman',
     install: ['pacman', '--noconfirm', '-S', '--needed', '--'],
     upgrade: ['pacman', '--noconfirm', '-S', '--'],
+    downgrade: ['pacman', '--noconfirm', '-S', '--'],
     remove: ['pacman', '--noconfirm', '-R', '--'],
+    simulator: {
+      words: (command) => command.toSpliced(-1, 0, '--print', '--print-format', 'target %n'),
+      read: pacmanTransaction,
+    },
     refresh: ['pacman', '--noconfirm', '-Sy'],
   },
 ];

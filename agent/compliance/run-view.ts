@@ -25,6 +25,8 @@ const RETENTION_MS = 1_000;
 export class RunView implements MachineView, AsyncDisposable {
   readonly files: FileReader;
   readonly windows: MachineView['windows'];
+  readonly provider: MachineView['provider'];
+  readonly preview: MachineView['preview'];
   readonly service: MachineView['service'];
   readonly firewallChain: MachineView['firewallChain'];
   readonly #deps: RunViewDeps;
@@ -43,6 +45,8 @@ export class RunView implements MachineView, AsyncDisposable {
       looked,
     );
     this.windows = machine.windows;
+    this.provider = machine.provider;
+    this.preview = machine.preview;
     this.service = machine.service;
     this.firewallChain = machine.firewallChain;
   }

@@ -113,4 +113,24 @@ describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
   });
 
   test('removal rules also converge in one run', () => converges(UNMAKING_RULES));
+
+  test('a package rule removes only the packages that it allows', async () => {
+    await archive.publish('site-app', '1', { control: 'Depends: site-tool\nProvides: site\n' });
+    await archive.publish('site-other', '1', { control: 'Conflicts: site-tool\n' });
+    await converges([['package', { packages: ['site'] }]]);
+    const other = { packages: ['site-other'], allow_removal: ['site-tool'] };
+    for (const wanted of [other, { packages: ['site-tool'], installed: false }])
+      expect((await keep([['package', wanted]]))[0]).toMatch(/error.*would remove site-app/s);
+    await sh('dpkg --status site-app site-tool');
+    await converges([['package', { ...other, allow_removal: ['site-tool', 'site-app'] }]]);
+  });
+
+  test('a locked user cannot use sudo, and a removed one leaves only the home', async () => {
+    await sh(`useradd -m ada; echo 'ada ALL=NOPASSWD: ALL' >>/etc/sudoers
+      setpriv --reuid ada sudo -n true`);
+    await converges([['user', { name: 'ada', locked: true }]]);
+    await sh('! setpriv --reuid ada sudo -n true');
+    await converges([['user', { name: 'ada', present: false }]]);
+    await sh('test -d /home/ada; ! grep -w ada /etc/passwd /etc/sudoers');
+  });
 });

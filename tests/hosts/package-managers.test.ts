@@ -62,6 +62,18 @@ describe.skipIf(!canRunHosts)('the package managers of other distributions', () 
       expect(await mend(repository, source)).toEqual([]);
       expect(await mend(packageInstalled, { packages: ['site-base'] })).toEqual([]);
       await packagesAreKept(mend, (...of) => archive.publish(...of));
+
+      for (const version of ['1.0-1', '1.10', '1.0'])
+        expect(await mend(packageInstalled, { packages: ['site-tool'], version })).toEqual([]);
+      await archive.publish('site-app', '1.0', 'Requires: site-tool\nProvides: site-virtual\n');
+      expect(await mend(packageInstalled, { packages: ['site-virtual'] })).toEqual([]);
+      await archive.publish('site-next', '1.0', 'Obsoletes: site-app\n');
+      await expect(mend(packageInstalled, { packages: ['site-next'] })).rejects.toThrow(
+        'would remove site-app;',
+      );
+      const removal = { packages: ['site-tool'], installed: false };
+      await expect(mend(packageInstalled, removal)).rejects.toThrow('would remove site-app;');
+      expect(await mend(packageInstalled, { ...removal, allow_removal: ['site-app'] })).toEqual([]);
     },
   );
 

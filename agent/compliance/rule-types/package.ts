@@ -4,96 +4,150 @@ import type { Difference } from '@/common/compliance/compliance';
 import { Missing } from '@/common/expression/values';
 import type { CommandChange } from '../change';
 import { compareApkVersions, compareVersions } from '../compare-versions';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { findPackageManager } from '../package-managers';
+import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
+import { listOrText } from '../formats/list-parameter';
+import type { MachineView } from '../machine-view';
+import { findPackageManager, type PackageManager } from '../package-managers';
+import {
+  PACKAGE_COMMAND_MS,
+  type PackageAction,
+  packageCommand,
+} from '../packages/package-command';
 import { unsignedText, yesOrNo } from '../parameter-schemas';
 
-const COMMAND_MS = 600_000;
 const packageName = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9+._-]{0,127}$/, 'expected the name of a package, such as nginx');
+
+const packageVersion = z
+  .union([z.string(), z.number()])
+  .refine((version) => typeof version === 'string' || Number.isInteger(version), {
+    error: 'expected the version in quotes: YAML reads an unquoted 1.20 as 1.2',
+  })
+  .transform(unsignedText)
+  .pipe(z.string().regex(/^[0-9A-Za-z][\w.+~:-]{0,127}$/, 'expected a version, such as "1.22"'));
 
 export const packageInstalled = defineRuleType({
   name: 'package',
   originalName: 'package-install',
   summary: 'Installs or removes packages with apt, dnf, yum, zypper, apk, pacman or rpm-ostree.',
-  parameters: z.strictObject({
-    packages: z.array(packageName).min(1).max(256).describe('Package names.'),
-    installed: yesOrNo.default(true).describe('Set to false to remove the packages.'),
-    at_least: z
-      .union([z.string(), z.number()])
-      .refine((version) => typeof version === 'string' || Number.isInteger(version), {
-        error: 'expected the version in quotes: YAML reads an unquoted 1.20 as 1.2',
-      })
-      .transform(unsignedText)
-      .pipe(z.string().regex(/^[0-9A-Za-z][\w.+~:-]{0,127}$/, 'expected a version, such as "1.22"'))
-      .optional()
-      .describe('Minimum version. Older versions are upgraded to the latest.'),
-  }),
-  async inspect({ packages, installed, at_least: oldest }, machine) {
-    const versionOf = await machine.packages();
+  parameters: z
+    .strictObject({
+      packages: listOrText(z.array(packageName).min(1).max(256)).describe('Package names.'),
+      installed: yesOrNo.default(true).describe('Set to false to remove the packages.'),
+      at_least: packageVersion
+        .optional()
+        .describe('Minimum version. Older versions are upgraded to the latest.'),
+      version: packageVersion
+        .optional()
+        .describe(
+          'Exact version as the package manager prints it, such as "1.26.3-3". Others are upgraded or downgraded.',
+        ),
+      allow_removal: listOrText(z.array(packageName).max(256))
+        .optional()
+        .describe('Other packages that the change may remove. Default: none.'),
+    })
+    .refine(
+      ({ version, at_least, installed }) =>
+        version === undefined || (installed && at_least === undefined),
+      {
+        error: 'version cannot be combined with at_least or installed: false',
+      },
+    ),
+  async inspect({ packages, ...wanted }, machine) {
     const manager = await findPackageManager(machine.files);
-    const wrong: (readonly [name: string, need: Need, difference: Difference])[] = [];
-    for (const name of packages) {
-      const found = await versionOf(name, undefined, !installed);
-      if (found instanceof Missing) throw new AppError('INVALID', found.reason);
-      const state = { installed, oldest, found };
-      const need = needOf(state, manager?.name);
-      if (need !== undefined) wrong.push([name, need, differenceOf(name, state)]);
+    const wrong: Drift[] = [];
+    for (const name of new Set(packages)) {
+      const drift = await driftOf(name, wanted, manager?.name, machine);
+      if (drift !== undefined) wrong.push(drift);
     }
-    if (wrong.length === 0) return COMPLIANT;
-    const differences = wrong.map(([, , difference]) => difference);
-    if (manager === undefined) {
-      return { differences, changes: [], remark: 'no supported package manager' };
-    }
-    const changes: CommandChange[] = [];
-    for (const [name, need] of wrong) {
-      const words = manager[need];
-      if (words === undefined)
-        return {
-          differences,
-          changes: [],
-          remark: `${need} ${name} with ${manager.name} and reboot`,
-        };
-      changes.push(commandOf(`package ${name}`, [...words, name], manager.okCodes));
-    }
-    // A stale or missing index would not list the package.
-    const isFetched = wrong.some(([, need]) => need !== 'remove');
-    // One unreachable repository fails the refresh, but the package may come from another.
-    const fetch = isFetched ? [commandOf('package index', manager.refresh, 'any')] : [];
-    return { differences, changes: [...fetch, ...changes] };
+    return wrong.length === 0 ? COMPLIANT : findingOf(wrong, wanted, manager);
   },
 });
 
-type Need = 'install' | 'upgrade' | 'remove';
-
-function commandOf(
-  object: string,
-  words: readonly string[],
-  okCodes: CommandChange['okCodes'] = [],
-): CommandChange {
-  return { is: 'command', object, words, okCodes, timeoutMs: COMMAND_MS };
+interface DesiredState {
+  readonly installed: boolean;
+  readonly at_least?: string | undefined;
+  readonly version?: string | undefined;
+  readonly allow_removal?: readonly string[] | undefined;
 }
 
-interface PackageState {
-  readonly installed: boolean;
-  readonly oldest: string | undefined;
-  readonly found: string | undefined;
+interface Drift {
+  readonly name: string;
+  readonly action: PackageAction;
+  readonly difference: Difference;
+}
+
+async function driftOf(
+  name: string,
+  wanted: DesiredState,
+  manager: string | undefined,
+  machine: MachineView,
+): Promise<Drift | undefined> {
+  const versionOf = await machine.packages();
+  const version = await versionOf(name, undefined, !wanted.installed);
+  if (version instanceof Missing) throw new AppError('INVALID', version.reason);
+  const action = actionOf(wanted, version, manager);
+  if (action === undefined) return undefined;
+  const provider = action === 'install' && manager && (await machine.provider(name, manager));
+  // A provider's version says nothing about the virtual package.
+  if (provider && (wanted.version ?? wanted.at_least) === undefined) return undefined;
+  const absent = provider ? `a virtual package provided by ${provider}` : 'not installed';
+  const found = version === undefined ? absent : `installed, ${version}`;
+  return {
+    name,
+    action,
+    difference: { what: `package ${name}`, expected: expectedText(wanted), found },
+  };
 }
 
 /** The required action; `undefined` if the package is compliant. */
-function needOf({ installed, oldest, found }: PackageState, manager?: string): Need | undefined {
+function actionOf(
+  { installed, at_least, version }: DesiredState,
+  found: string | undefined,
+  manager: string | undefined,
+): PackageAction | undefined {
   const compare = manager === 'apk' ? compareApkVersions : compareVersions;
   if (!installed) return found === undefined ? undefined : 'remove';
   if (found === undefined) return 'install';
-  return oldest !== undefined && compare(found, oldest) < 0 ? 'upgrade' : undefined;
+  const order = compare(found, version ?? at_least ?? found);
+  if (order < 0) return 'upgrade';
+  return order > 0 && version !== undefined ? 'downgrade' : undefined;
 }
 
-function differenceOf(name: string, { installed, oldest, found }: PackageState): Difference {
-  const wanted = oldest === undefined ? 'installed' : `${oldest} or newer`;
-  return {
-    what: `package ${name}`,
-    expected: installed ? wanted : 'not installed',
-    found: found === undefined ? 'not installed' : `installed, ${found}`,
+function expectedText({ installed, at_least, version }: DesiredState): string {
+  if (!installed) return 'not installed';
+  return at_least === undefined ? (version ?? 'installed') : `${at_least} or newer`;
+}
+
+function findingOf(
+  wrong: readonly Drift[],
+  { installed, version, allow_removal: allowed = [] }: DesiredState,
+  manager: PackageManager | undefined,
+): Finding {
+  const differences = wrong.map(({ difference }) => difference);
+  if (manager === undefined) return manualFinding(differences, 'no supported package manager');
+  // A stale or missing index would not list the package. One unreachable repository fails the
+  // refresh, but the package may come from another.
+  const refresh: CommandChange = {
+    is: 'command',
+    object: 'package index',
+    words: manager.refresh,
+    okCodes: 'any',
+    timeoutMs: PACKAGE_COMMAND_MS,
   };
+  const changes = installed ? [refresh] : [];
+  // A new package may need the other version of an installed one.
+  for (const action of ['remove', 'downgrade', 'upgrade', 'install'] as const) {
+    const packages = wrong.filter((each) => each.action === action).map(({ name }) => name);
+    if (packages.length === 0) continue;
+    const command = packageCommand(manager, { action, packages, version, allowed });
+    if (command === undefined)
+      return manualFinding(
+        differences,
+        `${action} ${packages.join(', ')} with ${manager.name} and reboot`,
+      );
+    changes.push(command);
+  }
+  return { differences, changes };
 }

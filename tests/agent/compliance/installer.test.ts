@@ -30,5 +30,7 @@ test('original-format installers also use the first matching environment', async
 async function installed(): Promise<(string | undefined)[]> {
   const [rule] = await rig.open.compliance.plan();
   const texts = rule?.planned.map(({ text }) => text) ?? [];
-  return texts.filter((text) => text.includes(' install ')).map((text) => text.split(' ').at(-1));
+  return texts
+    .filter((text) => text.includes(' install '))
+    .map((text) => / -- ([^(]*[^( ])/.exec(text)?.[1]);
 }

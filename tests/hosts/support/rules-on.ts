@@ -2,6 +2,7 @@ import type { Change } from '@/agent/compliance/change';
 import type { RuleType } from '@/agent/compliance/define-rule-type';
 import { FileWriter } from '@/agent/compliance/files/file-writer';
 import { createMachineView, type MachineViewDeps } from '@/agent/compliance/machine-view';
+import { approveChange } from '@/agent/compliance/packages/simulate-change';
 import { runProgram } from '@/tests/agent/compliance/run-program';
 
 const COMMAND_MS = 120_000;
@@ -16,6 +17,7 @@ export function rulesOn(root: string, run: MachineViewDeps['run']) {
   const make = async (change: Change) => {
     if (change.is === 'unpack' || change.is === 'tree') throw new Error('the enforcer does that');
     if (change.is !== 'command') return void (await writer.apply(change, '.fresh'));
+    await approveChange(change, run);
     const end = await run(change.words, COMMAND_MS);
     if (end.is === 'ended' && end.code === 0) return;
     throw new Error(`${change.words.join(' ')}: ${JSON.stringify(end)}`);

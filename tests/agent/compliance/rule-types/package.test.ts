@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => machine.remove());
 
-test('packages missing from dpkg are installed one at a time, by argument list', async () => {
+test('packages missing from dpkg are installed by argument list', async () => {
   machine.put(
     '/var/lib/dpkg/status',
     'Package: nginx\nStatus: install ok installed\nArchitecture: amd64\nVersion: 1.22.1-9\n\nPackage: gone\nStatus: deinstall ok config-files\n',
