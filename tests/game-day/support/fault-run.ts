@@ -3,10 +3,7 @@ import { type Fault, isAbout, isEnd } from './fault';
 import type { Fleet } from './fleet';
 import type { Notified } from './webhook';
 
-/**
- * Detects a missing notification; it is not a speed limit. A crash loop ends last: after five
- * stable minutes, two polls, a check, grouping and the wait for a digest.
- */
+/** Detects a missing notification; it is not a speed limit. */
 const WAIT_MS_MAX = 540_000;
 
 /** One fault's way from cause to recovery. Errors are recorded, so that other faults continue. */

@@ -141,17 +141,23 @@ test('resetting a failed service that stays down is no recovery', async () => {
   expect(await see(systemd({ shop: STOPPED }))).toEqual([]);
 });
 
-test('a crash loop is found between polls, and lasts until the service stays up', async () => {
-  const { see, restart } = start();
-  const after = (NRestarts: number) => systemd({ web: { NRestarts } });
-  expect(await see(after(10))).toEqual([]);
-  expect(await see(after(13), 1)).toEqual([
-    expect.stringContaining('critical: web.service is restarting'),
-  ]);
-  restart();
-  expect(await see(after(14), 119)).toEqual([]);
-  expect(await see(after(14))).toEqual([expect.stringContaining('crash-loops ok: web.service')]);
-});
+test.each([
+  [true, 119],
+  [false, 9],
+])(
+  'a crash loop is found between polls, and outlasts a restart (history: %s)',
+  async (keepsMemory, runs) => {
+    const { see, restart } = start();
+    const after = (NRestarts: number) => systemd({ web: { NRestarts } });
+    expect(await see(after(10))).toEqual([]);
+    expect(await see(after(13), 1)).toEqual([
+      expect.stringContaining('critical: web.service is restarting'),
+    ]);
+    restart({ keepsMemory });
+    expect(await see(after(14), runs)).toEqual([]);
+    expect(await see(after(14))).toEqual([expect.stringContaining('crash-loops ok: web.service')]);
+  },
+);
 
 test('a failure of systemctl is unknown, not a missing service or a recovery', async () => {
   const { agent, see } = start();
