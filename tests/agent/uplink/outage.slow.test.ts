@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { REPORT_LIMITS, type Report } from '@/common/protocol/report';
+import { timeLimit } from '../../support/time-limit';
 import { upTo } from '../../support/up-to';
 import { seriesOf } from './series-of';
 import { UplinkRig } from './uplink-rig';
@@ -122,7 +123,12 @@ describe('after an outage', () => {
     const count = REPORT_LIMITS.slots + 10;
     const samples = upTo(count).map((value) => ({ series: seriesOf(`m${value}`), value }));
     uplink.sink.samples(rig.clock.wallMs(), samples);
-    await rig.untilInTime('all are there', () => rig.server.samples.length === count);
+    // Decoding all samples at each poll would compete with the transfer, which is bound by the CPU.
+    const received = () =>
+      rig.server.reports
+        .flatMap(({ frames }) => frames)
+        .reduce((sum, { slots }) => sum + slots.length / 4, 0);
+    await rig.untilInTime('all are there', () => received() === count, timeLimit(15_000));
     expect(rig.values().sort((a, b) => a - b)).toEqual(upTo(count));
     expect(new Set(rig.server.sessions.map(({ epoch }) => epoch)).size).toBe(2);
     await rig.untilInTime('nothing waits', () => uplink.status().outbox.reports === 0);

@@ -72,8 +72,8 @@ export class UplinkRig {
   }
 
   /** Like `until`, but advances the clock by 100 ms about every 4 ms. */
-  async untilInTime(what: string, isSo: () => boolean): Promise<void> {
-    const endMs = performance.now() + PATIENCE_MS;
+  async untilInTime(what: string, isSo: () => boolean, limitMs = PATIENCE_MS): Promise<void> {
+    const endMs = performance.now() + limitMs;
     while (!isSo()) {
       if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`);
       await this.clock.advance(100);

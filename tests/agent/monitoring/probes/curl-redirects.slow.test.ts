@@ -104,23 +104,23 @@ const anyLogin = fc.constantFrom<Choice>(
 );
 const anyHeaders = fc.subarray(['Accept: application/json', 'Accept-Language: fr', 'X-Tenant: a']);
 
-test('redirect chains give the same requests and result as curl', { timeout: 60_000 }, async () => {
-  const chain = fc.array(anyHop, { minLength: 1, maxLength: 4 });
-  const inputs = fc.tuple(fc.constantFrom(...ORIGINS), chain, anyMethod, anyLogin, anyHeaders);
-  await fc.assert(
-    fc.asyncProperty(inputs, async ([origin, redirects, method, login, some]) => {
-      hops = redirects;
-      const headers = [...some, 'Content-Type: application/json'];
-      const { curl, ours } = await both(
-        `${origin}/in/start`,
-        { ...method[0], ...login[0], headers, verify: false },
-        ['-k', ...method[1], ...login[1], ...headers.flatMap((line) => ['-H', line])],
-      );
-      expect(ours).toEqual(curl);
-    }),
-    { numRuns: 80 },
-  );
-});
+const chain = fc.array(anyHop, { minLength: 1, maxLength: 4 });
+const inputs = fc.tuple(fc.constantFrom(...ORIGINS), chain, anyMethod, anyLogin, anyHeaders);
+
+// One test for each chain: a single long one could time out, and then disturb the others' requests.
+test.for(fc.sample(inputs, 80))(
+  'redirect chain %# gives the same requests and result as curl',
+  async ([origin, redirects, method, login, some]) => {
+    hops = redirects;
+    const headers = [...some, 'Content-Type: application/json'];
+    const { curl, ours } = await both(
+      `${origin}/in/start`,
+      { ...method[0], ...login[0], headers, verify: false },
+      ['-k', ...method[1], ...login[1], ...headers.flatMap((line) => ['-H', line])],
+    );
+    expect(ours).toEqual(curl);
+  },
+);
 
 test.each([300, 304, 305, 306, 399])('HTTP %i is followed as in curl', async (status) => {
   hops = [{ status, location: '/next' }];
