@@ -169,6 +169,7 @@ export class Agent {
     uplink.onRequest((asked) => this.#requests.answer(asked));
     this.monitoring.start();
     this.#runner.start();
+    if (uplink.status().serverUrl !== null) this.cluster.expectServerSeeds();
     this.#clusterUplink.start();
     uplink.start();
     this.#memberReporter.start();

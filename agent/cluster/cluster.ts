@@ -15,6 +15,7 @@ import type { LocalMetadata } from './local-metadata';
 import type { RpcHandler } from './peer-rpc';
 import type { Resolve } from './resolve-seeds';
 import type { ClusterTransport, KeyFiles, OpenClusterTransport } from './wire';
+import type { ZoneContact } from './zone-contact';
 
 /** The cluster's network and disk dependencies. */
 export interface GossipSeams {
@@ -59,6 +60,7 @@ export class Cluster {
   #isLeaving = false;
   #isStarted = false;
   #isClone = false;
+  #awaitsServerSeeds = false;
   #serverSeeds: readonly string[] = [];
   #places: () => readonly ZonePlace[] = () => [];
   #status: Status = { state: 'off', reason: 'Gossip has not started yet.' };
@@ -85,6 +87,15 @@ export class Cluster {
   /** Undefined while this agent does not gossip. */
   get membership(): Gossip | undefined {
     return this.#live?.gossip;
+  }
+
+  get contact(): ZoneContact {
+    const gap = (reason: string): ZoneContact => ({ membersGap: reason, peersGap: reason });
+    if (!this.#deps.choice.isEnabled) return gap('');
+    if (this.#live === undefined) return gap('gossip is not running on this agent');
+    return this.#awaitsServerSeeds && this.#live.gossip.members().length === 1
+      ? gap("the server has not sent this node's zone yet")
+      : this.#live.contact;
   }
 
   get wire(): ClusterTransport | undefined {
@@ -161,8 +172,14 @@ export class Cluster {
     return this.#moveTo(zone);
   }
 
+  /** Until `setServerSeeds`, an agent without peers does not count as a single node. */
+  expectServerSeeds(): void {
+    this.#awaitsServerSeeds = true;
+  }
+
   /** Sets seeds from the server, in addition to configured and remembered ones. */
   setServerSeeds(seeds: readonly string[]): void {
+    this.#awaitsServerSeeds = false;
     this.#serverSeeds = seeds;
     this.#live?.seed(this.#seeds());
   }

@@ -14,6 +14,7 @@ import { NeighbourSearch } from './neighbour-search';
 import { type Resolve, resolveSeeds } from './resolve-seeds';
 import { SnapshotFile } from './snapshot-file';
 import type { ClusterTransport } from './wire';
+import { ZoneContactTracker } from './zone-contact';
 
 export interface LiveMembershipDeps {
   readonly clock: Clock;
@@ -51,10 +52,12 @@ const LOOK_EVERY_MS = 60_000;
 export class LiveMembership {
   readonly gossip: Gossip;
   readonly wire: ClusterTransport;
+  readonly contact: ZoneContactTracker;
   readonly #deps: LiveMembershipDeps;
   readonly #store: SnapshotFile;
   readonly #search: NeighbourSearch;
   #seeds: readonly string[] = [];
+  #seedAddresses: ReadonlyMap<string, readonly string[]> = new Map();
   #published: string;
   #places: string;
   #cancelFacts: Cancel | undefined;
@@ -88,6 +91,14 @@ export class LiveMembership {
       facts,
       places,
       isAtFormerAddress,
+    });
+    this.contact = new ZoneContactTracker({
+      clock,
+      gossip: this.gossip,
+      seeds: () => this.#otherSeeds(),
+      isReachable: wire.isSealed,
+      hasParentZone: () =>
+        deps.places().some(({ name, parent }) => name === zone && parent !== null),
     });
     this.#search = new NeighbourSearch({ clock, log, zone, wire, gossip: this.gossip });
     this.gossip.onChange((change) => {
@@ -134,6 +145,7 @@ export class LiveMembership {
   factsChanged(): void {
     this.#cancelFacts ??= this.#deps.clock.after(FACTS_EVERY_MS, () => {
       this.#cancelFacts = undefined;
+      this.contact.update();
       this.#reportFacts();
     });
   }
@@ -150,10 +162,24 @@ export class LiveMembership {
   async #resolveSeeds(): Promise<void> {
     const { resolve, log } = this.#deps;
     const seeds = this.#seeds;
-    const addresses = await resolveSeeds(seeds, resolve, log);
+    const resolved = await Promise.all(
+      seeds.map(async (seed) => [seed, await resolveSeeds([seed], resolve, log)] as const),
+    );
+    const addresses = [...new Set(resolved.flatMap(([, each]) => each))];
     const own = new Set([this.wire.address, ...this.gossip.self.metadata.addresses]);
     if (this.#isStopped || seeds !== this.#seeds) return;
+    this.#seedAddresses = new Map(resolved);
     this.gossip.setSeeds(addresses.filter((address) => !own.has(address)));
+  }
+
+  #otherSeeds(): ReadonlyMap<string, readonly string[]> {
+    const { address } = this.wire;
+    // A host's own name often resolves to a loopback address.
+    const port = /^(?:0\.0\.0\.0|\[::\])(:\d+)$/.exec(address)?.[1];
+    const isOwn = (each: string): boolean =>
+      each === address || each.replace(/^(?:127[\d.]+|\[::1\])/, '') === port;
+    const seeds = this.#seeds.map((seed) => [seed, this.#seedAddresses.get(seed) ?? []] as const);
+    return new Map(seeds.filter(([, addresses]) => !addresses.some(isOwn)));
   }
 
   #lookLater(): void {

@@ -6,7 +6,7 @@ import type { Meter } from './limits';
 import { callMethod } from './methods/method-table';
 import { reprOf } from './show';
 import type { CallNode, MethodNode } from './syntax';
-import { isList, type List, Missing, type Value } from './values';
+import { isList, type List, Missing, Unknown, type Value } from './values';
 
 /** @throws {BindingError} if the arguments do not match the signature */
 export function compileCall(node: CallNode, each: Compile): Run {
@@ -15,13 +15,13 @@ export function compileCall(node: CallNode, each: Compile): Run {
     runs: nodes.map(each),
   }));
   const call = callOf(node);
-  const takesMissing = node.function.takesMissing === true;
+  const Propagated = node.function.takesMissing ? Unknown : Missing;
   return (frame) => {
     const given: [string, Value | List][] = [];
     let missing: Missing | undefined;
     for (const { parameter, runs } of bound) {
       const values = runs.map((run) => run(frame));
-      if (!takesMissing) missing ??= values.find((value) => value instanceof Missing);
+      missing ??= values.find((value) => value instanceof Propagated);
       frame.at = node;
       if (missing === undefined) given.push([parameter.name, argumentOf(parameter, values)]);
     }

@@ -19,7 +19,7 @@ import type {
   TextNode,
   UnaryNode,
 } from './syntax';
-import { isTrue, Missing, Tuple, type Value } from './values';
+import { isAbsent, isTrue, Missing, Tuple, type Value } from './values';
 
 /** Instrumentation hook that can replace each node's compiled closure. */
 export type Watch = (node: Node, run: Run) => Run;
@@ -95,10 +95,10 @@ function compileReference({ paths, otherwise }: ReferenceNode, each: Compile): R
   if (others.length === 0 && last === undefined) return (frame) => frame.scope.lookup(first);
   return (frame) => {
     const value = frame.scope.lookup(first);
-    if (!(value instanceof Missing)) return value;
+    if (!isAbsent(value)) return value;
     for (const path of others) {
       const other = frame.scope.lookup(path);
-      if (!(other instanceof Missing)) return other;
+      if (!isAbsent(other)) return other;
     }
     return last === undefined ? value : last(frame);
   };

@@ -1,6 +1,6 @@
 import { nearest } from '@/common/base/nearest';
 import type { Path } from './path';
-import { Dict, isList, Missing, type Value } from './values';
+import { Dict, isList, Missing, Unknown, type Value } from './values';
 
 /** A value's source. Unknown fields are omitted. */
 export interface Origin {
@@ -64,6 +64,7 @@ export function treeScope(
  * @param name the tree's name, used in the missing reason
  */
 export function findIn(tree: Value, segments: readonly string[], name: string): Value {
+  if (tree instanceof Unknown) return tree;
   let value = tree;
   for (const [at, segment] of segments.entries()) {
     if (segment === '*')

@@ -65,6 +65,14 @@ export class Missing {
   }
 }
 
+/** A value that may exist, but has not been synchronised. No default or test can replace it. */
+export class Unknown extends Missing {}
+
+/** Whether a default applies. */
+export function isAbsent(value: Value): boolean {
+  return value instanceof Missing && !(value instanceof Unknown);
+}
+
 export function isList(value: Value): value is List {
   return Array.isArray(value);
 }

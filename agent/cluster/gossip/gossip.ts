@@ -103,6 +103,11 @@ export class Gossip implements Membership {
     return this.#parts.own.metadata.isRelay ? this.#parts.silent.isReachable(zone) : undefined;
   }
 
+  /** The addresses with which a join has exchanged the member list. */
+  get joined(): ReadonlySet<string> {
+    return this.#parts.rendezvous.joined;
+  }
+
   get counters(): GossipCounters {
     return this.#parts.counters;
   }

@@ -32,6 +32,8 @@ interface RendezvousParts {
 export class SyncScheduler {
   readonly #deps: GossipDeps;
   readonly #parts: RendezvousParts;
+  /** The addresses with which a join has exchanged the member list. */
+  readonly joined = new Set<string>();
   #seeds: readonly string[] = [];
   #backoffMs: number;
   #cancelUsual: Cancel = () => {};
@@ -67,7 +69,10 @@ export class SyncScheduler {
   }
 
   join(address: string, done: (outcome: ExchangeOutcome) => void): void {
-    this.#parts.exchange.begin(address, this.#isAlone, done);
+    this.#parts.exchange.begin(address, this.#isAlone, (outcome) => {
+      if (outcome.is === 'done') this.joined.add(address);
+      done(outcome);
+    });
   }
 
   /**

@@ -19,7 +19,10 @@ export interface KeyValuesDeps {
   readonly uplink: { readonly nodeId: string };
 }
 
-type KnownCluster = KvPeersDeps['cluster'] & { readonly zone: string };
+type KnownCluster = KvPeersDeps['cluster'] & {
+  readonly zone: string;
+  onChange?(listener: () => void): Cancel;
+};
 
 export interface KvStatus {
   readonly keys: number;
@@ -47,6 +50,7 @@ export class KeyValues {
     this.#cluster = cluster;
     const log = deps.log.part('kv');
     this.#peers = new KvPeers({ ...deps, log, cluster, replica: () => this.#open().replica });
+    cluster.onChange?.(() => this.#peers.membersChanged());
   }
 
   get zone(): string {
@@ -55,6 +59,11 @@ export class KeyValues {
 
   get store(): KvStore {
     return this.#open().store;
+  }
+
+  /** Why the store may lack keys of its zone; otherwise empty. */
+  get gap(): string {
+    return this.#peers.gap;
   }
 
   /** The store's size and the counts of rejected peer entries. */

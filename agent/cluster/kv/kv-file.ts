@@ -1,11 +1,13 @@
 import {
   closeSync,
   constants,
+  existsSync,
   fdatasyncSync,
   fstatSync,
   mkdirSync,
   openSync,
   readFileSync,
+  rmSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseJson } from '@/common/base/json';
@@ -18,12 +20,25 @@ const SLACK_BYTES = 1_048_576;
 /** One zone's store on disk, with one entry per line. The last entry of a key wins. */
 export class KvFile {
   readonly #path: string;
+  /** Exists beside a file that has never had all of its zone's entries. */
+  readonly #partialPath: string;
   #bytes = 0;
   /** The size after the last compaction. */
   #bytesThen = 0;
 
   constructor(path: string) {
     this.#path = path;
+    this.#partialPath = `${path}.partial`;
+  }
+
+  get isComplete(): boolean {
+    return existsSync(this.#path) && !existsSync(this.#partialPath);
+  }
+
+  /** @throws {Error} if the write fails */
+  markComplete(): void {
+    this.append([], true);
+    rmSync(this.#partialPath, { force: true });
   }
 
   /** Unvalidated lines, oldest first. A line torn by a power failure is undefined. */
@@ -45,6 +60,7 @@ export class KvFile {
   append(entries: readonly SignedEntry[], isSynced: boolean): void {
     const { O_WRONLY, O_CREAT, O_APPEND, O_NOFOLLOW = 0 } = constants;
     mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
+    if (!existsSync(this.#path)) writeFileAtomic(this.#partialPath, '');
     const fd = openSync(this.#path, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW, 0o600);
     const before = fstatSync(fd).size;
     try {

@@ -38,6 +38,8 @@ export const kvDifference = z.object({
   versions: z.array(z.tuple([key, version])).max(KEYS_MAX),
   /** The peer's wall-clock time. */
   wallMs: moment,
+  /** The peer has never been synchronised itself. */
+  isPartial: z.boolean().optional(),
 });
 
 export type KvDifference = z.infer<typeof kvDifference>;

@@ -7,6 +7,7 @@ import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 import type { Membership } from '../gossip/membership';
 import { bucketOf } from '../gossip/status-hash';
 import type { PeerRpc } from '../peer-rpc';
+import type { ZoneContact } from '../zone-contact';
 import type { KvEntry } from './kv-entry';
 import {
   ENTRIES_MAX,
@@ -29,6 +30,7 @@ export interface KvPeersDeps {
   /** Membership and peer RPC, available while gossip is running. */
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
+    readonly contact?: Pick<ZoneContact, 'peersGap'>;
     readonly wire: { readonly rpc: PeerRpc } | undefined;
   };
   /** The replica of this agent's current zone. */
@@ -56,23 +58,45 @@ export class KvPeers {
   readonly #deps: KvPeersDeps;
   /** Keys that others may not know of yet. */
   readonly #pending = new Set<string>();
+  /** Partial peers whose entries the replica has received while it is not synchronised. */
+  readonly #merged = new Set<string>();
   #served: PeerRpc | undefined;
   #compareMs = 0;
   #cancelLook: Cancel = () => undefined;
   #cancelBroadcast: Cancel | undefined;
   #isStopped = false;
+  #isWaiting = false;
 
   constructor(deps: KvPeersDeps) {
     this.#deps = deps;
   }
 
+  /** Why the replica may lack keys of its zone; empty once it is synchronised, or on a single node. */
+  get gap(): string {
+    const { cluster, replica } = this.#deps;
+    if (replica().isSynchronised) return '';
+    const [other] = this.#neighbours(1, this.#merged);
+    return other ? 'it is being compared with its peers' : (cluster.contact?.peersGap ?? '');
+  }
+
   start(): void {
+    this.#isWaiting = false;
     void this.#look().then((isNew) => {
       if (this.#isStopped) return;
+      this.#isWaiting = true;
       this.#cancelLook = atNextTick(this.#deps.clock, isNew ? AGAIN_MS : TICK_MS, () =>
         this.start(),
       );
     });
+  }
+
+  /** Generators wait for the first comparison, so it does not wait for the next tick. */
+  membersChanged(): void {
+    if (this.#isStopped || !this.#isWaiting || this.#deps.replica().isSynchronised) return;
+    this.#serve();
+    this.#isWaiting = false;
+    this.#cancelLook();
+    this.#cancelLook = this.#deps.clock.after(GATHER_MS, () => this.start());
   }
 
   stop(): void {
@@ -91,9 +115,12 @@ export class KvPeers {
   async #look(): Promise<boolean> {
     const { clock, replica } = this.#deps;
     this.#serve();
-    if (clock.nowMs() < this.#compareMs) return false;
+    // In a new zone, nobody has more than all members together.
+    if (this.#merged.size > 0 && this.gap === '') this.#markSynchronised();
+    const [awaited] = replica().isSynchronised ? [] : this.#neighbours(1, this.#merged);
+    if (awaited === undefined && clock.nowMs() < this.#compareMs) return false;
     replica().prune();
-    const [other] = this.#neighbours(1);
+    const other = awaited ?? this.#neighbours(1)[0];
     if (other === undefined) return false;
     const isNew = await this.#compare(other);
     this.#compareMs = clock.nowMs() + (isNew ? 0 : COMPARE_MS);
@@ -110,6 +137,7 @@ export class KvPeers {
       return asker !== undefined && this.#isNeighbour(asker) ? this.#answer(body) : undefined;
     });
     this.#served = rpc;
+    this.#merged.clear();
     this.#compareMs = clock.nowMs();
   }
 
@@ -121,7 +149,11 @@ export class KvPeers {
     const asked = read.data;
     switch (asked.ask) {
       case 'compare':
-        return { ...differenceOf(replica, asked.digest), wallMs: this.#deps.clock.wallMs() };
+        return {
+          ...differenceOf(replica, asked.digest),
+          wallMs: this.#deps.clock.wallMs(),
+          isPartial: !replica.isComplete,
+        };
       case 'give':
         return fittingEntries(asked.keys.flatMap((key) => replica.find(key) ?? []));
       case 'take':
@@ -134,7 +166,7 @@ export class KvPeers {
     const replica = this.#deps.replica();
     try {
       const compared = await this.#ask(other, { ask: 'compare', digest: [...replica.digest()] });
-      const { parts, versions, wallMs } = kvDifference.parse(compared);
+      const { parts, versions, wallMs, isPartial } = kvDifference.parse(compared);
       replica.recordPeerTime(wallMs);
       const theirs = new Map(versions);
       const lacking = versions.filter((one) => replica.lacks(...one)).map(([key]) => key);
@@ -144,6 +176,8 @@ export class KvPeers {
           ({ key, version }) => parts.includes(bucketOf(key)) && version > (theirs.get(key) ?? ''),
         );
       const learnt = lacking.length > 0 && (await this.#fetch(other, this.#rotated(lacking))) > 0;
+      if (!versions.some((one) => replica.awaits(...one)))
+        this.#caughtUp(replica, other, isPartial);
       const taught = better.length > 0 && (await this.#offer(other, this.#rotated(better))) > 0;
       return learnt || taught;
     } catch (error) {
@@ -151,6 +185,17 @@ export class KvPeers {
       this.#deps.log.debug('key-value sync failed', { with: other.name, reason });
       return false;
     }
+  }
+
+  #caughtUp(replica: KvReplica, other: MemberMetadata, isPartial = false): void {
+    if (replica.isSynchronised || replica !== this.#deps.replica()) return;
+    this.#merged.add(other.id);
+    if (!isPartial || this.gap === '') this.#markSynchronised();
+  }
+
+  #markSynchronised(): void {
+    this.#deps.replica().markSynchronised();
+    this.#merged.clear();
   }
 
   /** Starts at a random offset, so that permanently rejected entries do not block later ones. */
@@ -200,9 +245,11 @@ export class KvPeers {
   }
 
   /** Picks `count` peers at random. */
-  #neighbours(count: number): readonly MemberMetadata[] {
+  #neighbours(count: number, except?: ReadonlySet<string>): readonly MemberMetadata[] {
     const { cluster, random } = this.#deps;
-    const others = (cluster.membership?.members() ?? []).filter((each) => this.#isNeighbour(each));
+    const others = (cluster.membership?.members() ?? []).filter(
+      (each) => this.#isNeighbour(each) && !except?.has(each.metadata.id),
+    );
     const chosen: MemberMetadata[] = [];
     while (chosen.length < count && others.length > 0) {
       const [next] = others.splice(Math.floor(random.next() * others.length), 1);

@@ -53,6 +53,8 @@ export class KvReplica {
   /** Rejected versions, with the monotonic time before which they are not requested again. */
   readonly #refused = new BoundedCache<string, number>(REFUSED_MAX);
   readonly #refusals = { forged: 0, strange: 0, early: 0, full: 0 };
+  #isComplete: boolean;
+  #isSynchronised = false;
   #sizeBytes = 0;
   /** The number of tombstones. */
   #endedCount = 0;
@@ -65,7 +67,8 @@ export class KvReplica {
   constructor(deps: KvReplicaDeps) {
     this.#deps = deps;
     this.#endedMax = deps.endedMax ?? TOMBSTONES_MAX;
-    const lines = readLines(deps);
+    const stored = readLines(deps);
+    const lines = stored ?? [];
     const entries = lines.flatMap((line) => {
       const entry = readEntry(line, deps.zone);
       return entry !== undefined && isSigned(entry, this.#signatures) ? entry : [];
@@ -73,7 +76,33 @@ export class KvReplica {
     for (const entry of entries) this.#put(entry);
     const damaged = lines.length - entries.length;
     if (damaged > 0) deps.log.warn('the key-value store has damaged lines', { damaged });
+    this.#isComplete = stored !== undefined && damaged === 0 && deps.file.isComplete;
     this.prune();
+  }
+
+  /** Whether it has been synchronised in this or an earlier run, so that peers can rely on it. */
+  get isComplete(): boolean {
+    return this.#isComplete;
+  }
+
+  /** Whether it has caught up with its zone in this run. */
+  get isSynchronised(): boolean {
+    return this.#isSynchronised;
+  }
+
+  markSynchronised(): void {
+    try {
+      if (!this.#isComplete) this.#deps.file.markComplete();
+    } catch (error) {
+      this.#deps.log.warn('failed to save the key-value store', { reason: messageOf(error) });
+    }
+    this.#isComplete = true;
+    this.#isSynchronised = true;
+  }
+
+  /** Whether a peer's entry is still to come. A clock that is behind postpones entries too. */
+  awaits(key: string, version: string): boolean {
+    return this.lacks(key, version) || (!this.#entries.has(key) && this.#isEarly(version));
   }
 
   /** The size of all entries that have a value. */
@@ -271,12 +300,12 @@ export class KvReplica {
 }
 
 /** An unreadable file leaves the store empty. Peers have its content. */
-function readLines({ file, log }: KvReplicaDeps): readonly unknown[] {
+function readLines({ file, log }: KvReplicaDeps): readonly unknown[] | undefined {
   try {
     return file.read();
   } catch (error) {
     log.error('failed to read the key-value store', { reason: messageOf(error) });
-    return [];
+    return undefined;
   }
 }
 

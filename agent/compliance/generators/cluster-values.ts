@@ -1,7 +1,7 @@
 import { RoleHealthCache } from '@/agent/cluster/health/role-health-cache';
 import { originalNode } from '@/agent/cluster/original-node';
 import type { ZonePeers } from '@/agent/cluster/zone-peers';
-import type { KnownCluster } from '@/agent/monitoring/expression/cluster-facts';
+import { type KnownCluster, unknownMembers } from '@/agent/monitoring/expression/cluster-facts';
 import type { Clock } from '@/common/base/clock';
 import { defineFunction } from '@/common/expression/define-function';
 import { OperationError } from '@/common/expression/errors';
@@ -10,7 +10,7 @@ import { variableScope } from '@/common/expression/jinja/variables';
 import { fromJson } from '@/common/expression/json';
 import type { Language } from '@/common/expression/parser';
 import type { Scope } from '@/common/expression/scope';
-import { Missing, type Value } from '@/common/expression/values';
+import { Missing, Unknown, type Value } from '@/common/expression/values';
 import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 import { DRAINING_GROUP, withoutDraining } from '@/common/fleet/patch';
 
@@ -18,6 +18,8 @@ import { DRAINING_GROUP, withoutDraining } from '@/common/fleet/patch';
 export interface KnownNodes {
   /** Includes this node; empty without gossip; missing during warm-up. */
   readonly members: () => readonly MemberView[] | Missing;
+  /** Set until the zone has been reached. That may never happen, so only templates wait for it. */
+  readonly unknown?: () => Unknown | undefined;
   readonly nodeId: string;
   /** Of drained members and their peers. Without it, critical checks decide. */
   readonly health?: Pick<RoleHealthCache, 'isPassing' | 'refresh'>;
@@ -27,7 +29,7 @@ export interface KnownNodes {
 const ALONE_MS = 30_000;
 
 export function knownNodes(
-  cluster: Pick<KnownCluster, 'membership'>,
+  cluster: Pick<KnownCluster, 'membership' | 'contact'>,
   peers: Pick<ZonePeers, 'selfId' | 'alive' | 'request'>,
   clock: Clock,
 ): KnownNodes {
@@ -36,11 +38,12 @@ export function knownNodes(
   return {
     nodeId: peers.selfId,
     health: new RoleHealthCache({ alive: () => inDrainedRoles(peers.alive()), request }, clock),
+    unknown: () => unknownMembers(cluster),
     members() {
       const members = cluster.membership?.members() ?? [];
       const isEarly = members.length === 1 && clock.nowMs() - startedMs < ALONE_MS;
       return isEarly
-        ? new Missing('the agent has just started and has not discovered any peers yet')
+        ? new Unknown('the agent has just started and has not discovered any peers yet')
         : members;
     },
   };
@@ -73,7 +76,7 @@ function isLastWorking(
 /** The generator template language: the common one plus cluster membership. */
 export function generatorLanguage(
   expressions: Language,
-  { members, health }: KnownNodes,
+  { members, unknown, health }: KnownNodes,
 ): Language {
   const okNodes = defineFunction({
     name: 'ok_nodes',
@@ -91,7 +94,7 @@ export function generatorLanguage(
     returns: 'a list of nodes',
     examples: [],
     run({ group, if_none }) {
-      const all = members();
+      const all = unknown?.() ?? members();
       if (all instanceof Missing) return all;
       // Suspected members are included until they are declared dead.
       const found = all.filter(
@@ -123,13 +126,15 @@ export function generatorLanguage(
 }
 
 /** The template scope: `nodes` by ID, `node` for this node, and the expression scope. */
-export function generatorScope(around: Scope, { members, nodeId }: KnownNodes): Scope {
+export function generatorScope(around: Scope, { members, unknown, nodeId }: KnownNodes): Scope {
   const own = new Map<string, Value>();
   const all = members();
   if (all instanceof Missing) own.set('nodes', all).set('node', all);
   else {
     const nodes = sorted(all).map((member) => [member.metadata.id, originalNode(member)] as const);
-    own.set('nodes', fromJson(Object.fromEntries(nodes)));
+    const gap = unknown?.();
+    if (gap !== undefined) own.set('node', gap);
+    own.set('nodes', gap ?? fromJson(Object.fromEntries(nodes)));
     const self = nodes.find(([id]) => id === nodeId)?.[1];
     if (self !== undefined) own.set('node', fromJson(self));
   }

@@ -1,9 +1,10 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { KvStore } from '@/agent/cluster/kv/kv-store';
+import type { ZoneContact } from '@/agent/cluster/zone-contact';
 import type { ComplianceReport } from '@/common/compliance/compliance';
 import type { ClusterFacts } from '@/common/expression/host-facts';
 import { fromJson } from '@/common/expression/json';
-import { Missing, type Value } from '@/common/expression/values';
+import { Missing, Unknown, type Value } from '@/common/expression/values';
 import { MEMBER_STATES, type MemberView } from '@/common/fleet/member';
 import { ruleItems, violationItems } from './rule-items';
 
@@ -21,6 +22,17 @@ export interface KnownCluster {
   readonly zone: string;
   /** Undefined while this agent does not gossip. */
   readonly membership: Pick<Membership, 'members' | 'find' | 'events'> | undefined;
+  readonly contact?: Pick<ZoneContact, 'membersGap'>;
+}
+
+export function unknownMembers(
+  cluster: Pick<KnownCluster, 'contact'> | undefined,
+): Unknown | undefined {
+  return unsynchronised('the member list', cluster?.contact?.membersGap);
+}
+
+function unsynchronised(data: string, gap: string | undefined): Unknown | undefined {
+  return gap ? new Unknown(`${data} is not synchronised: ${gap}`) : undefined;
 }
 
 type KnownStore = Pick<KvStore, 'get' | 'list'>;
@@ -31,7 +43,7 @@ interface KnownAgent {
   /** Undefined for an agent without a cluster. */
   readonly cluster: KnownCluster | undefined;
   readonly modules?: { find(name: 'raft'): { readonly isLeader: boolean } | undefined };
-  readonly keyValues?: { readonly store: KnownStore };
+  readonly keyValues?: { readonly store: KnownStore; readonly gap?: string };
   /** Accessed lazily, because monitoring itself depends on expressions. */
   readonly monitoring?: {
     unloadedRules?(): readonly string[];
@@ -70,9 +82,12 @@ export function clusterFacts(
 ): ClusterFacts {
   const { groups, cluster } = agent;
   const asked = (ask: (membership: NonNullable<KnownCluster['membership']>) => Value): Value =>
-    cluster?.membership === undefined
+    unknownMembers(cluster) ??
+    (cluster?.membership === undefined
       ? new Missing('gossip is not running on this agent')
-      : ask(cluster.membership);
+      : ask(cluster.membership));
+  const unknownKeys = (): Unknown | undefined =>
+    unsynchronised('the key-value store', agent.keyValues?.gap);
   const withStore = (ask: (store: KnownStore) => Value): Value =>
     agent.keyValues === undefined
       ? new Missing('the key-value store is unavailable')
@@ -108,8 +123,11 @@ export function clusterFacts(
     handlers: () => withHandlers(agent, fromJson),
     isHostingDriverActive,
     keyValue: (key) =>
-      withStore((store) => store.get(key)?.value ?? new Missing(`key ${key} not found`)),
+      withStore(
+        (store) => store.get(key)?.value ?? unknownKeys() ?? new Missing(`key ${key} not found`),
+      ),
     keyValues: (prefix) =>
+      unknownKeys() ??
       withStore((store) =>
         fromJson(Object.fromEntries(store.list(prefix).map(({ key, value }) => [key, value]))),
       ),

@@ -1,5 +1,5 @@
 import { defineFunction } from '../define-function';
-import { Missing } from '../values';
+import { isAbsent } from '../values';
 
 const group = { name: 'group', kind: 'text', help: 'The name of a group.' } as const;
 
@@ -95,7 +95,7 @@ export const CLUSTER_FUNCTIONS = [
         help: 'Filter by state: alive, suspect, dead or left.',
       },
     ],
-    returns: 'an integer; missing without gossip',
+    returns: 'an integer; missing without gossip, or until the members are known',
     examples: [
       ['gossip_count_nodes()', '3'],
       ["gossip_count_nodes(state='dead')", '0'],
@@ -126,7 +126,8 @@ export const CLUSTER_FUNCTIONS = [
         help: 'The value to return if the key does not exist.',
       },
     ],
-    returns: 'a string; missing if the key does not exist and there is no default',
+    returns:
+      'a string; missing if the key does not exist and there is no default, or until the store is synchronised',
     examples: [
       ["kv_get('web/weight')", "'10'"],
       ["kv_get('web/colour', 'blue')", "'blue'"],
@@ -134,7 +135,7 @@ export const CLUSTER_FUNCTIONS = [
     needs: 'host',
     ask(given, { cluster }) {
       const value = cluster.keyValue(given.key);
-      return value instanceof Missing && given.default !== null ? given.default : value;
+      return isAbsent(value) && given.default !== null ? given.default : value;
     },
   }),
   defineFunction({
@@ -144,7 +145,7 @@ export const CLUSTER_FUNCTIONS = [
     parameters: [
       { name: 'prefix', kind: 'text', default: '', help: 'For example web/. Default: all keys.' },
     ],
-    returns: 'a dict of strings by key',
+    returns: 'a dict of strings by key; missing until the store is synchronised',
     examples: [["kv_list('web/')", "{'web/weight': '10'}"]],
     needs: 'host',
     ask: (given, { cluster }) => cluster.keyValues(given.prefix),

@@ -1,7 +1,7 @@
 import type { Watch } from '../compile';
 import type { Frame, Run } from '../frame';
 import type { Node } from '../syntax';
-import { isTrue, Missing, type Value } from '../values';
+import { isTrue, Missing, Unknown, type Value } from '../values';
 
 /**
  * Expressions propagate a missing value, while Jinja treats it as false or empty. This adapts a
@@ -13,10 +13,12 @@ export function jinjaMissing(report: (frame: Frame, missing: Missing, node: Node
     if (node.kind === 'logic' && node.operator === 'and') {
       return firstFalse(node.operands.flatMap((operand) => runs.get(operand) ?? []));
     }
-    if (!canBeTrueInJinja(node)) return run;
+    const isSource = node.kind === 'call' || node.kind === 'reference';
+    if (!isSource && !canBeTrueInJinja(node)) return run;
+    const Reported = isSource ? Unknown : Missing;
     return (frame) => {
       const value = run(frame);
-      if (value instanceof Missing) report(frame, value, node);
+      if (value instanceof Reported) report(frame, value, node);
       return value;
     };
   };
