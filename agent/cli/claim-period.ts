@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalClient } from '@/agent/api/local/local-client';
-import { claimName } from '@/agent/cluster/raft/job-claims';
+import { claimName, missedClaimPath } from '@/agent/cluster/raft/job-claims';
 import { LOCK_LIMITS, type LockRequest } from '@/agent/cluster/raft/lock-table';
 import { MINUTE_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
@@ -18,12 +19,18 @@ export type Claim =
   | { readonly is: 'claimed'; readonly owner: string }
   | { readonly is: 'failed'; readonly reason: string };
 
+export interface ClaimOptions {
+  readonly job: string;
+  readonly schedule: string;
+  readonly timeoutMs: number;
+  /** Where to record a failure for the job's rule, because cron's mail is often lost. */
+  readonly dataDirectory: string | undefined;
+}
+
 /** Claims the current period of a job. Retries until the timeout or the end of that period. */
 export async function claimPeriod(
   connect: () => Promise<LocalClient>,
-  job: string,
-  schedule: string,
-  timeoutMs: number,
+  { job, schedule, timeoutMs, dataDirectory }: ClaimOptions,
 ): Promise<Claim> {
   const offsetMs = -new Date(systemClock.wallMs()).getTimezoneOffset() * MINUTE_MS;
   const currentName = (): string =>
@@ -40,9 +47,19 @@ export async function claimPeriod(
   for (;;) {
     const claim = await attempt(connect, request);
     const isOver = systemClock.nowMs() >= deadlineMs || currentName() !== request.name;
-    if (claim.is !== 'failed' || isOver) return claim;
+    if (claim.is !== 'failed' || isOver) {
+      if (dataDirectory) await record(missedClaimPath(dataDirectory, job), request.name, claim);
+      return claim;
+    }
     await sleep(RETRY_MS);
   }
+}
+
+/** A disk error must not stop a claimed job, or hide why the claim failed. */
+async function record(path: string, name: string, { is }: Claim): Promise<void> {
+  await (is === 'failed' ? writeFile(path, name) : rm(path, { force: true })).catch(
+    () => undefined,
+  );
 }
 
 async function attempt(

@@ -43,7 +43,7 @@ export default defineCommand({
     command: z.array(z.string()).min(1).describe('Program and arguments, after --.'),
   },
   async run({
-    options: { limit, ttl, timeout, oncePer },
+    options: { limit, ttl, timeout, oncePer, data },
     arguments: { name, command },
     agent,
     out,
@@ -55,7 +55,8 @@ export default defineCommand({
     if (words[0] === '') throw new UsageError('command: expected the program first.');
     if (oncePer !== undefined) {
       requireJob(name, oncePer, limit);
-      return runClaimed(await claimPeriod(agent, name, oncePer, timeout), words, out);
+      const period = { job: name, schedule: oncePer, timeoutMs: timeout, dataDirectory: data };
+      return runClaimed(await claimPeriod(agent, period), words, out);
     }
     const lock = new HeldLock((await agent()).modules, { name, limit, ttlMs: Math.round(ttl) });
     const token = await lock.acquire(timeout, (reason) => out.progress(`Waiting: ${reason}`));

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { DAY_MS } from '@/common/base/duration';
 import type { Lease } from './lock-table';
 
@@ -13,6 +14,11 @@ const CLAIMS_KEPT = 3;
 
 export function claimName(job: string, period: string): string {
   return `${PREFIX}${job}/${period}`;
+}
+
+/** Has the name of the claim that this host could not settle, until it settles a later one. */
+export function missedClaimPath(dataDirectory: string, job: string): string {
+  return join(dataDirectory, `missed-${encodeURIComponent(job)}`);
 }
 
 /** The latest claims of each job. */

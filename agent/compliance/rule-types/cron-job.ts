@@ -78,7 +78,7 @@ export const cronJob = defineRuleType({
       machine,
       (text) => (canonicalCrontab(text) === canonicalCrontab(wanted) ? text : wanted),
     );
-    const zone = once_per_zone ? await zoneJobFinding(machine) : COMPLIANT;
+    const zone = once_per_zone ? await zoneJobFinding(name, machine) : COMPLIANT;
     return joinFindings([edit, await daemonFinding(machine), zone]);
   },
 });

@@ -35,8 +35,9 @@ async function raftDrift(node: string): Promise<string | undefined> {
   vi.stubEnv('OPSBRO_DATA', zone.path(node));
   try {
     const job = { name: 'job', schedule: '@daily', command: 'true', once_per_zone: true };
-    return (await machine.inspect(cronJob, job)).differences.find(({ what }) => what === 'Raft')
-      ?.found;
+    return (await machine.inspect(cronJob, job)).differences.find(({ what }) =>
+      /^(?:Raft|run at)/.test(what),
+    )?.found;
   } finally {
     vi.unstubAllEnvs();
     machine.remove();
@@ -152,7 +153,10 @@ test('recovery needs a lost quorum, jumps the tokens and waits for unknown lease
   await expect.poll(async () => (await state('a')).leader).toBeNull();
   expect((await state('a')).warnings.join()).not.toContain('One more voter failure');
   expect(await raftDrift('a')).toBe('no quorum');
-  expect(await once('a', 'backup', '--timeout', '0')).toMatchObject({ code: 75, stdout: '' });
+  expect(await once('a', 'cron/job', '--data', zone.path('a'), '--timeout', '0')).toMatchObject({
+    code: 75,
+    stdout: '',
+  });
   expect((await zone.run('a', 'raft', 'recover')).stderr).toContain('add --force');
   await raft('a', 'recover', '--force');
   await raft('a', 'add', 'd');
@@ -161,5 +165,6 @@ test('recovery needs a lost quorum, jumps the tokens and waits for unknown lease
   await expect.poll(() => state('b')).toMatchObject({ failureTolerance: 1 });
   expect((await state('b')).commitIndex).toBeGreaterThan(1e9);
   expect((await lock('d', 'x', '--timeout', '0', 'true')).stderr).toContain('before the recovery');
+  await expect.poll(() => raftDrift('a')).toBe('missed');
   expect(await once('d', 'export', '--timeout', '0')).toMatchObject({ code: 75 });
 });
