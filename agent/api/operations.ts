@@ -93,6 +93,8 @@ export function ruleOperations(parts: OpenCompliance) {
       if (reason === undefined) {
         pause.resume();
         enforcer.resetLoops();
+        parts.passes.deps.states.endBackoff();
+        for (const files of [compliance, generators]) files.retry();
       } else pause.pause(reason);
       return pause.reason() ?? '';
     },

@@ -13,6 +13,8 @@ export interface BudgetLimits {
 }
 
 const BUDGET: BudgetLimits = { changesMax: 10, interruptionMs: 600_000 };
+/** A rule that has not asked again for this long leaves the queue. */
+const QUEUE_MS = 30_000;
 
 const state = z.object({
   version: z.literal(1),
@@ -32,6 +34,8 @@ export interface ChangeBudgetDeps {
 export class ChangeBudget {
   readonly #limits: BudgetLimits;
   readonly #stored: StoredState<z.output<typeof state>>;
+  /** When each waiting rule last asked, in the order of their first refusal. */
+  readonly #waiting = new Map<string, number>();
   #made: readonly Made[];
 
   constructor({ log, directory, limits = BUDGET }: ChangeBudgetDeps) {
@@ -40,13 +44,20 @@ export class ChangeBudget {
     this.#made = this.#stored.read()?.made ?? [];
   }
 
-  /** Why a change has to wait. */
-  refusal(change: Change, wallMs: number): string | undefined {
+  /**
+   * Why a rule has to wait. Waiting rules are served in order, so a busy one cannot starve them.
+   * @param rule omitted for a preview, which does not join the queue
+   */
+  refusal(wallMs: number, rule?: string): string | undefined {
     const { changesMax } = this.#limits;
-    if (this.#madeWithin(MINUTE_MS, wallMs).length >= changesMax) {
-      return `limit of ${changesMax} changes per minute reached; continuing on the next run`;
-    }
-    return this.interruption(change, wallMs);
+    for (const [other, askedMs] of this.#waiting)
+      if (Math.abs(wallMs - askedMs) > QUEUE_MS) this.#waiting.delete(other);
+    if (rule !== undefined) this.#waiting.set(rule, wallMs);
+    const ahead = Math.max(0, [...this.#waiting.keys()].indexOf(rule ?? ''));
+    if (this.#madeWithin(MINUTE_MS, wallMs).length + ahead >= changesMax)
+      return `limit of ${changesMax} changes per minute reached; continuing when it allows`;
+    this.#waiting.delete(rule ?? '');
+    return undefined;
   }
 
   /** Why a service may not be interrupted again yet. Also applies to post-commands. */

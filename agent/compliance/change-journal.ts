@@ -34,6 +34,8 @@ export interface JournalEntry {
   readonly version?: string;
   /** The rule type; absent for post-commands and reverts. */
   readonly type?: string;
+  /** The other rules that this post-command served. */
+  readonly sharedWith?: readonly { readonly rule: string; readonly version: string }[];
   readonly change: KnownChange;
   readonly before: Before;
 }
@@ -118,9 +120,13 @@ export class ChangeJournal {
     return this.#readable(this.#ids(BEGUN), BEGUN);
   }
 
+  has(id: string): boolean {
+    return ID.test(id) && this.#ids().includes(id);
+  }
+
   /** @throws {AppError} NOT_FOUND */
   find(id: string): JournalEntry {
-    if (!ID.test(id) || !this.#ids().includes(id)) {
+    if (!this.has(id)) {
       const message = `change ${id.slice(0, 40)} not found; changes are kept for 30 days`;
       throw new AppError('NOT_FOUND', message);
     }

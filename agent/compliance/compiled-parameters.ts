@@ -1,8 +1,11 @@
 import type { EvaluationContext } from '@/common/expression/frame';
+import { toJson } from '@/common/expression/json';
+import { Meter } from '@/common/expression/limits';
 import type { Language } from '@/common/expression/parser';
 import type { Program } from '@/common/expression/program';
+import { textOf } from '@/common/expression/show';
 import { createTemplate } from '@/common/expression/template';
-import { Missing } from '@/common/expression/values';
+import { Dict, isList, Missing } from '@/common/expression/values';
 
 /** A rule's parameters. Any string may contain `{{…}}`. */
 export interface CompiledParameters {
@@ -13,16 +16,33 @@ export interface CompiledParameters {
   fill(around: EvaluationContext): unknown;
 }
 
-/** @throws {ExpressionError} for an invalid reference */
-export function compileParameters(value: unknown, language: Language): CompiledParameters {
+/**
+ * @param keepsLists a string that is only a reference to a list or mapping gives that value, not its text
+ * @throws {ExpressionError} for an invalid reference
+ */
+export function compileParameters(
+  value: unknown,
+  language: Language,
+  keepsLists = false,
+): CompiledParameters {
   if (typeof value === 'string' && value.includes('{{')) {
     const template = createTemplate(value, language);
-    return { programs: template.programs, fill: (around) => template.fill(around) };
+    const whole = template.programs.find(({ text }) => keepsLists && text === value);
+    return {
+      programs: template.programs,
+      fill(around) {
+        const found = whole?.evaluate(around) ?? null;
+        if (found instanceof Dict) return toJson(found, new Meter());
+        return isList(found)
+          ? found.map((each) => textOf(each, new Meter()))
+          : template.fill(around);
+      },
+    };
   }
   if (value === null || typeof value !== 'object')
     return { programs: [], isFixed: true, fill: () => value };
   const inner = Object.entries(value).map(
-    ([key, each]) => [key, compileParameters(each, language)] as const,
+    ([key, each]) => [key, compileParameters(each, language, keepsLists)] as const,
   );
   const isFixed = inner.every(([, each]) => each.isFixed);
   if (isFixed) return { programs: [], isFixed, fill: () => value };

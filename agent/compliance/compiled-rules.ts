@@ -15,6 +15,7 @@ import type { Language } from '@/common/expression/parser';
 import { createProgram, type Program } from '@/common/expression/program';
 import { type CompiledParameters, compileParameters } from './compiled-parameters';
 import type { RuleType } from './define-rule-type';
+import { withItemRoot } from './for-each';
 import { findRuleType, RULE_TYPE_NAMES } from './rule-types';
 
 /** A rule file with compiled expressions. */
@@ -32,11 +33,12 @@ export interface CompiledRules {
 }
 
 export interface CompiledRule {
-  readonly definition: Pick<RuleDefinition, 'name' | 'title' | 'why'>;
+  readonly definition: Pick<RuleDefinition, 'name' | 'title' | 'why' | 'after'>;
   readonly type: RuleType;
   /** Changes when the rule does, not when it moves in its file. */
   readonly version: string;
   readonly condition: Program | null;
+  readonly forEach?: Program | undefined;
   readonly variables: readonly (readonly [name: string, value: Program])[];
   readonly environments: readonly CompiledEnvironment[];
 }
@@ -79,8 +81,10 @@ export function validateRules(language: Language): PackFileValidator {
 function compileRule(
   file: DefinitionFile,
   definition: RuleDefinition,
-  language: Language,
+  plain: Language,
 ): CompiledRule {
+  const { forEach = null } = definition;
+  const language = forEach === null ? plain : withItemRoot(plain);
   // The title is only a label and does not affect the version.
   const { keys, title: _title, ...versioned } = definition;
   const type = findRuleType(definition.type);
@@ -103,11 +107,12 @@ function compileRule(
       .digest('hex')
       .slice(0, VERSION_LENGTH),
     condition: compileCondition(file, [...keys, 'if'], definition.condition, language),
+    forEach: compileCondition(file, [...keys, 'for_each'], forEach, plain) ?? undefined,
     variables,
     environments: definition.environments.map((each, at) => {
       const place = [...keys, 'environments', at];
       const parameters = withLocation(file, [...keys, 'parameters'], () =>
-        compileParameters(each.parameters, language),
+        compileParameters(each.parameters, language, forEach !== null),
       );
       // Templated values are validated when the rule runs.
       if (parameters.programs.length === 0) requireForm(file, keys, type, each.parameters);
@@ -141,9 +146,15 @@ function requireForm(
   if (fault !== undefined) throw new AppError('INVALID', fault);
 }
 
-function programsOf({ condition, variables, environments }: CompiledRule): (Program | null)[] {
+function programsOf({
+  condition,
+  forEach,
+  variables,
+  environments,
+}: CompiledRule): (Program | null)[] {
   return [
     condition,
+    forEach ?? null,
     ...variables.map(([, program]) => program),
     ...environments.flatMap((each) => [each.condition, ...each.parameters.programs]),
   ];

@@ -1,10 +1,9 @@
-import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
-import { parameterScope } from '@/agent/packs/parameter-scope';
 import { type CollectorTiming, RunSchedule } from '@/agent/platform/run-schedule';
-import { AppError, messageOf } from '@/common/base/errors';
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import {
@@ -14,27 +13,32 @@ import {
   type RuleEvent,
   type RuleResult,
   ruleNote,
-  WAITS_FOR_TURN,
   worstState,
 } from '@/common/compliance/compliance';
-import { outcome, type RuleOutcome } from './apply-rule';
 import type { CompiledRules } from './compiled-rules';
 import type { DormantRules } from './dormant-rules';
 import { FileWatch } from './file-watch';
-import type { LoadedRules } from './loaded-rules';
-import { planRules } from './plan-rules';
+import { type LoadedRules, loadedRules } from './loaded-rules';
+import { backoffMs } from './pass/failures';
+import type { PassQueue } from './pass/pass-queue';
+import { hasConverged, isEnforcing, type PassFile } from './pass/related-files';
+import { definitionMark, type Step } from './pass/step';
+import { outcome, type RuleOutcome } from './rule-outcome';
 import type { RuleStateStore } from './rule-state-store';
-import { RunRules, type RunRulesDeps } from './run-rules';
 
-export interface ComplianceDeps extends Omit<RunRulesDeps, 'evaluator'> {
+export interface ComplianceDeps {
+  readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  readonly evaluator: Pick<Evaluator, 'surroundings'>;
+  /** The file system root. */
+  readonly root: string;
+  readonly passes: PassQueue;
+  readonly turn: PassQueue['deps']['turn'];
+  /** Disables enforcement, regardless of each file's mode. */
+  readonly auditOnly?: boolean;
   readonly source: RuleSource;
   readonly memory: RuleStateStore;
   readonly dormant?: Pick<DormantRules, 'load' | 'activate'>;
-  /** Enforcing rule files wait for this promise. */
-  readonly ready?: Promise<void> | undefined;
   /**
    * Called after a rule file has run.
    * @param events the rules whose status changed
@@ -59,10 +63,18 @@ export interface RuleSource {
   compile(file: PackFile, pack: CompliancePack): CompiledRules;
 }
 
-interface Entry extends LoadedRules {
-  isLaunched: boolean;
-  report: ComplianceReport;
+interface Entry extends PassFile {
+  readonly loadedMs: number;
+  /** Scheduled runs are skipped until then. */
+  idleUntilMs: number;
 }
+
+/** Lets a rollback revert its changes before the restored rules run. */
+const DEPLOYED_MS = 100;
+/** How often a rule asks again while it waits for the budget or for its first data. */
+const RETRY_MS = 5_000;
+/** A blocked generator runs with the rule that blocks it, and otherwise only this often. */
+const BLOCKED_MS = 30_000;
 
 /** Rules that wait for collector data keep their previous state for this long. */
 const WARM_UP_MS = 60_000;
@@ -70,26 +82,21 @@ const WARM_UP_MS = 60_000;
 /** New drift is inspected again before it alerts, because a package upgrade may be in progress. */
 const RECHECK_MS = 15_000;
 
-/** Runs this host's rule files, each at its interval. */
+/** Schedules this host's rule files or its generators, and keeps their results. */
 export class Compliance {
   readonly #deps: ComplianceDeps;
   readonly #entries = new Map<string, Entry>();
-  readonly #running = new Map<string, Promise<void>>();
-  readonly #rules: RunRules;
   readonly #schedule: RunSchedule;
   readonly #watch: FileWatch;
   readonly #startedMs: number;
-  /** Enforcing files run sequentially, so that none inspects a partial change. */
-  #enforcing: Promise<void>;
+  #hasLoaded = false;
   #stopped = false;
 
   constructor(deps: ComplianceDeps) {
     const { clock, random } = deps;
     this.#deps = deps;
-    this.#enforcing = deps.ready ?? Promise.resolve();
-    this.#rules = new RunRules(deps);
     this.#startedMs = clock.nowMs();
-    this.#schedule = new RunSchedule({ clock, random, run: (id) => void this.#run(id) });
+    this.#schedule = new RunSchedule({ clock, random, run: (id) => this.#runScheduled(id) });
     this.#watch = new FileWatch({ ...deps, onChange: (id) => this.#runAgain(id) });
   }
 
@@ -104,17 +111,27 @@ export class Compliance {
     for (const id of before.keys()) if (!this.#entries.has(id)) this.#watch.follow(id, new Set());
     this.#deps.dormant?.load(this.definitions());
     this.#deps.memory.keepOnly(new Set(this.#entries.keys()));
-    const markOf = definitionFingerprints(packs);
+    this.#deps.passes.load(this.#deps.source.kind, [...this.#entries.values()], packs);
+    const fingerprintOf = definitionFingerprints(packs);
     this.#schedule.replace(
       [...this.#entries.values()].map(({ compiled: { id, collectors, definition, file } }) => {
-        return { id, collectors, intervalMs: definition.intervalMs, mark: markOf(file) };
+        return { id, collectors, intervalMs: definition.intervalMs, mark: fingerprintOf(file) };
       }),
     );
+    // At startup, the first runs are spread out instead.
+    if (this.#hasLoaded) this.#runUnconverged();
+    this.#hasLoaded = true;
+  }
+
+  #runUnconverged(): void {
+    for (const [id, entry] of this.#entries)
+      if (isEnforcing(entry) && !hasConverged(entry)) this.#schedule.runWithin(id, DEPLOYED_MS);
   }
 
   /** Lets runs in progress finish and starts no others. */
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#deps.passes.stop();
     this.#schedule.stop();
     this.#watch.stop();
     await this.settled();
@@ -123,7 +140,7 @@ export class Compliance {
 
   /** Resolves when the runs currently in progress have finished. */
   async settled(): Promise<void> {
-    await Promise.all(this.#running.values());
+    await this.#deps.passes.settled();
   }
 
   /** Call when a collector's data is updated or removed. */
@@ -133,9 +150,19 @@ export class Compliance {
 
   /** Reruns files with pending remediation after the restrictions change. */
   retry(): void {
-    for (const { id, mode, state } of this.reports()) {
-      const isLeft = state === 'drifted' || state === 'error' || this.#running.has(id);
-      if (mode === 'enforce' && isLeft) this.#runAgain(id);
+    for (const [id, entry] of this.#entries) {
+      const isLeft = entry.report.state === 'drifted' || entry.report.state === 'error';
+      if (isEnforcing(entry) && (isLeft || this.#deps.passes.isBusy)) this.#runAgain(id);
+    }
+  }
+
+  /** Reruns the enforced files that did not apply, which a new group may change. */
+  groupsChanged(): void {
+    for (const [id, entry] of this.#entries) {
+      const isLeft = entry.report.rules.some(({ state }) => state === 'not-eligible');
+      if (!isEnforcing(entry) || !(isLeft || this.#deps.passes.isBusy)) continue;
+      entry.isPending = true;
+      this.#runAgain(id);
     }
   }
 
@@ -176,8 +203,8 @@ export class Compliance {
     this.#deps.turn.take();
     this.#deps.dormant?.activate(entry.compiled.id);
     entry.isLaunched = entry.compiled.file.root !== undefined && this.#deps.auditOnly !== true;
-    await this.#run(entry.compiled.id);
-    return entry.report;
+    await this.#deps.passes.launch(entry);
+    return (this.#entries.get(entry.compiled.id) ?? entry).report;
   }
 
   /**
@@ -191,7 +218,7 @@ export class Compliance {
     }
     this.#deps.turn.take();
     this.#deps.dormant?.activate(id);
-    await this.#run(id);
+    await this.#deps.passes.launch(this.#find(id));
     return this.#find(id).report;
   }
 
@@ -205,7 +232,7 @@ export class Compliance {
     includesAudit: boolean,
   ): Promise<Pick<ComplianceReport, 'rules'>> {
     const { id } = this.#find(name).compiled;
-    while (this.#running.has(id)) await this.#running.get(id);
+    await this.#deps.passes.auditOf(this.#find(id));
     const { rules, definition } = this.#find(id).compiled;
     if (!rules.some((each) => each.definition.name === rule))
       throw new AppError('NOT_FOUND', `Rule ${rule} not found in ${id}.`);
@@ -216,28 +243,22 @@ export class Compliance {
       );
     }
     this.#deps.turn.take();
-    await this.#run(id, rule);
+    await this.#deps.passes.launch(this.#find(id), rule);
     this.#schedule.runWithin(id, RECHECK_MS);
     return { rules: this.#find(id).report.rules.filter((each) => each.name === rule) };
   }
 
   /**
-   * The planned changes of one rule file, or of all.
+   * The planned changes of one file, or of all. All rules include the generators, as a pass does.
    * @throws {AppError} NOT_FOUND
    */
   async plan(name?: string): Promise<readonly PlannedRule[]> {
+    const { passes, source } = this.#deps;
+    if (name === undefined && source.kind === 'compliance') return passes.plan();
     const entries = name === undefined ? [...this.#entries.values()] : [this.#find(name)];
-    const plans: (readonly PlannedRule[])[] = [];
-    for (const entry of entries) plans.push(await planRules(entry, this.#deps));
-    return plans.flat();
-  }
-
-  /** A run in progress may have read the host before the change. */
-  #runAgain(id: string): void {
-    const again = (): void => this.#schedule.runWithin(id, 0);
-    const running = this.#running.get(id);
-    if (running === undefined) again();
-    else void running.then(again);
+    const ids = new Map(entries.map(({ key, compiled }) => [key, compiled.id]));
+    const plan = await passes.plan(entries);
+    return plan.map((rule) => ({ ...rule, rules: ids.get(rule.rules) ?? rule.rules }));
   }
 
   #find(name: string): Entry {
@@ -254,81 +275,90 @@ export class Compliance {
       const isThere = ({ name, version }: RuleResult) =>
         compiled.rules.some((rule) => rule.definition.name === name && rule.version === version);
       const report = this.#report(compiled, kept?.rules.filter(isThere) ?? [], kept?.sinceMs);
-      const isLaunched = known?.isLaunched ?? false;
-      const parameters = parameterScope(pack);
-      const looked = known?.looked ?? new Set<string>();
-      this.#entries.set(compiled.id, { compiled, parameters, isLaunched, report, looked });
+      const loaded = loadedRules(this.#deps.source.kind, compiled, pack);
+      const isSame = known !== undefined && markOf(known) === markOf(loaded);
+      const entry: Entry = {
+        ...loaded,
+        ...(known && { isLaunched: known.isLaunched, looked: known.looked }),
+        report,
+        isPending: !isSame || known.isPending,
+        loadedMs: this.#deps.clock.nowMs(),
+        idleUntilMs: 0,
+        complete: (steps) => this.#complete(entry, steps),
+      };
+      this.#entries.set(compiled.id, entry);
     } catch (error) {
       if (!AppError.is(error)) throw error;
       this.#deps.log.error('failed to load rules', { reason: error.message });
     }
   }
 
-  /**
-   * Concurrent calls for a file share the run in progress.
-   * @param fixed the only rule to run, which is then enforced
-   */
-  #run(id: string, fixed?: string): Promise<void> {
-    const inFlight = this.#running.get(id);
-    if (inFlight !== undefined) return inFlight;
+  #runScheduled(id: string): void {
     const entry = this.#entries.get(id);
-    if (entry === undefined || this.#stopped) return Promise.resolve();
-    const runOnce = () => this.#runOnce(entry, fixed);
-    const isAudit = fixed === undefined && entry.compiled.definition.mode === 'audit';
-    const begun = isAudit ? runOnce() : this.#enforcing.then(runOnce);
-    if (!isAudit) this.#enforcing = begun;
-    const run = begun.finally(() => this.#running.delete(id));
-    this.#running.set(id, run);
-    return run;
+    if (entry !== undefined && this.#deps.clock.nowMs() >= entry.idleUntilMs)
+      this.#deps.passes.schedule(entry);
   }
 
-  async #outcomes(entry: Entry, fixed?: string): Promise<readonly RuleOutcome[]> {
-    const isStopped = (): boolean => this.#stopped;
-    if (fixed === undefined) {
-      entry.looked.clear();
-      return this.#rules.run(entry, isStopped);
-    }
-    const { compiled, report } = entry;
-    const rules = compiled.rules.filter(({ definition }) => definition.name === fixed);
-    const definition = { ...compiled.definition, mode: 'enforce' } as const;
-    const [result] = await this.#rules.run(
-      { ...entry, compiled: { ...compiled, rules, definition } },
-      isStopped,
-    );
-    return compiled.rules.map(({ definition: { name } }) => {
-      if (name === fixed && result !== undefined) return result;
-      return {
-        ...(report.rules.find((each) => each.name === name) ?? outcome('pending')),
-        changes: [],
-      };
+  /** A run in progress may have read the host before the change. */
+  #runAgain(id: string): void {
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return;
+    entry.idleUntilMs = 0;
+    const again = (): void => this.#schedule.runWithin(id, 0);
+    const running = this.#deps.passes.auditOf(entry);
+    if (running === undefined) again();
+    else void running.then(again);
+  }
+
+  /** @param steps all of the file's rules, or the one that was fixed */
+  #complete(entry: Entry, steps: readonly Step[]): void {
+    const { compiled, report: before } = entry;
+    const { onRun, memory, auditOnly = false } = this.#deps;
+    const isCurrent = this.#entries.get(compiled.id) === entry;
+    // A reload replaced the entry. An unchanged file would otherwise wait for its whole interval.
+    if (!isCurrent) this.#schedule.runWithin(compiled.id, 0);
+    if (!isCurrent && steps.every(({ changeIds }) => changeIds.length === 0)) return;
+    if (isCurrent && !this.#stopped && !auditOnly)
+      this.#watch.follow(compiled.id, new Set(entry.looked));
+    const known = new Map(before.rules.map((rule) => [rule.name, rule]));
+    const results = compiled.rules.map((rule, at) => {
+      const step = steps.find((each) => each.rule === rule);
+      const kept = known.get(rule.definition.name) ?? outcome('pending');
+      return this.#result(compiled, at, step ? outcomeOf(step) : { ...kept, changes: [] }, known);
     });
+    const sinceMs = worstOf(results) === before.state ? before.sinceMs : undefined;
+    entry.report = this.#report(compiled, results, sinceMs);
+    entry.isPending &&= steps.length < results.length;
+    const events = eventsOf(entry.report, before);
+    memory.remember(entry.report, events);
+    onRun(entry.report, events, before.state);
+    this.#planNextRun(entry, steps, events);
   }
 
-  /** Never rejects. */
-  async #runOnce(entry: Entry, fixed?: string): Promise<void> {
-    const { compiled } = entry;
-    const { log, onRun, memory, turn, auditOnly = false } = this.#deps;
-    try {
-      const found = await this.#outcomes(entry, fixed);
-      // A reload replaced the entry. An unchanged file would otherwise wait for its whole interval.
-      if (this.#entries.get(compiled.id) !== entry) return this.#schedule.runWithin(compiled.id, 0);
-      if (!this.#stopped && !auditOnly) this.#watch.follow(compiled.id, new Set(entry.looked));
-      const before = entry.report;
-      const known = new Map(before.rules.map((rule) => [rule.name, rule]));
-      const results = found.map((each, at) => this.#result(compiled, at, each, known));
-      const sinceMs = worstOf(results) === before.state ? before.sinceMs : undefined;
-      entry.report = this.#report(compiled, results, sinceMs);
-      const events = eventsOf(entry.report, before);
-      memory.remember(entry.report, events);
-      onRun(entry.report, events, before.state);
-      const isNewDrift = events.some(({ from, to }) => from === 'compliant' && to === 'drifted');
-      if (isNewDrift && entry.report.mode === 'audit')
-        this.#schedule.runWithin(compiled.id, RECHECK_MS);
-      const isWaiting = results.some(({ reason }) => reason === WAITS_FOR_TURN);
-      if (isWaiting) this.#schedule.runWithin(compiled.id, turn.waitMs());
-    } catch (error) {
-      log.error('rules failed', { rules: compiled.id, reason: messageOf(error) });
-    }
+  #planNextRun(entry: Entry, steps: readonly Step[], events: readonly RuleEvent[]): void {
+    const { id } = entry.compiled;
+    const isNewDrift = events.some(({ from, to }) => from === 'compliant' && to === 'drifted');
+    if (isNewDrift && !isEnforcing(entry)) this.#schedule.runWithin(id, RECHECK_MS);
+    const held = steps.filter(({ isEnforced, result }) => isEnforced && result.hold !== undefined);
+    for (const step of held) this.#schedule.runWithin(id, this.#retryMs(entry, step));
+    const isBlocked = held.some(
+      ({ cause, result }) => cause?.runsProgram === true && result.hold !== 'slot',
+    );
+    const isIdle = isBlocked && entry.kind === 'generators';
+    entry.idleUntilMs = isIdle ? this.#deps.clock.nowMs() + BLOCKED_MS : 0;
+  }
+
+  /** When a held rule may be able to continue. */
+  #retryMs({ loadedMs }: Entry, step: Step): number {
+    const { clock, turn } = this.#deps;
+    const { hold } = step.result;
+    if (hold === 'slot') return turn.waitMs();
+    if (hold === 'interruption') return BLOCKED_MS;
+    if (hold === 'failed' && step.failure !== undefined && step.cause === undefined)
+      return Math.max(RETRY_MS, backoffMs(step, clock.wallMs()));
+    const isEarly = hold === 'unknown' && clock.nowMs() - loadedMs < WARM_UP_MS;
+    if (hold === 'budget' || isEarly || step.cause?.isCompliant) return RETRY_MS;
+    return step.cause === undefined ? Number.POSITIVE_INFINITY : 2 * BLOCKED_MS;
   }
 
   #result(
@@ -343,7 +373,8 @@ export class Compliance {
     const known = before.get(name);
     const isEarly = clock.nowMs() - this.#startedMs < WARM_UP_MS;
     if (found.state === 'unknown' && known !== undefined && isEarly) {
-      return { ...known, changes: [] };
+      const { hold, reason, secrets = known.secrets, changes } = found;
+      return { ...known, changes, secrets, ...(hold && { hold, reason }) };
     }
     const atMs = clock.wallMs();
     const sinceMs = known?.state === found.state ? known.sinceMs : atMs;
@@ -370,6 +401,14 @@ export class Compliance {
     const state = worstOf(rules);
     return { id, pack, level, path, summary, mode, intervalMs, state, sinceMs, rules };
   }
+}
+
+function markOf(file: LoadedRules): string {
+  return file.compiled.rules.map((rule) => definitionMark(file, rule)).join();
+}
+
+function outcomeOf({ result: { hold, ...result }, isEnforced, changeIds }: Step): RuleOutcome {
+  return { ...result, changes: changeIds, ...(isEnforced && hold && { hold }) };
 }
 
 function worstOf(rules: readonly RuleResult[]): ComplianceState {

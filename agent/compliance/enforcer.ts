@@ -11,6 +11,7 @@ import { isRestored, type StateView, withState } from './command-state';
 import type { FileWriter } from './files/file-writer';
 import type { PauseSwitch } from './pause-switch';
 import type { ChangeAuthor, RemediationLoops } from './remediation-loops';
+import { failureText, type Hold } from './rule-outcome';
 import { runCommand } from './run-command';
 import { applyParts, partsOf, rollBackParts } from './tree-parts';
 import { undoOf } from './undo-change';
@@ -37,11 +38,22 @@ export interface EnforcerDeps extends StateView {
 /** Whether a change was made, or why not. */
 export type Enforced =
   | { readonly is: 'made'; readonly id: string }
-  | { readonly is: 'refused'; readonly reason: string };
+  | ({ readonly is: 'refused' } & Hold);
+
+export interface ChangeOptions {
+  /** Omitted for a post-command. */
+  readonly ruleType?: string;
+  /** The other rules that asked for the same post-command. */
+  readonly sharedWith?: readonly ChangeAuthor[];
+  /** Whether it counts towards the changes per minute if it succeeds. */
+  readonly usesBudget?: boolean;
+  /** Receives the change's ID once its backup exists, before the host changes. */
+  readonly onBegin?: ((id: string) => void) | undefined;
+}
 
 /**
  * The only path by which rules change the host. Immediately before each change it checks the pause
- * switch, the allowlist and the budget, in that order.
+ * switch, the allowlist and remediation loops, in that order.
  */
 export class Enforcer {
   readonly #deps: EnforcerDeps;
@@ -50,41 +62,56 @@ export class Enforcer {
     this.#deps = deps;
   }
 
-  /**
-   * @param ruleType `undefined` for a rule's post-command
-   * @throws {AppError} if an allowed change fails
-   */
-  async make(
-    change: Change,
-    author: ChangeAuthor,
-    ruleType: string | undefined,
-  ): Promise<Enforced> {
+  /** @throws {AppError} if an allowed change fails */
+  async make(change: Change, author: ChangeAuthor, options: ChangeOptions = {}): Promise<Enforced> {
     const { clock, budget } = this.#deps;
-    const reason = this.refusal(change, author, ruleType);
-    if (reason !== undefined) return { is: 'refused', reason };
-    // A failed change also counts, because it may be partly applied.
-    if (ruleType !== undefined || interruptedBy(change).length > 0)
-      budget.record(change, clock.wallMs());
-    const [version = ''] = author.version.split(' ');
-    const by = { rule: author.rule, version, ...(ruleType !== undefined && { type: ruleType }) };
-    return { is: 'made', id: await this.#carryOut(change, by) };
+    const { ruleType, usesBudget = false, sharedWith = [], onBegin } = options;
+    const hold = this.refusal(change, author, ruleType);
+    if (hold !== undefined) return { is: 'refused', ...hold };
+    const by = {
+      ...journalAuthor(author),
+      ...(ruleType !== undefined && { type: ruleType }),
+      ...(sharedWith.length > 0 && { sharedWith: sharedWith.map(journalAuthor) }),
+    };
+    const id = await this.#carryOut(change, by, onBegin);
+    if (usesBudget || interruptedBy(change).length > 0) budget.record(change, clock.wallMs());
+    return { is: 'made', id };
   }
 
   /** Why a change would be refused now. */
-  refusal(change: Change, author: ChangeAuthor, ruleType: string | undefined): string | undefined {
-    const { pause, readAllowlist, confinement, budget, loops, clock } = this.#deps;
+  refusal(change: Change, author: ChangeAuthor, ruleType: string | undefined): Hold | undefined {
+    const { loops, clock } = this.#deps;
+    const forbidden = this.#forbidden(change, ruleType);
+    if (forbidden !== undefined || ruleType === undefined) return forbidden;
+    const reason = loops.refusal(objectOf(change), author, clock.wallMs());
+    return reason === undefined ? undefined : { code: 'loop', reason };
+  }
+
+  #forbidden(change: Change, ruleType: string | undefined): Hold | undefined {
+    const { pause, readAllowlist, confinement } = this.#deps;
     const paused = pause.reason();
-    if (paused !== undefined) return paused;
+    if (paused !== undefined) return { code: 'paused', reason: paused };
     try {
-      const refusal = allowlistRefusal(readAllowlist(), change, ruleType) ?? confinement(change);
-      if (refusal !== undefined) return refusal;
+      const reason = allowlistRefusal(readAllowlist(), change, ruleType) ?? confinement(change);
+      return reason === undefined ? undefined : { code: 'allowlist', reason };
     } catch (error) {
-      if (!AppError.is(error)) throw error;
-      return error.message;
+      return { code: 'allowlist', reason: failureText(error) };
     }
-    const wallMs = clock.wallMs();
-    if (ruleType === undefined) return budget.interruption(change, wallMs);
-    return loops.refusal(objectOf(change), author, wallMs) ?? budget.refusal(change, wallMs);
+  }
+
+  /**
+   * Reverts a file change of a pass that failed.
+   * @returns `undefined` if the change was never made or is already reverted
+   * @throws {AppError} if the file has changed since
+   */
+  async restore(id: string): Promise<string | undefined> {
+    const { journal, files } = this.#deps;
+    if (!journal.has(id)) return undefined;
+    const entry = journal.find(id);
+    const { change } = entry;
+    if (change.is === 'file' && ((await files.text(change.path)) ?? null) === change.was)
+      return undefined;
+    return this.#carryOut(undoOf(entry), { rule: UNDO + id });
   }
 
   /** Records a compliant run and the changes that it needed. */
@@ -124,11 +151,10 @@ export class Enforcer {
    * @throws {AppError} CONFLICT if the target has changed or the change is irreversible
    */
   async revert(entry: JournalEntry): Promise<Enforced | undefined> {
-    const { pause, readAllowlist } = this.#deps;
     const change = undoOf(entry);
     if (await isRestored(entry.change, this.#deps)) return undefined;
-    const reason = pause.reason() ?? allowlistRefusal(readAllowlist(), change, entry.type);
-    if (reason !== undefined) return { is: 'refused', reason };
+    const hold = this.#forbidden(change, entry.type);
+    if (hold !== undefined) return { is: 'refused', ...hold };
     return { is: 'made', id: await this.#carryOut(change, { rule: UNDO + entry.id }) };
   }
 
@@ -137,12 +163,8 @@ export class Enforcer {
    * because that restart loaded the bad configuration.
    * @throws {AppError} if it fails
    */
-  async repeat({ change, rule, version = '' }: JournalEntry): Promise<Enforced> {
-    const { pause, readAllowlist, budget, clock } = this.#deps;
-    const reason = pause.reason() ?? allowlistRefusal(readAllowlist(), change, undefined);
-    if (reason !== undefined) return { is: 'refused', reason };
-    if (interruptedBy(change).length > 0) budget.record(change, clock.wallMs());
-    return { is: 'made', id: await this.#carryOut(change, { rule, version }) };
+  repeat({ change, rule, version = '' }: JournalEntry): Promise<Enforced> {
+    return this.make(change, { rule, version });
   }
 
   /** Call at startup to clean up changes interrupted by an agent exit. */
@@ -165,13 +187,18 @@ export class Enforcer {
     }
   }
 
-  async #carryOut(change: Change, by: Pick<JournalEntry, 'rule' | 'version' | 'type'>) {
+  async #carryOut(
+    change: Change,
+    by: Pick<JournalEntry, 'rule' | 'version' | 'type'>,
+    onBegin?: ChangeOptions['onBegin'],
+  ) {
     const { journal, log } = this.#deps;
     const entry = await journal.begin(by, async (folder) => {
       const known = change.is === 'unpack' ? await unpack(change, folder, this.#deps) : change;
       const before = await backUp(known, folder, this.#deps);
       return { change: await withState(known, 'before', this.#deps), before };
     });
+    onBegin?.(entry.id);
     try {
       journal.finish(entry, await withState(await this.#apply(entry), 'after', this.#deps));
     } catch (error) {
@@ -198,6 +225,10 @@ export class Enforcer {
     else await applyParts(partsOf(entry), writer, tempName(entry));
     return change;
   }
+}
+
+function journalAuthor({ rule, version }: ChangeAuthor): ChangeAuthor {
+  return { rule, version: version.split(' ', 1).join() };
 }
 
 /** A temporary name beside the file, derived from the change ID so that it can be found again. */

@@ -59,7 +59,7 @@ function isFollowUp(change: Change): change is CommandChange {
 }
 
 /**
- * The desired-state digest from `authorOf`. Editing `why` changes the rule's version but not this.
+ * The desired-state digest from a step's author. Editing `why` changes the rule's version but not this.
  */
 function wantedBy({ version }: ChangeAuthor): string {
   return version.split(' ')[1] ?? '';

@@ -23,8 +23,11 @@ import { FollowUps } from './follow-ups';
 import type { KnownNodes } from './generators/cluster-values';
 import { compileGenerator } from './generators/compile-generator';
 import { reportedGeneratorId } from './generators/generator-id';
-import type { WaiverOf } from './loaded-rules';
 import { createMachineView, type MachineView } from './machine-view';
+import { type RuleKind, reportedId } from './pass/file-order';
+import type { KindState } from './pass/pass-deps';
+import { PassQueue } from './pass/pass-queue';
+import { StepStates } from './pass/step-states';
 import { PauseSwitch } from './pause-switch';
 import { PendingCommands } from './pending-commands';
 import { RemediationLoops, type RemediationLoopsDeps } from './remediation-loops';
@@ -57,7 +60,8 @@ export interface OpenCompliance {
   readonly machine: MachineView;
   readonly turn: RemediationSlot;
   readonly pause: PauseSwitch;
-  readonly waivers: Readonly<Record<RuleSource['kind'], WaiverOf>>;
+  readonly passes: PassQueue;
+  readonly outstanding: PassQueue['outstanding'];
   /** @throws {AppError} NOT_FOUND */
   readonly appliedChange: (id: string) => Promise<AppliedChange>;
 }
@@ -82,41 +86,24 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     fleet: () => fleet?.pause(),
   });
   const journal = new ChangeJournal(join(directory, 'changes'), { clock, log });
-  const enforcer = createEnforcer(options, { directory, machine, pause, run, journal });
+  const budget = new ChangeBudget({ log, directory, limits: options.limits });
+  const enforcer = createEnforcer(options, { directory, machine, pause, run, journal, budget });
   const recovered = recover(enforcer, log);
   const { evaluator, nodes = { members: () => [], nodeId: '' } } = options;
   const turn = new RemediationSlot({ clock, nodes });
-  const waivers: OpenCompliance['waivers'] = {
-    compliance: (rules, rule) => fleet?.waiver(rules, rule),
-    generators: (rules, rule) => fleet?.waiver(reportedGeneratorId(rules), rule),
+  const kinds = {
+    compliance: openKind('compliance', directory, options),
+    generators: openKind('generators', directory, options),
   };
+  const passes = new PassQueue({
+    ...options,
+    ...{ root, machine, enforcer, budget, pause, turn, kinds },
+    states: new StepStates({ log, directory }),
+    ready: recovered.then(() => fleet?.ready),
+  });
   const keeping = (source: RuleSource, onRun = options.onRun) => {
-    const memory = new RuleStateStore({
-      clock,
-      log,
-      path: join(dataDirectory, `${source.kind}.json`),
-    });
-    const dormant = new DormantRules({ log, dataDirectory, kind: source.kind, memory });
-    const owed = new PendingCommands({ log, path: join(directory, `owed-${source.kind}.json`) });
-    const followUps = new FollowUps({
-      log,
-      path: join(directory, `follow-ups-${source.kind}.json`),
-    });
-    const stateWriter = new Compliance({
-      ...options,
-      onRun,
-      source,
-      machine,
-      enforcer,
-      turn,
-      memory,
-      owed,
-      followUps,
-      root,
-      dormant,
-      waiverOf: (rules, rule) => waivers[source.kind](rules, rule) ?? dormant.reason(rules, rule),
-      ready: recovered.then(() => fleet?.ready),
-    });
+    const own = { ...kinds[source.kind], onRun, source, passes, turn, root };
+    const stateWriter = new Compliance({ ...options, ...own });
     fleet?.onChange(() => stateWriter.retry());
     return stateWriter;
   };
@@ -142,20 +129,39 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     machine,
     turn,
     pause,
-    waivers,
+    passes,
+    outstanding: () => passes.outstanding(),
     appliedChange: async (id) => appliedChange(journal.find(id), machine.files),
+  };
+}
+
+function openKind(
+  kind: RuleKind,
+  directory: string,
+  { clock, log, dataDirectory, fleet }: ComplianceOptions,
+): KindState & Pick<ComplianceDeps, 'memory' | 'dormant'> {
+  const memory = new RuleStateStore({ clock, log, path: join(dataDirectory, `${kind}.json`) });
+  const dormant = new DormantRules({ log, dataDirectory, kind, memory });
+  return {
+    memory,
+    dormant,
+    owed: new PendingCommands({ log, path: join(directory, `owed-${kind}.json`) }),
+    followUps: new FollowUps({ log, path: join(directory, `follow-ups-${kind}.json`) }),
+    waiverOf: (rules, rule) =>
+      fleet?.waiver(reportedId(kind, rules), rule) ?? dormant.reason(rules, rule),
   };
 }
 
 interface EnforcerParts extends Pick<OpenCompliance, 'machine' | 'pause'> {
   readonly directory: string;
+  readonly budget: ChangeBudget;
   readonly journal: ChangeJournal;
   readonly run: ReturnType<typeof programRunner>;
 }
 
 function createEnforcer(
   options: ComplianceOptions,
-  { directory, machine, pause, run, journal }: EnforcerParts,
+  { directory, machine, pause, run, journal, budget }: EnforcerParts,
 ): Enforcer {
   const { clock, log, root = '/', ownerDirectory = OWNER_DIRECTORY } = options;
   const service = findAgentService();
@@ -175,7 +181,7 @@ function createEnforcer(
     readAllowlist: () => readAllowlist(ownerDirectory),
     confinement: (change) =>
       service === 'confined' ? confinementRefusal(change, root) : undefined,
-    budget: new ChangeBudget({ log, directory, limits: options.limits }),
+    budget,
     loops: new RemediationLoops({
       log,
       directory,

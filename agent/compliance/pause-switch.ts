@@ -35,6 +35,11 @@ export class PauseSwitch {
     }
   }
 
+  /** Whether the caller is passing a fleet pause through `despiteFleetPause`. */
+  isExempt(): boolean {
+    return this.#exemption.getStore()?.isOpen === true && this.#deps.fleet() !== undefined;
+  }
+
   /** Lets only the changes of `work` pass the fleet pause. A pause on this host still applies. */
   async despiteFleetPause<Result>(work: () => Promise<Result>): Promise<Result> {
     const exemption = { isOpen: true };

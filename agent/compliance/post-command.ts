@@ -1,32 +1,66 @@
-import type { CommandChange } from './change';
+import { type CommandChange, interruptedBy } from './change';
 
 const COMMAND_MS = 60_000;
 const INTERRUPTIONS = ['restart', 'try-restart', 'condrestart', 'stop'];
+const RELOADS = ['reload', 'force-reload', 'reload-or-restart', 'try-reload-or-restart'];
+const PACKAGE_MANAGERS = /(?:^|\/)(?:apt|apt-get|dnf|yum|zypper|apk|pacman)$/;
 
 /** A command that runs after a change. One that restarts services counts as their interruption. */
 export function postCommand(words: readonly string[]): CommandChange {
   const command = { is: 'command', words, timeoutMs: COMMAND_MS } as const;
-  const [first, ...others] = interruptedServices(words).map((name) => `service ${name}`);
+  const [first, ...others] = servicesOf(words, INTERRUPTIONS).map((name) => `service ${name}`);
   if (first === undefined) return { ...command, object: words.join(' ') };
   const alsoStops = others.length > 0 && { alsoStops: others };
   return { ...command, object: first, interrupts: true, ...alsoStops };
+}
+
+/** What a command does, for running it once. All restarts of a service are equivalent. */
+export function effectsOf(words: readonly string[]): readonly string[] {
+  const verb = words.includes('stop') ? 'stop' : 'restart';
+  const effects = [
+    ...interruptedBy(postCommand(words)).map((service) => `${verb} ${service}`),
+    ...servicesOf(words, ['reload']).map((name) => `reload service ${name}`),
+  ];
+  return effects.length > 0 ? effects : [JSON.stringify(words)];
+}
+
+/** What reads the changed files: the services that a command controls, or else the command. */
+export function consumersOf(words: readonly string[]): readonly string[] {
+  if (isPreparation(words)) return [];
+  return controlsService(words)
+    ? servicesOf(words, [...INTERRUPTIONS, ...RELOADS])
+    : [JSON.stringify(words)];
+}
+
+export function controlsService(words: readonly string[]): boolean {
+  return servicesOf(words, [...INTERRUPTIONS, ...RELOADS]).length > 0;
+}
+
+/** The services of a plain reload, which fails unless they are running. */
+export function reloadedServices(words: readonly string[]): readonly string[] {
+  return servicesOf(words, ['reload']);
+}
+
+/** It refreshes what the service or package manager knows, which later rules need. */
+export function isPreparation(words: readonly string[]): boolean {
+  return words.includes('daemon-reload') || PACKAGE_MANAGERS.test(words[0] ?? '');
 }
 
 /**
  * Recognises `systemctl restart ssh cron`, `service ssh restart`, `rc-service ssh restart` and
  * `/etc/init.d/ssh restart`.
  */
-function interruptedServices(words: readonly string[]): readonly string[] {
+function servicesOf(words: readonly string[], verbs: readonly string[]): readonly string[] {
   const [program = '', ...given] = words.filter((word) => !word.startsWith('-'));
   const [first = '', second = ''] = given;
   const name = program.split('/').at(-1) ?? '';
   if (name === 'systemctl') {
-    return INTERRUPTIONS.includes(first) ? given.slice(1).map(nameOf) : [];
+    return verbs.includes(first) ? given.slice(1).map(nameOf) : [];
   }
   if (name === 'service' || name === 'rc-service') {
-    return INTERRUPTIONS.includes(second) ? [first] : [];
+    return verbs.includes(second) ? [first] : [];
   }
-  return program.startsWith('/etc/init.d/') && INTERRUPTIONS.includes(first) ? [name] : [];
+  return program.startsWith('/etc/init.d/') && verbs.includes(first) ? [name] : [];
 }
 
 function nameOf(unit: string): string {

@@ -13,7 +13,7 @@ export interface UndoRevisionDeps {
   readonly clock: Clock;
   readonly enforcer: Pick<Enforcer, 'changesSince' | 'revert' | 'repeat'>;
   /** All rule runners, including generators. */
-  readonly keepers: readonly Pick<Compliance, 'definitions' | 'settled'>[];
+  readonly keepers: readonly Pick<Compliance, 'definitions'>[];
 }
 
 /** The outcome of reverting one rule's changes. */
@@ -27,18 +27,19 @@ interface Undoing {
 
 /**
  * Reverts the changes of rules that a rollback removed, newest first, and repeats their follow-up
- * commands. Rules that are still enforced remediate themselves.
+ * commands. Rules that are still enforced remediate themselves. Call it between passes.
  * @returns each rule's outcome and any manual steps
  */
 export async function undoRevision(
   { scope, revision, sinceMs, packs }: RolledBackRevision,
   { clock, enforcer, keepers }: UndoRevisionDeps,
 ): Promise<readonly RuleEvent[]> {
-  // A run in progress may still make changes.
-  await Promise.all(keepers.map((stateWriter) => stateWriter.settled()));
   const present = new Set(keepers.flatMap(rulesOf));
   const undoings = new Map<string, Undoing>();
-  const newest = enforcer.changesSince(sinceMs).toReversed();
+  const newest = enforcer
+    .changesSince(sinceMs)
+    .flatMap((entry) => [entry, ...(entry.sharedWith ?? []).map((by) => ({ ...entry, ...by }))])
+    .toReversed();
   for (const entry of [
     ...newest.filter(writesFiles),
     ...newest.filter((one) => !writesFiles(one)),
@@ -82,7 +83,7 @@ async function runAgain(
   ran: Map<string, Enforced>,
 ): Promise<void> {
   if (undoing.changes.length === 0) return;
-  const after = undoing.entries.filter(({ type }) => type === undefined);
+  const after = undoing.entries.filter(({ type }) => type === undefined).toReversed();
   const commands = new Map(after.map((entry) => [changeText(entry.change), entry]));
   for (const [text, entry] of commands) {
     await attempt(undoing, `${text} again`, async () => {

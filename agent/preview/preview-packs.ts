@@ -24,7 +24,7 @@ export async function previewPacks(
   const ofThose = ({ packs }: PackTree) => packs.filter(({ name }) => touched.has(name));
   const [before, after] = [ofThose(deps.present), ofThose(tree)];
   const { checks, unknown } = await previewChecks(before, after, deps);
-  const rules = await previewRules(before, after, deps);
+  const rules = await previewRules(deps.present.packs, tree.packs, touched, deps);
   const movesGroups = changes.some(({ path }) => /^[^/]+\/(?:detectors|roles)\//.test(path));
   const doubts = movesGroups
     ? ['groups and roles: indirect effects are known only after deployment']

@@ -2,18 +2,18 @@ import { compileRules } from '@/agent/compliance/compiled-rules';
 import type { RuleSource } from '@/agent/compliance/compliance';
 import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { compileGenerator } from '@/agent/compliance/generators/compile-generator';
+import { loadedRules } from '@/agent/compliance/loaded-rules';
 import type { OpenCompliance } from '@/agent/compliance/open-compliance';
-import { type PlanRulesDeps, planRules } from '@/agent/compliance/plan-rules';
+import { describePlan } from '@/agent/compliance/pass/describe-plan';
+import { fileOrder, reportedId } from '@/agent/compliance/pass/file-order';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import type { Pack } from '@/agent/packs/pack-tree';
-import { parameterScope } from '@/agent/packs/parameter-scope';
 import type { PlannedRule } from '@/common/compliance/compliance';
 import type { PreviewedRule } from '@/common/packs/pack-preview';
 
-export interface RulePreviewDeps extends Pick<PlanRulesDeps, 'machine' | 'enforcer'> {
+export interface RulePreviewDeps extends Pick<OpenCompliance, 'passes'> {
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
   readonly nodes: KnownNodes;
-  readonly waivers: OpenCompliance['waivers'];
 }
 
 const DIFF_LENGTH = 8_000;
@@ -23,11 +23,12 @@ const TEXT_LENGTH = 1_000;
 export async function previewRules(
   before: readonly Pack[],
   after: readonly Pack[],
+  touched: ReadonlySet<string | undefined>,
   deps: RulePreviewDeps,
 ): Promise<readonly PreviewedRule[]> {
-  const was = await planned(before, deps);
-  const will = await planned(after, deps);
-  return [...new Set([...was.keys(), ...will.keys()])].flatMap((key): PreviewedRule[] => {
+  const was = await planned(before, touched, deps);
+  const will = await planned(after, touched, deps);
+  return [...new Set([...will.keys(), ...was.keys()])].flatMap((key): PreviewedRule[] => {
     const [one, other] = [was.get(key), will.get(key)];
     if (textOf(one) === textOf(other)) return [];
     const { rules = '', name = '' } = other ?? one ?? {};
@@ -54,7 +55,8 @@ function textOf(rule: PlannedRule | undefined): string {
 
 async function planned(
   packs: readonly Pack[],
-  { evaluator, nodes, waivers, ...deps }: RulePreviewDeps,
+  touched: ReadonlySet<string | undefined>,
+  { evaluator, nodes, passes }: RulePreviewDeps,
 ): Promise<ReadonlyMap<string, PlannedRule>> {
   const sources: readonly RuleSource[] = [
     { kind: 'compliance', compile: (file) => compileRules(file, evaluator.language) },
@@ -63,16 +65,22 @@ async function planned(
       compile: (file, pack) => compileGenerator(file, pack, evaluator.language, nodes),
     },
   ];
-  const found = new Map<string, PlannedRule>();
-  for (const pack of packs) {
-    for (const { kind, compile } of sources) {
-      for (const file of pack.files[kind].filter(({ enabled }) => enabled)) {
-        const loaded = { compiled: compile(file, pack), parameters: parameterScope(pack) };
-        const all = { ...loaded, isLaunched: false, looked: new Set<string>() };
-        const rules = await planRules(all, { ...deps, evaluator, waiverOf: waivers[kind] });
-        for (const rule of rules) found.set(`${kind} ${rule.rules} ${rule.name}`, rule);
-      }
-    }
-  }
-  return found;
+  const order = fileOrder(packs);
+  const own = [...order.values()].filter(({ pack }) => touched.has(pack));
+  const keys = new Set(own.flatMap(({ key, after }) => [key, ...after]));
+  const files = sources.flatMap(({ kind, compile }) =>
+    packs.flatMap((pack) =>
+      pack.files[kind]
+        .filter(({ name }) => keys.has(reportedId(kind, `${pack.name}.${name}`)))
+        .map((file) => loadedRules(kind, compile(file, pack), pack)),
+    ),
+  );
+  const ids = new Map(files.map(({ key, compiled }) => [key, compiled.id]));
+  const plan = await describePlan({ files, order }, files, { ...passes.deps, evaluator });
+  return new Map(
+    plan.map((rule) => [
+      `${rule.rules} ${rule.name}`,
+      { ...rule, rules: ids.get(rule.rules) ?? '' },
+    ]),
+  );
 }

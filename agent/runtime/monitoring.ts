@@ -145,7 +145,7 @@ export class Monitoring {
     });
     this.detection.onGroupChange((change) => {
       bus.emit('groupChanged', change);
-      this.checks.groupsChanged();
+      for (const part of [this.checks, compliance, generators]) part.groupsChanged();
       this.roles.look();
     });
   }
@@ -174,11 +174,13 @@ export class Monitoring {
 
   /** Reverts the changes of a rolled-back revision and reports them as rule events. */
   async undoRevision(undone: RolledBackRevision): Promise<void> {
-    const { enforcer } = this.enforcement;
+    const { enforcer, passes } = this.enforcement;
     const keepers = [this.compliance, this.generators];
     this.#bus.emit(
       'rulesRan',
-      await undoRevision(undone, { clock: this.#clock, enforcer, keepers }),
+      await passes.exclusively(() =>
+        undoRevision(undone, { clock: this.#clock, enforcer, keepers }),
+      ),
     );
   }
 

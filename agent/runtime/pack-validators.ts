@@ -1,6 +1,7 @@
 import { validateRules } from '@/agent/compliance/compiled-rules';
 import { validateGenerator } from '@/agent/compliance/generators/compile-generator';
 import { templateErrors } from '@/agent/compliance/generators/template-errors';
+import { orderErrors } from '@/agent/compliance/pass/file-order';
 import { validateCheck } from '@/agent/monitoring/checks/compiled-check';
 import { validateDetector } from '@/agent/monitoring/detection/compiled-detector';
 import { validateProfile } from '@/agent/monitoring/devices/compiled-profile';
@@ -17,5 +18,5 @@ export const packValidators: MakeValidators = (language) => ({
   compliance: validateRules(language),
   generators: validateGenerator(language),
   devices: validateProfile(language),
-  templates: (tree) => templateErrors(tree, language),
+  templates: (tree) => [...templateErrors(tree, language), ...orderErrors(tree.packs)],
 });

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { templateErrors } from '@/agent/compliance/generators/template-errors';
+import { orderErrors } from '@/agent/compliance/pass/file-order';
 import { CHECKS_ROOT } from '@/agent/monitoring/roles/compiled-role';
 import type { Pack, PackFile, PackTree } from '@/agent/packs/pack-tree';
 import { shapeProblem } from '@/agent/packs/shape-path';
@@ -58,6 +59,7 @@ export function pathErrors(
         ...inFiles,
         ...(checksNames ? overrideErrors(own) : []),
         ...templateErrors({ packs: [withHostTemplates(pack, hosts)] }, strict()),
+        ...orderErrors(tree.packs, pack.name),
       ]),
     ];
   });

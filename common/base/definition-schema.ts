@@ -27,6 +27,24 @@ function pythonText(value: string | boolean | number): string {
   return value ? 'True' : 'False';
 }
 
+/** The value of `for_each`: a YAML list or an expression. */
+export const itemList = z.preprocess(
+  (value) => (Array.isArray(value) ? literalOf(value) : value),
+  expression,
+);
+
+/** Writes a YAML value as an expression. */
+function literalOf(value: unknown): string {
+  if (value === null) return 'None';
+  if (typeof value === 'boolean') return value ? 'True' : 'False';
+  if (Array.isArray(value)) return `[${value.map(literalOf).join(', ')}]`;
+  if (typeof value !== 'object') return JSON.stringify(value);
+  const pairs = Object.entries(value).map(
+    ([key, inner]) => `${literalOf(key)}: ${literalOf(inner)}`,
+  );
+  return `{ ${pairs.join(', ')} }`;
+}
+
 /** A file validation error and its key path. */
 export interface DefinitionProblem {
   readonly path: readonly PropertyKey[];

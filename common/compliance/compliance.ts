@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
 import type { PackLevel } from '@/common/base/pack';
+import { BLOCKED_CODES, WAITING_CODES } from './convergence';
 
 /** `audit` only reports; `enforce` also remediates where the host allows it. */
 export const COMPLIANCE_MODES = ['audit', 'enforce'] as const;
@@ -56,6 +57,10 @@ export const ruleResult = z
     sinceMs: moment,
     /** The reason for the state or for skipped remediation; otherwise empty. */
     reason: z.string(),
+    /** Why an enforced rule has not converged. */
+    hold: z.enum([...WAITING_CODES, ...BLOCKED_CODES]).optional(),
+    /** The names of the secret parameters that it needs on this host. */
+    secrets: z.array(z.string()).readonly().optional(),
     /** The differences before remediation. */
     differences: z.array(difference).readonly(),
     /** IDs of the applied changes, for reverting them. */

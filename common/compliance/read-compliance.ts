@@ -4,6 +4,7 @@ import {
   definitionProblem,
   duration,
   expression,
+  itemList,
   line,
   summary,
 } from '@/common/base/definition-schema';
@@ -18,6 +19,8 @@ export interface ComplianceDefinition {
   readonly condition: string | null;
   readonly mode: ComplianceMode;
   readonly intervalMs: number;
+  /** The rule files and generators that it depends on. */
+  readonly after?: readonly string[] | undefined;
   /** In execution order. */
   readonly rules: readonly RuleDefinition[];
 }
@@ -32,6 +35,10 @@ export interface RuleDefinition {
   readonly why: string;
   readonly condition: string | null;
   readonly variables: Readonly<Record<string, string>>;
+  /** The earlier rules of its file that it depends on. Default: all of them. */
+  readonly after?: readonly string[] | undefined;
+  /** An expression for the items to which it is applied. */
+  readonly forEach?: string | undefined;
   /** At least one. The first whose condition is true defines the desired state. */
   readonly environments: readonly RuleEnvironment[];
   /** The rule's location in its file. */
@@ -70,6 +77,12 @@ export function command(isOriginal: boolean) {
   });
 }
 
+/** One name or a list of them. */
+export const afterNames = z.preprocess(
+  (value) => (typeof value === 'string' ? [value] : value),
+  z.array(line.min(1).max(200), 'expected a name or a list of names').max(256),
+);
+
 function commands(isOriginal: boolean) {
   return z.array(command(isOriginal)).max(32);
 }
@@ -86,6 +99,8 @@ function ruleForms(isOriginal: boolean) {
     title: line.min(1).max(200).optional(),
     why: line.max(1_000).default(''),
     if: expression.optional(),
+    after: afterNames.optional(),
+    for_each: itemList.optional(),
     variables: z.record(z.string().regex(/^[A-Za-z_]\w{0,63}$/), expression).default({}),
     environments: z.array(environment).min(1).max(64).optional(),
     post_commands: commands(isOriginal).default([]),
@@ -116,14 +131,14 @@ const head = {
 };
 
 const ownForm = z
-  .strictObject({ summary, if: expression.optional(), ...head })
+  .strictObject({ summary, if: expression.optional(), after: afterNames.optional(), ...head })
   .transform(({ if: condition = null, ...rest }) => ({ ...rest, condition }));
 
 /** Original-format rules without a condition apply only after a manual launch. */
 const originalForm = z
   .looseObject({ name: summary.optional(), verify_if: expression.default('False'), ...head })
   .transform(({ name, verify_if: condition, mode, interval, rule, rules }) => {
-    return { summary: name, condition, mode, interval, rule, rules };
+    return { summary: name, condition, mode, interval, rule, rules, after: undefined };
   });
 
 /** A rule file's content, as returned by the pack loader. */
@@ -153,11 +168,20 @@ export function readCompliance({ document, root, name }: ComplianceDocument): Re
   ];
   const rules: RuleDefinition[] = [];
   for (const [each, keys] of given) {
-    const made = readRule(each, keys, isOriginal ? ORIGINAL_RULES : OWN_RULES);
+    const made = ordered(readRule(each, keys, isOriginal ? ORIGINAL_RULES : OWN_RULES), rules);
     if ('problem' in made) return made;
     rules.push({ ...made, name: unusedName(made.name, rules) });
   }
-  return { summary, condition, mode, intervalMs, rules };
+  return { summary, condition, mode, intervalMs, rules, after: read.data.after };
+}
+
+/** Refuses an `after` that names no earlier rule, which also excludes cycles. */
+function ordered(rule: ReadRule, earlier: readonly RuleDefinition[]): ReadRule {
+  if ('problem' in rule) return rule;
+  const unknown = rule.after?.find((name) => !earlier.some((each) => each.name === name));
+  if (unknown === undefined) return rule;
+  const message = `after: no rule above this one is named ${JSON.stringify(unknown)}; move that rule up, or name another file with after at the top of this one`;
+  return misplaced({ path: ['after'], message }, rule.keys);
 }
 
 type ReadRule = RuleDefinition | { readonly problem: DefinitionProblem };
@@ -172,7 +196,7 @@ function readRule(
   const read = (isTyped ? forms.typed : forms.keyed).safeParse(document);
   if (!read.success) return misplaced(definitionProblem(read.error, 'a rule'), keys);
   const { name, title, why, if: condition = null, variables, environments, ...others } = read.data;
-  const { post_commands, ...rest } = others;
+  const { post_commands, after, for_each: forEach, ...rest } = others;
   const typed = isTyped ? (rest as Typed) : typeIn(rest);
   if (typeof typed === 'string') return misplaced({ path: [], message: typed }, keys);
   const { type, parameters } = typed;
@@ -184,6 +208,8 @@ function readRule(
     why,
     condition,
     variables,
+    after,
+    forEach,
     keys,
     environments: environments?.map((each, at) => ({
       name: each.name ?? String(at + 1),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, expression, line, summary } from '@/common/base/definition-schema';
+import { duration, expression, itemList, line, summary } from '@/common/base/definition-schema';
 import { coerceBoolean } from '@/common/base/typed-values';
 import { WHEN_MISSING } from './check-definition';
 import { readDelay } from './check-delay';
@@ -21,26 +21,12 @@ const common = {
   critical_output: line.optional(),
 } as const;
 
-/** Writes a YAML value as an expression. */
-function literalOf(value: unknown): string {
-  if (value === null) return 'None';
-  if (typeof value === 'boolean') return value ? 'True' : 'False';
-  if (Array.isArray(value)) return `[${value.map(literalOf).join(', ')}]`;
-  if (typeof value !== 'object') return JSON.stringify(value);
-  const pairs = Object.entries(value).map(
-    ([key, inner]) => `${literalOf(key)}: ${literalOf(inner)}`,
-  );
-  return `{ ${pairs.join(', ')} }`;
-}
-
 /** The native check file format. */
 export const nativeCheck = z.strictObject({
   ...common,
   summary,
   if: expression.optional(),
-  for_each: z
-    .preprocess((value) => (Array.isArray(value) ? literalOf(value) : value), expression)
-    .optional(),
+  for_each: itemList.optional(),
   skip_if: expression.optional(),
   when_missing: z.enum(WHEN_MISSING).optional(),
   remember_if: expression.optional(),

@@ -8,10 +8,11 @@ import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { createTextTemplate, type Rendered } from '@/common/expression/jinja/text-template';
 import type { Language } from '@/common/expression/parser';
-import { createProgram } from '@/common/expression/program';
+import { createProgram, type Program } from '@/common/expression/program';
 import { Missing } from '@/common/expression/values';
-import type { CompiledParameters } from '../compiled-parameters';
+import { type CompiledParameters, compileParameters } from '../compiled-parameters';
 import type { CompiledRules } from '../compiled-rules';
+import { withItemRoot } from '../for-each';
 import { linePattern } from '../line-pattern';
 import { generatorLanguage, generatorScope, type KnownNodes } from './cluster-values';
 import { generatedFile } from './generated-file';
@@ -30,7 +31,7 @@ export function compileGenerator(
   expressions: Language,
   nodes: KnownNodes,
 ): CompiledRules {
-  const { condition, read } = readGenerator(file, expressions);
+  const { condition, forEach, path, read } = readGenerator(file, expressions);
   const source = templates.find(({ name }) => name === read.template);
   if (source === undefined) {
     const names = templates.map(({ name }) => name).join(', ') || 'none';
@@ -38,14 +39,18 @@ export function compileGenerator(
     throw new AppError('INVALID', message);
   }
   const text = source.text();
-  const parameters = compileContent(read, compileTemplate(text, read.template, expressions, nodes));
+  const parameters = compileContent(
+    read,
+    path,
+    compileTemplate(text, read.template, expressions, nodes),
+  );
   const { mode, interval: intervalMs, command, summary = file.name } = read;
   const name = file.name;
   const environment = { name: '', condition: null, parameters };
   return {
     id: `${file.pack}.${name}`,
     file,
-    definition: { summary, condition: read.if, mode, intervalMs, rules: [] },
+    definition: { summary, condition: read.if, mode, intervalMs, after: read.after, rules: [] },
     condition,
     collectors: new Set(collectorsOf(condition.tree)),
     listsMembers: /\b(?:ok_nodes|gossip_get_alive_nodes)\b|opsbro::draining/.test(text),
@@ -58,6 +63,7 @@ export function compileGenerator(
           .digest('hex')
           .slice(0, VERSION_LENGTH),
         condition: null,
+        forEach,
         variables: [],
         environments: [{ ...environment, postCommands: command === undefined ? [] : [command] }],
       },
@@ -85,7 +91,21 @@ function readGenerator(file: DefinitionFile, language: Language) {
   }
   if (read.match !== undefined) linePattern(read.match, `${file.at(['match'])}: match`);
   const key = file.root === undefined ? 'if' : 'generate_if';
-  return { read, condition: withLocation(file, [key], () => createProgram(read.if, language)) };
+  const condition = withLocation(file, [key], () => createProgram(read.if, language));
+  return { read, condition, ...compileItems(file, read, language) };
+}
+
+/** Only with `for_each` is the path a template. */
+function compileItems(
+  file: DefinitionFile,
+  { for_each: list, path }: GeneratorDefinition,
+  language: Language,
+): { forEach?: Program; path: CompiledParameters } {
+  if (list === undefined) return { path: { programs: [], fill: () => path } };
+  return {
+    forEach: withLocation(file, ['for_each'], () => createProgram(list, language)),
+    path: withLocation(file, ['path'], () => compileParameters(path, withItemRoot(language))),
+  };
 }
 
 /**
@@ -93,7 +113,8 @@ function readGenerator(file: DefinitionFile, language: Language) {
  * reloads.
  */
 function compileContent(
-  { path, partial_start, partial_end, if_partial_missing, ...read }: GeneratorDefinition,
+  { partial_start, partial_end, if_partial_missing, ...read }: GeneratorDefinition,
+  path: CompiledParameters,
   write: (around: EvaluationContext) => Promise<Rendered>,
 ): CompiledParameters {
   const { owner, group, permissions, check, match } = read;
@@ -114,7 +135,8 @@ function compileContent(
     async fill(around) {
       const { text, missing } = await write(around);
       if (missing.length > 0) return new Missing(`${read.template}: ${missing[0]}`);
-      return { file: path, content: text, append, ...given };
+      const file = path.fill(around);
+      return file instanceof Missing ? file : { file, content: text, append, ...given };
     },
   };
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { duration, expression, line, summary } from '@/common/base/definition-schema';
+import { duration, expression, itemList, line, summary } from '@/common/base/definition-schema';
 import type { ComplianceMode } from '@/common/compliance/compliance';
-import { command } from '@/common/compliance/read-compliance';
+import { afterNames, command } from '@/common/compliance/read-compliance';
 import { path, rightsSchema } from '../parameter-schemas';
 
 /** Delimits the generated part of a file. The rest is left unchanged. */
@@ -27,6 +27,8 @@ const ownForm = z.strictObject({
     .default('enforce')
     .transform((mode): ComplianceMode => mode),
   interval: duration(1_000).default(INTERVAL_MS),
+  after: afterNames.optional(),
+  for_each: itemList.optional(),
   ...written,
   /**
    * For a single setting: the template's one line replaces the lines that match this RE2 pattern.

@@ -22,20 +22,29 @@ test('ten changes a minute, and the rest in the next one, also after a restart',
   const budget = open();
   for (let at = 0; at < 10; at++) budget.record(write(`/${at}`), 0);
   for (const each of [budget, open()]) {
-    expect(each.refusal(write('/x'), MINUTE_MS - 1)).toContain('limit of 10 changes');
-    expect(each.refusal(write('/x'), MINUTE_MS)).toBeUndefined();
+    expect(each.refusal(MINUTE_MS - 1)).toContain('limit of 10 changes');
+    expect(each.refusal(MINUTE_MS)).toBeUndefined();
   }
 });
 
 test('a service is interrupted once in ten minutes, however often the agent starts', () => {
   open().record(stop, 0);
-  expect(open().refusal(stop, 9 * MINUTE_MS)).toContain('the minimum interval is 10 minutes');
+  expect(open().interruption(stop, 9 * MINUTE_MS)).toContain('the minimum interval is 10 minutes');
   expect(open().interruption(stop, 10 * MINUTE_MS - 1)).toContain('service ssh was interrupted');
-  expect(open().refusal(stop, 10 * MINUTE_MS)).toBeUndefined();
+  expect(open().interruption(stop, 10 * MINUTE_MS)).toBeUndefined();
 });
 
 test('a clock that was put back does not hold up changes', () => {
   const budget = open();
   for (let at = 0; at < 10; at++) budget.record(stop, 900 * MINUTE_MS);
-  expect(budget.refusal(stop, MINUTE_MS)).toBeUndefined();
+  expect(budget.refusal(MINUTE_MS)).toBeUndefined();
+  expect(budget.interruption(stop, MINUTE_MS)).toBeUndefined();
+});
+
+test('the rule that has waited longest gets the next change', () => {
+  const budget = open();
+  for (let at = 0; at < 10; at++) budget.record(write(`/${at}`), at * 5_000);
+  expect(budget.refusal(50_000, 'patient')).toBeDefined();
+  expect(budget.refusal(MINUTE_MS, 'busy')).toBeDefined();
+  expect(budget.refusal(MINUTE_MS, 'patient')).toBeUndefined();
 });

@@ -1,0 +1,44 @@
+import { AppError } from '@/common/base/errors';
+import type { Language } from '@/common/expression/parser';
+import { type RootScope, treeScope } from '@/common/expression/scope';
+import { Dict, type HashKey, Missing, type Value } from '@/common/expression/values';
+import { ITEM_LIMITS } from '@/common/monitoring/check';
+import { listedItems } from '@/common/monitoring/listed-items';
+import type { RuleType } from './define-rule-type';
+
+/** The language of a definition with `for_each`, which can refer to `item`. */
+export function withItemRoot(language: Language): Language {
+  return { ...language, roots: new Set([...language.roots, 'item']) };
+}
+
+/**
+ * Each item's name and its references: `item.name`, `item.value` and `item.FIELD`.
+ * @throws {AppError} INVALID for a value that is not a list of items
+ */
+export function itemScopes(list: Value): (readonly [string, RootScope])[] | Missing {
+  if (list instanceof Missing) return list;
+  const items = listedItems(list);
+  if (items instanceof Missing) throw new AppError('INVALID', items.reason);
+  if (items.length > ITEM_LIMITS.count) {
+    const message = `for_each: expected at most ${ITEM_LIMITS.count} items, found ${items.length}`;
+    throw new AppError('INVALID', message);
+  }
+  return items.map(({ name, value }) => {
+    const fields = new Map<HashKey, readonly [Value, Value]>([
+      ['sname', ['name', typeof value === 'string' && !(list instanceof Dict) ? value : name]],
+      ['svalue', ['value', value]],
+      ...(value instanceof Dict ? value.entries : []),
+    ]);
+    return [name, treeScope(new Dict(fields))] as const;
+  });
+}
+
+/** @throws {AppError} INVALID if two items would overwrite each other */
+export function requireDistinctFiles({ name }: RuleType, items: readonly unknown[]): void {
+  if (name !== 'generator' && name !== 'file-content') return;
+  const files = items.map((item) => String(Object(item).file));
+  const repeated = files.find((file, at) => files.indexOf(file) < at);
+  if (repeated === undefined) return;
+  const message = `several items of for_each write ${repeated}; use {{item.name}} in the path`;
+  throw new AppError('INVALID', message);
+}

@@ -1,0 +1,223 @@
+import type { Commands } from '../pending-commands';
+import { controlsService, isPreparation, postCommand, reloadedServices } from '../post-command';
+import { failureText, type Hold } from '../rule-outcome';
+import { nextCommand, type SharedCommand } from './command-order';
+import { causeText, dependsOn } from './dependencies';
+import { recordFailure } from './failures';
+import type { Plan } from './plan';
+import type { Step } from './step';
+
+/** Runs the commands of a pass, and restores the files of a change that cannot be completed. */
+export class Activation {
+  readonly #plan: Plan;
+  /** The commands that may have read each step's new files. They run again after a restore. */
+  readonly #attempted = new Map<Step, Commands>();
+
+  constructor(plan: Plan) {
+    this.#plan = plan;
+    for (const step of plan.steps.filter((each) => each.isEnforced && each.owed.length > 0)) {
+      const current = step.commands.map((words) => JSON.stringify(words));
+      const isEdited = step.owed.some((words) => !current.includes(JSON.stringify(words)));
+      if (isEdited && step.resolved !== undefined) step.owed = step.commands;
+      this.#attempted.set(step, step.isOpen && step.resolved ? step.commands : step.owed);
+    }
+  }
+
+  /** Stores what belongs to a step's change before it is made, for an agent that exits meanwhile. */
+  open(step: Step): void {
+    const { steps, deps } = this.#plan;
+    const isDependent = steps.some((other) => other.isOpen && dependsOn(step, other, this.#plan));
+    if (step.commands.length === 0 && (!isDependent || step.runsProgram)) return;
+    for (const { key } of [step, ...steps.filter((one) => one.isDue && step.sharesCommand(one))])
+      deps.states.update(key, { open: deps.states.of(key).open ?? [] });
+    deps.states.save();
+    step.owed = step.commands;
+  }
+
+  /** Runs the commands that a step's program may need, unless they wait for further changes. */
+  async prepare(step: Step): Promise<void> {
+    const { steps } = this.#plan;
+    await this.#runAll((owner) => {
+      const [words = []] = owner.owed;
+      if (!owner.isVisited || controlsService(words)) return false;
+      const group = [owner, ...steps.filter((other) => owner.sharesCommand(other))];
+      const isNeeded = group.some((each) => dependsOn(step, each, this.#plan));
+      const isComplete = group.every((each) => each.isVisited && !each.isDue);
+      return isNeeded && (isComplete || isPreparation(words));
+    });
+  }
+
+  /** Runs each remaining command once. */
+  async finish(): Promise<void> {
+    const { steps, deps } = this.#plan;
+    await this.#runAll(() => true);
+    for (const step of steps.filter((each) => each.isOpen)) {
+      const isWaiting = this.#changeOf([step]).some((one) => one.resolved && one.owed.length > 0);
+      if (!isWaiting) deps.states.update(step.key, { open: undefined });
+    }
+  }
+
+  /** Restores the change of an open step that failed or is held, before any command reads it. */
+  async abandon(cause: Step): Promise<void> {
+    const change = this.#changeOf([cause]);
+    const note = await this.#restore(change);
+    for (const step of change) {
+      const { hold: code = 'failed', reason } = cause.result;
+      const text = `not applied, because ${causeText(step, cause.cause ?? cause)}`;
+      if (step === cause) step.result = { ...step.result, reason: reason + note };
+      else step.hold({ code, reason: text + note });
+    }
+    const needsRecovery = note !== '' && !(await this.#repeat(change));
+    recordFailure(change, { isRestored: note !== '', needsRecovery }, this.#plan.deps);
+  }
+
+  /** Repeats the commands of restored steps that failed with the previous files too. */
+  async recover(steps: readonly Step[]): Promise<void> {
+    for (const { key } of steps) {
+      const change = steps.filter(
+        (step) =>
+          step.failure?.needsRecovery && (step.key === key || step.failure.partners.includes(key)),
+      );
+      // The first failure may have had another cause, such as systemd's start limit.
+      const isRepeated = change.some(({ failure }) => (failure?.count ?? 0) > 1);
+      const isDisruptive = (await this.#repeat(change)) && isRepeated && this.#interrupts(change);
+      recordFailure(change, { isRestored: true, isDisruptive }, this.#plan.deps);
+    }
+  }
+
+  async #runAll(isReady: (step: Step) => boolean): Promise<void> {
+    for (;;) {
+      const owing = this.#plan.steps.filter(
+        (step) => step.isEnforced && step.isCompliant && step.owed.length > 0 && isReady(step),
+      );
+      const next = nextCommand(new Map(owing.map((step) => [step, step.owed])));
+      if (next === undefined) return;
+      await this.#activate(next);
+    }
+  }
+
+  async #activate(command: SharedCommand<Step>): Promise<void> {
+    const { words, owners } = command;
+    const hold = (await this.#whyPending(command)) ?? (await this.#run(command));
+    for (const step of owners) {
+      const reached = step.commands.length - step.owed.length + (hold === undefined ? 0 : 1);
+      if (reached > (this.#attempted.get(step)?.length ?? 0))
+        this.#attempted.set(step, step.commands.slice(0, reached));
+      if (hold === undefined) step.result = { ...step.result, state: 'fixed' };
+      else step.hold({ ...hold, reason: `${words.join(' ')} is pending: ${hold.reason}` }, 'error');
+    }
+    if (hold?.code === 'failed') await this.#rollBack(owners, hold.reason);
+  }
+
+  async #whyPending({ words, owners }: SharedCommand<Step>): Promise<Hold | undefined> {
+    const { steps, deps } = this.#plan;
+    const unfinished = steps.find(
+      (step) =>
+        step.isOpen &&
+        step.isVisited &&
+        step.result.hold &&
+        owners.some((one) => one.sharesCommand(step)),
+    );
+    if (unfinished !== undefined && !isPreparation(words)) {
+      const { hold, reason } = unfinished.result;
+      return { code: hold === 'paused' ? hold : 'manual', reason };
+    }
+    // A stopped service cannot judge the new files, and may need them to start.
+    for (const name of reloadedServices(words)) {
+      const facts = await deps.machine.service(name).catch(() => undefined);
+      if (facts?.isThere && !facts.isRunning)
+        return { code: 'manual', reason: `service ${name} is not running` };
+    }
+    return undefined;
+  }
+
+  async #run({ words, owners }: SharedCommand<Step>): Promise<Hold | undefined> {
+    const [first] = owners;
+    if (first === undefined) return undefined;
+    await this.#plan.invalidate();
+    try {
+      const made = await this.#plan.deps.enforcer.make(postCommand(words), first.author, {
+        sharedWith: owners.slice(1).map(({ author }) => author),
+      });
+      if (made.is === 'refused') return made;
+      for (const step of owners) {
+        step.changeIds.push(made.id);
+        step.owed = step.owed.slice(1);
+      }
+      return undefined;
+    } catch (error) {
+      return { code: 'failed', reason: failureText(error) };
+    }
+  }
+
+  async #rollBack(owners: readonly Step[], reason: string): Promise<void> {
+    const { deps } = this.#plan;
+    // The change stays open, and is restored if its command fails again after the pause.
+    if (deps.pause.reason() !== undefined) return;
+    const change = this.#changeOf(owners);
+    const note = await this.#restore(change);
+    const isRestored = note !== '';
+    const needsRecovery = isRestored && !(await this.#repeat(change));
+    const isDisruptive = isRestored && !needsRecovery && this.#interrupts(change);
+    const remark = needsRecovery ? ', but the command fails with them too' : '';
+    for (const step of change) step.hold({ code: 'failed', reason: reason + note + remark });
+    recordFailure(change, { isRestored, needsRecovery, isDisruptive }, deps);
+  }
+
+  /** These steps, and the open ones that share a command with them or depend on them. */
+  #changeOf(steps: readonly Step[]): readonly Step[] {
+    const change = new Set(steps);
+    const open = this.#plan.steps.filter((step) => step.isOpen);
+    for (const step of change) {
+      for (const other of open)
+        if (step.sharesCommand(other) || dependsOn(other, step, this.#plan)) change.add(other);
+    }
+    return this.#plan.steps.filter((step) => change.has(step));
+  }
+
+  /** @returns a suffix for the reason; empty if no file had changed */
+  async #restore(change: readonly Step[]): Promise<string> {
+    const { enforcer, states } = this.#plan.deps;
+    // A step with a change that stays in place keeps all of its pending commands.
+    const changed = change.filter((step) =>
+      step.applied.length > 0 || step.planned.length === 0
+        ? (states.of(step.key).open ?? []).length > 0
+        : step.isOpen,
+    );
+    const ids = changed.flatMap((step) =>
+      (states.of(step.key).open ?? []).map((id) => ({ step, id })),
+    );
+    await this.#plan.invalidate();
+    for (const step of changed) step.owed = this.#attempted.get(step) ?? step.owed;
+    const problems: string[] = [];
+    let note = '';
+    for (const { step, id } of ids.toSorted((a, b) => (a.id < b.id ? 1 : -1))) {
+      const made = await enforcer
+        .restore(id)
+        .catch((error) => void problems.push(failureText(error)));
+      if (made === undefined) continue;
+      step.changeIds.push(made);
+      note = '; the previous files were restored';
+    }
+    for (const { key } of change) states.update(key, { open: undefined });
+    if (problems.length > 0) return `; failed to restore the previous files: ${problems[0]}`;
+    for (const step of changed) step.owed = this.#attempted.get(step) ?? [];
+    return note;
+  }
+
+  /** Lets the services load the restored files. @returns whether all commands succeeded */
+  async #repeat(change: readonly Step[]): Promise<boolean> {
+    const left = new Set(change.filter((step) => this.#attempted.has(step)));
+    const count = left.size;
+    for (;;) {
+      const next = nextCommand(new Map([...left].map((step) => [step, step.owed])));
+      if (next === undefined) return left.size === count;
+      if (await this.#run(next)) for (const step of next.owners) left.delete(step);
+    }
+  }
+
+  #interrupts(change: readonly Step[]): boolean {
+    const commands = change.flatMap((step) => this.#attempted.get(step) ?? []);
+    return commands.some((words) => postCommand(words).interrupts === true);
+  }
+}

@@ -1,0 +1,68 @@
+import { AppError } from '@/common/base/errors';
+import type { Change } from '../change';
+import type { Finding } from '../define-rule-type';
+import { failureText, type Hold } from '../rule-outcome';
+import type { Plan } from './plan';
+import type { Step } from './step';
+
+/** Makes a step's changes and sets its result. An item that fails does not stop the others. */
+export async function applyStep(step: Step, plan: Plan): Promise<void> {
+  const holds: Hold[] = [];
+  for (const item of step.resolved?.items.keys() ?? []) {
+    const hold = await applyItem(step, item, plan).catch((error: unknown): Hold => {
+      return { code: 'failed', reason: failureText(error) };
+    });
+    if (hold !== undefined) holds.push(hold);
+    // The next item would replace this one's pending follow-up commands.
+    if (step.stores.followUps.has(step.author.rule)) break;
+  }
+  const hold = holds.find(({ code }) => code === 'failed') ?? holds[0];
+  if (hold !== undefined) step.hold(hold);
+  else if (step.applied.length > 0) step.result = { ...step.result, state: 'fixed', reason: '' };
+  else step.result = { ...step.result, state: 'compliant', reason: '', differences: [] };
+}
+
+/** @throws {AppError} if a change fails or does not remediate the item */
+async function applyItem(step: Step, item: number, plan: Plan): Promise<Hold | undefined> {
+  const { followUps } = step.stores;
+  const view = plan.viewOf(step);
+  // Changes must be based on the host's current state, not on reads cached by other rules.
+  await view.forget();
+  const { differences, changes, remark = '' } = await step.finding(item, view);
+  if (differences.length === 0) return undefined;
+  if (changes.length === 0) return { code: 'manual', reason: remark };
+  followUps.keep(step.author, changes);
+  for (const [at, change] of changes.entries()) {
+    const hold = await applyChange(step, change, plan);
+    if (hold !== undefined) return hold;
+    followUps.keep(step.author, changes.slice(at + 1));
+  }
+  const left = await step.finding(item, view);
+  if (left.differences.length > 0) throw new AppError('CONFLICT', stillDiffers(left));
+  return undefined;
+}
+
+async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold | undefined> {
+  const { enforcer, states, clock } = plan.deps;
+  await plan.invalidate();
+  const made = await enforcer.make(change, step.author, {
+    ruleType: step.rule.type.name,
+    usesBudget: !step.isRequested && step.failure === undefined,
+    onBegin(id) {
+      // Files that a rule's own program has acted on cannot be restored alone.
+      if (!step.isOpen || step.runsProgram || change.is === 'command' || change.is === 'directory')
+        return;
+      states.update(step.key, { open: [...(states.of(step.key).open ?? []), id] });
+      states.save();
+    },
+  });
+  if (made.is === 'refused') return made;
+  step.applied.push(change);
+  step.changeIds.push(made.id);
+  if (step.isChanged) states.markDeployed(step.pack, clock.wallMs());
+  return undefined;
+}
+
+function stillDiffers({ differences: [first] }: Finding): string {
+  return `after remediation, ${first?.what} is still ${first?.found} instead of ${first?.expected}`;
+}

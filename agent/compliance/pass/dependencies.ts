@@ -1,0 +1,140 @@
+import type { Plan } from './plan';
+import type { Step } from './step';
+
+/**
+ * How a step relates to an earlier one. `after` is declared. `sequence` is an earlier rule of the
+ * same file. `order` is a rule of a generator's pack, which only runs first.
+ */
+export function linkOf(
+  step: Step,
+  earlier: Step,
+  { order }: Plan,
+): 'after' | 'sequence' | 'order' | undefined {
+  if (earlier.file === step.file) {
+    const { after } = step.rule.definition;
+    if (after === undefined) return 'sequence';
+    return after.includes(earlier.rule.definition.name) ? 'after' : undefined;
+  }
+  if (order.get(step.file.key)?.after.includes(earlier.file.key)) return 'after';
+  const isOwnRule = earlier.pack === step.pack && earlier.file.kind === 'compliance';
+  return isOwnRule && step.file.kind === 'generators' ? 'order' : undefined;
+}
+
+export function stepsBefore(step: Step, { steps }: Plan): readonly Step[] {
+  return steps.slice(0, steps.indexOf(step));
+}
+
+export function dependsOn(step: Step, other: Step, plan: Plan): boolean {
+  const link = linkOf(step, other, plan);
+  return (link === 'after' || link === 'sequence') && stepsBefore(step, plan).includes(other);
+}
+
+/** Holds a step if one that it depends on, or shares a command with, cannot be completed. */
+export function applyDependencies(step: Step, plan: Plan): void {
+  const hasOwnReason = step.planned.length > 0 && step.isEnforced && !step.isDue;
+  if (hasOwnReason || step.result.state === 'not-eligible') return;
+  const failed = stepsBefore(step, plan).find(
+    (other) =>
+      other.result.state === 'error' &&
+      // An error of the whole file is each rule's own.
+      other.result.reason !== step.result.reason &&
+      linkOf(step, other, plan) === 'sequence' &&
+      !isProvisional(other, plan) &&
+      !isExcused(step, other),
+  );
+  if (failed !== undefined) block(step, failed, 'unknown');
+  else if (step.isEnforced && step.resolved !== undefined && !step.isCompliant) {
+    const cause = findCause(step, plan, new Set([step]));
+    if (cause !== undefined) block(step, cause, step.isDue ? 'drifted' : 'unknown');
+  }
+}
+
+function block(step: Step, cause: Step, state: 'drifted' | 'unknown'): void {
+  const { hold: code = 'failed', reason } = cause.result;
+  step.cause = cause;
+  if (state === 'unknown') step.result = { ...step.result, differences: [] };
+  // These hold the whole host, and the server recognises their wording.
+  const isShared = code === 'slot' || code === 'paused';
+  step.hold(
+    { code, reason: isShared ? reason : `skipped because ${causeText(step, cause)}` },
+    state,
+  );
+}
+
+/** Such as `site.nginx: TLS key failed`. */
+export function causeText(step: Step, { file, rule, result }: Step): string {
+  const name = rule.definition.title ?? rule.definition.name;
+  const qualified = file.kind === 'generators' ? file.key : `${file.key}: ${name}`;
+  const label = file === step.file ? name : qualified;
+  if (result.state === 'error') return `${label} failed`;
+  const status = result.state === 'unknown' ? 'unknown' : 'not compliant';
+  return `${label} is ${status}${result.reason && `: ${result.reason}`}`;
+}
+
+/** Looks ahead through steps that are still due, so that half a change is not even written. */
+function findCause(step: Step, plan: Plan, seen: Set<Step>): Step | undefined {
+  const position = plan.steps.indexOf(step);
+  const related = plan.steps
+    .map((other, at) => ({
+      other,
+      link: at < position ? linkOf(step, other, plan) : undefined,
+      isPartner: step.isDue && step.sharesCommand(other),
+    }))
+    .filter(({ link, isPartner }) => link !== undefined || isPartner);
+  for (const { other, link, isPartner } of related) {
+    const cause = obstacleOf(other, plan, seen);
+    if (cause === undefined || cause === step || isExcused(step, cause)) continue;
+    if (blocks(link, step, other, cause) || (isPartner && isSameChange(step, other, cause)))
+      return cause;
+  }
+  return undefined;
+}
+
+/** The step, itself or another, because of which this one cannot be completed. */
+function obstacleOf(step: Step, plan: Plan, seen: Set<Step>): Step | undefined {
+  if (step.waiver !== undefined) return undefined;
+  if (step.isDue) return seen.has(step) ? undefined : findCause(step, plan, seen.add(step));
+  if (step.result.hold === undefined) return undefined;
+  return step.cause ?? (isProvisional(step, plan) ? undefined : step);
+}
+
+/** Its inspection may succeed after earlier changes, such as the creation of a file's owner. */
+export function isProvisional(step: Step, plan: Plan): boolean {
+  if (step.isVisited || step.planned.length > 0 || step.result.hold === undefined) return false;
+  const needsProgram = step.resolved === undefined;
+  return stepsBefore(step, plan).some(
+    (other) => other.isDue && linkOf(step, other, plan) && (other.runsProgram || !needsProgram),
+  );
+}
+
+function blocks(link: ReturnType<typeof linkOf>, step: Step, other: Step, cause: Step): boolean {
+  const { hold } = cause.result;
+  const isQueued = hold === 'slot' || hold === 'budget';
+  if (link === 'order') return isQueued && step.isChanged;
+  if (link === 'sequence')
+    return isQueued || hold === 'failed' || cause.lacksValue || cause !== other;
+  // A rule that only waits to remediate drift must not delay a file that follows the cluster.
+  return link === 'after' && (!isQueued || step.isChanged || step.file.kind !== 'generators');
+}
+
+/** Failures that must not keep a step from ending an outage. */
+function isExcused(step: Step, cause: Step): boolean {
+  // A service may fail to start until its configuration is corrected.
+  if (cause.startsService && cause.result.state === 'error') return step.isDue && !step.runsProgram;
+  // The host is as it was when this step last complied.
+  const { failure } = cause;
+  const isUnaffected = !step.isChanged && !step.isOpen && !failure?.partners.includes(step.key);
+  return failure?.isRestored === true && step.isEnforced && isUnaffected;
+}
+
+/** Whether two steps with a common command are parts of one change, not of unrelated ones. */
+function isSameChange(step: Step, other: Step, cause: Step): boolean {
+  if (other.isOpen || other.failure?.partners.includes(step.key)) return true;
+  if (step.failure?.partners.includes(other.key)) return true;
+  const { hold } = cause.result;
+  if (hold === 'manual' || other.failure !== undefined) return false;
+  if (other.resolved === undefined && hold === 'unknown' && !cause.lacksValue) return false;
+  if (step.isChanged) return other.isChanged;
+  const isWaiting = hold === 'slot' || hold === 'budget' || hold === 'interruption';
+  return !other.isChanged && other.planned.length > 0 && (isWaiting || cause !== other);
+}

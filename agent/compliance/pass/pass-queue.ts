@@ -1,0 +1,235 @@
+import { messageOf } from '@/common/base/errors';
+import type { Log } from '@/common/base/log';
+import type { PlannedRule } from '@/common/compliance/compliance';
+import { ruleNote } from '@/common/compliance/compliance';
+import type { OutstandingStep } from '@/common/compliance/convergence';
+import { parseGeneratorId } from '../generators/generator-id';
+import { describePlan } from './describe-plan';
+import { type FilePlace, fileOrder, type OrderedPack, type RuleKind } from './file-order';
+import type { PassDeps } from './pass-deps';
+import { Plan, type PlanRequest } from './plan';
+import {
+  hasConverged,
+  isEnforcing,
+  isRelated,
+  type PassFile,
+  sharesCommand,
+  withLinked,
+} from './related-files';
+import { Pass } from './run-pass';
+import { Safeguards } from './safeguards';
+import { definitionMark, type Step, stepKey } from './step';
+
+export interface PassQueueDeps extends PassDeps {
+  readonly log: Log;
+  /** Enforcement waits for this promise. */
+  readonly ready: Promise<void>;
+}
+
+interface PassOptions extends Pick<PlanRequest, 'launched' | 'fixed'> {
+  /** No related file joins the pass. */
+  readonly isClosed?: boolean;
+  /** It runs while another pass waits for a program. */
+  readonly isBeside?: boolean;
+}
+
+/** Runs this host's passes one at a time, so that none inspects a partial change. */
+export class PassQueue {
+  readonly deps: PassQueueDeps;
+  #files: readonly PassFile[] = [];
+  #order: ReadonlyMap<string, FilePlace> = new Map();
+  readonly #due = new Set<string>();
+  readonly #audits = new Map<string, Promise<void>>();
+  #tail: Promise<void>;
+  #queued = 0;
+  /** The pass that is waiting for a program, and the passes that run meanwhile. */
+  #waiting: { readonly plan: Plan; meanwhile: Promise<void> } | undefined;
+  #isStopped = false;
+
+  constructor(deps: PassQueueDeps) {
+    this.deps = deps;
+    this.#tail = deps.ready;
+  }
+
+  /** Replaces the files of one kind. */
+  load(kind: RuleKind, files: readonly PassFile[], packs: readonly OrderedPack[]): void {
+    const { states } = this.deps;
+    this.#files = [...this.#files.filter((file) => file.kind !== kind), ...files];
+    this.#order = fileOrder(packs);
+    const marks = new Map(
+      files.flatMap((file) =>
+        file.compiled.rules.map((rule) => [stepKey(file, rule), definitionMark(file, rule)]),
+      ),
+    );
+    const kindOf = (key: string): RuleKind => (parseGeneratorId(key) ? 'generators' : 'compliance');
+    states.keepOnly((key) => kindOf(key) !== kind || marks.has(key));
+    for (const [key, mark] of marks)
+      if (states.of(key).settled !== mark) states.update(key, { settled: undefined });
+  }
+
+  /** Adds a file to the next pass. */
+  schedule(file: PassFile): void {
+    if (!this.#changesHost(file)) return void this.#audit(file);
+    const waiting = this.#waiting;
+    if (waiting !== undefined && file.kind === 'generators')
+      waiting.meanwhile = waiting.meanwhile.then(() => this.#runBeside(file, waiting.plan));
+    const isQueued = this.#due.size > 0;
+    this.#due.add(file.key);
+    if (!isQueued) void this.exclusively(() => this.#runDue());
+  }
+
+  /**
+   * Runs a file at an operator's request.
+   * @param fixed the only rule to run, which is then enforced
+   */
+  launch(file: PassFile, fixed?: string): Promise<void> {
+    if (fixed === undefined && !this.#changesHost(file)) return this.#audit(file);
+    return this.exclusively(() => {
+      const isClosed = fixed !== undefined || this.deps.pause.isExempt();
+      const current = this.#files.filter(({ key }) => key === file.key);
+      return this.#run(current, { launched: file.key, fixed, isClosed });
+    });
+  }
+
+  /** Runs work that changes the host, between passes. */
+  exclusively<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#tail.then(work);
+    const done = (): void => void this.#queued--;
+    this.#queued++;
+    this.#tail = result.then(done, done);
+    return result;
+  }
+
+  /** The audit of a file that is in progress. */
+  auditOf({ key }: PassFile): Promise<void> | undefined {
+    return this.#audits.get(key);
+  }
+
+  get isBusy(): boolean {
+    return this.#queued > 0;
+  }
+
+  /** Resolves when the passes that are running or queued have finished. */
+  async settled(): Promise<void> {
+    await Promise.all([this.isBusy && this.#tail, ...this.#audits.values()]);
+  }
+
+  /** Lets the current step finish and starts no other. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** What the next pass would do for these files; by default for all. */
+  plan(shown: readonly PassFile[] = this.#files): Promise<readonly PlannedRule[]> {
+    return describePlan({ files: this.#withRelated(shown), order: this.#order }, shown, this.deps);
+  }
+
+  /** The enforced rules that are not compliant. It is empty once the host has converged. */
+  outstanding(): readonly OutstandingStep[] {
+    return this.#files.filter(isEnforcing).flatMap(({ key, compiled, report, isPending }) =>
+      compiled.rules.flatMap(({ definition: { name } }): OutstandingStep[] => {
+        const step = { pack: report.pack, rules: key, rule: name };
+        const result = report.rules.find((rule) => rule.name === name);
+        if (isPending || !result) return [{ ...step, code: 'pending', reason: 'being applied' }];
+        const { hold: code, reason } = result;
+        const text = code === 'manual' ? ruleNote(result) : reason;
+        return code === undefined ? [] : [{ ...step, code, reason: text }];
+      }),
+    );
+  }
+
+  #changesHost(file: PassFile): boolean {
+    return isEnforcing(file) && this.deps.auditOnly !== true;
+  }
+
+  /** Concurrent calls for a file share the run in progress. */
+  #audit(file: PassFile): Promise<void> {
+    const run =
+      this.#audits.get(file.key) ??
+      this.#run([file], { isClosed: true }).finally(() => this.#audits.delete(file.key));
+    this.#audits.set(file.key, run);
+    return run;
+  }
+
+  /** The files of a deployment run together, except those that wait for collectors. */
+  #runDue(): Promise<void> {
+    const isDeployed = (file: PassFile): boolean =>
+      file.isPending && isEnforcing(file) && file.compiled.collectors.size === 0;
+    const files = this.#files.filter((file) => this.#due.has(file.key) || isDeployed(file));
+    this.#due.clear();
+    return this.#run(files, {});
+  }
+
+  /** A long installation must not keep a dead backend in an unrelated generated file. */
+  async #runBeside(generator: PassFile, plan: Plan): Promise<void> {
+    const files = withLinked([generator], this.#files, sharesCommand);
+    const keys = files.map(({ key }) => key);
+    const needed = keys.flatMap((key) => this.#order.get(key)?.after ?? []);
+    const isInvolved = plan.steps.some(
+      (step) => keys.includes(step.file.key) && (step.planned.length > 0 || step.isOpen),
+    );
+    const isSettled = this.#files.every((file) =>
+      keys.includes(file.key)
+        ? hasConverged(file)
+        : !needed.includes(file.key) || hasConverged({ ...file, isPending: false }),
+    );
+    if (isInvolved || !isSettled || !this.#files.includes(generator)) return;
+    plan.steps = plan.steps.filter((step) => !keys.includes(step.file.key));
+    await this.#run(files, { isClosed: true, isBeside: true });
+  }
+
+  async #duringProgram(plan: Plan, work: Promise<void>): Promise<void> {
+    const waiting = { plan, meanwhile: Promise.resolve() };
+    this.#waiting = waiting;
+    await work.finally(() => {
+      this.#waiting = undefined;
+      return waiting.meanwhile;
+    });
+  }
+
+  #withRelated(files: readonly PassFile[]): PassFile[] {
+    return withLinked(files, this.#files, (file, other) => isRelated(file, other, this.#order));
+  }
+
+  /** Never rejects. */
+  async #run(files: readonly PassFile[], options: PassOptions): Promise<void> {
+    if (this.#isStopped) return;
+    try {
+      const wider = await this.#tryPass(files, options);
+      if (wider !== undefined) await this.#tryPass(wider, { ...options, isClosed: true });
+    } catch (error) {
+      const rules = files.map(({ key }) => key).join(', ');
+      this.deps.log.error('rules failed', { rules, reason: messageOf(error) });
+    }
+  }
+
+  /** @returns the files to plan instead, if there is work that involves others */
+  async #tryPass(
+    files: readonly PassFile[],
+    options: PassOptions,
+  ): Promise<PassFile[] | undefined> {
+    if (options.fixed === undefined) for (const { looked } of files) looked.clear();
+    await using plan = new Plan({ ...options, files, order: this.#order }, this.deps);
+    await plan.inspect();
+    const safeguards = new Safeguards(plan);
+    const hasWork = (step: Step): boolean =>
+      step.isDue ||
+      step.isOpen ||
+      safeguards.isRecovering(step) ||
+      (step.isEnforced && step.isCompliant && step.owed.length > 0);
+    if (!options.isClosed && plan.steps.some(hasWork)) {
+      const current = this.#files.filter(({ key }) => files.some((file) => file.key === key));
+      const wider = new Set(this.#withRelated(current));
+      if (wider.size !== files.length || files.some((file) => !wider.has(file))) return [...wider];
+    }
+    await new Pass(plan, safeguards, {
+      isStopped: () => this.#isStopped,
+      duringProgram: (work) => (options.isBeside ? work : this.#duringProgram(plan, work)),
+    }).run();
+    for (const file of files) {
+      const own = plan.steps.filter((step) => step.file === file);
+      if (own.length > 0) file.complete(own);
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,55 @@
+import type { ComplianceReport } from '@/common/compliance/compliance';
+import type { LoadedRules } from '../loaded-rules';
+import type { FilePlace } from './file-order';
+import { ruleConsumers, type Step } from './step';
+
+/** A loaded file and its last results. */
+export interface PassFile extends LoadedRules {
+  report: ComplianceReport;
+  /** It has not run since its definition or the host's groups changed. */
+  isPending: boolean;
+  /** Receives its steps at the end of a pass. */
+  readonly complete: (steps: readonly Step[]) => void;
+}
+
+export function isEnforcing({ compiled }: LoadedRules): boolean {
+  return compiled.definition.mode !== 'audit';
+}
+
+export function hasConverged({ isPending, report }: PassFile): boolean {
+  return !isPending && report.rules.every(({ hold }) => hold === undefined);
+}
+
+export function sharesCommand(file: LoadedRules, other: LoadedRules): boolean {
+  const own = file.compiled.rules.flatMap(ruleConsumers);
+  const others = isEnforcing(other) ? other.compiled.rules.flatMap(ruleConsumers) : [];
+  return others.some((consumer) => own.includes(consumer));
+}
+
+/** Whether a change of the first file must be planned together with the other. */
+export function isRelated(
+  file: PassFile,
+  other: PassFile,
+  order: ReadonlyMap<string, FilePlace>,
+): boolean {
+  if (!isEnforcing(file)) return false;
+  if (order.get(file.key)?.after.includes(other.key) || sharesCommand(file, other)) return true;
+  if (!isEnforcing(other) || hasConverged(other)) return false;
+  const isSamePack = file.compiled.file.pack === other.compiled.file.pack;
+  return (
+    (isSamePack && file.kind !== other.kind) ||
+    order.get(other.key)?.after.includes(file.key) === true
+  );
+}
+
+/** The given files and all that they reach. */
+export function withLinked(
+  files: readonly PassFile[],
+  all: readonly PassFile[],
+  isLinked: (file: PassFile, other: PassFile) => boolean,
+): PassFile[] {
+  const found = new Set(files);
+  for (const file of found)
+    for (const other of all) if (!found.has(other) && isLinked(file, other)) found.add(other);
+  return [...found];
+}

@@ -1,0 +1,113 @@
+import { outcome } from '../rule-outcome';
+import { Activation } from './activation';
+import { applyStep } from './apply-step';
+import { applyDependencies } from './dependencies';
+import { recordFailure } from './failures';
+import type { Plan } from './plan';
+import type { Safeguards } from './safeguards';
+import { definitionMark, type Step } from './step';
+
+export interface PassControl {
+  readonly isStopped: () => boolean;
+  /** Wraps a step that runs programs, which can last for minutes. */
+  readonly duringProgram: (work: Promise<void>) => Promise<void>;
+}
+
+/** Applies an inspected plan in order, then runs each distinct command once. */
+export class Pass {
+  readonly #plan: Plan;
+  readonly #safeguards: Safeguards;
+  readonly #control: PassControl;
+  readonly #activation: Activation;
+
+  constructor(plan: Plan, safeguards: Safeguards, control: PassControl) {
+    this.#plan = plan;
+    this.#safeguards = safeguards;
+    this.#control = control;
+    this.#activation = new Activation(plan);
+  }
+
+  async run(): Promise<void> {
+    const plan = this.#plan;
+    await this.#activation.recover(
+      plan.steps.filter((step) => this.#safeguards.isRecovering(step)),
+    );
+    for (const step of plan.steps) if (plan.steps.includes(step)) await this.#visit(step);
+    if (!this.#control.isStopped()) {
+      await this.#retryServices();
+      await this.#activation.finish();
+    }
+    for (const step of plan.steps) if (step.isEnforced) this.#settle(step);
+    plan.deps.states.save();
+  }
+
+  async #visit(step: Step): Promise<void> {
+    if (this.#control.isStopped()) {
+      step.result = { ...outcome('unknown', 'the agent is stopping'), hold: 'pending' };
+      return;
+    }
+    await this.#refresh(step);
+    // A unit or a package may be unknown until an earlier rule's command has run.
+    if (step.isEnforced && (step.runsProgram || step.result.hold === 'manual')) {
+      await this.#activation.prepare(step);
+      await this.#refresh(step);
+    }
+    if (step.isDue && step.commands.length > 0) await this.#refreshLater();
+    step.isVisited = true;
+    applyDependencies(step, this.#plan);
+    const overBudget = step.isDue ? this.#safeguards.overBudget(step, true) : undefined;
+    if (overBudget !== undefined) step.hold(overBudget);
+    if (step.isDue) await this.#apply(step);
+    else if (this.#isAbandoned(step)) await this.#activation.abandon(step);
+  }
+
+  async #refresh(step: Step): Promise<void> {
+    // A step that failed in this pass, or is backing off, keeps its result.
+    const hasFailed = step.result.hold !== undefined && step.result.reason === step.failure?.reason;
+    if (!step.isStale || hasFailed) return;
+    await this.#plan.refresh(step);
+    this.#safeguards.apply(step);
+  }
+
+  /** Before a shared change begins, its other parts must be known as they are now. */
+  async #refreshLater(): Promise<void> {
+    for (const step of this.#plan.steps) {
+      const isRelevant =
+        step.result.hold !== undefined || (step.commands.length > 0 && !step.isOpen);
+      if (!step.isVisited && isRelevant) await this.#refresh(step);
+    }
+  }
+
+  async #apply(step: Step): Promise<void> {
+    this.#activation.open(step);
+    const work = applyStep(step, this.#plan);
+    await (step.runsProgram ? this.#control.duringProgram(work) : work);
+    if (this.#isAbandoned(step)) await this.#activation.abandon(step);
+    else if (step.result.hold === 'failed') recordFailure([step], {}, this.#plan.deps);
+  }
+
+  /** A pause also forbids restoring, so the change stays open until it ends. */
+  #isAbandoned({ isOpen, result }: Step): boolean {
+    return isOpen && result.hold !== undefined && this.#plan.deps.pause.reason() === undefined;
+  }
+
+  /** A service that did not start gets another attempt with the files that were written since. */
+  async #retryServices(): Promise<void> {
+    const { steps } = this.#plan;
+    for (const step of steps.filter((each) => each.isEnforced && each.startsService)) {
+      const isCorrected = steps.some(
+        (other) => other.pack === step.pack && other.result.state === 'fixed' && !other.runsProgram,
+      );
+      if (step.result.state !== 'error' || !isCorrected) continue;
+      await this.#plan.refresh(step);
+      if (step.isDue) await this.#apply(step);
+    }
+  }
+
+  #settle(step: Step): void {
+    const { enforcer, states } = this.#plan.deps;
+    if (!step.isCompliant || step.owed.length > 0) return;
+    enforcer.ran(step.author, step.applied);
+    states.update(step.key, { settled: definitionMark(step.file, step.rule), failure: undefined });
+  }
+}

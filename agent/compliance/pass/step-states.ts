@@ -1,0 +1,94 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import { StoredState } from '@/agent/platform/stored-state';
+import type { Log } from '@/common/base/log';
+
+const failure = z.object({
+  /** The desired state that failed. Another one is tried at once. */
+  version: z.string(),
+  reason: z.string(),
+  count: z.number(),
+  atMs: z.number(),
+  delayMs: z.number(),
+  /** The keys of the steps that failed with it, and are retried with it. */
+  partners: z.array(z.string()),
+  isRestored: z.boolean(),
+  /** Its commands failed with the previous files too, so the next attempt only repeats them. */
+  needsRecovery: z.boolean(),
+  /** It stopped a service that works without it. */
+  isDisruptive: z.boolean(),
+});
+export type Failure = z.output<typeof failure>;
+
+const stepState = z.object({
+  /** The definition with which it was last compliant, unless another was loaded since. */
+  settled: z.string().optional(),
+  failure: failure.optional(),
+  /** The IDs of its file changes, from the start of a shared change until its commands succeed. */
+  open: z.array(z.string()).optional(),
+});
+type StepState = z.output<typeof stepState>;
+
+const state = z.object({
+  version: z.literal(1),
+  steps: z.record(z.string(), stepState),
+  /** When a changed definition of each pack last changed the host. */
+  deployedMs: z.record(z.string(), z.number()),
+});
+
+/** What passes remember about enforced rules, across restarts. */
+export class StepStates {
+  readonly #stored: StoredState<z.output<typeof state>>;
+  readonly #steps: Map<string, StepState>;
+  readonly #deployedMs: Map<string, number>;
+  #isSaved = true;
+
+  constructor({ log, directory }: { readonly log: Log; readonly directory: string }) {
+    this.#stored = new StoredState({ log, path: join(directory, 'steps.json'), form: state });
+    const stored = this.#stored.read();
+    this.#steps = new Map(Object.entries(stored?.steps ?? {}));
+    this.#deployedMs = new Map(Object.entries(stored?.deployedMs ?? {}));
+  }
+
+  of(key: string): StepState {
+    return this.#steps.get(key) ?? {};
+  }
+
+  update(key: string, fields: StepState): void {
+    const updated = { ...this.of(key), ...fields };
+    if (JSON.stringify(updated) === JSON.stringify(this.of(key))) return;
+    this.#steps.set(key, updated);
+    this.#isSaved = false;
+  }
+
+  /** Forgets removed rules, so that they count as changed if they return. */
+  keepOnly(isKept: (key: string) => boolean): void {
+    for (const key of this.#steps.keys())
+      if (!isKept(key) && this.#steps.delete(key)) this.#isSaved = false;
+  }
+
+  /** Lets every failed rule try again at once. */
+  endBackoff(): void {
+    for (const [key, { failure }] of this.#steps)
+      if (failure) this.update(key, { failure: { ...failure, delayMs: 0, needsRecovery: false } });
+  }
+
+  deployedMs(pack: string): number | undefined {
+    return this.#deployedMs.get(pack);
+  }
+
+  markDeployed(pack: string, wallMs: number): void {
+    this.#deployedMs.set(pack, wallMs);
+    this.#isSaved = false;
+  }
+
+  save(): void {
+    if (this.#isSaved) return;
+    this.#isSaved = true;
+    this.#stored.write({
+      version: 1,
+      steps: Object.fromEntries(this.#steps),
+      deployedMs: Object.fromEntries(this.#deployedMs),
+    });
+  }
+}

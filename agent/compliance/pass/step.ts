@@ -1,0 +1,196 @@
+import { hashOfText } from '@/common/node/text-hash';
+import type { Change } from '../change';
+import type { CompiledRule } from '../compiled-rules';
+import { type Finding, joinFindings } from '../define-rule-type';
+import type { LoadedRules } from '../loaded-rules';
+import type { MachineView } from '../machine-view';
+import type { Commands } from '../pending-commands';
+import { consumersOf } from '../post-command';
+import type { ChangeAuthor } from '../remediation-loops';
+import type { ResolvedRule, Unresolved } from '../resolve-rule';
+import { failureText, type Hold, outcome, type RuleOutcome } from '../rule-outcome';
+import type { KindState, PassDeps } from './pass-deps';
+import type { Failure } from './step-states';
+
+/** `launch` runs a file at an operator's request. `fix` also enforces an audit-only rule. */
+export type StepRequest = 'schedule' | 'launch' | 'fix';
+
+const OWED = 'a post-change command is pending, but the rules are now audit-only';
+
+export function stepKey({ key }: LoadedRules, { definition }: CompiledRule): string {
+  return `${key}: ${definition.name}`;
+}
+
+export function definitionMark({ settingsMark }: LoadedRules, { version }: CompiledRule): string {
+  return `${version} ${settingsMark}`;
+}
+
+export function ruleConsumers({ environments }: CompiledRule): readonly string[] {
+  return environments.flatMap(({ postCommands }) => postCommands.flatMap(consumersOf));
+}
+
+/** One rule or generator in one pass. */
+export class Step {
+  readonly file: LoadedRules;
+  readonly rule: CompiledRule;
+  readonly key: string;
+  readonly isEnforced: boolean;
+  /** Why the rule is only audited although its file enforces it. */
+  readonly waiver: string | undefined;
+  readonly isManual: boolean;
+  /** Its definition has changed, and the host has not complied since. */
+  readonly isChanged: boolean;
+  readonly stores: KindState;
+  resolved: ResolvedRule | undefined;
+  lacksValue = false;
+  /** What the last inspection proposed. */
+  planned: readonly Change[] = [];
+  result: RuleOutcome = outcome('pending');
+  /** The other step that blocks it. */
+  cause: Step | undefined;
+  /** The pass has reached it. */
+  isVisited = false;
+  /** The host has changed since its inspection. */
+  isStale = false;
+  /** What this pass changed for it, and the IDs of those changes and its commands. */
+  readonly applied: Change[] = [];
+  readonly changeIds: string[] = [];
+  readonly #deps: PassDeps;
+  readonly #journalName: string;
+  #author: ChangeAuthor | undefined;
+  #consumers: readonly string[] | undefined;
+
+  constructor(file: LoadedRules, rule: CompiledRule, request: StepRequest, deps: PassDeps) {
+    const { id, definition } = file.compiled;
+    this.file = file;
+    this.rule = rule;
+    this.key = stepKey(file, rule);
+    this.stores = deps.kinds[file.kind];
+    this.#deps = deps;
+    this.#journalName = `${id}: ${rule.definition.name}`;
+    const isAudit = deps.auditOnly === true || (definition.mode === 'audit' && request !== 'fix');
+    this.waiver = isAudit ? undefined : this.stores.waiverOf(id, rule.definition.name);
+    this.isEnforced = !isAudit && this.waiver === undefined;
+    this.isManual = request !== 'schedule';
+    this.isChanged =
+      this.isEnforced && deps.states.of(this.key).settled !== definitionMark(file, rule);
+  }
+
+  get pack(): string {
+    return this.file.compiled.file.pack;
+  }
+
+  /** The desired state may track the cluster, so only repeating the same content counts as a loop. */
+  get author(): ChangeAuthor {
+    const items = this.resolved?.items ?? [];
+    this.#author ??= {
+      rule: this.#journalName,
+      version: `${this.rule.version} ${hashOfText(JSON.stringify(items.length === 1 ? items[0] : items))}`,
+    };
+    return this.#author;
+  }
+
+  get commands(): Commands {
+    return this.resolved?.postCommands ?? [];
+  }
+
+  /** Its commands that still have to run. */
+  get owed(): Commands {
+    return this.stores.owed.of(this.#journalName);
+  }
+
+  set owed(commands: Commands) {
+    this.stores.owed.set(this.#journalName, commands);
+  }
+
+  /** The last failure of its current desired state. */
+  get failure(): Failure | undefined {
+    const { failure } = this.#deps.states.of(this.key);
+    return failure !== undefined && failure.version === this.author.version ? failure : undefined;
+  }
+
+  /** It is part of a change whose commands have not succeeded yet. */
+  get isOpen(): boolean {
+    return this.isEnforced && this.#deps.states.of(this.key).open !== undefined;
+  }
+
+  /** It has changes that nothing is known to hold. */
+  get isDue(): boolean {
+    return this.isEnforced && this.result.state === 'drifted' && this.result.hold === undefined;
+  }
+
+  get isCompliant(): boolean {
+    return this.result.state === 'compliant' || this.result.state === 'fixed';
+  }
+
+  /** An operator asked for it, so the budget and the restart limit do not apply. */
+  get isRequested(): boolean {
+    return this.isManual || (this.isChanged && this.failure?.isDisruptive !== true);
+  }
+
+  get runsProgram(): boolean {
+    return this.planned.some((change) => change.is === 'command');
+  }
+
+  get startsService(): boolean {
+    const isStart = (item: unknown): boolean => Object(item).running === true;
+    return this.rule.type.name === 'service' && this.resolved?.items.every(isStart) === true;
+  }
+
+  /** Whether the same command or service reads the changes of both. */
+  sharesCommand(other: Step): boolean {
+    this.#consumers ??= ruleConsumers(this.rule);
+    other.#consumers ??= ruleConsumers(other.rule);
+    const isShared = this.#consumers.some((each) => other.#consumers?.includes(each));
+    return other !== this && other.isEnforced && isShared;
+  }
+
+  setResolution(found: ResolvedRule | Unresolved): void {
+    this.#author = undefined;
+    this.resolved = 'items' in found ? found : undefined;
+    this.lacksValue = 'result' in found && found.lacksValue === true;
+    if ('result' in found) this.#setResult(found.result, []);
+  }
+
+  async inspect(machine: MachineView): Promise<void> {
+    this.isStale = false;
+    if (this.resolved === undefined) return;
+    try {
+      const findings: Finding[] = [];
+      for (const at of this.resolved.items.keys()) findings.push(await this.finding(at, machine));
+      const { differences, changes, remark } = joinFindings(findings);
+      const note = !this.isEnforced && this.owed.length > 0 ? OWED : '';
+      if (differences.length === 0) this.#setResult(outcome('compliant', note), []);
+      else this.#setResult({ ...outcome('drifted', this.waiver ?? remark), differences }, changes);
+    } catch (error) {
+      this.#setResult(outcome('error', failureText(error)), []);
+    }
+  }
+
+  /**
+   * One item's finding. The first includes the rule's pending follow-up commands.
+   * @throws {AppError} if inspection fails
+   */
+  async finding(item: number, machine: MachineView): Promise<Finding> {
+    const { followUps } = this.stores;
+    const found = await this.rule.type.inspect(this.resolved?.items[item], machine);
+    const isPending = item === 0 && followUps.has(this.#journalName);
+    return isPending ? followUps.addedTo(found, this.author) : found;
+  }
+
+  hold({ code, reason }: Hold, state?: RuleOutcome['state']): void {
+    const usual = code === 'failed' ? 'error' : 'drifted';
+    this.result = { ...this.result, state: state ?? usual, reason, hold: code };
+  }
+
+  #setResult(result: RuleOutcome, planned: readonly Change[]): void {
+    const { state } = result;
+    this.planned = planned;
+    this.cause = undefined;
+    this.result = result;
+    if (state === 'error') this.result = { ...result, hold: 'failed' };
+    if (state === 'unknown') this.result = { ...result, hold: 'unknown' };
+    if (state === 'drifted' && (planned.length === 0 || !this.isEnforced))
+      this.result = { ...result, hold: 'manual' };
+  }
+}

@@ -1,0 +1,27 @@
+import { AppError } from '@/common/base/errors';
+import type { RuleResult } from '@/common/compliance/compliance';
+import type { HoldCode } from '@/common/compliance/convergence';
+import { ExpressionError } from '@/common/expression/errors';
+
+/** A run's result, without the rule's metadata. */
+export type RuleOutcome = Pick<
+  RuleResult,
+  'state' | 'reason' | 'differences' | 'changes' | 'hold' | 'secrets'
+>;
+
+/** Why a change is not made now. */
+export interface Hold {
+  readonly code: HoldCode;
+  readonly reason: string;
+}
+
+export function outcome(state: RuleOutcome['state'], reason = ''): RuleOutcome {
+  return { state, reason, differences: [], changes: [] };
+}
+
+/** The text of an expected failure. Other errors are thrown again. */
+export function failureText(error: unknown): string {
+  if (error instanceof ExpressionError) return error.sentence;
+  if (AppError.is(error)) return error.message;
+  throw error;
+}

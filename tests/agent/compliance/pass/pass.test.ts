@@ -1,0 +1,271 @@
+// @module-tag linux
+import { rmSync } from 'node:fs';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { orderErrors } from '@/agent/compliance/pass/file-order';
+import { viewOf } from '../../reporting/small-cluster';
+import { SiteRig, write } from './site-rig';
+
+let rig: SiteRig;
+beforeEach(() => {
+  rig = new SiteRig();
+});
+afterEach(() => rig.stop());
+
+const RELEASE = "{{ kv_get('release', 'v1') }}";
+const FAILING = { name: 'broken', command: { run: ['false'], creates: '/never' } };
+const pair = (a: string, b: string, command = rig.reload, more = {}) => ({
+  rules: { web: [write('a', a, { post_commands: [command] })] },
+  generators: { b: { text: b, command, ...more } },
+});
+
+test('a rule and a generator are followed by their command once, as planned', async () => {
+  rig.deploy(pair('new', 'new'));
+  expect(rig.outstanding()).toEqual({ a: 'pending: being applied', b: 'pending: being applied' });
+  const plan = await rig.open.compliance.plan();
+  expect(plan.flatMap(({ planned }) => planned.map(({ text }) => text))).toEqual([
+    'write /etc/a',
+    'write /etc/b',
+    `run ${rig.reload.join(' ')}`,
+  ]);
+  await rig.wait(15);
+  expect(rig.calls()).toEqual(['reload new new']);
+  expect(rig.outstanding()).toEqual({});
+});
+
+test('a file that is not due joins the change of one with the same command', async () => {
+  const generator = { text: RELEASE, command: rig.reload };
+  rig.deploy({ generators: { a: generator, b: { ...generator, interval: '1h' } } });
+  await rig.wait();
+  rig.keyValues.store.put('release', 'v2');
+  await rig.wait(10);
+  expect(rig.calls()).toEqual(['reload v1 v1', 'reload v2 v2']);
+});
+
+test('a failed reload restores the files, and a correction of one applies both', async () => {
+  rig.deploy(pair('new', 'bad'));
+  await rig.wait();
+  expect(rig.calls()).toEqual(['reload new bad', 'reload old old']);
+  expect(rig.outstanding().a).toMatch(/^failed: .*invalid.*; the previous files were restored$/);
+  rig.deploy(pair('new', 'good'));
+  await rig.wait(1, 1);
+  expect(rig.calls()).toEqual(['reload new good']);
+});
+
+test('a change that stopped a working service is not repeated unasked', async () => {
+  rig.deploy(pair('new', 'bad', rig.restart));
+  await rig.wait(3_600, 600);
+  expect(rig.calls()).toEqual(['restart new bad', 'restart old old']);
+  await rig.run('web');
+  expect(rig.calls()).toEqual(['restart new bad', 'restart old old']);
+});
+
+test('a service that fails with the restored files too is started with them first', async () => {
+  rig.machine.put('/broken', '');
+  rig.deploy(pair('new', 'new', rig.restart));
+  await rig.wait();
+  expect(rig.calls()).toEqual(['restart new new', 'restart old old']);
+  rmSync(rig.machine.at('/broken'));
+  await rig.wait(45);
+  expect(rig.calls()).toEqual(['restart old old', 'restart new new']);
+});
+
+test.each([
+  ['is rejected by its check', 'new', { check: ['false'] }],
+  ['lacks a value', "{{ kv_get('absent') }}", {}],
+  ['has no directory', 'new', { path: '/absent/b' }],
+  ['has no owner', 'new', { owner: 'absent' }],
+  ['cannot be rendered', '{{ 1 / 0 }}', {}],
+])('nothing of a change stays if one part %s', async (_, text, more) => {
+  rig.deploy(pair('new', text, rig.reload, more));
+  await rig.wait(20);
+  expect([rig.files('a', 'b'), rig.calls()]).toEqual([['old', 'old'], []]);
+  expect(rig.outstanding().a).toContain('because test.generators.b');
+  rig.deploy(pair('new', 'new'));
+  await rig.wait(1, 1);
+  expect(rig.calls()).toEqual(['reload new new']);
+});
+
+test.each(['bad', undefined])(
+  'a generator whose value became %s holds no later change',
+  async (value) => {
+    const { store } = rig.keyValues;
+    store.put('own', 'good');
+    const command = rig.reload;
+    rig.deploy({
+      generators: { a: { text: "{{ kv_get('own') }}", command }, b: { text: RELEASE, command } },
+    });
+    await rig.wait();
+    if (value === undefined) store.delete('own');
+    else store.put('own', value);
+    await rig.wait(10);
+    store.put('release', 'v2');
+    await rig.wait(10);
+    expect(rig.machine.text('/loaded')).toBe('good v2\n');
+  },
+);
+
+test('a restore includes the later rules that depended on the file', async () => {
+  rig.deploy({
+    rules: {
+      web: [
+        write('a', 'bad', { post_commands: [rig.reload] }),
+        write('c', 'x'),
+        write('d', 'x', { after: [] }),
+      ],
+    },
+  });
+  await rig.wait();
+  expect(rig.files('a', 'c', 'd')).toEqual(['old', undefined, 'x']);
+});
+
+test('a failure blocks only what depends on it', async () => {
+  rig.deploy({
+    rules: {
+      base: [FAILING, write('c', 'x'), write('d', 'x', { after: [] })],
+      app: { after: 'base', rules: [write('e', 'x')] },
+      other: [write('f', 'x')],
+    },
+    generators: { g: { text: 'x', after: ['app'] }, h: { text: 'x' } },
+  });
+  await rig.wait();
+  expect([...'cdefgh'].filter((name) => rig.files(name)[0])).toEqual(['d', 'f', 'h']);
+  expect(rig.outstanding()).toMatchObject({
+    c: 'failed: skipped because broken failed',
+    e: 'failed: skipped because test.base: broken failed',
+    g: 'failed: skipped because test.base: broken failed',
+  });
+});
+
+test('an unknown value blocks later rules, but an unknown condition does not', async () => {
+  const absent = '{{collector.absent.x}}';
+  rig.deploy({
+    rules: {
+      web: [write('c', 'x', { if: absent }), write('d', 'x'), write('e', absent), write('f', 'x')],
+    },
+  });
+  await rig.wait();
+  expect(rig.files('d', 'f')).toEqual(['x', undefined]);
+  expect(rig.outstanding().f).toMatch(/^unknown: skipped because e is unknown/);
+});
+
+test('one pass runs rules, generators and what follows them in order', async () => {
+  const copy = ['cp', rig.machine.at('/etc/app/conf'), rig.machine.at('/etc/c')];
+  rig.deploy({
+    rules: {
+      use: { after: 'generators.conf', rules: [{ command: { run: copy, creates: '/etc/c' } }] },
+      prepare: [{ directory: { directory: '/etc/app' } }],
+    },
+    generators: { conf: { text: 'x', path: '/etc/app/conf' } },
+  });
+  await rig.wait();
+  expect(rig.files('c')).toEqual(['x']);
+  expect(rig.told.filter(({ state }) => state === 'error')).toEqual([]);
+});
+
+test("a post-command runs before a later rule's program", async () => {
+  const copy = (from, to) => ['cp', rig.machine.at(from), rig.machine.at(to)];
+  const later = { command: { run: copy('/etc/c', '/etc/d'), creates: '/etc/d' } };
+  rig.deploy({
+    rules: { web: [write('a', 'x', { post_commands: [copy('/etc/a', '/etc/c')] }), later] },
+  });
+  expect(await rig.run('web')).toMatchObject([{ state: 'fixed' }, { state: 'fixed' }]);
+});
+
+test.each([
+  ['two', 'after forms a cycle: test.two after test.one after test.two'],
+  ['twa', 'no other rule file or generator is named twa; did you mean two'],
+  ['one', 'no other rule file or generator is named one'],
+])('after: %s is refused', async (after, message) => {
+  rig.deploy({
+    rules: {
+      one: { after, rules: [write('a', 'x')] },
+      two: { after: 'one', rules: [write('b', 'x')] },
+    },
+  });
+  expect(orderErrors([rig.pack])).toEqual([expect.stringContaining(message)]);
+  await rig.wait();
+  expect(rig.files('a', 'b')).toEqual(['old', 'old']);
+});
+
+test('corrections and rollbacks wait for no limit or slot, but drift does', async () => {
+  for (const port of ['81', '80', '81']) {
+    rig.deploy(pair(port, 'x', rig.restart));
+    await rig.wait();
+    expect(rig.calls()).toEqual([`restart ${port} x`]);
+    rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));
+  }
+  rig.machine.put('/etc/b', 'drift');
+  await rig.wait(10);
+  expect(rig.outstanding().b).toMatch(/^interruption: service web was interrupted recently/);
+  await rig.open.generators.run('b');
+  expect(rig.calls()).toEqual(['restart 81 x']);
+  rig.open.pause.pause('test');
+  rig.deploy(pair('82', 'x', rig.restart));
+  await rig.wait();
+  expect(rig.outstanding()).toEqual({ a: 'paused: changes are paused: test' });
+});
+
+test('the budget holds only drift, which continues before its next interval', async () => {
+  const names = [...'cdefghijklmn'];
+  const rules = names.map((name) => write(name, 'x'));
+  rig.deploy({
+    rules: { web: { interval: '1h', rules } },
+    generators: { b: { text: 'x', path: '/absent/b' } },
+  });
+  await rig.wait(20);
+  expect(rig.files(...names).join('')).toHaveLength(12);
+  for (const name of names) rmSync(rig.machine.at(`/etc/${name}`));
+  await rig.wait(4_000, 4_000);
+  expect(rig.files(...names).join('')).toHaveLength(10);
+  await rig.wait(65);
+  expect(rig.files(...names).join('')).toHaveLength(12);
+});
+
+test('a generator follows the cluster during a long installation', async () => {
+  const script = `cd ${rig.machine.root}; touch begun; until grep -q v2 etc/b; do sleep 0.1; done; touch done`;
+  const generators = { b: { text: RELEASE, command: rig.reload } };
+  rig.deploy({ generators });
+  await rig.wait();
+  rig.deploy({
+    generators,
+    rules: { slow: [{ command: { run: ['sh', '-c', script], creates: '/done' } }] },
+  });
+  await rig.clock.advance(1_000);
+  await expect.poll(() => rig.machine.text('/begun'), { timeout: 30_000 }).toBe('');
+  rig.keyValues.store.put('release', 'v2');
+  await rig.wait(10, 10);
+  expect([rig.calls(), rig.outstanding()]).toEqual([['reload old v1', 'reload old v2'], {}]);
+});
+
+test('for_each repeats a rule and a generator, with one command', async () => {
+  const items = [
+    { name: 'c', port: 1 },
+    { name: 'd', port: 2 },
+  ];
+  const own = { for_each: items, if: '{{item.port}} > 1', post_commands: [rig.reload] };
+  rig.deploy({
+    rules: { web: [write('{{item.name}}', '{{item.port}}', own)] },
+    generators: {
+      all: {
+        for_each: ['a', 'b'],
+        path: '/etc/{{ item.name }}',
+        text: '{{ item.name | upper }}',
+        command: rig.reload,
+      },
+    },
+  });
+  await rig.wait();
+  expect([rig.files('c', 'd'), rig.calls()]).toEqual([[undefined, '2'], ['reload A B']]);
+});
+
+test.each([
+  [['x', 'y'], 'a', 'failed: several items of for_each write /etc/a'],
+  ['5', 'a', 'failed: for_each: expected a list or a mapping'],
+  [[{ port: 1 }], 'a', 'failed: for_each, entry 1: expected a name'],
+  [['x'], '{{item.port}}', 'unknown: item x: item has no value'],
+  [['../x'], '{{item.name}}', 'failed: item ../x: parameters: '],
+])('for_each: %j with the path %s writes nothing', async (items, name, reason) => {
+  rig.deploy({ rules: { web: [write(name, 'x', { for_each: items })] } });
+  await rig.wait();
+  expect(rig.outstanding()[name]).toContain(reason);
+});
