@@ -2,7 +2,7 @@ import type { Commands } from '../pending-commands';
 import { controlsService, isPreparation, postCommand, reloadedServices } from '../post-command';
 import { failureText, type Hold } from '../rule-outcome';
 import { nextCommand, type SharedCommand } from './command-order';
-import { causeText, dependsOn } from './dependencies';
+import { causeText, dependsOn, partnersOf } from './dependencies';
 import { recordFailure } from './failures';
 import type { Plan } from './plan';
 import type { Step } from './step';
@@ -28,7 +28,7 @@ export class Activation {
     const { steps, deps } = this.#plan;
     const isDependent = steps.some((other) => other.isOpen && dependsOn(step, other, this.#plan));
     if (step.commands.length === 0 && (!isDependent || step.runsProgram)) return;
-    for (const { key } of [step, ...steps.filter((one) => one.isDue && step.sharesCommand(one))])
+    for (const { key } of [step, ...partnersOf(step, this.#plan)])
       deps.states.update(key, { open: deps.states.of(key).open ?? [] });
     deps.states.save();
     step.owed = step.commands;

@@ -29,6 +29,16 @@ export function dependsOn(step: Step, other: Step, plan: Plan): boolean {
   return (link === 'after' || link === 'sequence') && stepsBefore(step, plan).includes(other);
 }
 
+/** The later steps that are expected to complete a step's change before its commands run. */
+export function partnersOf(step: Step, plan: Plan): readonly Step[] {
+  return plan.steps.filter((other) => {
+    if (!step.sharesCommand(other)) return false;
+    if (other.isDue) return obstacleOf(other, plan, new Set([step])) === undefined;
+    const isApplicable = other.result.state === 'error' || other.lacksValue;
+    return step.isChanged && other.isChanged && isApplicable && isProvisional(other, plan);
+  });
+}
+
 /** Holds a step if one that it depends on, or shares a command with, cannot be completed. */
 export function applyDependencies(step: Step, plan: Plan): void {
   const hasOwnReason = step.planned.length > 0 && step.isEnforced && !step.isDue;

@@ -139,8 +139,8 @@ function interruptionsOf({ planned, commands }: Step): readonly Change[] {
 /** Without a version, a package rule changes only a host that lacks the package. */
 function installs({ rule, resolved }: Step): boolean {
   const isPlain = (item: unknown): boolean => {
-    const { installed, version, at_least, exact_version } = Object(item);
-    return installed !== false && (version ?? at_least ?? exact_version) === undefined;
+    const { installed, version, at_least } = Object(item);
+    return installed !== false && (version ?? at_least) === undefined;
   };
   return rule.type.name === 'package' && resolved?.items.every(isPlain) === true;
 }

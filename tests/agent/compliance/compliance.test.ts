@@ -168,7 +168,7 @@ test('the next agent cleans up an interrupted change', async () => {
   expect(rig.machine.text('/etc/motd')).toBe('Welcome.\n');
 });
 
-test('a pending post-change command runs later', async () => {
+test('a change whose command failed is restored and made again later', async () => {
   rig = new ComplianceRig();
   const command = `post_commands: [[cat, ${rig.machine.at('/ready')}]]`;
   rig.load({
@@ -176,8 +176,10 @@ test('a pending post-change command runs later', async () => {
   });
   const [first] = await rig.run('motd');
   expect([first?.state, first?.reason]).toEqual(['error', expect.stringContaining('No such file')]);
+  expect(rig.machine.text('/etc/motd')).toBeUndefined();
   rig.machine.put('/ready', '');
-  expect((await rig.run('motd'))[0]).toMatchObject({ state: 'fixed', differences: [] });
+  expect((await rig.run('motd'))[0]).toMatchObject({ state: 'fixed' });
+  expect(rig.machine.text('/etc/motd')).toBe('new');
   expect((await rig.run('motd'))[0]).toMatchObject({ state: 'compliant' });
 });
 

@@ -63,7 +63,7 @@ test('a failed restart is an error of the requesting rules and is retried', asyn
   rig.load({ web: settings(systemctl()) });
   rig.machine.put('/ran.fails', '');
   const states = async () => (await rig.run('web')).map(({ state }) => state);
-  expect(await states()).toEqual(['error', 'unknown']);
+  expect(await states()).toEqual(['error', 'error']);
   rig.machine.put('/bin/systemctl', '#!/bin/sh\n', 0o755);
   expect(await states()).toEqual(['fixed', 'fixed']);
 });

@@ -263,7 +263,7 @@ test.each([
   ['5', 'a', 'failed: for_each: expected a list or a mapping'],
   [[{ port: 1 }], 'a', 'failed: for_each, entry 1: expected a name'],
   [['x'], '{{item.port}}', 'unknown: item x: item has no value'],
-  [['../x'], '{{item.name}}', 'failed: item ../x: parameters: '],
+  [['../x'], '{{item.name}}', 'failed: expected an absolute path'],
 ])('for_each: %j with the path %s writes nothing', async (items, name, reason) => {
   rig.deploy({ rules: { web: [write(name, 'x', { for_each: items })] } });
   await rig.wait();
