@@ -1,16 +1,19 @@
 import type { AppliedChange } from '@/common/compliance/compliance';
-import { changeText } from './change';
+import { changeText, objectOf } from './change';
 import { changeDiff } from './change-diff';
 import type { JournalEntry } from './change-journal';
 import type { FileReader } from './files/file-reader';
 import { isPrivate } from './is-private';
+import type { StepStates } from './pass/step-states';
 
 /** Describes a journalled change, with its diff. */
 export async function appliedChange(
   entry: JournalEntry,
   files: FileReader,
+  states: Pick<StepStates, 'hasSecret'>,
 ): Promise<AppliedChange> {
   const { change } = entry;
+  if (states.hasSecret(objectOf(change))) return { text: changeText(change), diff: '', isPrivate: true };
   return {
     text: changeText(change),
     diff: changeDiff(change),

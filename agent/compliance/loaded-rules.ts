@@ -1,5 +1,5 @@
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
-import type { Pack } from '@/agent/packs/pack-tree';
+import { type SecretPack, secretValues } from './rule-secrets';
 import { parameterScope } from '@/agent/packs/parameter-scope';
 import type { RootScope } from '@/common/expression/scope';
 import { hashOfText } from '@/common/node/text-hash';
@@ -12,6 +12,7 @@ export interface LoadedRules {
   /** Unique among both kinds: `site.nginx`, `site.generators.nginx`. */
   readonly key: string;
   readonly compiled: CompiledRules;
+  readonly pack: SecretPack;
   readonly parameters: RootScope;
   /** Changes with the pack's parameters, and the file's mode, condition and order. */
   readonly settingsMark: string;
@@ -27,14 +28,15 @@ export type WaiverOf = (rules: string, rule: string) => string | undefined;
 export function loadedRules(
   kind: RuleKind,
   compiled: CompiledRules,
-  pack: Pick<Pack, 'name' | 'parameters'>,
+  pack: SecretPack,
 ): LoadedRules {
   const { mode, condition, after } = compiled.definition;
-  const settings = { pack: pack.name, document: [mode, condition, after] };
+  const settings = { pack: pack.name, document: [mode, condition, after, secretValues(pack)] };
   return {
     kind,
     key: reportedId(kind, compiled.id),
     compiled,
+    pack,
     parameters: parameterScope(pack),
     settingsMark: hashOfText(definitionFingerprints([pack])(settings)).slice(0, 16),
     isLaunched: false,

@@ -131,7 +131,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     pause,
     passes,
     outstanding: () => passes.outstanding(),
-    appliedChange: async (id) => appliedChange(journal.find(id), machine.files),
+    appliedChange: async (id) => appliedChange(journal.find(id), machine.files, passes.deps.states),
   };
 }
 

@@ -9,6 +9,7 @@ import type { CompiledEnvironment, CompiledRule } from './compiled-rules';
 import type { RuleType } from './define-rule-type';
 import { itemScopes, requireDistinctFiles } from './for-each';
 import { failureText, outcome, type RuleOutcome } from './rule-outcome';
+import type { RuleSecrets } from './rule-secrets';
 
 /** A rule's desired state on this host. */
 export interface ResolvedRule {
@@ -25,6 +26,7 @@ export interface Unresolved {
 }
 
 export interface ResolveContext {
+  readonly secrets: RuleSecrets;
   readonly surroundings: (roots: Readonly<Record<string, RootScope>>) => EvaluationContext;
 }
 
@@ -68,7 +70,7 @@ async function resolveItems(
 async function resolveItem(
   rule: CompiledRule,
   roots: Readonly<Record<string, RootScope>>,
-  { surroundings }: ResolveContext,
+  { surroundings, secrets }: ResolveContext,
 ): Promise<Resolution> {
   const around = await contextOfCheck(rule, (variables) => surroundings({ ...roots, variables }));
   const ifRule = await holds(rule.condition, around);
@@ -77,9 +79,9 @@ async function resolveItem(
   if (environment === undefined || environment instanceof Missing) {
     return notApplicable(environment ?? false, 'no matching environment');
   }
-  const filled = await environment.parameters.fill(around);
+  const filled = await secrets.fill(rule.type.name, environment.parameters, around);
   if (filled instanceof Missing) return lacking(filled);
-  const { postCommands, wanted = wantedOf(rule.type, filled) } = environment;
+  const { postCommands, wanted = wantedOf(rule.type, filled, secrets.needed.size > 0) } = environment;
   return { postCommands, items: [wanted] };
 }
 
@@ -113,10 +115,13 @@ export async function holds(
 }
 
 /** @throws {AppError} INVALID if the resolved parameters do not match the schema */
-function wantedOf(type: RuleType, filled: unknown): unknown {
+function wantedOf(type: RuleType, filled: unknown, hasSecret: boolean): unknown {
   const read = type.parameters.safeParse(filled);
   if (read.success) return read.data;
-  const fault = schemaError(type.parameters, filled, () => 'parameters', type.name);
+  // The usual message quotes the value.
+  const fault = hasSecret
+ ? read.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`)[0]
+ : schemaError(type.parameters, filled, () => 'parameters', type.name);
   throw new AppError('INVALID', fault ?? read.error.message);
 }
 

@@ -108,6 +108,8 @@ export interface PackParameter {
   readonly hides: readonly OverriddenValue[];
   /** Why a secret from the server must not be used. */
   readonly withheld?: string;
+  /** A secret from the server, for rules, and the files that it was entered for. */
+  readonly stored?: { readonly files: readonly string[]; reveal(): string };
 }
 
 export interface OverriddenValue {

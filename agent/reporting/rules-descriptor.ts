@@ -27,6 +27,7 @@ export function rulesDescriptorOf(
       return {
         name,
         ...(title && { title }),
+        ...(found?.secrets && { secrets: [...found.secrets] }),
         why,
         type: type.name,
         version,

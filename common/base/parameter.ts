@@ -10,7 +10,8 @@ export type ParameterValue = number | boolean | string | readonly string[];
 /** Allows `-`, which the original OpsBro uses in some names. */
 export const PARAMETER_NAME_FORM = /^[A-Za-z_][A-Za-z0-9_-]{0,63}$/;
 
-export const TEXT_LENGTH_MAX = 4_096;
+const TEXT_LENGTH_MAX = 4_096;
+export const SECRET_LENGTH_MAX = 65_536;
 const LIST_LENGTH_MAX = 1_000;
 
 const parameterValue = z.union(
@@ -35,7 +36,7 @@ export const parameterDefinition = z.strictObject({
     .optional(),
   /** For lists of `target option=value` entries: the option names accepted when setting it. */
   options: z.array(z.string()).optional(),
-  /** Never shown, logged, reported or given to an expression. */
+  /** Never shown, logged, reported or given to an expression. Rules can write it to a file. */
   secret: z.boolean().optional(),
   /** For a secret: the parameters that name its destination. Default: all without a unit. */
   bound_to: z.array(z.string()).optional(),
@@ -51,6 +52,7 @@ export type ParameterDefinition = z.output<typeof parameterDefinition>;
 
 interface ParameterBounds {
   readonly type: ParameterType;
+  readonly secret?: boolean | undefined;
   readonly min?: number | undefined;
   readonly max?: number | undefined;
   readonly choices?: readonly (string | number)[] | undefined;
@@ -62,6 +64,8 @@ export function parameterMismatch(definition: ParameterBounds, value: unknown): 
   if (choices !== undefined && !choices.some((choice) => choice === value)) {
     return `one of ${choices.join(', ')}`;
   }
+  if (definition.secret && type === 'string' && typeof value === 'string')
+    return value.length > SECRET_LENGTH_MAX ? `at most ${SECRET_LENGTH_MAX} characters` : undefined;
   if (FITS[type](value) && isWithin(value, min, max)) return undefined;
   return `${WORDS[type]}${rangeWords(min, max)}`;
 }

@@ -21,6 +21,8 @@ const reportedRule = z.strictObject({
   type: machineText(64, 1),
   /** Changes with the rule's definition; empty for older agents. */
   version: machineText(64).default(''),
+  /** The secret parameters that it needs on this node. */
+  secrets: z.array(machineText(64, 1)).max(5_000).exactOptional(),
   /** The rule's rationale; may be empty. */
   why: machineText(1_000),
   state: z.enum(COMPLIANCE_STATES),

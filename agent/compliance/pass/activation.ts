@@ -146,7 +146,7 @@ export class Activation {
       }
       return undefined;
     } catch (error) {
-      return { code: 'failed', reason: failureText(error) };
+      return { code: 'failed', reason: this.#plan.failureText(error) };
     }
   }
 

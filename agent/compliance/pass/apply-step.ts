@@ -1,7 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import type { Change } from '../change';
 import type { Finding } from '../define-rule-type';
-import { failureText, type Hold } from '../rule-outcome';
+import { type Hold } from '../rule-outcome';
 import type { Plan } from './plan';
 import type { Step } from './step';
 
@@ -10,7 +10,7 @@ export async function applyStep(step: Step, plan: Plan): Promise<void> {
   const holds: Hold[] = [];
   for (const item of step.resolved?.items.keys() ?? []) {
     const hold = await applyItem(step, item, plan).catch((error: unknown): Hold => {
-      return { code: 'failed', reason: failureText(error) };
+      return { code: 'failed', reason: plan.failureText(error) };
     });
     if (hold !== undefined) holds.push(hold);
     // The next item would replace this one's pending follow-up commands.

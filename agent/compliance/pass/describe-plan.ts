@@ -1,7 +1,7 @@
 import type { PlannedChange, PlannedRule, RuleFix } from '@/common/compliance/compliance';
 import { isWindows } from '@/common/node/is-windows';
 import { allowCommand, isAllowlistRefusal } from '../allowlist';
-import { type Change, changeText } from '../change';
+import { type Change, changeText, objectOf } from '../change';
 import { shellCommand } from '../change-command';
 import { changeDiff } from '../change-diff';
 import { isPrivate } from '../is-private';
@@ -78,22 +78,27 @@ async function describeChange(
   step: Step,
   change: Change,
   ruleType: string | undefined,
-  { enforcer, machine }: PassDeps,
+  { enforcer, machine, states }: PassDeps,
 ): Promise<PlannedChange> {
   const { hold, reason } = step.result;
+  const isHidden = change.is !== 'command' && hasSecret(step, states);
   // A slot only delays the change by minutes.
   const held = hold === undefined || hold === 'slot' ? '' : reason;
   return {
     text: changeText(change),
-    diff: changeDiff(change),
+    diff: isHidden ? '' : changeDiff(change),
     refusal: step.isEnforced
       ? (enforcer.refusal(change, step.author, ruleType)?.reason ?? held)
       : (step.waiver ?? 'these rules are audit-only (mode: audit)'),
-    isPrivate: await isPrivate(change, machine.files),
+    isPrivate: isHidden || await isPrivate(change, machine.files),
   };
 }
 
-function fixOf(step: Step, { enforcer }: PassDeps): RuleFix {
+function hasSecret({ secrets, planned }: Step, states: PassDeps['states']): boolean {
+  return secrets.needed.size > 0 || planned.some((change) => states.hasSecret(objectOf(change)));
+}
+
+function fixOf(step: Step, { enforcer, states }: PassDeps): RuleFix {
   const { file, rule, planned, author } = step;
   const commands = step.commands.map(postCommand);
   const waiver = step.stores.waiverOf(file.compiled.id, rule.definition.name);
@@ -103,7 +108,7 @@ function fixOf(step: Step, { enforcer }: PassDeps): RuleFix {
   ].find(Boolean);
   const refusal = waiver ?? hold?.reason ?? '';
   return {
-    command: isWindows ? '' : shellCommand([...planned, ...commands]),
+    command: isWindows || hasSecret(step, states) ? '' : shellCommand([...planned, ...commands]),
     refusal,
     allowCommand: isAllowlistRefusal(refusal)
       ? allowCommand(rule.type.name, planned, step.commands)

@@ -2,6 +2,7 @@ import { Missing } from '@/common/expression/values';
 import type { LoadedRules } from '../loaded-rules';
 import { holds, type ResolvedRule, resolveRule, type Unresolved } from '../resolve-rule';
 import { failureText, outcome } from '../rule-outcome';
+import { secretValues, withoutSecrets } from '../rule-secrets';
 import { RunView } from '../run-view';
 import type { FilePlace } from './file-order';
 import type { PassDeps } from './pass-deps';
@@ -70,6 +71,11 @@ export class Plan implements AsyncDisposable {
     await this[Symbol.asyncDispose]();
   }
 
+  /** The text of a failed change. A validator or a service may quote a file with a secret. */
+  failureText(error: unknown): string {
+    return withoutSecrets(failureText(error), this.steps.flatMap(({ file }) => secretValues(file.pack)));
+  }
+
   viewOf({ file }: Step): RunView {
     const view = this.#views.get(file) ?? new RunView({ ...this.deps, looked: file.looked });
     this.#views.set(file, view);
@@ -80,13 +86,14 @@ export class Plan implements AsyncDisposable {
     for (const view of this.#views.values()) await view.forget();
   }
 
-  async #resolve({ file, rule }: Step): Promise<ResolvedRule | Unresolved> {
+  async #resolve({ file, rule, secrets }: Step): Promise<ResolvedRule | Unresolved> {
     const condition = this.#conditions.get(file) ?? this.#whyNotApplicable(file);
     this.#conditions.set(file, condition);
     const { parameters } = file;
     return (
       (await condition) ??
       resolveRule(rule, {
+        secrets,
         surroundings: (roots) => this.deps.evaluator.surroundings({ ...roots, parameters }),
       })
     );

@@ -34,6 +34,8 @@ const state = z.object({
   steps: z.record(z.string(), stepState),
   /** When a changed definition of each pack last changed the host. */
   deployedMs: z.record(z.string(), z.number()),
+  /** Files that hold or held a secret. Their diffs are never shown. */
+  secretFiles: z.array(z.string()),
 });
 
 /** What passes remember about enforced rules, across restarts. */
@@ -41,12 +43,14 @@ export class StepStates {
   readonly #stored: StoredState<z.output<typeof state>>;
   readonly #steps: Map<string, StepState>;
   readonly #deployedMs: Map<string, number>;
+  readonly #secretFiles: Set<string>;
   #isSaved = true;
 
   constructor({ log, directory }: { readonly log: Log; readonly directory: string }) {
     this.#stored = new StoredState({ log, path: join(directory, 'steps.json'), form: state });
     const stored = this.#stored.read();
     this.#steps = new Map(Object.entries(stored?.steps ?? {}));
+    this.#secretFiles = new Set(stored?.secretFiles);
     this.#deployedMs = new Map(Object.entries(stored?.deployedMs ?? {}));
   }
 
@@ -82,11 +86,23 @@ export class StepStates {
     this.#isSaved = false;
   }
 
+  hasSecret(path: string): boolean {
+    return this.#secretFiles.has(path);
+  }
+
+  markSecret(path: string): void {
+    if (this.hasSecret(path)) return;
+    this.#secretFiles.add(path);
+    this.#isSaved = false;
+    this.save();
+  }
+
   save(): void {
     if (this.#isSaved) return;
     this.#isSaved = true;
     this.#stored.write({
       version: 1,
+      secretFiles: [...this.#secretFiles],
       steps: Object.fromEntries(this.#steps),
       deployedMs: Object.fromEntries(this.#deployedMs),
     });

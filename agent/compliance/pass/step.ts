@@ -9,6 +9,7 @@ import { consumersOf } from '../post-command';
 import type { ChangeAuthor } from '../remediation-loops';
 import type { ResolvedRule, Unresolved } from '../resolve-rule';
 import { failureText, type Hold, outcome, type RuleOutcome } from '../rule-outcome';
+import { RuleSecrets } from '../rule-secrets';
 import type { KindState, PassDeps } from './pass-deps';
 import type { Failure } from './step-states';
 
@@ -43,6 +44,7 @@ export class Step {
   readonly stores: KindState;
   resolved: ResolvedRule | undefined;
   lacksValue = false;
+  readonly secrets: RuleSecrets;
   /** What the last inspection proposed. */
   planned: readonly Change[] = [];
   result: RuleOutcome = outcome('pending');
@@ -64,6 +66,7 @@ export class Step {
     const { id, definition } = file.compiled;
     this.file = file;
     this.rule = rule;
+    this.secrets = new RuleSecrets(file.pack);
     this.key = stepKey(file, rule);
     this.stores = deps.kinds[file.kind];
     this.#deps = deps;
@@ -77,7 +80,7 @@ export class Step {
   }
 
   get pack(): string {
-    return this.file.compiled.file.pack;
+    return this.file.pack.name;
   }
 
   /** The desired state may track the cluster, so only repeating the same content counts as a loop. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { PACK_NAME_FORM } from '@/common/base/pack';
-import { PARAMETER_NAME_FORM, TEXT_LENGTH_MAX } from '@/common/base/parameter';
+import { PARAMETER_NAME_FORM, SECRET_LENGTH_MAX } from '@/common/base/parameter';
 import { parameterScope } from './parameter-scope';
 
 export const packSecretKey = z.strictObject({
@@ -13,7 +13,7 @@ export type PackSecretKey = z.infer<typeof packSecretKey>;
 
 export const packSecret = packSecretKey.extend({
   /** Empty for nodes that must not use the secret of a wider scope. */
-  value: z.string().max(TEXT_LENGTH_MAX, `a secret can have ${TEXT_LENGTH_MAX} characters`),
+  value: z.string().max(SECRET_LENGTH_MAX, `a secret can have ${SECRET_LENGTH_MAX} characters`),
 });
 
 export type PackSecret = z.infer<typeof packSecret>;

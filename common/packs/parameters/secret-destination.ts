@@ -10,6 +10,10 @@ export const secretDestination = z.object({
   values: z.record(z.string(), z.string()),
   /** Lists in which only these entries may refer to the secret. */
   references: z.record(z.string(), z.array(z.string())),
+  /** The paths to which rules and generators may write it. */
+  files: z.array(z.string()).optional(),
+  /** Nothing but these files may use it. */
+  isFilesOnly: z.boolean().optional(),
 });
 
 export type SecretDestination = z.infer<typeof secretDestination>;
@@ -20,13 +24,21 @@ export function destinationOf(
   secret: string,
   definitions: ReadonlyMap<string, ParameterDefinition>,
   valueFor: ValueOf,
+  files: string[] = [],
 ): SecretDestination {
   const { bound_to, referenced_by: list } = definitions.get(secret) ?? {};
+  if (files.length > 0 && (bound_to ?? list) === undefined)
+    return { values: {}, references: {}, files, isFilesOnly: true };
   const names = bound_to ?? (list === undefined ? possibleTargets(definitions) : []);
   return {
     values: Object.fromEntries(names.map((name) => [name, JSON.stringify(valueFor(name) ?? null)])),
     references: list === undefined ? {} : { [list]: referringEntries(valueFor(list)) },
+    ...(files.length > 0 && { files }),
   };
+}
+
+export function isForFilesOnly(destinations: readonly SecretDestination[]): boolean {
+  return destinations.some(({ isFilesOnly }) => isFilesOnly);
 }
 
 /** The parameters that differ from the closest destination; empty if the secret may be used. */
@@ -55,14 +67,14 @@ export function withheldText(pack: string, name: string, changed: readonly strin
 }
 
 /** Such as `host=127.0.0.1 port=6379`. */
-export function destinationText({ values, references }: SecretDestination): string {
+export function destinationText({ values, references, files = [] }: SecretDestination): string {
   const words = Object.entries(values)
     .filter(([, json]) => !['""', 'false', 'null'].includes(json))
     .map(([name, json]) => `${name}=${JSON.parse(json)}`);
   const targets = Object.values(references)
     .flat()
     .map((entry) => JSON.parse(entry)[0]);
-  return redactCredentials([...words, ...targets].join(' ')) || 'no target';
+  return redactCredentials([...words, ...targets, ...files].join(' ')) || 'no target';
 }
 
 /** Without `bound_to`, anything but a threshold may name the destination. */

@@ -3,6 +3,7 @@ import type { LayeredParameters } from '@/common/packs/parameters/layered-parame
 import { matchingScopes } from '@/common/packs/parameters/parameter-scope';
 import {
   changedTargets,
+  isForFilesOnly,
   referringEntries,
   type SecretDestination,
   secretDestination,
@@ -17,7 +18,7 @@ import {
   type PackNode,
   ZONE_LEVEL,
 } from '../parameter-queries';
-import { findPackUse, findTargetRevisions } from './secret-queries';
+import { findPackUse, findTargetRevisions, type PackUse } from './secret-queries';
 
 export const OWNER_PREFIX = 'pack:';
 /** The value for the previous destination, which a rollout or a rollback still needs. */
@@ -143,14 +144,20 @@ export async function withNeed(
   );
   const uses = new Map(found.map((use) => [`${use.nodeId} ${use.pack}`, use]));
   return assignments.map((assignment) => {
-    const { node, secret, reference } = assignment;
+    const { node, secret } = assignment;
     const use = uses.get(`${node.id} ${secret.pack}`);
-    // Deployed targets get their secret before the first probe, which would otherwise fail.
-    const isDeployed = reference !== undefined && !use?.local.includes(reference.list);
-    const isUsed =
-      secret.scope.startsWith('node:') || (isDeployed ? reference.exists : (use?.isUsed ?? null));
-    return { ...assignment, isNeeded: !use?.local.includes(secret.name) && isUsed };
+    return { ...assignment, isNeeded: !use?.local.includes(secret.name) && isUsed(assignment, use) };
   });
+}
+
+function isUsed({ secret, reference }: SecretAssignment, use: PackUse | undefined): boolean | null {
+  const hasFiles = secret.destinations.some(({ files }) => files !== undefined);
+  if (hasFiles && use?.inRules.includes(secret.name)) return true;
+  if (isForFilesOnly(secret.destinations)) return use?.hasRunRules ? false : null;
+  if (secret.scope.startsWith('node:')) return true;
+  // Deployed targets get their secret before the first probe, which would otherwise fail.
+  if (reference !== undefined && !use?.local.includes(reference.list)) return reference.exists;
+  return use?.isUsed ?? null;
 }
 
 /** Secrets that nodes need but do not receive. */

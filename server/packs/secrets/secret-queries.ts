@@ -1,3 +1,4 @@
+import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { DOCUMENTS } from '@/server/db/document-sql';
 import { deployTargetSql, OPEN } from '../rollouts/rollout-store';
@@ -9,6 +10,10 @@ export interface PackUse {
   readonly isUsed: boolean | null;
   /** Parameters that are set on the host. */
   readonly local: readonly string[];
+  /** Secrets that its applicable rules and generators refer to. */
+  readonly inRules: readonly string[];
+  /** Whether all its rules have run, so that `inRules` is complete. */
+  readonly hasRunRules: boolean;
 }
 
 /** A node uses a pack if one of its collectors applies there, or if it has no collectors. */
@@ -22,14 +27,32 @@ export async function findPackUse(
     `SELECT doc."nodeId", doc.key AS pack,
        CASE WHEN runs.applies OR NOT doc.json -> 'files' @> '[{"kind":"collectors"}]' THEN true
          WHEN runs.has_run THEN false END AS "isUsed",
-       jsonb_path_query_array(doc.json, '$.parameters[*] ? (@.level == "local").name') AS local
+       jsonb_path_query_array(doc.json, '$.parameters[*] ? (@.level == "local").name') AS local,
+       COALESCE(jsonb_path_query_array(own.rules, '$[*][*].secrets[*]'), '[]') AS "inRules",
+       jsonb_path_exists(own.rules, '$[*][*] ? (@.state == "pending")') IS NOT TRUE AS "hasRunRules"
      FROM ${DOCUMENTS} doc, LATERAL (
        SELECT bool_or(state NOT IN ('pending', 'not-eligible')) AS applies, bool_and(state <> 'pending') AS has_run
-       FROM "NodeCollector" WHERE "nodeId" = doc."nodeId" AND status ->> 'pack' = doc.key) runs
+       FROM "NodeCollector" WHERE "nodeId" = doc."nodeId" AND status ->> 'pack' = doc.key) runs, LATERAL (
+       SELECT jsonb_agg(file.json -> 'rules') AS rules FROM ${DOCUMENTS} file
+       WHERE file."nodeId" = doc."nodeId" AND file.kind = 'rules' AND starts_with(file.key, doc.key || '.')) own
      WHERE doc.kind = 'pack' AND doc."nodeId" = ANY($1::text[]) AND doc.key = ANY($2::text[]) ORDER BY 1, 2`,
     [nodeIds, packs],
   );
   return rows;
+}
+
+/** A pack's newest rule files, generators and templates for a zone, by their path within it. */
+export async function findRuleTexts(sql: Sql, pack: string, zone: string): Promise<ReadonlyMap<string, string>> {
+  const { rows } = await sql.query<{ path: string; text: string }>(
+    `SELECT file ->> 'path' AS path, text
+     FROM (SELECT DISTINCT ON (scope) scope, files FROM "PackRevision" WHERE scope IN ($2, $3)
+           ORDER BY scope, number DESC) revision, jsonb_array_elements(files) AS file, "PackText"
+     WHERE split_part(file ->> 'path', '/', 1) = $1 AND sha256 = file ->> 'sha256'
+       AND split_part(file ->> 'path', '/', 2) IN ('compliance', 'generators')
+     ORDER BY scope = $3`,
+    [pack, GLOBAL_SCOPE, scopeOfZone(zone)],
+  );
+  return new Map(rows.map(({ path, text }) => [path.slice(pack.length + 1), text]));
 }
 
 /** The revision of a scope that each node should run. */

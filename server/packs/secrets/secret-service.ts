@@ -26,6 +26,8 @@ import {
   type PackNode,
 } from '../parameter-queries';
 import { lockRevisions } from '../revision-store';
+import { secretFilesOf } from '@/common/packs/parameters/secret-files';
+import { findRuleTexts } from './secret-queries';
 import { listFileSecrets } from './file-secrets';
 import {
   assignSecrets,
@@ -111,8 +113,11 @@ export async function saveSecret(
   const bound: SecretDestination[] = [];
   for (const zone of await zonesOf(sql, node)) {
     const layers = await deployed.layers(pack, zone);
-    validateValue(`${pack}.${name}`, secretDefinition(layers, pack, name), value);
-    bound.push(destinationOf(name, layers.definitions, layers.valuesOn(node)));
+    const values = layers.valuesOn(node);
+    const definition = secretDefinition(layers, pack, name);
+    const files = secretFilesOf(name, await findRuleTexts(sql, pack, zone), values);
+    validateValue(`${pack}.${name}`, { multiline: files.length > 0, ...definition }, value);
+    bound.push(destinationOf(name, layers.definitions, values, files));
   }
   const secret = { owner: OWNER_PREFIX + pack, name, scope, binding: bindingOf(bound) };
   const before = (await secrets.list(sql, secret)).find(

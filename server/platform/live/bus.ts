@@ -11,7 +11,7 @@ export type LiveEvent =
   | { readonly kind: 'zones'; readonly nodeId: string }
   /** A scope has a new pack revision. */
   | { readonly kind: 'packs'; readonly scope: string }
-  /** A node reported its packs or the status of their collectors. Not sent to other servers. */
+  /** A node reported its packs, rules or collector status. Not sent to other servers. */
   | { readonly kind: 'pack-use'; readonly nodeId: string }
   /** A node's check status, events or definitions, including packs. */
   | { readonly kind: 'checks'; readonly nodeId: string }

@@ -1,0 +1,122 @@
+import { randomUUID } from 'node:crypto';
+import type { Pack, PackParameter } from '@/agent/packs/pack-tree';
+import { AppError } from '@/common/base/errors';
+import type { EvaluationContext } from '@/common/expression/frame';
+import { Missing } from '@/common/expression/values';
+import { isSecretFile } from '@/common/packs/parameters/secret-files';
+import type { CompiledParameters } from './compiled-parameters';
+import { rightsSchema } from './parameter-schemas';
+
+export type SecretPack = Pick<Pack, 'name' | 'parameters'>;
+
+/** The parameter of each rule type that may contain a secret. */
+const CONTENT_KEYS: Readonly<Record<string, string>> = {
+  'file-content': 'content',
+  'file-block': 'block',
+  'file-line': 'line',
+  generator: 'content',
+};
+
+const MAY_OTHERS_READ = 0o004;
+/** A program's output is masked where it has this many consecutive characters of a secret. */
+const FRAGMENT_LENGTH = 6;
+
+/**
+ * Fills one rule's parameters. Templates see only a placeholder for a secret, which is replaced
+ * afterwards, so that no condition, error or preview can depend on its value.
+ */
+export class RuleSecrets {
+  /** The secrets that the rule refers to, whether or not this host has them. */
+  readonly needed = new Set<string>();
+  readonly #pack: SecretPack;
+
+  constructor(pack: SecretPack) {
+    this.#pack = pack;
+  }
+
+  /** @throws {AppError} if a secret would go where it may not */
+  async fill(type: string, parameters: CompiledParameters, around: EvaluationContext): Promise<unknown> {
+    const used = new Map<PackParameter, string>();
+    const { scope } = around;
+    const lookup: typeof scope.lookup = (path) => {
+      const secret = this.#pack.parameters.find(
+        ({ name, definition }) => definition.secret && name === path.segments[0],
+      );
+      if (path.root !== 'parameters' || !secret || !CONTENT_KEYS[type]) return scope.lookup(path);
+      this.needed.add(secret.name);
+      if (secretValue(secret) === '') return new Missing(this.#whyUnavailable(secret));
+      const id = used.get(secret) ?? randomUUID();
+      used.set(secret, id);
+      return placeholder(id);
+    };
+    const filled = await parameters.fill({ ...around, scope: { lookup, origin: (path) => scope.origin(path) } });
+    return filled instanceof Missing || used.size === 0 ? filled : this.#insert(type, Object(filled), used);
+  }
+
+  #insert(type: string, filled: Record<string, unknown>, used: ReadonlyMap<PackParameter, string>): unknown {
+    const key = CONTENT_KEYS[type] ?? '';
+    const result = { ...filled, permissions: privatePermissions(type, filled) };
+    let content = String(filled[key]);
+    for (const [secret, id] of used) {
+      const pieces = content.split(placeholder(id));
+      if (pieces.length === 1 || JSON.stringify({ ...filled, [key]: pieces }).toLowerCase().includes(id)) {
+        const message = `the secret parameters.${secret.name} can only be inserted unchanged, without filters, into the file's ${key}`;
+        throw new AppError('INVALID', message);
+      }
+      content = pieces.join(secretValue(secret));
+    }
+    for (const secret of used.keys()) this.#requireTarget(secret, String(filled.file));
+    return { ...result, [key]: content };
+  }
+
+  #requireTarget({ name, stored }: PackParameter, path: string): void {
+    if (stored === undefined || isSecretFile(stored.files, path)) return;
+    const message = `the secret ${this.#pack.name}.${name} was entered for ${stored.files.join(', ') || 'no file'}, not for ${path}; enter it again with ${this.#command(name)}`;
+    throw new AppError('FORBIDDEN', message);
+  }
+
+  #whyUnavailable({ name, value, withheld }: PackParameter): string {
+    const problem = value === '' ? 'has not reached this node' : 'is in a pack file, which every node receives';
+    return withheld ?? `the secret ${this.#pack.name}.${name} ${problem}; set it with ${this.#command(name)}`;
+  }
+
+  #command(name: string): string {
+    return `"opsbro server packs secrets set ${this.#pack.name} ${name}"`;
+  }
+}
+
+/** Escaping, indenting or changing case alters it, so a filter cannot be skipped unnoticed. */
+function placeholder(id: string): string {
+  return `Secret <'"\\\n${id}`;
+}
+
+/** Rules use a secret from the server's store or from the host itself. Empty if there is none. */
+function secretValue({ stored, level, value }: PackParameter): string {
+  if (stored !== undefined) return stored.reveal();
+  return typeof value === 'string' && (level === 'local' || level === 'core') ? value : '';
+}
+
+export function secretValues({ parameters }: SecretPack): string[] {
+  return parameters.filter(({ definition }) => definition.secret).map(secretValue).filter(Boolean);
+}
+
+/** A file that is only partly managed has other readers, so its mode is not chosen for it. */
+function privatePermissions(type: string, { permissions, start, match }: Record<string, unknown>): unknown {
+  const isWhole = CONTENT_KEYS[type] === 'content' && (start ?? match) === undefined;
+  if (permissions === undefined && isWhole) return '600';
+  const mode = rightsSchema.permissions.safeParse(permissions).data ?? MAY_OTHERS_READ;
+  if ((mode & MAY_OTHERS_READ) === 0) return permissions;
+  const message = 'a file with a secret must not be readable by all users; set permissions, such as "640", and its owner or group';
+  throw new AppError('INVALID', message);
+}
+
+/** Removes what a program printed of these secrets, even if it is only a part. */
+export function withoutSecrets(text: string, secrets: readonly string[]): string {
+  const characters = text.split('');
+  for (const secret of new Set(secrets)) {
+    const length = Math.min(FRAGMENT_LENGTH, secret.length);
+    for (let at = 0; at + length <= text.length; at++)
+      if (secret.includes(text.slice(at, at + length))) characters.fill('\0', at, at + length);
+  }
+  return characters.join('').replace(/\0+/g, '***');
+}

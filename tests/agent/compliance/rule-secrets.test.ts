@@ -1,0 +1,78 @@
+// @module-tag linux
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { collectorParameters } from '@/agent/packs/collector-parameters';
+import { withSecrets } from '@/agent/packs/node-parameters';
+import { SiteRig, write } from './pass/site-rig';
+
+let rig: SiteRig;
+beforeEach(() => {
+  rig = new SiteRig();
+});
+afterEach(() => rig.stop());
+
+const KEY = 'zq7hunter$&{{x}}\nzq7second';
+const REFERENCE = '{{ parameters.key }}';
+const DEFINED = { name: 'key', definition: { type: 'string', secret: true }, value: '', level: 'global', place: '', hides: [] };
+
+function stored(value = KEY) {
+  const destinations = [{ values: {}, references: {}, files: ['/etc/a', '/etc/b'], isFilesOnly: true }];
+  return withSecrets([DEFINED], [{ pack: 'test', name: 'key', scope: 'global', destinations, value, problem: '' }]);
+}
+
+/** Everything that an operator can read without opening the file. */
+async function shown() {
+  const { compliance, generators, appliedChange } = rig.open;
+  const events = [...compliance.history(), ...generators.history()];
+  const diffs = await Promise.all(events.flatMap(({ changes }) => changes).map(appliedChange));
+  return JSON.stringify([await compliance.plan(), events, diffs, rig.told, rig.log, rig.pack.parameters]);
+}
+
+test('a secret is written privately, and is not shown while it is set, rotated or removed', async () => {
+  const site = { rules: { web: [write('a', `${REFERENCE}\n`)] }, generators: { b: { text: `key=${REFERENCE}` } } };
+  for (const value of [KEY, 'zq7'.padEnd(65_536, 'x')]) {
+    rig.deploy({ ...site, parameters: stored(value) });
+    expect(await shown()).not.toContain('zq7');
+    await rig.wait();
+    expect(rig.files('a', 'b')).toEqual([`${value}\n`, `key=${value}`]);
+    expect([rig.machine.mode('/etc/a'), rig.machine.mode('/etc/b')]).toEqual([0o600, 0o600]);
+  }
+  expect(() => collectorParameters(rig.pack).text('key')).toThrow('was entered for files');
+  rig.deploy({ rules: { web: [write('a', 'plain')] } });
+  expect(await shown()).not.toContain('zq7');
+});
+
+test('only a rule that applies asks for its secret, and later rules wait for it', async () => {
+  const rules = [write('b', REFERENCE, { if: 'False' }), write('a', REFERENCE), write('c', 'x')];
+  rig.deploy({ rules: { web: rules }, parameters: [DEFINED] });
+  expect((await rig.run('web')).map(({ secrets }) => secrets)).toEqual([undefined, ['key'], undefined]);
+  expect(rig.outstanding().c).toContain('opsbro server packs secrets set test key');
+  expect(rig.files('a', 'c')).toEqual(['old', undefined]);
+});
+
+test.each([
+  [{ path: '/etc/c' }, 'was entered for /etc/a, /etc/b, not for /etc/c'],
+  [{ permissions: '644' }, 'must not be readable by all users'],
+  [{ match: '^key' }, 'must not be readable by all users'],
+  [{ text: '{{ parameters.key | upper }}' }, 'can only be inserted unchanged'],
+  [{ text: `${REFERENCE}{{ parameters.key | indent }}` }, 'can only be inserted unchanged'],
+  [{ text: "{% if parameters.key > 'm' %}x{% endif %}" }, 'can only be inserted unchanged'],
+  [{ for_each: ['x'], path: `/etc/${REFERENCE}` }, 'can only be inserted unchanged'],
+  [{ if: `${REFERENCE} > 'm'` }, 'is secret and not available to expressions'],
+  [{ check: ['sh', '-c', 'cut -c1-8 "$0"; exit 1', '{file}'] }, '***'],
+])('a generator with %j neither writes nor reveals it', async (given, reason) => {
+  rig.deploy({ generators: { b: { text: REFERENCE, ...given } }, parameters: stored() });
+  await rig.wait();
+  expect(rig.outstanding().b).toContain(reason);
+  expect(rig.files('b', 'c')).toEqual(['old', undefined]);
+  expect(await shown()).not.toContain('zq7');
+});
+
+test('a secret is never an argument, and one in a deployed file is not used', async () => {
+  const rules = { run: [{ command: { run: ['echo', REFERENCE], creates: '/x' } }], web: [write('a', REFERENCE)] };
+  rig.deploy({ rules, parameters: [{ ...DEFINED, value: KEY }] });
+  await rig.wait();
+  expect(rig.outstanding()).toEqual({
+    command: expect.stringContaining('is secret and not available'),
+    a: expect.stringContaining('is in a pack file'),
+  });
+});
