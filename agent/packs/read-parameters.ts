@@ -2,6 +2,8 @@ import { didYouMean } from '@/common/base/nearest';
 import {
   coerceParameter,
   definitionOf,
+  isDefinition,
+  isMapping,
   PARAMETER_NAME_FORM,
   type ParameterDefinition,
   type ParameterValue,
@@ -74,7 +76,8 @@ function readParameter(
   if (!PARAMETER_NAME_FORM.test(name)) {
     return `${place}: ${shown(name)} is not a valid parameter name; expected letters, digits, _ and -.`;
   }
-  if (isMap(raw)) return readDefinition(name, raw, yaml);
+  const isValue = around.known.get(name)?.type === 'mapping' && !isDefinition(raw);
+  if (isMapping(raw) && !isValue) return readDefinition(name, raw, yaml);
   const definition = around.known.get(name) ?? inferred(name, raw, yaml, around);
   if (definition === undefined)
     return around.isSkipped?.(name, raw)
@@ -91,6 +94,8 @@ function readDefinition(name: string, raw: object, yaml: YamlText): ParameterEnt
   const fault = schemaError(parameterDefinition, raw, (keys) => yaml.at([name, ...keys]), name);
   if (fault !== undefined) return fault;
   const definition = parameterDefinition.parse(raw);
+  if (definition.type === 'mapping' && definition.secret)
+    return `${yaml.at([name, 'secret'])}: ${name}: a mapping cannot be secret; define a string for each secret.`;
   const misfit = parameterMismatch(definition, definition.default);
   if (misfit === undefined) {
     return { name, definition, value: definition.default, place: yaml.at([name, 'default']) };
@@ -119,9 +124,5 @@ function unknownParameter(
 function foundIn({ secret }: ParameterDefinition, raw: unknown): string {
   return secret === true
     ? 'something else'
-    : shown(isMap(raw) && 'default' in raw ? raw.default : raw);
-}
-
-function isMap(value: unknown): value is object {
-  return value !== null && typeof value === 'object' && !Array.isArray(value);
+    : shown(isMapping(raw) && 'default' in raw ? raw.default : raw);
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isMap } from 'yaml';
 import { AppError } from '@/common/base/errors';
-import type { ParameterValue } from '@/common/base/parameter';
+import { isDefinition, type ParameterValue } from '@/common/base/parameter';
 import { typedDocument } from '@/common/base/yaml-as-typed';
 import { type OverloadLocation, readOverload, writeOverload } from './overload-location';
 import type { PackParameter } from './pack-tree';
@@ -15,7 +15,7 @@ const FILES = ['parameters.yaml', 'parameters.yml', 'parameters/parameters.yml']
  */
 export function setParameter(
   place: OverloadLocation,
-  { name }: PackParameter,
+  { name, definition }: PackParameter,
   value: ParameterValue,
 ): string {
   const candidates = FILES.map((file) => join(place.directory, file));
@@ -28,7 +28,7 @@ export function setParameter(
       `${path} is already invalid; run "opsbro packs check" for details.`,
     );
   }
-  const isDefined = isMap(document.get(name));
+  const isDefined = isMap(document.get(name)) && (definition.type !== 'mapping' || isDefinition(document.toJS()[name]));
   document.setIn(isDefined ? [name, 'default'] : [name], value);
   writeOverload(place, path, String(document));
   return path;

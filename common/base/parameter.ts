@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { coerceBoolean, coerceNumber } from './typed-values';
 
-export const PARAMETER_TYPES = ['int', 'float', 'bool', 'string', 'strings'] as const;
+export const PARAMETER_TYPES = ['int', 'float', 'bool', 'string', 'strings', 'mapping'] as const;
 
 export type ParameterType = (typeof PARAMETER_TYPES)[number];
 
-export type ParameterValue = number | boolean | string | readonly string[];
+type Mapping = Readonly<Record<string, unknown>>;
+
+export type ParameterValue = number | boolean | string | readonly string[] | Mapping;
 
 /** Allows `-`, which the original OpsBro uses in some names. */
 export const PARAMETER_NAME_FORM = /^[A-Za-z_][A-Za-z0-9_-]{0,63}$/;
@@ -13,10 +15,12 @@ export const PARAMETER_NAME_FORM = /^[A-Za-z_][A-Za-z0-9_-]{0,63}$/;
 const TEXT_LENGTH_MAX = 4_096;
 export const SECRET_LENGTH_MAX = 65_536;
 const LIST_LENGTH_MAX = 1_000;
+/** As JSON. */
+const MAPPING_LENGTH_MAX = 262_144;
 
 const parameterValue = z.union(
-  [z.number(), z.boolean(), z.string(), z.array(z.string())],
-  'expected a number, a string, true or false, or a list of strings',
+  [z.number(), z.boolean(), z.string(), z.array(z.string()), z.record(z.string(), z.unknown())],
+  'expected a number, a string, true or false, a list of strings or a mapping',
 );
 
 /** A parameter's declaration in `parameters.yaml`. */
@@ -79,7 +83,7 @@ export function coerceParameter(
   value: unknown,
 ): unknown {
   if (type === 'bool') return coerceBoolean(value);
-  if (type === 'string') return value;
+  if (type === 'string' || type === 'mapping') return value;
   if (type === 'strings') {
     return Array.isArray(value)
       ? value.map((item) => (Number.isFinite(item) ? String(item) : item))
@@ -97,6 +101,7 @@ const FITS: Readonly<Record<ParameterType, (value: unknown) => boolean>> = {
   string: isText,
   strings: (value) =>
     Array.isArray(value) && value.length <= LIST_LENGTH_MAX && value.every(isText),
+  mapping: (value) => isMapping(value) && JSON.stringify(value).length <= MAPPING_LENGTH_MAX,
 };
 
 const WORDS: Readonly<Record<ParameterType, string>> = {
@@ -105,7 +110,17 @@ const WORDS: Readonly<Record<ParameterType, string>> = {
   bool: 'true or false',
   string: 'a string (quoted if it looks like another type)',
   strings: 'a list of strings',
+  mapping: 'a mapping of up to 256 KiB, such as { web: { port: 80 } }',
 };
+
+export function isMapping(value: unknown): value is Mapping {
+  return value !== null && typeof value === 'object' && !Array.isArray(value);
+}
+
+/** Distinguishes a definition from the value of a mapping parameter. */
+export function isDefinition(value: unknown): boolean {
+  return isMapping(value) && typeof value.type === 'string' && 'default' in value;
+}
 
 function isText(value: unknown): boolean {
   return typeof value === 'string' && value.length <= TEXT_LENGTH_MAX;

@@ -1,6 +1,6 @@
 import { isMap, stringify, visit } from 'yaml';
 import { AppError } from '@/common/base/errors';
-import { parameterDefinition } from '@/common/base/parameter';
+import { isDefinition, parameterDefinition } from '@/common/base/parameter';
 import { typedDocument, typedValue } from '@/common/base/yaml-as-typed';
 import { SECRET_PLACEHOLDER } from '../parameters/pack-secret';
 
@@ -17,9 +17,10 @@ export function withParameters(text: string, values: string): string {
   if (document.errors.length > 0 || typeof given !== 'object' || given === null) {
     throw new AppError('CONFLICT', `${PARAMETERS_FILE} is invalid: fix it first.`);
   }
+  const present: Record<string, unknown> = Object(typedValue(text, { merge: true }));
   for (const [name, value] of Object.entries(given)) {
-    const isValue = typeof value !== 'object' || Array.isArray(value);
-    document.setIn(isValue && isMap(document.get(name)) ? [name, 'default'] : [name], value);
+    const isValue = value !== null && !isDefinition(value);
+    document.setIn(isValue && isMap(document.get(name)) && isDefinition(present[name]) ? [name, 'default'] : [name], value);
   }
   return String(document);
 }

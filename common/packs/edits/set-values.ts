@@ -2,6 +2,7 @@ import { isMap, stringify } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 import {
+  isDefinition,
   type ParameterDefinition,
   type ParameterValue,
   parameterDefinition,
@@ -52,7 +53,7 @@ export function withoutValues(text: string, names: readonly string[]): string | 
   if (names.length === 0) return text;
   const document = typedDocument(text);
   for (const name of names) {
-    if (isMap(document.get(name))) {
+    if (isDefinition(Object(typedValue(text, { merge: true }))[name])) {
       throw new AppError(
         'CONFLICT',
         `${name} is defined at this level and cannot be unset: set another value instead.`,

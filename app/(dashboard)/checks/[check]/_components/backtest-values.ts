@@ -30,7 +30,7 @@ export interface ReadValues {
 export function backtestParameters({ parameters }: CheckDetail): readonly ReportedParameter[] {
   const byName = new Map<string, ReportedParameter>();
   for (const { parameter } of parameters) {
-    const isOffered = !parameter.isSecret && parameter.type !== 'strings';
+    const isOffered = !parameter.isSecret && !['strings', 'mapping'].includes(parameter.type);
     if (isOffered && !byName.has(parameter.name)) byName.set(parameter.name, parameter);
   }
   return [...byName.values()];

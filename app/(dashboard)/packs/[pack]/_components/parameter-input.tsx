@@ -37,6 +37,10 @@ export function ParameterInput({ field, text, onChange }: ParameterInputProps) {
   };
   const placeholder =
     isSecret && isSet ? 'Set. Enter it again if you change the target.' : undefined;
+  if (type === 'mapping') {
+    const hint = `${help} YAML or JSON. It replaces the whole default.`;
+    return <TextArea {...common} hint={hint} placeholder={textOfParameter(field.inherited)} rows={8} className="font-mono" />;
+  }
   if (field.multiline)
     return <TextArea {...common} placeholder={placeholder} rows={3} className="font-mono" />;
   if (isSecret)
@@ -61,7 +65,8 @@ function numberProps(field: ParameterField, text: string) {
 
 export function textOfParameter(value: ParameterValue | null): string {
   if (value === null) return '';
-  return typeof value === 'object' ? value.join('\n') : String(value);
+  if (Array.isArray(value)) return value.join('\n');
+  return typeof value === 'object' ? JSON.stringify(value, null, 2) : String(value);
 }
 
 /** Formats a parameter in command-line syntax. */
