@@ -8,6 +8,7 @@ export interface PackUse {
   readonly pack: string;
   /** Null until its collectors have run. */
   readonly isUsed: boolean | null;
+  readonly hasCollectors: boolean;
   /** Parameters that are set on the host. */
   readonly local: readonly string[];
   /** Secrets that its applicable rules and generators refer to. */
@@ -27,6 +28,7 @@ export async function findPackUse(
     `SELECT doc."nodeId", doc.key AS pack,
        CASE WHEN runs.applies OR NOT doc.json -> 'files' @> '[{"kind":"collectors"}]' THEN true
          WHEN runs.has_run THEN false END AS "isUsed",
+       doc.json -> 'files' @> '[{"kind":"collectors"}]' AS "hasCollectors",
        jsonb_path_query_array(doc.json, '$.parameters[*] ? (@.level == "local").name') AS local,
        COALESCE(jsonb_path_query_array(own.rules, '$[*][*].secrets[*]'), '[]') AS "inRules",
        jsonb_path_exists(own.rules, '$[*][*] ? (@.state == "pending")') IS NOT TRUE AS "hasRunRules"

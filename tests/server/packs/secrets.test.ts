@@ -339,3 +339,38 @@ describe('values for groups and nodes', () => {
       expect(warnings).toContain(text);
   });
 });
+
+test('a secret for files is bound to them, and sent only while a rule on the node needs it', async () => {
+  const files = {
+    'pack.yaml': 'name: site\nversion: 1.0.0\nsummary: Site.\n',
+    'parameters.yaml': "key: { type: string, default: '', secret: true, help: Key. }\nsite: { type: string, default: shop, help: Name. }\n",
+    'compliance/tls.yaml': `summary: x
+rules:
+  - file-content: { file: "/etc/{{ parameters.site }}.key", content: "{{parameters.key}}" }
+  - file-content: { file: /etc/other, content: x }
+`,
+    'generators/all.yaml': 'summary: x\nfor_each: [a]\npath: /etc/keys/{{item.name}}\ntemplate: key\n',
+    'generators/templates/key': '{{ parameters.key }}',
+  };
+  const changes = Object.entries(files).map(([path, text]) => ({ path: `site/${path}`, text }));
+  await api().push({ scope: 'global', base: 0, changes, reason: 'Test' });
+  const secret = { pack: 'site', name: 'key', scope: 'global', value: 'a\n'.repeat(32_768) };
+  await expect(api().setSecret({ ...secret, value: `${secret.value}x` })).rejects.toThrow('65536');
+  expect((await api().setSecret(secret)).destinations).toEqual(['/etc/keys/* /etc/shop.key']);
+  const report = async (kind, name, json) => {
+    await sql(`DELETE FROM "NodeDocument" WHERE key = '${name}'`);
+    await sql(
+      `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence) VALUES ('${NODE}', '${kind}', '${name}', '${JSON.stringify(json)}', now(), '', 0)`,
+    );
+  };
+  await report('pack', 'site', { files: [] });
+  for (const [rule, expected] of [
+    [{ state: 'pending' }, ''],
+    [{ state: 'unknown' }, undefined],
+    [{ state: 'unknown', secrets: ['key'] }, secret.value],
+    [{ state: 'not-eligible' }, undefined],
+  ]) {
+    await report('rules', 'site.tls', { rules: [rule] });
+    expect(await received()).toBe(expected);
+  }
+});
