@@ -9,6 +9,7 @@ import type { ChangeBudget } from './change-budget';
 import { type ChangeJournal, type JournalEntry, UNDO } from './change-journal';
 import { isRestored, type StateView, withState } from './command-state';
 import type { FileWriter } from './files/file-writer';
+import { approveChange } from './packages/simulate-change';
 import type { PauseSwitch } from './pause-switch';
 import type { ChangeAuthor, RemediationLoops } from './remediation-loops';
 import { failureText, type Hold } from './rule-outcome';
@@ -73,7 +74,8 @@ export class Enforcer {
       ...(ruleType !== undefined && { type: ruleType }),
       ...(sharedWith.length > 0 && { sharedWith: sharedWith.map(journalAuthor) }),
     };
-    const id = await this.#carryOut(change, by, onBegin);
+    const approved = await approveChange(change, this.#deps.run);
+    const id = await this.#carryOut(approved, by, onBegin);
     if (usesBudget || interruptedBy(change).length > 0) budget.record(change, clock.wallMs());
     return { is: 'made', id };
   }

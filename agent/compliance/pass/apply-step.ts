@@ -63,6 +63,6 @@ async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold
   return undefined;
 }
 
-function stillDiffers({ differences: [first] }: Finding): string {
-  return `after remediation, ${first?.what} is still ${first?.found} instead of ${first?.expected}`;
+function stillDiffers({ differences: [first], remark }: Finding): string {
+  return `after remediation, ${first?.what} is still ${first?.found} instead of ${first?.expected}${remark ? `: ${remark}` : ''}`;
 }

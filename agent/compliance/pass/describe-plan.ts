@@ -84,11 +84,12 @@ async function describeChange(
   const isHidden = change.is !== 'command' && hasSecret(step, states);
   // A slot only delays the change by minutes.
   const held = hold === undefined || hold === 'slot' ? '' : reason;
+  const simulated = await machine.preview(change);
   return {
-    text: changeText(change),
+    text: changeText(simulated.change),
     diff: isHidden ? '' : changeDiff(change),
     refusal: step.isEnforced
-      ? (enforcer.refusal(change, step.author, ruleType)?.reason ?? held)
+      ? (enforcer.refusal(change, step.author, ruleType)?.reason ?? simulated.refusal ?? held)
       : (step.waiver ?? 'these rules are audit-only (mode: audit)'),
     isPrivate: isHidden || await isPrivate(change, machine.files),
   };

@@ -349,8 +349,8 @@ rules:
   - file-content: { file: "/etc/{{ parameters.site }}.key", content: "{{parameters.key}}" }
   - file-content: { file: /etc/other, content: x }
 `,
-    'generators/all.yaml': 'summary: x\nfor_each: [a]\npath: /etc/keys/{{item.name}}\ntemplate: key\n',
-    'generators/templates/key': '{{ parameters.key }}',
+    'generators/all.yaml': 'summary: x\nfor_each: [a]\npath: /etc/keys/{{item.name}}\ntemplate: key.tpl\n',
+    'generators/templates/key.tpl': '{{ parameters.key }}',
   };
   const changes = Object.entries(files).map(([path, text]) => ({ path: `site/${path}`, text }));
   await api().push({ scope: 'global', base: 0, changes, reason: 'Test' });
