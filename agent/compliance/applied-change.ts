@@ -13,7 +13,8 @@ export async function appliedChange(
   states: Pick<StepStates, 'hasSecret'>,
 ): Promise<AppliedChange> {
   const { change } = entry;
-  if (states.hasSecret(objectOf(change))) return { text: changeText(change), diff: '', isPrivate: true };
+  if (states.hasSecret(objectOf(change)))
+    return { text: changeText(change), diff: '', isPrivate: true };
   return {
     text: changeText(change),
     diff: changeDiff(change),

@@ -407,8 +407,18 @@ function markOf(file: LoadedRules): string {
   return file.compiled.rules.map((rule) => definitionMark(file, rule)).join();
 }
 
-function outcomeOf({ result: { hold, ...result }, isEnforced, changeIds, secrets }: Step): RuleOutcome {
-  return { ...result, changes: changeIds, ...(isEnforced && hold && { hold }), ...(secrets.needed.size > 0 && { secrets: [...secrets.needed] }) };
+function outcomeOf({
+  result: { hold, ...result },
+  isEnforced,
+  changeIds,
+  secrets,
+}: Step): RuleOutcome {
+  return {
+    ...result,
+    changes: changeIds,
+    ...(isEnforced && hold && { hold }),
+    ...(secrets.needed.size > 0 && { secrets: [...secrets.needed] }),
+  };
 }
 
 function worstOf(rules: readonly RuleResult[]): ComplianceState {

@@ -1,10 +1,10 @@
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
-import { type SecretPack, secretValues } from './rule-secrets';
 import { parameterScope } from '@/agent/packs/parameter-scope';
 import type { RootScope } from '@/common/expression/scope';
 import { hashOfText } from '@/common/node/text-hash';
 import type { CompiledRules } from './compiled-rules';
 import { type RuleKind, reportedId } from './pass/file-order';
+import { type SecretPack, secretValues } from './rule-secrets';
 
 /** A rule file or generator, and its expression scope. */
 export interface LoadedRules {

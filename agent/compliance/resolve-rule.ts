@@ -81,7 +81,8 @@ async function resolveItem(
   }
   const filled = await secrets.fill(rule.type.name, environment.parameters, around);
   if (filled instanceof Missing) return lacking(filled);
-  const { postCommands, wanted = wantedOf(rule.type, filled, secrets.needed.size > 0) } = environment;
+  const { postCommands, wanted = wantedOf(rule.type, filled, secrets.needed.size > 0) } =
+    environment;
   return { postCommands, items: [wanted] };
 }
 
@@ -120,8 +121,8 @@ function wantedOf(type: RuleType, filled: unknown, hasSecret: boolean): unknown 
   if (read.success) return read.data;
   // The usual message quotes the value.
   const fault = hasSecret
- ? read.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`)[0]
- : schemaError(type.parameters, filled, () => 'parameters', type.name);
+    ? read.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`)[0]
+    : schemaError(type.parameters, filled, () => 'parameters', type.name);
   throw new AppError('INVALID', fault ?? read.error.message);
 }
 

@@ -35,7 +35,11 @@ export class RuleSecrets {
   }
 
   /** @throws {AppError} if a secret would go where it may not */
-  async fill(type: string, parameters: CompiledParameters, around: EvaluationContext): Promise<unknown> {
+  async fill(
+    type: string,
+    parameters: CompiledParameters,
+    around: EvaluationContext,
+  ): Promise<unknown> {
     const used = new Map<PackParameter, string>();
     const { scope } = around;
     const lookup: typeof scope.lookup = (path) => {
@@ -49,17 +53,31 @@ export class RuleSecrets {
       used.set(secret, id);
       return placeholder(id);
     };
-    const filled = await parameters.fill({ ...around, scope: { lookup, origin: (path) => scope.origin(path) } });
-    return filled instanceof Missing || used.size === 0 ? filled : this.#insert(type, Object(filled), used);
+    const filled = await parameters.fill({
+      ...around,
+      scope: { lookup, origin: (path) => scope.origin(path) },
+    });
+    return filled instanceof Missing || used.size === 0
+      ? filled
+      : this.#insert(type, Object(filled), used);
   }
 
-  #insert(type: string, filled: Record<string, unknown>, used: ReadonlyMap<PackParameter, string>): unknown {
+  #insert(
+    type: string,
+    filled: Record<string, unknown>,
+    used: ReadonlyMap<PackParameter, string>,
+  ): unknown {
     const key = CONTENT_KEYS[type] ?? '';
     const result = { ...filled, permissions: privatePermissions(type, filled) };
     let content = String(filled[key]);
     for (const [secret, id] of used) {
       const pieces = content.split(placeholder(id));
-      if (pieces.length === 1 || JSON.stringify({ ...filled, [key]: pieces }).toLowerCase().includes(id)) {
+      if (
+        pieces.length === 1 ||
+        JSON.stringify({ ...filled, [key]: pieces })
+          .toLowerCase()
+          .includes(id)
+      ) {
         const message = `the secret parameters.${secret.name} can only be inserted unchanged, without filters, into the file's ${key}`;
         throw new AppError('INVALID', message);
       }
@@ -76,8 +94,12 @@ export class RuleSecrets {
   }
 
   #whyUnavailable({ name, value, withheld }: PackParameter): string {
-    const problem = value === '' ? 'has not reached this node' : 'is in a pack file, which every node receives';
-    return withheld ?? `the secret ${this.#pack.name}.${name} ${problem}; set it with ${this.#command(name)}`;
+    const problem =
+      value === '' ? 'has not reached this node' : 'is in a pack file, which every node receives';
+    return (
+      withheld ??
+      `the secret ${this.#pack.name}.${name} ${problem}; set it with ${this.#command(name)}`
+    );
   }
 
   #command(name: string): string {
@@ -97,16 +119,23 @@ function secretValue({ stored, level, value }: PackParameter): string {
 }
 
 export function secretValues({ parameters }: SecretPack): string[] {
-  return parameters.filter(({ definition }) => definition.secret).map(secretValue).filter(Boolean);
+  return parameters
+    .filter(({ definition }) => definition.secret)
+    .map(secretValue)
+    .filter(Boolean);
 }
 
 /** A file that is only partly managed has other readers, so its mode is not chosen for it. */
-function privatePermissions(type: string, { permissions, start, match }: Record<string, unknown>): unknown {
+function privatePermissions(
+  type: string,
+  { permissions, start, match }: Record<string, unknown>,
+): unknown {
   const isWhole = CONTENT_KEYS[type] === 'content' && (start ?? match) === undefined;
   if (permissions === undefined && isWhole) return '600';
   const mode = rightsSchema.permissions.safeParse(permissions).data ?? MAY_OTHERS_READ;
   if ((mode & MAY_OTHERS_READ) === 0) return permissions;
-  const message = 'a file with a secret must not be readable by all users; set permissions, such as "640", and its owner or group';
+  const message =
+    'a file with a secret must not be readable by all users; set permissions, such as "640", and its owner or group';
   throw new AppError('INVALID', message);
 }
 

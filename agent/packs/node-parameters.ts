@@ -10,7 +10,11 @@ import {
   type ScopedNode,
   scopeLabel,
 } from '@/common/packs/parameters/parameter-scope';
-import { changedTargets, isForFilesOnly, withheldText } from '@/common/packs/parameters/secret-destination';
+import {
+  changedTargets,
+  isForFilesOnly,
+  withheldText,
+} from '@/common/packs/parameters/secret-destination';
 import type { PackParameter } from './pack-tree';
 import type { GoodRead } from './read-last-good';
 import { type ParameterEntry, type ParametersContext, readParameters } from './read-parameters';
@@ -93,7 +97,10 @@ function withSecret(parameter: PackParameter, secret: NodeSecret, withheld: stri
 
 /** A secret that is bound only to files is kept from collectors, which could send it anywhere. */
 function forRules({ pack, name, value, destinations }: NodeSecret): Partial<PackParameter> {
-  const stored = { files: destinations.flatMap(({ files = [] }) => files), reveal: () => value ?? '' };
+  const stored = {
+    files: destinations.flatMap(({ files = [] }) => files),
+    reveal: () => value ?? '',
+  };
   if (!value || !isForFilesOnly(destinations)) return { stored };
   const withheld = `The secret ${pack}.${name} was entered for files. To use it elsewhere too, add bound_to to its definition and enter it again.`;
   return { stored, withheld, value: '' };

@@ -28,7 +28,9 @@ export function setParameter(
       `${path} is already invalid; run "opsbro packs check" for details.`,
     );
   }
-  const isDefined = isMap(document.get(name)) && (definition.type !== 'mapping' || isDefinition(document.toJS()[name]));
+  const isDefined =
+    isMap(document.get(name)) &&
+    (definition.type !== 'mapping' || isDefinition(document.toJS()[name]));
   document.setIn(isDefined ? [name, 'default'] : [name], value);
   writeOverload(place, path, String(document));
   return path;

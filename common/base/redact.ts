@@ -20,6 +20,8 @@ const LENGTH_MAX = 8_192;
 export function redactValue(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(redactValue);
   if (value !== null && typeof value === 'object')
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, redactValue(inner)]));
+    return Object.fromEntries(
+      Object.entries(value).map(([key, inner]) => [key, redactValue(inner)]),
+    );
   return typeof value === 'string' ? redactCredentials(value.slice(0, LENGTH_MAX)) : value;
 }

@@ -49,7 +49,8 @@ function publishUpdates(
   if (report.checks.length + report.checkEvents.length > 0 || hasOf(CHECK_DOCUMENTS)) {
     bus.publish({ kind: 'checks', nodeId });
   }
-  if (report.statuses.length > 0 || hasOf(['pack', 'rules'])) bus.deliver({ kind: 'pack-use', nodeId });
+  if (report.statuses.length > 0 || hasOf(['pack', 'rules']))
+    bus.deliver({ kind: 'pack-use', nodeId });
   if (report.ruleEvents.length > 0 || hasOf(['rules'])) bus.publish({ kind: 'rules', nodeId });
   if (report.memberChanges.length > 0 || hasOf(MEMBER_DOCUMENTS)) {
     bus.publish({ kind: 'members', nodeId });

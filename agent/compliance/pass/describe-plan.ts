@@ -91,7 +91,7 @@ async function describeChange(
     refusal: step.isEnforced
       ? (enforcer.refusal(change, step.author, ruleType)?.reason ?? simulated.refusal ?? held)
       : (step.waiver ?? 'these rules are audit-only (mode: audit)'),
-    isPrivate: isHidden || await isPrivate(change, machine.files),
+    isPrivate: isHidden || (await isPrivate(change, machine.files)),
   };
 }
 

@@ -73,7 +73,10 @@ export class Plan implements AsyncDisposable {
 
   /** The text of a failed change. A validator or a service may quote a file with a secret. */
   failureText(error: unknown): string {
-    return withoutSecrets(failureText(error), this.steps.flatMap(({ file }) => secretValues(file.pack)));
+    return withoutSecrets(
+      failureText(error),
+      this.steps.flatMap(({ file }) => secretValues(file.pack)),
+    );
   }
 
   viewOf({ file }: Step): RunView {

@@ -55,7 +55,8 @@ export class Pass {
     if (step.isDue && step.commands.length > 0) await this.#refreshLater();
     step.isVisited = true;
     if (step.secrets.needed.size > 0)
-      for (const item of step.resolved?.items ?? []) this.#plan.deps.states.markSecret(Object(item).file);
+      for (const item of step.resolved?.items ?? [])
+        this.#plan.deps.states.markSecret(Object(item).file);
     applyDependencies(step, this.#plan);
     const overBudget = step.isDue ? this.#safeguards.overBudget(step, true) : undefined;
     if (overBudget !== undefined) step.hold(overBudget);

@@ -99,13 +99,11 @@ function commandsOf(verb: ServiceVerb, name: string, facts: ServiceFacts): Chang
   const back = !isRuntime && opposite && facts.manager.commands(opposite, unit).at(-1);
   const probe = { is: interrupts ? 'running' : 'enabled', name: unit } as const;
   const command = { is: 'command', object, timeoutMs: COMMAND_MS, interrupts } as const;
-  return facts.manager
-    .commands(verb, unit)
-    .map((words) => ({
-      ...command,
-      words: isRuntime ? words.toSpliced(2, 0, '--runtime') : words,
-      ...(back && { back, probe }),
-    }));
+  return facts.manager.commands(verb, unit).map((words) => ({
+    ...command,
+    words: isRuntime ? words.toSpliced(2, 0, '--runtime') : words,
+    ...(back && { back, probe }),
+  }));
 }
 
 function startupDiffers(enabled: boolean | undefined, facts: ServiceFacts): boolean {

@@ -20,7 +20,12 @@ export function withParameters(text: string, values: string): string {
   const present: Record<string, unknown> = Object(typedValue(text, { merge: true }));
   for (const [name, value] of Object.entries(given)) {
     const isValue = value !== null && !isDefinition(value);
-    document.setIn(isValue && isMap(document.get(name)) && isDefinition(present[name]) ? [name, 'default'] : [name], value);
+    document.setIn(
+      isValue && isMap(document.get(name)) && isDefinition(present[name])
+        ? [name, 'default']
+        : [name],
+      value,
+    );
   }
   return String(document);
 }

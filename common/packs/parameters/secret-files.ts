@@ -20,7 +20,10 @@ export function secretFilesOf(
       return reference.test(template ?? '') ? valuesOf('path', document) : [];
     }
     const rules = [...valuesOf('rules', document).flat(), ...valuesOf('rule', document)];
-    return valuesOf('file', rules.filter((rule) => reference.test(JSON.stringify(rule))));
+    return valuesOf(
+      'file',
+      rules.filter((rule) => reference.test(JSON.stringify(rule))),
+    );
   });
   const filled = paths.map((path) =>
     String(path)

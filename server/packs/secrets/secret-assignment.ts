@@ -146,14 +146,18 @@ export async function withNeed(
   return assignments.map((assignment) => {
     const { node, secret } = assignment;
     const use = uses.get(`${node.id} ${secret.pack}`);
-    return { ...assignment, isNeeded: !use?.local.includes(secret.name) && isUsed(assignment, use) };
+    return {
+      ...assignment,
+      isNeeded: !use?.local.includes(secret.name) && isUsed(assignment, use),
+    };
   });
 }
 
 function isUsed({ secret, reference }: SecretAssignment, use: PackUse | undefined): boolean | null {
   const hasFiles = secret.destinations.some(({ files }) => files !== undefined);
   if (hasFiles && use?.inRules.includes(secret.name)) return true;
-  if (isForFilesOnly(secret.destinations) || (hasFiles && !use?.hasCollectors)) return use?.hasRunRules ? false : null;
+  if (isForFilesOnly(secret.destinations) || (hasFiles && !use?.hasCollectors))
+    return use?.hasRunRules ? false : null;
   if (secret.scope.startsWith('node:')) return true;
   // Deployed targets get their secret before the first probe, which would otherwise fail.
   if (reference !== undefined && !use?.local.includes(reference.list)) return reference.exists;

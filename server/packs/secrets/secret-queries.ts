@@ -44,7 +44,11 @@ export async function findPackUse(
 }
 
 /** A pack's newest rule files, generators and templates for a zone, by their path within it. */
-export async function findRuleTexts(sql: Sql, pack: string, zone: string): Promise<ReadonlyMap<string, string>> {
+export async function findRuleTexts(
+  sql: Sql,
+  pack: string,
+  zone: string,
+): Promise<ReadonlyMap<string, string>> {
   const { rows } = await sql.query<{ path: string; text: string }>(
     `SELECT file ->> 'path' AS path, text
      FROM (SELECT DISTINCT ON (scope) scope, files FROM "PackRevision" WHERE scope IN ($2, $3)

@@ -13,6 +13,7 @@ import {
   destinationText,
   type SecretDestination,
 } from '@/common/packs/parameters/secret-destination';
+import { secretFilesOf } from '@/common/packs/parameters/secret-files';
 import type { SecretStore } from '@/server/access/secrets/secret-store';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -26,8 +27,6 @@ import {
   type PackNode,
 } from '../parameter-queries';
 import { lockRevisions } from '../revision-store';
-import { secretFilesOf } from '@/common/packs/parameters/secret-files';
-import { findRuleTexts } from './secret-queries';
 import { listFileSecrets } from './file-secrets';
 import {
   assignSecrets,
@@ -38,6 +37,7 @@ import {
   type StoredSecret,
   withNeed,
 } from './secret-assignment';
+import { findRuleTexts } from './secret-queries';
 
 export interface PackSecretDeps {
   readonly database: Database;

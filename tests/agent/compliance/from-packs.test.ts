@@ -54,8 +54,15 @@ test("a level can disable rules, and the original's folder is equivalent", async
 });
 
 test('a mapping parameter is set as a whole at another level, and supplies items', async () => {
-  bench.write('core/site/parameters.yaml', 'hosts: { type: mapping, default: { a: 1 }, help: Hosts. }\n');
-  const first = withValues('', ['hosts: { type: mapping, default: {}, help: x }'], ['hosts={default: 1}']);
+  bench.write(
+    'core/site/parameters.yaml',
+    'hosts: { type: mapping, default: { a: 1 }, help: Hosts. }\n',
+  );
+  const first = withValues(
+    '',
+    ['hosts: { type: mapping, default: {}, help: x }'],
+    ['hosts={default: 1}'],
+  );
   expect(withoutValues(first, ['hosts'])).toBeNull();
   const hosts = 'hosts: { db: { address: 192.0.2.1, names: [db, db.test] } }';
   bench.write('local/site/parameters.yaml', withParameters(first, hosts));

@@ -12,11 +12,23 @@ afterEach(() => rig.stop());
 
 const KEY = 'zq7hunter$&{{x}}\nzq7second';
 const REFERENCE = '{{ parameters.key }}';
-const DEFINED = { name: 'key', definition: { type: 'string', secret: true }, value: '', level: 'global', place: '', hides: [] };
+const DEFINED = {
+  name: 'key',
+  definition: { type: 'string', secret: true },
+  value: '',
+  level: 'global',
+  place: '',
+  hides: [],
+};
 
 function stored(value = KEY) {
-  const destinations = [{ values: {}, references: {}, files: ['/etc/a', '/etc/b'], isFilesOnly: true }];
-  return withSecrets([DEFINED], [{ pack: 'test', name: 'key', scope: 'global', destinations, value, problem: '' }]);
+  const destinations = [
+    { values: {}, references: {}, files: ['/etc/a', '/etc/b'], isFilesOnly: true },
+  ];
+  return withSecrets(
+    [DEFINED],
+    [{ pack: 'test', name: 'key', scope: 'global', destinations, value, problem: '' }],
+  );
 }
 
 /** Everything that an operator can read without opening the file. */
@@ -24,11 +36,21 @@ async function shown() {
   const { compliance, generators, appliedChange } = rig.open;
   const events = [...compliance.history(), ...generators.history()];
   const diffs = await Promise.all(events.flatMap(({ changes }) => changes).map(appliedChange));
-  return JSON.stringify([await compliance.plan(), events, diffs, rig.told, rig.log, rig.pack.parameters]);
+  return JSON.stringify([
+    await compliance.plan(),
+    events,
+    diffs,
+    rig.told,
+    rig.log,
+    rig.pack.parameters,
+  ]);
 }
 
 test('a secret is written privately, and is not shown while it is set, rotated or removed', async () => {
-  const site = { rules: { web: [write('a', `${REFERENCE}\n`)] }, generators: { b: { text: `key=${REFERENCE}` } } };
+  const site = {
+    rules: { web: [write('a', `${REFERENCE}\n`)] },
+    generators: { b: { text: `key=${REFERENCE}` } },
+  };
   for (const value of [KEY, 'zq7'.padEnd(65_536, 'x')]) {
     rig.deploy({ ...site, parameters: stored(value) });
     expect(await shown()).not.toContain('zq7');
@@ -44,7 +66,11 @@ test('a secret is written privately, and is not shown while it is set, rotated o
 test('only a rule that applies asks for its secret, and later rules wait for it', async () => {
   const rules = [write('b', REFERENCE, { if: 'False' }), write('a', REFERENCE), write('c', 'x')];
   rig.deploy({ rules: { web: rules }, parameters: [DEFINED] });
-  expect((await rig.run('web')).map(({ secrets }) => secrets)).toEqual([undefined, ['key'], undefined]);
+  expect((await rig.run('web')).map(({ secrets }) => secrets)).toEqual([
+    undefined,
+    ['key'],
+    undefined,
+  ]);
   expect(rig.outstanding().c).toContain('opsbro server packs secrets set test key');
   expect(rig.files('a', 'c')).toEqual(['old', undefined]);
 });
@@ -68,7 +94,10 @@ test.each([
 });
 
 test('a secret is never an argument, and one in a deployed file is not used', async () => {
-  const rules = { run: [{ command: { run: ['echo', REFERENCE], creates: '/x' } }], web: [write('a', REFERENCE)] };
+  const rules = {
+    run: [{ command: { run: ['echo', REFERENCE], creates: '/x' } }],
+    web: [write('a', REFERENCE)],
+  };
   rig.deploy({ rules, parameters: [{ ...DEFINED, value: KEY }] });
   await rig.wait();
   expect(rig.outstanding()).toEqual({

@@ -343,13 +343,15 @@ describe('values for groups and nodes', () => {
 test('a secret for files is bound to them, and sent only while a rule on the node needs it', async () => {
   const files = {
     'pack.yaml': 'name: site\nversion: 1.0.0\nsummary: Site.\n',
-    'parameters.yaml': "key: { type: string, default: '', secret: true, help: Key. }\nsite: { type: string, default: shop, help: Name. }\n",
+    'parameters.yaml':
+      "key: { type: string, default: '', secret: true, help: Key. }\nsite: { type: string, default: shop, help: Name. }\n",
     'compliance/tls.yaml': `summary: x
 rules:
   - file-content: { file: "/etc/{{ parameters.site }}.key", content: "{{parameters.key}}" }
   - file-content: { file: /etc/other, content: x }
 `,
-    'generators/all.yaml': 'summary: x\nfor_each: [a]\npath: /etc/keys/{{item.name}}\ntemplate: key.tpl\n',
+    'generators/all.yaml':
+      'summary: x\nfor_each: [a]\npath: /etc/keys/{{item.name}}\ntemplate: key.tpl\n',
     'generators/templates/key.tpl': '{{ parameters.key }}',
   };
   const changes = Object.entries(files).map(([path, text]) => ({ path: `site/${path}`, text }));

@@ -39,7 +39,15 @@ export function ParameterInput({ field, text, onChange }: ParameterInputProps) {
     isSecret && isSet ? 'Set. Enter it again if you change the target.' : undefined;
   if (type === 'mapping') {
     const hint = `${help} YAML or JSON. It replaces the whole default.`;
-    return <TextArea {...common} hint={hint} placeholder={textOfParameter(field.inherited)} rows={8} className="font-mono" />;
+    return (
+      <TextArea
+        {...common}
+        hint={hint}
+        placeholder={textOfParameter(field.inherited)}
+        rows={8}
+        className="font-mono"
+      />
+    );
   }
   if (field.multiline)
     return <TextArea {...common} placeholder={placeholder} rows={3} className="font-mono" />;
