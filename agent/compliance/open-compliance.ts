@@ -60,6 +60,7 @@ export interface OpenCompliance {
   readonly machine: MachineView;
   readonly turn: RemediationSlot;
   readonly pause: PauseSwitch;
+  readonly waivers: Readonly<Record<RuleKind, KindState['waiverOf']>>;
   readonly passes: PassQueue;
   readonly outstanding: PassQueue['outstanding'];
   /** @throws {AppError} NOT_FOUND */
@@ -129,6 +130,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     machine,
     turn,
     pause,
+    waivers: { compliance: kinds.compliance.waiverOf, generators: kinds.generators.waiverOf },
     passes,
     outstanding: () => passes.outstanding(),
     appliedChange: async (id) => appliedChange(journal.find(id), machine.files, passes.deps.states),

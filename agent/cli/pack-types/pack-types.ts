@@ -18,6 +18,7 @@ const VALUES: Readonly<Record<ParameterType, string>> = {
   bool: 'boolean',
   string: 'string',
   strings: 'readonly string[]',
+  mapping: '{ readonly [key: string]: unknown }',
 };
 
 /**

@@ -203,6 +203,6 @@ test('a group waiver applies while the node is in the group', async () => {
 
 test('a generator waiver does not apply to a rule file of the same name', () => {
   waive({ rules: 'test.generators.files' });
-  expect(open.passes.deps.kinds.generators.waiverOf('test.files', 'one')).toContain('waived');
-  expect(open.passes.deps.kinds.compliance.waiverOf('test.files', 'one')).toBeUndefined();
+  expect(open.waivers.generators('test.files', 'one')).toContain('waived');
+  expect(open.waivers.compliance('test.files', 'one')).toBeUndefined();
 });
