@@ -158,9 +158,16 @@ export class Compliance {
 
   /** Reruns the enforced files that did not apply, which a new group may change. */
   groupsChanged(): void {
+    const { passes } = this.#deps;
+    // A pass in progress may have read the earlier groups.
+    if (passes.isBusy) void passes.settled().then(() => this.#runInapplicable());
+    this.#runInapplicable();
+  }
+
+  #runInapplicable(): void {
     for (const [id, entry] of this.#entries) {
       const isLeft = entry.report.rules.some(({ state }) => state === 'not-eligible');
-      if (!isEnforcing(entry) || !(isLeft || this.#deps.passes.isBusy)) continue;
+      if (!isEnforcing(entry) || !isLeft) continue;
       entry.isPending = true;
       this.#runAgain(id);
     }

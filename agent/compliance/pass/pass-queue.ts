@@ -165,12 +165,12 @@ export class PassQueue {
     const files = withLinked([generator], this.#files, sharesCommand);
     const keys = files.map(({ key }) => key);
     const needed = keys.flatMap((key) => this.#order.get(key)?.after ?? []);
-    const isInvolved = plan.steps.some(
-      (step) => keys.includes(step.file.key) && (step.planned.length > 0 || step.isOpen),
-    );
+    const isInvolved = plan.steps
+      .filter((step) => keys.includes(step.file.key) && (step.planned.length > 0 || step.isOpen))
+      .some((step) => step.isChanged || step.isVisited || step.isOpen || step.runsProgram);
     const isSettled = this.#files.every((file) =>
       keys.includes(file.key)
-        ? hasConverged(file)
+        ? !file.isPending || plan.steps.some((step) => step.file === file)
         : !needed.includes(file.key) || hasConverged({ ...file, isPending: false }),
     );
     if (isInvolved || !isSettled || !this.#files.includes(generator)) return;
