@@ -1,6 +1,7 @@
 import type { KeyValues } from '@/agent/cluster/kv/key-values';
 import { collectorDetail } from '@/agent/collectors/collector-detail';
 import type { CollectorRunner } from '@/agent/collectors/runner';
+import { parseGeneratorId } from '@/agent/compliance/generators/generator-id';
 import type { OpenCompliance } from '@/agent/compliance/open-compliance';
 import type { SubmittedResult } from '@/agent/monitoring/checks/check-runner';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
@@ -73,11 +74,16 @@ export function createOperations({
 
 export function ruleOperations(parts: OpenCompliance) {
   const { compliance, generators, enforcer, pause } = parts;
+  /** `site.generators.haproxy` names a generator, unless a rule file has that ID. */
+  const generatorOf = (name = ''): string | undefined =>
+    compliance.reports().some(({ id }) => id === name) ? undefined : parseGeneratorId(name);
+  const filesOf = (name?: string): typeof compliance =>
+    generatorOf(name) ? generators : compliance;
   return {
     compliance: () => compliance.reports(),
     complianceHistory: () => compliance.history(),
-    runRules: (name: string) => compliance.run(name),
-    planRules: (name?: string) => compliance.plan(name),
+    runRules: (name: string) => filesOf(name).run(generatorOf(name) ?? name),
+    planRules: (name?: string) => filesOf(name).plan(generatorOf(name) ?? name),
     enforceRules: (name: string) => compliance.enforce(name),
     fixRule: (...asked: Parameters<typeof compliance.fix>) => compliance.fix(...asked),
     fixGenerator: (...asked: Parameters<typeof generators.fix>) => generators.fix(...asked),

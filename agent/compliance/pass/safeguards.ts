@@ -81,7 +81,11 @@ export class Safeguards {
     const reason = interruptionsOf(step)
       .map((change) => budget.interruption(change, clock.wallMs()))
       .find(Boolean);
-    if (reason !== undefined && !this.#isExempt(step)) return { code: 'interruption', reason };
+    if (reason !== undefined && !this.#isExempt(step))
+      return {
+        code: 'interruption',
+        reason: `${reason}; to continue now, run "opsbro compliance launch ${step.file.key}"`,
+      };
     if (this.#hasSlot || step.isOpen || this.#prompt.has(step)) return undefined;
     return { code: 'slot', reason: WAITS_FOR_TURN };
   }

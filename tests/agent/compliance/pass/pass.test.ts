@@ -1,6 +1,7 @@
 // @module-tag linux
 import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { ruleOperations } from '@/agent/api/operations';
 import { orderErrors } from '@/agent/compliance/pass/file-order';
 import { viewOf } from '../../reporting/small-cluster';
 import { SiteRig, write } from './site-rig';
@@ -197,7 +198,7 @@ test('corrections and rollbacks wait for no limit or slot, but drift does', asyn
   rig.machine.put('/etc/b', 'drift');
   await rig.wait(10);
   expect(rig.outstanding().b).toMatch(/^interruption: service web was interrupted recently/);
-  await rig.open.generators.run('b');
+  await ruleOperations(rig.open).runRules('test.generators.b');
   expect(rig.calls()).toEqual(['restart 81 x']);
   rig.open.pause.pause('test');
   rig.deploy(pair('82', 'x', rig.restart));
