@@ -24,6 +24,8 @@ import { BuiltAgent } from '../agent/cli/built-agent';
 import { freePort } from '../services/support/service-program';
 
 const TUTORIALS = 'docs/tutorials';
+/** Needs three hosts, so `tests/hosts/website.test.ts` covers it. */
+const ON_HOSTS = 'configuration-automation.md';
 const SEPARATOR = '--end-of-step--';
 const NOBODY = 65_534;
 const isRoot = process.getuid?.() === 0;
@@ -49,7 +51,7 @@ beforeAll(() => {
 });
 afterAll(() => agent.end());
 
-describe.each(readdirSync(TUTORIALS))('%s', (name) => {
+describe.each(readdirSync(TUTORIALS).filter((name) => name !== ON_HOSTS))('%s', (name) => {
   test.runIf(isRoot)('works as root', () => follow(name));
   test('works as an unprivileged user', () => follow(name, isRoot ? NOBODY : undefined));
 });

@@ -390,6 +390,7 @@ test('a push that is too large for a node to preview is still previewed', async 
 test.each([
   'examples/packs',
   'examples/balanced',
+  'examples/website',
   'tests/fixtures/release-3/deployed',
   'tests/fixtures/release-3/packs',
 ])('%s can be pushed', async (folder) => {

@@ -1,0 +1,7 @@
+summary: Load balancer backends
+if: is_in_group('balancer')
+after: [balancer]
+path: /etc/haproxy/haproxy.cfg
+template: haproxy.tpl
+check: [haproxy, -c, -f, "{file}"]
+command: systemctl reload haproxy

@@ -1,0 +1,14 @@
+global
+  user haproxy
+  group haproxy
+defaults
+  mode tcp
+  timeout connect 2s
+  timeout client 30s
+  timeout server 30s
+  option redispatch 1
+listen website
+  bind *:443
+{% for member in ok_nodes('web') %}
+  server {{ member.name }} {{ member.addr }}:{{ parameters.port }} check
+{% endfor %}
