@@ -413,6 +413,7 @@ export class Agent {
     const answerers = createRequestHandlers({
       membership: () => this.cluster.membership,
       evaluators: this.#evaluators,
+      names: () => [this.#deps.uplink.nodeId, this.name, this.#deps.host.hostname],
       packs: () => this.#packs.tree,
       store,
       withDraft,

@@ -5,10 +5,10 @@ import {
   worseSignals,
 } from '@/common/monitoring/health-signals';
 import type { RolloutNodeState, RolloutPlan, RolloutState } from './rollout';
-import { type Candidate, readWave } from './wave';
+import { selectWave, type WaveNode } from './wave-selection';
 
 /** The server's current view of a node. */
-export interface ObservedNode {
+export interface ObservedNode extends Pick<WaveNode, 'impact' | 'roles'> {
   readonly nodeId: string;
   readonly name: string;
   /** `unsure`: not reporting, but not yet considered gone. */
@@ -168,7 +168,8 @@ export function isDue({ state, wave, heldMs, plan }: Rollout): boolean {
 }
 
 /**
- * Deploys to the next non-empty wave. The rollout ends after the last, once no node is pending.
+ * Deploys to the next non-empty wave, or to more canaries.
+ * The rollout ends after the last, once no node is pending.
  * @param fleet all nodes in the scope
  */
 export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs: number): Rollout {
@@ -179,20 +180,26 @@ export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs:
     const reason = `${unsure.name}: connection status not known yet`;
     return { ...rollout, reason };
   }
-  const candidates = rest.map(
-    ({ nodeId, groups, presence }): Candidate => ({ nodeId, groups, isHere: presence === 'here' }),
+  const sent = new Set(
+    rollout.nodes.filter(({ state }) => state === 'taken').map(({ nodeId }) => nodeId),
   );
-  // Nodes outside all waves come last.
-  const waves = [...rollout.plan.waves, 'all'];
-  for (let wave = rollout.wave; wave < waves.length && rest.length > 0; wave++) {
-    const chosen = readWave(waves[wave] ?? 'all')(candidates, fleet.length);
-    if (chosen.length === 0) continue;
-    const ids = new Set(chosen.map(({ nodeId }) => nodeId));
+  const candidate = (node: ObservedNode): WaveNode => ({
+    ...node,
+    isHere: node.presence === 'here',
+  });
+  const selection = selectWave(rollout.plan.waves, rollout.wave, {
+    canaries: fleet.filter(({ nodeId }) => sent.has(nodeId)).map(candidate),
+    rest: rest.map(candidate),
+    size: fleet.length,
+  });
+  if (selection !== undefined) {
+    const { wave } = selection;
+    const ids = new Set(selection.nodes.map(({ nodeId }) => nodeId));
     const next = rest.filter(({ nodeId }) => ids.has(nodeId));
-    const nodes = next.map((seen) => enter(seen, wave + 1, nowMs));
+    const nodes = next.map((seen) => enter(seen, wave, nowMs));
     return {
       ...rollout,
-      wave: wave + 1,
+      wave,
       heldMs: 0,
       lookedMs: nowMs,
       reason: '',

@@ -13,7 +13,18 @@ export interface Candidate {
  * Selects the next nodes.
  * @param fleet total node count
  */
-export type Wave = (candidates: readonly Candidate[], fleet: number) => readonly Candidate[];
+export type Wave = <Node extends Candidate>(
+  candidates: readonly Node[],
+  fleet: number,
+) => readonly Node[];
+
+/** The node count of a wave such as `3` or `10%`; undefined for other waves. */
+export function waveSize(text: string, fleet: number): number | undefined {
+  const [, digits, percent] = /^(\d{1,6})\s*(%?)$/.exec(text.trim()) ?? [];
+  if (digits === undefined) return undefined;
+  const amount = Number(digits);
+  return percent === '' ? amount : Math.ceil((fleet * Math.min(amount, 100)) / 100);
+}
 
 /**
  * Parses a wave: a count (`3`), a share of the fleet (`10%`), `all` for the rest, or a group
@@ -22,14 +33,9 @@ export type Wave = (candidates: readonly Candidate[], fleet: number) => readonly
  * @throws {ExpressionError} for other input
  */
 export function readWave(text: string): Wave {
-  const [, digits, percent] = /^(\d{1,6})\s*(%?)$/.exec(text.trim()) ?? [];
-  if (digits !== undefined) {
-    const amount = Number(digits);
-    return (candidates, fleet) => {
-      const wanted = percent === '' ? amount : Math.ceil((fleet * Math.min(amount, 100)) / 100);
-      return candidates.filter(({ isHere }) => isHere).slice(0, wanted);
-    };
-  }
+  if (waveSize(text, 0) !== undefined)
+    return (candidates, fleet) =>
+      candidates.filter(({ isHere }) => isHere).slice(0, waveSize(text, fleet));
   if (text.trim() === 'all') return (candidates) => candidates;
   const isSelected = compileGroupSet(readGroupSet(text));
   return (candidates) => candidates.filter(({ groups }) => isSelected(groups));

@@ -22,6 +22,7 @@ export const CAPABILITIES = {
   'fix-rule': 'fixing a single rule',
   rotas: 'rotas in fallback alerting',
   'agent-problems': 'alerts on pack files that do not load',
+  'pack-impact': 'finding the nodes that a change affects',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;
@@ -37,6 +38,7 @@ export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capabilit
   'poll-device': 'devices',
   'forget-item': 'check-items',
   'fix-rule': 'fix-rule',
+  'pack-impact': 'pack-impact',
   exec: 'exec',
   'patch-status': 'patching',
   'sync-generators': 'patching',

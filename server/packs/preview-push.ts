@@ -12,9 +12,9 @@ import type { RequestService } from '@/server/platform/requests/request-service'
 type Node = Pick<PackNodeRow, 'nodeId' | 'name'>;
 
 /** Maximum concurrent agent requests, leaving capacity for other callers. */
-const PARALLEL_MAX = 50;
+export const PARALLEL_MAX = 50;
 /** Agent frames are limited to a megabyte, and a character may need three bytes. */
-const TEXT_LENGTH_MAX = 250_000;
+export const TEXT_LENGTH_MAX = 250_000;
 
 const MANIFEST = /^[^/]+\/pack(?:age)?\.ya?ml$/;
 

@@ -24,7 +24,9 @@ import { storedChunks } from './stored-chunks';
 const THIS_MACHINE = { root: '/', architecture: process.arch };
 
 export interface CreateRequestHandlersDeps {
-  readonly evaluators: Pick<AgentEvaluators, 'reserved' | 'collectors'>;
+  readonly evaluators: Pick<AgentEvaluators, 'own' | 'reserved' | 'collectors'>;
+  /** The node's ID and names. */
+  readonly names?: () => readonly string[];
   readonly packs: () => PackTree;
   readonly monitoring: Monitoring;
   readonly store?: SampleStore | undefined;
@@ -77,6 +79,13 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
       const around = { ...deps.monitoring.planning(), evaluator: evaluators.reserved };
       return withDraft(asked, (draft) =>
         previewPacks(asked.changes, draft, { ...around, present: packs() }),
+      );
+    },
+    'pack-impact': async (asked) => {
+      const { draftImpact } = await import('@/agent/preview/draft-impact');
+      const node = { groups: deps.monitoring.planning().groups, names: deps.names?.() ?? [] };
+      return withDraft(asked, (draft) =>
+        draftImpact(asked.changes, draft, { ...node, evaluators, present: packs() }),
       );
     },
     'explain-draft': ({ path, ...asked }) => {

@@ -46,6 +46,7 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
   'poll-device': 48_000,
   'plan-rules': 15_000,
   'preview-packs': 15_000,
+  'pack-impact': 15_000,
   'explain-draft': 15_000,
   'enforce-rules': 45_000,
   'fix-rule': 45_000,
@@ -57,7 +58,7 @@ const MESSAGE_LENGTH = 2_048;
 const USER_CONTENT_REQUESTS: readonly Ask[] = [
   ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
   ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),
-  ...(['patch-status', 'poll-device'] as const),
+  ...(['patch-status', 'poll-device', 'pack-impact'] as const),
 ];
 /** Requests with side effects, which are logged locally. */
 const MUTATING_REQUESTS: readonly Ask[] = [

@@ -13,6 +13,7 @@ import {
 } from '@/common/monitoring/health-signals';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import { type ObservedNode, RANK_OF_NO_RESULT } from '@/common/packs/rollout-progress';
+import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT, isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
@@ -40,6 +41,8 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
     `SELECT "Node".id AS "nodeId", name, "memberOf", ${ZONE_OF_NODE} AS zone,
        COALESCE(taken.revision, 0) AS revision, COALESCE(taken.refused, 0) AS refused,
        COALESCE(taken.reason, '') AS refusal,
+       (SELECT COALESCE(jsonb_object_agg(key, json ->> 'health' = 'passing'), '{}') FROM "NodeDocument" doc
+        WHERE doc."nodeId" = "Node".id AND doc.kind = 'role' AND key <> '${ALL_KEYS}') AS roles,
        CASE WHEN ${isLiveSql({ staleBefore: '$2' })} THEN 'here'
             WHEN "lastReportAt" IS NULL OR "silentToldAt" IS NOT NULL OR ${isGone('dead')}
               OR ${isGone('left')} THEN 'gone'

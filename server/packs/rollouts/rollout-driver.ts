@@ -1,6 +1,7 @@
 import { messageOf } from '@/common/base/errors';
 import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
+import { impactKind } from '@/common/packs/pack-impact';
 import type { FileDifference } from '@/common/packs/pack-revision';
 import { isOpen } from '@/common/packs/rollout';
 import { frozenBy } from '@/common/packs/rollout-policy';
@@ -12,11 +13,13 @@ import {
   release,
 } from '@/common/packs/rollout-progress';
 import type { Sql } from '@/server/db/database';
+import type { RequestService } from '@/server/platform/requests/request-service';
 import { findChanged } from '../revision-store';
 import { shippedPacks } from '../shipped-packs';
 import type { ChangeTools } from './change-rollout';
 import { observeNodes } from './node-health-queries';
 import { rollBack } from './roll-back';
+import { RolloutImpacts } from './rollout-impacts';
 import {
   lockOpenRollout,
   readPolicy,
@@ -27,6 +30,7 @@ import {
 
 export interface RolloutDriverDeps extends ChangeTools {
   readonly log: Log;
+  readonly requests: RequestService;
 }
 
 const POLL_INTERVAL_MS = 2_000;
@@ -35,6 +39,8 @@ const REPUBLISH_MS = 30_000;
 interface Step {
   readonly before: StoredRollout;
   readonly after: Rollout;
+  /** The nodes whose impact the next decision needs. */
+  readonly missing: readonly ObservedNode[];
 }
 
 const PROBE_PACK = /^(http|tcp|dns|tls)\//;
@@ -46,6 +52,8 @@ const CHECK_FILE = /^([^/]+)\/(?:checks|monitoring)\/(.+)\.ya?ml$/;
  */
 export class RolloutDriver {
   readonly #deps: RolloutDriverDeps;
+  /** By scope. */
+  readonly #impacts = new Map<string, RolloutImpacts>();
 
   constructor(deps: RolloutDriverDeps) {
     this.#deps = deps;
@@ -61,8 +69,11 @@ export class RolloutDriver {
     const { database, log } = this.#deps;
     for (const scope of await scopesWithActiveRollout(database)) {
       try {
-        const step = await database.transaction((sql) => this.#advance(sql, scope));
-        if (step !== undefined) await this.#publishStep(scope, step);
+        const step = await this.#step(scope, false);
+        if (step === undefined || step.missing.length === 0) continue;
+        // Outside the transaction, because agents may be slow to respond.
+        await this.#impactsOf(step.before).request(this.#deps, step.before, step.missing);
+        await this.#step(scope, true);
       } catch (error) {
         // Other rollouts must still advance or roll back.
         log.warn('failed to check a rollout', { scope, reason: messageOf(error) });
@@ -70,7 +81,22 @@ export class RolloutDriver {
     }
   }
 
-  async #advance(sql: Sql, scope: string): Promise<Step | undefined> {
+  async #step(scope: string, hasAsked: boolean): Promise<Step | undefined> {
+    const step = await this.#deps.database.transaction((sql) =>
+      this.#advance(sql, scope, hasAsked),
+    );
+    if (step !== undefined) await this.#publishStep(scope, step);
+    return step;
+  }
+
+  #impactsOf({ scope, revision }: StoredRollout): RolloutImpacts {
+    const known = this.#impacts.get(scope);
+    const impacts = known?.revision === revision ? known : new RolloutImpacts(revision);
+    this.#impacts.set(scope, impacts);
+    return impacts;
+  }
+
+  async #advance(sql: Sql, scope: string, hasAsked: boolean): Promise<Step | undefined> {
     const before = await lockOpenRollout(sql, scope);
     if (before === undefined) return undefined;
     const nowMs = this.#deps.clock.wallMs();
@@ -81,19 +107,26 @@ export class RolloutDriver {
       await findChanged(sql, scope, before.revision),
     );
     let after = evaluateRollout(before, new Map(touched.map((node) => [node.nodeId, node])), nowMs);
-    if (isDue(after)) {
-      const frozen = frozenBy(await readPolicy(sql), nowMs);
-      after =
-        frozen === undefined
-          ? release(after, await observeNodes(sql, asked), nowMs)
-          : { ...after, reason: frozen };
+    const impacts = this.#impactsOf(before);
+    const kinds = nodeIds.map((nodeId) => impactKind(impacts.of(nodeId)));
+    const needsCanary =
+      after.state === 'running' &&
+      after.reason === '' &&
+      impacts.concernsAny &&
+      !kinds.includes('affected');
+    let missing = needsCanary ? impacts.missing(touched) : [];
+    // Observing unaffected canaries for the whole period would prove nothing.
+    if (isDue(after) || (needsCanary && kinds.every((kind) => kind === 'none'))) {
+      const fleet = await observeNodes(sql, asked);
+      missing = hasAsked || fleet.length === touched.length ? [] : impacts.missing(fleet);
+      if (missing.length === 0) after = await releaseNext(sql, after, fleet, impacts);
     }
     await saveRollout(sql, before, after);
     if (after.state === 'undone') {
       const undoing = { reason: after.reason, by: 'server' } as const;
       await rollBack(sql, this.#deps, before, undoing);
     }
-    return { before, after };
+    return { before, after, missing };
   }
 
   async #publishStep(scope: string, { before, after }: Step): Promise<void> {
@@ -108,6 +141,20 @@ export class RolloutDriver {
     log.info('rollout advanced', { text });
     await timeline.record({ kind: 'configuration-pushed', nodeId: null, actor: 'server', text });
   }
+}
+
+/** Before a wave is due, this can only add canaries. */
+async function releaseNext(
+  sql: Sql,
+  rollout: Rollout,
+  fleet: readonly ObservedNode[],
+  impacts: RolloutImpacts,
+): Promise<Rollout> {
+  const frozen = frozenBy(await readPolicy(sql), rollout.lookedMs);
+  if (frozen !== undefined) return { ...rollout, reason: frozen };
+  const nodes = fleet.map((node) => ({ ...node, impact: impacts.of(node.nodeId) }));
+  const next = release(rollout, nodes, rollout.lookedMs);
+  return isDue(rollout) || (next.wave === rollout.wave && isOpen(next.state)) ? next : rollout;
 }
 
 /**
@@ -126,7 +173,7 @@ function wordsOf(before: Rollout, after: Rollout): string | undefined {
   if (!isOpen(after.state)) return 'is fully deployed';
   if (after.wave === before.wave) return undefined;
   const reached = after.nodes.filter(({ wave }) => wave === after.wave).length;
-  return `advanced to wave ${after.wave} of ${after.plan.waves.length}: ${reached} of its nodes`;
+  return `advanced to wave ${after.wave} of ${Math.max(after.wave, after.plan.waves.length)}: ${reached} of its nodes`;
 }
 
 /**

@@ -49,9 +49,9 @@ beforeEach(async () => {
 
 /** Polls like a freshly started server, with no state outside the database. */
 function look(database: Database = server.database, bus = createBus()): Promise<void> {
-  const { audit, timeline } = server.services;
+  const { audit, timeline, requests } = server.services;
   const log = new QuietLog();
-  return new RolloutDriver({ database, audit, timeline, clock, log, bus }).look();
+  return new RolloutDriver({ database, audit, timeline, clock, log, bus, requests }).look();
 }
 
 /** Advances time while all nodes report and apply their revisions. */
