@@ -23,6 +23,7 @@ export const CAPABILITIES = {
   rotas: 'rotas in fallback alerting',
   'agent-problems': 'alerts on pack files that do not load',
   'pack-impact': 'finding the nodes that a change affects',
+  'ordered-rules': 'keys of rules, generators and parameters that are newer than version 0.3.0',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;

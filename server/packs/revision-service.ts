@@ -55,6 +55,7 @@ import { addRollout, lockOpenRollout } from './rollouts/rollout-store';
 import type { FileSecretTools } from './secrets/file-secrets';
 import { saveSecret } from './secrets/secret-service';
 import { listNodes } from './status/node-status-queries';
+import { findOldAgentWarnings } from './status/old-agent-queries';
 import { findUnmatchedSettings } from './status/unmatched-settings';
 import {
   type DraftFaults,
@@ -275,7 +276,15 @@ async function faultsOf(
         await maskDraft(deps.database, deps, { scope, base, changes }),
         codeFiles,
       );
-  return { ...found, warnings: [...found.warnings, ...changes.flatMap(serverFileWarnings)] };
+  const own = await serverWarnings(deps.database, { scope, base, changes });
+  return { ...found, warnings: [...found.warnings, ...own] };
+}
+
+async function serverWarnings(sql: Sql, draft: PackDraft): Promise<string[]> {
+  return [
+    ...draft.changes.flatMap(serverFileWarnings),
+    ...(await findOldAgentWarnings(sql, draft)),
+  ];
 }
 
 function rejectFaults(faults: readonly string[] = []): void {
@@ -383,7 +392,7 @@ async function checkDraft(
     return { by: null, faults: [error.message] };
   }
   const { faults, ...found } = await validateDraft(deps, masked);
-  const warnings = [...found.warnings, ...draft.changes.flatMap(serverFileWarnings)];
+  const warnings = [...found.warnings, ...(await serverWarnings(deps.database, draft))];
   const warned = warnings.length > 0 && { warnings };
   if (faults.length > 0) return { by: null, faults, ...warned };
   const forNodes = await draftForNodes(deps.database, masked);

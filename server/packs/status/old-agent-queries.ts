@@ -1,0 +1,43 @@
+import { GLOBAL_SCOPE, type PackDraft, scopeOfZone } from '@/common/packs/pack-revision';
+import { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
+import type { Capability } from '@/common/protocol/capabilities';
+import type { Sql } from '@/server/db/database';
+import { ZONE_OF_NODE } from '@/server/db/node-sql';
+import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
+import { textsOf } from '../pack-editor';
+import { shippedPacks } from '../shipped-packs';
+import { newerSyntax } from './newer-syntax';
+
+const NEEDED: Capability = 'ordered-rules';
+const NAMES_MAX = 5;
+
+/** One warning for each file of a changed pack that is too new for an agent of the scope. */
+export async function findOldAgentWarnings(
+  sql: Sql,
+  { scope, changes }: PackDraft,
+): Promise<string[]> {
+  const { rows } = await sql.query<{ name: string }>(
+    `SELECT name FROM "Node"
+     WHERE admission = 'active' AND ${HAS_AGENT} AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})
+       AND COALESCE(NOT capabilities ? $4, "lastReportAt" IS NOT NULL) ORDER BY name`,
+    [scope, GLOBAL_SCOPE, scopeOfZone(''), NEEDED],
+  );
+  if (rows.length === 0) return [];
+  const names = rows
+    .slice(0, NAMES_MAX)
+    .map(({ name }) => name)
+    .join(', ');
+  const more = rows.length > NAMES_MAX ? ` and ${rows.length - NAMES_MAX} more` : '';
+  const texts = new Map((await textsOf(sql, scope)).texts);
+  for (const { path, text } of changes) texts.set(path, text ?? '');
+  const lower = scope === GLOBAL_SCOPE ? [] : [(await textsOf(sql, GLOBAL_SCOPE)).texts];
+  const packs = new Set(changes.map(({ path }) => path.split('/', 1).join()));
+  return [...packs].flatMap((pack) => {
+    const { secrets } = new LayeredParameters(pack, [shippedPacks(), ...lower, texts]);
+    return [...texts].flatMap(([path, text]) => {
+      const newer = path.startsWith(`${pack}/`) ? newerSyntax({ path, text }, secrets) : [];
+      if (newer.length === 0) return [];
+      return `${path}: the agent on ${names}${more} is too old for ${newer.join(', ')}. It will reject the revision or fail to run this file. Upgrade the agent.`;
+    });
+  });
+}
