@@ -167,6 +167,15 @@ export class Agent {
     });
     uplink.onResumed((acceptedMs) => this.#reporter.repeatChecksSince(acceptedMs));
     uplink.onRequest((asked) => this.#requests.answer(asked));
+    uplink.follow({
+      convergence: {
+        outstanding: () => this.monitoring.enforcement.outstanding(),
+        onChange: (listener) => {
+          this.#bus.on('rulesRan', listener).on('packsLoaded', listener);
+          return () => void this.#bus.off('rulesRan', listener).off('packsLoaded', listener);
+        },
+      },
+    });
     this.monitoring.start();
     this.#runner.start();
     if (uplink.status().serverUrl !== null) this.cluster.expectServerSeeds();
@@ -213,6 +222,7 @@ export class Agent {
     this.reactions.usePacks(packs);
     this.monitoring.load(packs.tree.packs, packs.tree.faults);
     this.#reporter.packsChanged();
+    this.#bus.emit('packsLoaded');
     this.#deps.log.info('packs loaded', {
       packs: packs.tree.packs.length,
       faults: packs.tree.faults.length,

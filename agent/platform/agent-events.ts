@@ -14,6 +14,7 @@ export type AgentEvents = EventEmitter<{
   /** Items of a check changed their state. `checkChanged` follows, for the whole check. */
   itemsChanged: [report: CheckReport, changes: readonly CheckHistoryEntry[]];
   groupChanged: [change: GroupChange];
+  packsLoaded: [];
   /** A rule file ran. `changes` lists the rules whose state changed. */
   rulesRan: [changes: readonly RuleEvent[]];
   /** The state of a rule file changed, or it remediated something. */

@@ -1,7 +1,9 @@
 import type { Cancel, Clock } from '@/common/base/clock';
-import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import type { OutstandingStep } from '@/common/compliance/convergence';
 import type { PacksApplied } from '@/common/protocol/pack-deployments';
+import { CONVERGENCE_PROTOCOL } from '@/common/protocol/version';
+import { PackStatusSender } from './pack-status-sender';
 import type { ServerLink } from './server-link';
 
 /** The source of a revision's files, valid while its connection lasts. */
@@ -20,7 +22,15 @@ export interface PackFollower {
   onApplied(listener: (applied: PacksApplied) => void): Cancel;
 }
 
+/** The enforced rules and generators that are not compliant. */
+export interface ConvergenceSource {
+  readonly outstanding: () => readonly OutstandingStep[];
+  /** Calls the listener when they may have changed. */
+  onChange(listener: () => void): Cancel;
+}
+
 interface FollowPacks {
+  readonly convergence?: ConvergenceSource;
   readonly packs?: PackFollower;
   readonly clock: Clock;
   readonly log: Log;
@@ -32,16 +42,23 @@ interface FollowPacks {
  */
 export function followPacks(
   link: ServerLink,
-  clockSkewMs: number,
-  { packs, clock, log }: FollowPacks,
+  { clockSkewMs, protocol }: { readonly clockSkewMs: number; readonly protocol: number },
+  { packs, convergence, clock, log }: FollowPacks,
 ): void {
   if (packs === undefined) return;
-  const cancel = packs.onApplied((applied) => {
-    link.reportAppliedPacks(applied).catch((error: unknown) => {
-      log.info('failed to report pack status', { reason: messageOf(error) });
-    });
+  const sender = new PackStatusSender({
+    clock,
+    log,
+    send: (status) => link.reportAppliedPacks(status),
+    outstanding: protocol >= CONVERGENCE_PROTOCOL ? convergence?.outstanding : undefined,
   });
-  void link.ended.then(cancel);
+  const cancelApplied = packs.onApplied((applied) => sender.applied(applied));
+  const cancelChanges = convergence?.onChange(() => void sender.sendChanges());
+  void link.ended.then(() => {
+    cancelApplied();
+    cancelChanges?.();
+    sender.stop();
+  });
   const aheadMs = clock.wallMs() - clockSkewMs - clock.nowMs();
   const server: PackServer = {
     nowMs: () => clock.nowMs() + aheadMs,

@@ -11,7 +11,7 @@ import type { EpochState } from './epoch-state';
 import type { Opened } from './handshake';
 import { LiveLane } from './live-lane';
 import type { Outbox } from './outbox/outbox';
-import { followPacks, type PackFollower } from './pack-follower';
+import { type ConvergenceSource, followPacks, type PackFollower } from './pack-follower';
 import type { RepeatGuard } from './repeat-guard';
 import type { ReportAcceptance } from './report-acceptance';
 import { ReportSender } from './report-sender';
@@ -26,6 +26,7 @@ export interface Followers {
   readonly alerts?: AlertFollower;
   /** Receives server-managed packs. */
   readonly packs?: PackFollower;
+  readonly convergence?: ConvergenceSource;
   /** Receives the kill switch and the waivers. */
   readonly enforcement?: EnforcementFollower;
 }
@@ -90,7 +91,7 @@ export class Session {
       followZones(link, protocol, options);
     }
     if (protocol >= 4) void followAlerts(link, options);
-    if (protocol >= 5) followPacks(link, opened.clockSkewMs, options);
+    if (protocol >= 5) followPacks(link, opened, options);
     const session = new Session(sender, options);
     void session.#backlog.run();
     return session;

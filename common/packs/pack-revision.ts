@@ -3,6 +3,7 @@ import type { PackLevel } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import { MONITORS_MAX, withoutMonitors } from '@/common/monitoring/monitor-path';
 import type { PackEdited } from './edits/pack-edit';
+import type { NodeConvergence } from './node-convergence';
 import { packSecret } from './parameters/pack-secret';
 import { rolloutPlan } from './rollout';
 
@@ -269,6 +270,8 @@ export interface PackNodeRow {
   /** What is wrong and how to fix it; empty if nothing is. */
   readonly problem: string;
   readonly isLive: boolean;
+  /** Whether its enforced rules and generators are compliant on the newest revision. */
+  readonly convergence: NodeConvergence;
 }
 
 export function differencesOf(

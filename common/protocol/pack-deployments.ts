@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 import { zoneName } from '@/common/fleet/member';
+import { outstandingReport } from '@/common/packs/node-convergence';
 import { packScope, revisionFiles, textHash } from '@/common/packs/pack-revision';
 import { nodeSettings } from '@/common/packs/parameters/node-settings';
 import { bytes } from './session';
@@ -102,6 +103,11 @@ const scopeStatus = z.strictObject({
 
 export type ScopeApplied = z.infer<typeof scopeStatus>;
 
-export const packsApplied = z.strictObject({ scopes: z.array(scopeStatus).max(2) });
+export const packsApplied = z.strictObject({
+  scopes: z.array(scopeStatus).max(2),
+  outstanding: outstandingReport.optional(),
+  /** Only `outstanding` differs from the previous message. */
+  isRepeated: z.boolean().optional(),
+});
 
 export type PacksApplied = z.infer<typeof packsApplied>;

@@ -11,8 +11,9 @@
  * - 9: rule titles.
  * - 10: the agent's commit and capabilities; pack warnings.
  * - 11: larger facts; check items.
+ * - 12: convergence in the pack status.
  */
-export const PROTOCOL = 11;
+export const PROTOCOL = 12;
 export const PROTOCOL_MIN = 2;
 /**
  * The version in an agent's challenge request. A server rejects versions above its own, so this is
@@ -26,3 +27,6 @@ export function supportsProtocol(version: number): boolean {
 
 /** The first version with the items of checks. */
 export const ITEMS_PROTOCOL = 11;
+
+/** The first version with outstanding steps in the pack status. */
+export const CONVERGENCE_PROTOCOL = 12;

@@ -9,6 +9,7 @@ import type { CliOutput } from './cli-output';
 import { COMMANDS, TOPICS } from './command-list';
 import type { CliTools } from './define-command';
 import type { CliEnvironment } from './env';
+import { ExitError } from './exit-error';
 
 export interface ServerProgramDeps {
   readonly out: CliOutput;
@@ -31,7 +32,8 @@ const EXIT_CONFIGURATION = 78;
 /**
  * Runs an `opsbro server …` command and prints any error.
  * @param words the arguments after `opsbro server`
- * @returns the exit code: 0 success, 1 failure, 2 usage error, 78 configuration error
+ * @returns the exit code: 0 success, 1 failure, 2 usage error, 78 configuration error, or that of an
+ *   `ExitError`
  */
 export async function runServerProgram(
   words: readonly string[],
@@ -48,6 +50,7 @@ export async function runServerProgram(
     if (thrown instanceof CommanderError) return misuse(thrown, out, pathOf(program, words));
     const error = consoleFailure(thrown);
     out.error(AppError.is(error) ? messageOf(error) : stackOf(error));
+    if (thrown instanceof ExitError) return thrown.exitCode;
     return isConfiguration(error) ? EXIT_CONFIGURATION : EXIT_FAILED;
   }
 }

@@ -118,9 +118,9 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
       return fitting(texts, hashes);
     },
 
-    async recordApplied(nodeId, { scopes }) {
-      await saveApplied(database, nodeId, scopes, clock.wallMs());
-      bus.publish({ kind: 'alerts', what: 'outside', id: '' });
+    async recordApplied(nodeId, applied) {
+      await saveApplied(database, nodeId, applied, clock.wallMs());
+      if (!applied.isRepeated) bus.publish({ kind: 'alerts', what: 'outside', id: '' });
     },
   };
 }

@@ -1,4 +1,4 @@
-import type { ScopeApplied } from '@/common/protocol/pack-deployments';
+import type { PacksApplied } from '@/common/protocol/pack-deployments';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 
@@ -18,7 +18,7 @@ export async function zoneOfNode(sql: Sql, nodeId: string): Promise<string | und
 export async function saveApplied(
   sql: Sql,
   nodeId: string,
-  scopes: readonly ScopeApplied[],
+  { scopes, outstanding, isRepeated = false }: PacksApplied,
   nowMs: number,
 ): Promise<void> {
   const byScope = new Map(scopes.map((one) => [one.scope, one]));
@@ -29,22 +29,25 @@ export async function saveApplied(
      ), others AS (
        DELETE FROM "NodePacks" WHERE "nodeId" = $1 AND scope NOT IN (SELECT scope FROM applied)
      )
-     INSERT INTO "NodePacks" ("nodeId", scope, revision, refused, reason, at, "alertAt")
+     INSERT INTO "NodePacks" ("nodeId", scope, revision, refused, reason, at, "alertAt", outstanding)
      SELECT id, scope, revision, refused, reason, $3, CASE WHEN refused = 0 AND reason = '' THEN NULL
        WHEN refused = 0 OR EXISTS (SELECT FROM "PackRollout" rollout
          WHERE rollout.scope = applied.scope AND rollout.revision = applied.refused
            AND rollout.state <> 'done') THEN $4::timestamptz
-       ELSE $3::timestamptz END
+       ELSE $3::timestamptz END, $5::jsonb
      FROM "Node", applied WHERE id = $1
      ON CONFLICT ("nodeId", scope) DO UPDATE
      SET revision = excluded.revision, refused = excluded.refused, reason = excluded.reason,
-       at = excluded.at, "alertAt" = CASE
+       outstanding = excluded.outstanding,
+       at = CASE WHEN $6 THEN "NodePacks".at ELSE excluded.at END, "alertAt" = CASE
          WHEN excluded."alertAt" IS NOT NULL THEN LEAST(excluded."alertAt", "NodePacks"."alertAt") END`,
     [
       nodeId,
       JSON.stringify([...byScope.values()]),
       new Date(nowMs),
       new Date(nowMs + ALERT_DELAY_MS),
+      outstanding === undefined ? null : JSON.stringify(outstanding),
+      isRepeated,
     ],
   );
 }

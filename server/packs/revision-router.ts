@@ -38,7 +38,7 @@ export const revisionRouter = router({
       ctx.services.revisions.differences(input.scope, input.from, input.to),
     ),
 
-  /** List each node's applied and rejected revisions, failures first. */
+  /** List each node's applied and rejected revisions and its convergence, failures first. */
   nodes: viewerProcedure
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.revisions.nodes(input.scope)),

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { User } from '@/common/admin/user';
 import { impactKind, packImpact } from '@/common/packs/pack-impact';
 import { startTestServer, type TestServer, viewer } from '../support/test-server';
@@ -43,7 +43,8 @@ const api = () => server.as(operator);
 const last = async () => (await api().rollouts.list({ scope }))[0];
 const statuses = async () =>
   (await api().packs.nodes({ scope })).map(({ status, isLive }) => isLive && status);
-const applied = () => expect.poll(statuses, WAIT).toEqual(ids.map(() => 'applied'));
+const applied = () =>
+  vi.waitFor(async () => expect(await statuses()).toEqual(ids.map(() => 'applied')), WAIT);
 
 async function push(files: object, waves?: string[]): Promise<void> {
   const { revision: base } = await api().packs.files({ scope });
@@ -80,7 +81,7 @@ beforeAll(async () => {
     'generators/templates/db.tpl': '{{ parameters.port }}',
   });
   await applied();
-}, WAIT.timeout);
+}, 3 * WAIT.timeout);
 
 afterAll(async () => {
   await fleet?.[Symbol.asyncDispose]();

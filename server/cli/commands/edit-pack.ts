@@ -7,7 +7,7 @@ import type { PackEdit } from '@/common/packs/edits/pack-edit';
 import type { PackEditDraft } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, parameterScopeOption, SERVER_OPTIONS, text } from '../options';
-import { awaitDeployment } from './await-deployment';
+import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
 import { printPackWarnings } from './pack-secrets';
 import { PLAN_OPTIONS, planOf } from './rollout';
 
@@ -21,6 +21,7 @@ const OPTIONS = {
   reason: text('text', 'Reason, recorded in the history. Required without --dry-run.').optional(),
   dryRun: flag('Preview changes without deploying.'),
   ...PLAN_OPTIONS,
+  ...WAIT_OPTIONS,
 };
 
 const SET_OPTIONS = {
@@ -149,11 +150,13 @@ function defaultReason({ does, pack }: PackEdit): string | undefined {
 async function deploy(tools: CliTools, draft: PackEditDraft, options: Options): Promise<void> {
   const { scope, json } = options;
   const revision = draft.changes.length === 0 ? draft.base : await push(tools, draft, options);
-  if (json) tools.out.json({ scope, revision });
-  if (revision === draft.base) return;
+  if (revision === draft.base && !shouldWait(options)) {
+    if (json) tools.out.json({ scope, revision });
+    return;
+  }
   if (!json) tools.out.line(`Revision ${revision} of ${scope}. Status: opsbro packs nodes`);
   await printPackWarnings(tools, options);
-  await awaitDeployment(tools, options);
+  await awaitDeployment(tools, options, { scope, revision });
 }
 
 /**

@@ -15,17 +15,21 @@ export interface PlannedFile extends Pick<FileDifference, 'path' | 'change'> {
 export interface PushPlan {
   readonly draft: PackDraft & { readonly codeFiles: string[] };
   readonly files: readonly PlannedFile[];
+  /** There is nothing to push. */
+  readonly isDeployed?: true;
 }
 
 /**
  * The changes that make a scope match a directory exactly. Prints a notice about node-local files,
  * such as collectors.
- * @throws {AppError} CONFLICT if nothing differs; INVALID for a definition that cannot be pushed
+ * @throws {AppError} CONFLICT if nothing differs, unless `allowsDeployed`;
+ *   INVALID for a definition that cannot be pushed
  */
 export async function planPush(
   { api, out }: { readonly api: ConsoleClient['api']; readonly out?: CliOutput },
   folder: string,
   scope: string,
+  allowsDeployed = false,
 ): Promise<PushPlan> {
   const { revision: base, sourced, files: stored } = await api.packs.files.query({ scope });
   const { files: wanted, skipped, codeFiles } = readPackFolder(folder);
@@ -47,8 +51,12 @@ export async function planPush(
   if (changes.length === 0) {
     // After a restore, nodes that run a lost revision need the same files under a higher number.
     const nodes = await api.packs.nodes.query({ scope });
-    if (!nodes.some(({ status, revision }) => status !== 'applied' && revision >= base))
+    const settled = allowsDeployed ? ['applied', 'partial'] : ['applied'];
+    if (nodes.every(({ status, revision }) => settled.includes(status) || revision < base)) {
+      if (allowsDeployed)
+        return { draft: { scope, base, changes, codeFiles }, files: [], isDeployed: true };
       throw new AppError('CONFLICT', `${folder} is already deployed.`);
+    }
   }
   // Revision 0 is empty, so before the first push of a folder every file is a server edit.
   const edits = await api.packs.differences.query({ scope, from: sourced, to: base });

@@ -8,7 +8,7 @@ import { keepReplaced } from '@/common/node/keep-replaced';
 import type { PushedRevision } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
-import { awaitDeployment } from './await-deployment';
+import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
 import { fileLines, type PlannedFile, planPush, replaceRefusal, scopeFlag } from './pack-folder';
 import { previewFolder } from './pack-preview';
 import { printPackWarnings } from './pack-secrets';
@@ -21,7 +21,12 @@ type RollbackOptions = ValuesOf<typeof ROLLBACK_OPTIONS>;
 
 type PushOptions = ValuesOf<typeof PUSH_OPTIONS>;
 
-const CHANGE_OPTIONS = { ...SCOPED_OPTIONS, reason: reasonOption, ...PLAN_OPTIONS };
+const CHANGE_OPTIONS = {
+  ...SCOPED_OPTIONS,
+  reason: reasonOption,
+  ...PLAN_OPTIONS,
+  ...WAIT_OPTIONS,
+};
 const skipValidation = flag(
   'Check only the syntax, for collectors and functions that the server cannot know.',
 );
@@ -70,7 +75,7 @@ export const PACK_COMMANDS = [
   }),
   defineCommand({
     path: 'packs nodes',
-    summary: 'Show active and rejected revisions by node.',
+    summary: 'Show active and rejected revisions, and convergence, by node.',
     options: SCOPED_OPTIONS,
     arguments: {},
     run: (given) => nodes(given, given.options),
@@ -90,15 +95,25 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
   const { api } = tools.client(options);
   const { scope, reason, replace, skipValidation } = options;
   const rollout = planOf(options);
-  const plan = await planPush({ api, ...(!options.json && { out: tools.out }) }, folder, scope);
+  const plan = await planPush(
+    { api, ...(!options.json && { out: tools.out }) },
+    folder,
+    scope,
+    shouldWait(options),
+  );
   const refusal = replace ? undefined : replaceRefusal(plan);
   if (refusal !== undefined) throw new AppError('CONFLICT', refusal);
   const { draft, files } = plan;
+  const { base } = draft;
+  if (plan.isDeployed) {
+    if (!options.json) tools.out.line(`No changes. Revision ${base} of ${scope} is deployed.`);
+    return awaitDeployment(tools, options, { scope, revision: base, base, files });
+  }
   const source = sourceOf(folder);
   const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout, skipValidation });
-  printRevision(tools, options, { ...pushed, base: draft.base, files }, `${files.length} changed`);
+  printRevision(tools, options, { ...pushed, base, files }, `${files.length} changed`);
   await printPackWarnings(tools, options);
-  await awaitDeployment(tools, options);
+  await awaitDeployment(tools, options, { scope, ...pushed, base, files });
 }
 
 async function rollback(
@@ -123,7 +138,7 @@ async function rollback(
   }
   const pushed = await api.packs.restore.mutate({ scope, base, revision, reason, rollout });
   printRevision(tools, options, { ...pushed, base, files }, `restored from ${revision}`);
-  await awaitDeployment(tools, options);
+  await awaitDeployment(tools, options, { scope, ...pushed, base, files });
 }
 
 interface Deployed extends PushedRevision {
@@ -137,10 +152,7 @@ function printRevision(
   { revision, base, files, warnings }: Deployed,
   what: string,
 ): void {
-  if (json) {
-    out.json({ scope, revision, base, files, warnings });
-    return;
-  }
+  if (json) return;
   for (const warning of warnings ?? []) out.line(`Warning: ${warning}`);
   const hasWaves = planOf(plan) !== undefined;
   const next = hasWaves ? 'Progress: opsbro packs rollout status' : 'Status: opsbro packs nodes';
@@ -199,10 +211,10 @@ async function nodes(tools: CliTools, options: Options): Promise<void> {
   const rows = await tools.client(options).api.packs.nodes.query({ scope });
   if (json) return tools.out.json(rows);
   tools.out.table(
-    ['node', 'status', 'active', 'rejected', 'reason'],
-    rows.map(({ name, status, revision, refused, problem }) => [
+    ['node', 'status', 'active', 'rejected', 'convergence', 'reason'],
+    rows.map(({ name, status, revision, refused, convergence }) => [
       ...[name, status, revision === 0 ? 'none' : String(revision)],
-      ...[refused === 0 ? '' : String(refused), problem],
+      ...[refused === 0 ? '' : String(refused), convergence.state, convergence.reason],
     ]),
   );
 }

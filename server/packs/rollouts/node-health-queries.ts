@@ -11,6 +11,7 @@ import {
   checkSignals,
   type HealthSignal,
 } from '@/common/monitoring/health-signals';
+import type { OutstandingReport } from '@/common/packs/node-convergence';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import { type ObservedNode, RANK_OF_NO_RESULT } from '@/common/packs/rollout-progress';
 import { ALL_KEYS } from '@/common/protocol/node-document';
@@ -19,6 +20,7 @@ import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT, isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { unsupportedText } from '../status/problem-text';
 import { findUnsupportedSettings } from '../status/unsupported-setting-queries';
+import { type ConvergenceGate, convergenceSignals } from './convergence-signals';
 
 export interface Observed {
   readonly scope: string;
@@ -27,6 +29,7 @@ export interface Observed {
   /** Earlier drift is ignored. */
   readonly sinceMs: number;
   readonly nowMs: number;
+  readonly gate?: ConvergenceGate;
 }
 
 /** The grace period for a generator that is waiting for its first collector values. */
@@ -36,11 +39,15 @@ const FIRST_VALUES_MS = 60_000;
 export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly ObservedNode[]> {
   const { scope, nodeIds = null, nowMs } = asked;
   const { rows } = await sql.query<
-    Omit<ObservedNode, 'groups' | 'signs'> & { memberOf: string[]; zone: string }
+    Omit<ObservedNode, 'groups' | 'signs'> & {
+      memberOf: string[];
+      zone: string;
+      outstanding: OutstandingReport | null;
+    }
   >(
     `SELECT "Node".id AS "nodeId", name, "memberOf", ${ZONE_OF_NODE} AS zone,
        COALESCE(taken.revision, 0) AS revision, COALESCE(taken.refused, 0) AS refused,
-       COALESCE(taken.reason, '') AS refusal,
+       COALESCE(taken.reason, '') AS refusal, taken.outstanding,
        (SELECT COALESCE(jsonb_object_agg(key, json ->> 'health' = 'passing'), '{}') FROM "NodeDocument" doc
         WHERE doc."nodeId" = "Node".id AND doc.kind = 'role' AND key <> '${ALL_KEYS}') AS roles,
        CASE WHEN ${isLiveSql({ staleBefore: '$2' })} THEN 'here'
@@ -57,12 +64,13 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
   const found = [...(await findCheckSignals(sql, nodeIds)), ...(await findRuleSignals(sql, asked))];
   for (const { nodeId, ...sign } of found) signs.get(nodeId)?.push(sign);
   const unsupported = await findUnsupportedSettings(sql, scope);
-  return rows.map(({ memberOf, zone, ...node }) => ({
+  return rows.map(({ memberOf, zone, outstanding, ...node }) => ({
     ...node,
     groups: new Set([...memberOf, scopeOfZone(zone)]),
     signs: [
       ...(signs.get(node.nodeId) ?? []),
       ...(unsupported.get(node.nodeId) ?? []).map(unsupportedSignal),
+      ...convergenceSignals(outstanding, asked.gate),
     ],
   }));
 }

@@ -1,6 +1,7 @@
 import { messageOf } from '@/common/base/errors';
 import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
+import { modifiesHosts } from '@/common/packs/change-kind';
 import { impactKind } from '@/common/packs/pack-impact';
 import type { FileDifference } from '@/common/packs/pack-revision';
 import { isOpen } from '@/common/packs/rollout';
@@ -12,6 +13,7 @@ import {
   type Rollout,
   release,
 } from '@/common/packs/rollout-progress';
+import { waveSize } from '@/common/packs/wave';
 import type { Sql } from '@/server/db/database';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import { findChanged } from '../revision-store';
@@ -27,6 +29,7 @@ import {
   saveRollout,
   scopesWithActiveRollout,
 } from './rollout-store';
+import { countFleet } from './rollout-view-queries';
 
 export interface RolloutDriverDeps extends ChangeTools {
   readonly log: Log;
@@ -102,31 +105,35 @@ export class RolloutDriver {
     const nowMs = this.#deps.clock.wallMs();
     const asked = { scope, sinceMs: before.createdMs, nowMs };
     const nodeIds = before.nodes.map(({ nodeId }) => nodeId);
+    const changed = await findChanged(sql, scope, before.revision);
+    const packs = changed
+      .filter(({ path }) => modifiesHosts(path))
+      .flatMap(({ path }) => path.split('/', 1));
+    const isLastWave = (await countFleet(sql, scope, nodeIds)) === 0;
+    const gate = { packs: new Set(packs), isLastWave };
     const touched = withoutNewFindings(
-      await observeNodes(sql, { ...asked, nodeIds }),
-      await findChanged(sql, scope, before.revision),
+      await observeNodes(sql, { ...asked, nodeIds, gate }),
+      changed,
     );
     let after = evaluateRollout(before, new Map(touched.map((node) => [node.nodeId, node])), nowMs);
     const impacts = this.#impactsOf(before);
     const kinds = nodeIds.map((nodeId) => impactKind(impacts.of(nodeId)));
     const needsCanary =
-      after.state === 'running' &&
-      after.reason === '' &&
-      impacts.concernsAny &&
-      !kinds.includes('affected');
+      isHealthyCountWave(after) && impacts.concernsAny && !kinds.includes('affected');
     let missing = needsCanary ? impacts.missing(touched) : [];
     // Observing unaffected canaries for the whole period would prove nothing.
     if (isDue(after) || (needsCanary && kinds.every((kind) => kind === 'none'))) {
       const fleet = await observeNodes(sql, asked);
-      missing = hasAsked || fleet.length === touched.length ? [] : impacts.missing(fleet);
-      if (missing.length === 0) after = await releaseNext(sql, after, fleet, impacts);
+      missing = impacts.missing(fleet);
+      if (hasAsked || isLastWave || missing.length === 0)
+        after = await releaseNext(sql, after, fleet, impacts);
     }
     await saveRollout(sql, before, after);
     if (after.state === 'undone') {
       const undoing = { reason: after.reason, by: 'server' } as const;
       await rollBack(sql, this.#deps, before, undoing);
     }
-    return { before, after, missing };
+    return { before, after, missing: isLastWave ? [] : missing };
   }
 
   async #publishStep(scope: string, { before, after }: Step): Promise<void> {
@@ -141,6 +148,13 @@ export class RolloutDriver {
     log.info('rollout advanced', { text });
     await timeline.record({ kind: 'configuration-pushed', nodeId: null, actor: 'server', text });
   }
+}
+
+/** A wave that names a group is always observed for the whole period. */
+function isHealthyCountWave({ state, reason, plan, wave }: Rollout): boolean {
+  return (
+    state === 'running' && reason === '' && waveSize(plan.waves[wave - 1] ?? '', 0) !== undefined
+  );
 }
 
 /** Before a wave is due, this can only add canaries. */

@@ -78,11 +78,16 @@ async function reasonsOf(sql: Sql, scope: string): Promise<ReadonlyMap<number, s
   return new Map(rows.map(({ number, reason }) => [number, reason]));
 }
 
-async function countFleet(sql: Sql, scope: string): Promise<number> {
+export async function countFleet(
+  sql: Sql,
+  scope: string,
+  except: readonly string[] = [],
+): Promise<number> {
   const { rows } = await sql.query<{ nodes: number }>(
     `SELECT count(*)::int4 AS nodes FROM "Node"
-     WHERE admission = 'active' AND ${HAS_AGENT} AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})`,
-    [scope, GLOBAL_SCOPE, scopeOfZone('')],
+     WHERE admission = 'active' AND ${HAS_AGENT} AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})
+       AND id <> ALL($4::text[])`,
+    [scope, GLOBAL_SCOPE, scopeOfZone(''), except],
   );
   return rows[0]?.nodes ?? 0;
 }

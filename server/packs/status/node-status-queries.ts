@@ -1,4 +1,9 @@
 import { STALE_AFTER_MS } from '@/common/fleet/node';
+import {
+  convergenceOf,
+  type NodeConvergence,
+  type OutstandingReport,
+} from '@/common/packs/node-convergence';
 import { GLOBAL_SCOPE, type PackNodeRow, scopeOfZone } from '@/common/packs/pack-revision';
 import type { ScopeApplied } from '@/common/protocol/pack-deployments';
 import type { Sql } from '@/server/db/database';
@@ -17,8 +22,17 @@ const STATUS_ORDER: readonly PackNodeRow['status'][] = [
   'pending',
   'applied',
 ];
+const CONVERGENCE_ORDER: readonly NodeConvergence['state'][] = [
+  'blocked',
+  'waiting',
+  'unknown',
+  'converged',
+];
 
-type StoredNode = Omit<PackNodeRow, 'atMs' | 'status' | 'problem'>;
+interface StoredNode extends Omit<PackNodeRow, 'atMs' | 'status' | 'problem' | 'convergence'> {
+  readonly awaitsWave: boolean;
+  readonly outstanding: OutstandingReport | null;
+}
 
 /** A scope's nodes: those with problems first, then the most outdated. */
 export async function listNodes(
@@ -28,7 +42,9 @@ export async function listNodes(
 ): Promise<readonly PackNodeRow[]> {
   const { rows } = await sql.query<StoredNode & { at: Date | null }>(
     `SELECT "Node".id AS "nodeId", name, COALESCE(packs.revision, 0) AS revision,
-       COALESCE(refused, 0) AS refused, COALESCE(reason, '') AS reason, at,
+       COALESCE(refused, 0) AS refused, COALESCE(reason, '') AS reason, at, outstanding,
+       target.revision < (SELECT COALESCE(max(number), 0) FROM "PackRevision" WHERE scope = $1)
+         AND target."isForAll" AS "awaitsWave",
        target.revision AS desired, (${isLiveSql({ staleBefore: '$4' })}) IS TRUE AS "isLive"
      FROM "Node" LEFT JOIN "NodePacks" packs ON packs."nodeId" = "Node".id AND packs.scope = $1
        CROSS JOIN LATERAL (${deployTargetSql('"Node".id')}) target
@@ -55,7 +71,16 @@ export async function listNodes(
         .join(' ')
         .trim(),
     }))
-    .sort((a, b) => STATUS_ORDER.indexOf(a.status) - STATUS_ORDER.indexOf(b.status))
+    .map(({ awaitsWave, outstanding, ...node }) => ({
+      ...node,
+      convergence: convergenceOf({ ...node, awaitsWave, outstanding }),
+    }))
+    .sort(
+      (a, b) =>
+        STATUS_ORDER.indexOf(a.status) - STATUS_ORDER.indexOf(b.status) ||
+        CONVERGENCE_ORDER.indexOf(a.convergence.state) -
+          CONVERGENCE_ORDER.indexOf(b.convergence.state),
+    )
     .slice(0, NODES_MAX);
 }
 

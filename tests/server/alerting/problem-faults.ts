@@ -47,7 +47,7 @@ export function faultsOf(rig: AlertRig) {
     saveApplied(
       database,
       'web',
-      [{ scope: 'global', revision: 0, refused, reason }],
+      { scopes: [{ scope: 'global', revision: 0, refused, reason }] },
       clock.wallMs(),
     );
   const run = (state, reason = '', scheduleId = null) =>

@@ -12,7 +12,7 @@ const report = (minute: number, refused: number, reason: string) =>
   saveApplied(
     server.database,
     'web-1',
-    [{ scope: 'global', revision: 0, refused, reason }],
+    { scopes: [{ scope: 'global', revision: 0, refused, reason }] },
     startMs + minute * MINUTE_MS,
   );
 const conditions = (minute: number) => findProblems(server.database, startMs + minute * MINUTE_MS);
@@ -48,7 +48,7 @@ test('a report replaces all scopes of its node, and the last entry of a scope co
       refused: 0,
       reason: '',
     }));
-    return saveApplied(server.database, 'web-1', applied, startMs);
+    return saveApplied(server.database, 'web-1', { scopes: applied }, startMs);
   };
   const stored = () =>
     server.database.prisma.nodePacks.findMany({ select: { scope: true, revision: true } });

@@ -8,6 +8,8 @@ test.each([
   [RULES, rule('user: { name: a, locked: true, groups: [b] }'), 'user.locked, user.groups'],
   [RULES, rule('user: { name: a }, environments: [parameters: { present: no }]'), 'user.present'],
   [RULES, rule('cron-job: { name: a, once_per_zone: true }'), 'cron-job.once_per_zone'],
+  [RULES, `after: b\n${rule('motd: { text: a }, for_each: "[1]"')}`, 'after, for_each'],
+  ['parameters.yaml', 'a: { type: mapping, default: {}, help: A. }', 'type: mapping'],
   [RULES, rule('later-type: {}'), 'later-type'],
   [RULES, rule('motd: { text: "{{parameters.key}}" }'), 'the secret key'],
   [

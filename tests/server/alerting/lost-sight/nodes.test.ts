@@ -94,7 +94,7 @@ test.each([
       saveApplied(
         database,
         'web',
-        [{ scope: 'global', revision, refused: 0, reason: '' }],
+        { scopes: [{ scope: 'global', revision, refused: 0, reason: '' }] },
         clock.wallMs(),
       );
     await apply(0);

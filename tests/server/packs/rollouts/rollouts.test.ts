@@ -44,6 +44,7 @@ afterAll(() => server?.[Symbol.asyncDispose]());
 beforeEach(async () => {
   await server.database.query('DELETE FROM "NodeCheck"');
   await server.database.query('DELETE FROM "PackRollout"');
+  await server.database.query('UPDATE "NodePacks" SET outstanding = NULL');
   await server.as(admin).rollouts.setPolicy({});
 });
 
@@ -550,4 +551,38 @@ test('a rollout that outlives an unrelated edit ends with both changes on every 
   await pass(3 * HOLD + 10 * LOOK);
   expect(await last()).toMatchObject({ state: 'done' });
   expect(await pathsFor(canary)).toEqual(expect.arrayContaining([...paths]));
+});
+
+async function setOutstanding(pack: string, ...codes: string[]): Promise<void> {
+  const steps = codes.map((code) => ({ pack, rules: `${pack}.a`, rule: 'b', code, reason: '' }));
+  await server.database.query(
+    `INSERT INTO "NodePacks" ("nodeId", scope, revision, refused, reason, at, outstanding)
+     SELECT id, $1, 0, 0, '', now(), $2::text::jsonb FROM "Node"
+     ON CONFLICT ("nodeId", scope) DO UPDATE SET outstanding = excluded.outstanding`,
+    [scope, JSON.stringify({ total: steps.length, steps })],
+  );
+}
+
+test.each([
+  ['linux', 'allowlist', '2', { state: 'running', wave: 1, heldMs: 0 }],
+  ['linux', 'unknown', '2', { state: 'running', wave: 1, heldMs: 0 }],
+  ['other', 'allowlist', '2', { state: 'running', wave: 2 }],
+  ['linux', 'budget', 'all', { state: 'running', heldMs: 0 }],
+  ['linux', 'allowlist', 'all', { state: 'done' }],
+])('a rule of %s held by %s in the wave %s gives %j', async (pack, code, wave, expected) => {
+  await setOutstanding(pack, code);
+  const text = `summary: Rule ${++texts}\nrule: { motd: { text: a } }\n`;
+  await server.as({ ...olga, grants: ['enforce'] }).packs.push({
+    scope,
+    base: await newest(),
+    reason: 'Rule',
+    changes: [{ path: 'linux/compliance/a.yaml', text }],
+    rollout: { ...PLAN, waves: [wave] },
+    skipValidation: true,
+  });
+  await pass(HOLD + 3 * LOOK);
+  expect(await last()).toMatchObject(expected);
+  await setOutstanding(pack);
+  await pass(2 * HOLD + 3 * LOOK);
+  expect(await last()).toMatchObject({ state: 'done' });
 });

@@ -1,0 +1,1 @@
+ALTER TABLE "NodePacks" ADD COLUMN "outstanding" JSONB;
