@@ -137,7 +137,9 @@ export const FAULTS: readonly Fault[] = [
       'RestartSec=3',
     ),
     cause: 'touch /run/queue.broken; systemctl kill queue',
-    repair: 'rm /run/queue.broken; systemctl restart queue',
+    // A restart that coincides with an automatic one may keep NRestarts, and recover after an hour.
+    repair:
+      'rm /run/queue.broken; for verb in restart reset-failed restart; do systemctl $verb queue; done',
     check: 'linux.crash-loops',
     item: 'queue',
     text: /queue.*restart/,

@@ -110,10 +110,11 @@ function afterUptime(history: History, unit: Unit): History {
   const { cause, intervalMs } = history;
   const isManual = countOf(unit) === 0;
   if (intervalMs === undefined)
-    return isManual && latestMs(history) > 0 ? { cause, restarts: [] } : history;
+    return isManual && history.restarts.length > 0 ? { ...history, restarts: [] } : history;
   // Unless an operator has intervened, a shorter silence may be the pause between two bursts.
   const stableMs = Math.max(STABLE_INTERVALS * intervalMs, isManual ? 0 : PAUSE_MS_MAX);
-  const isStable = unit.state === 'active' && unit.unchangedMs >= stableMs;
+  // The interval is 0 if all restarts fell between two polls.
+  const isStable = unit.state === 'active' && unit.unchangedMs >= Math.max(1, stableMs);
   return isStable ? { cause, restarts: [], endedMs: latestMs(history) } : history;
 }
 

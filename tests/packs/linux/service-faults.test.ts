@@ -332,3 +332,17 @@ test.each(['', 'UNIT=web.service\nUNIT_RESULT=timeout\n'])(
     for (const count of [0, 1, 2, 3, 4]) expect(await see(crashed(count, journal), 20)).toEqual([]);
   },
 );
+
+test.each(['first', 'second'])(
+  'the pause between bursts is learned across manual starts (%s boot)',
+  async (boot) => {
+    const { see, restart } = start();
+    for (const count of [0, 3]) await see(crashed(count));
+    await see(crashed(0), 40);
+    expect(await see(crashed(3))).toEqual([expect.stringContaining('crash-loops critical')]);
+    restart({ keepsMemory: true });
+    const started = systemd({ web: { NRestarts: 0 } }, boot);
+    expect(await see(started, 80)).toEqual([]);
+    expect(await see(started, 12)).toEqual([expect.stringContaining('crash-loops ok')]);
+  },
+);
