@@ -14,8 +14,10 @@ const RETRY_MS = 1_000;
 /** During an election, or while the agent or its Raft module starts. */
 const TEMPORARY: readonly string[] = ['UNREACHABLE', 'BUSY', 'CONFLICT'];
 
+export type ClaimRequest = Extract<LockRequest, { op: 'acquire' }>;
+
 export type Claim =
-  | { readonly is: 'held'; readonly token: number }
+  | { readonly is: 'held'; readonly token: number; readonly request: ClaimRequest }
   | { readonly is: 'claimed'; readonly owner: string }
   | { readonly is: 'failed'; readonly reason: string };
 
@@ -62,14 +64,11 @@ async function record(path: string, name: string, { is }: Claim): Promise<void> 
   );
 }
 
-async function attempt(
-  connect: () => Promise<LocalClient>,
-  request: Extract<LockRequest, { op: 'acquire' }>,
-): Promise<Claim> {
+async function attempt(connect: () => Promise<LocalClient>, request: ClaimRequest): Promise<Claim> {
   try {
     const { modules } = await connect();
     const result = await modules.lock(request);
-    if (result.is === 'held') return result;
+    if (result.is === 'held') return { ...result, request };
     // A lock is also busy after a recovery, or if the table is full.
     const other = (await modules.raft()).locks.find(
       ({ name, owner }) => name === request.name && owner !== request.owner,

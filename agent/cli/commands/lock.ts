@@ -14,6 +14,7 @@ import { type Claim, claimPeriod } from '../claim-period';
 import { countOption } from '../count-option';
 import { type CommandTools, defineCommand, type ExitCode } from '../define-command';
 import { HeldLock } from '../held-lock';
+import { recordRun } from '../record-run';
 import { timeoutOption } from '../timeout-option';
 import { UsageError } from '../usage-error';
 
@@ -56,7 +57,7 @@ export default defineCommand({
     if (oncePer !== undefined) {
       requireJob(name, oncePer, limit);
       const period = { job: name, schedule: oncePer, timeoutMs: timeout, dataDirectory: data };
-      return runClaimed(await claimPeriod(agent, period), words, out);
+      return runClaimed(await claimPeriod(agent, period), words, timeout, { agent, out });
     }
     const lock = new HeldLock((await agent()).modules, { name, limit, ttlMs: Math.round(ttl) });
     const token = await lock.acquire(timeout, (reason) => out.progress(`Waiting: ${reason}`));
@@ -94,12 +95,13 @@ function requireJob(name: string, schedule: string, limit: number): void {
 async function runClaimed(
   claim: Claim,
   words: readonly string[],
-  out: CommandTools['out'],
+  timeoutMs: number,
+  { agent, out }: Pick<CommandTools, 'agent' | 'out'>,
 ): Promise<ExitCode> {
   if (claim.is === 'held')
-    return (await runLocked(words, undefined, {
-      OPSBRO_LOCK_TOKEN: String(claim.token),
-    })) as ExitCode;
+    return (await recordRun(agent, claim.request, timeoutMs, () =>
+      runLocked(words, undefined, { OPSBRO_LOCK_TOKEN: String(claim.token) }),
+    )) as ExitCode;
   if (claim.is === 'failed') {
     out.error(`The command did not run. ${claim.reason}`);
     return EXIT_NO_LOCK as ExitCode;

@@ -7,6 +7,7 @@ import { expandKeyPath, keyFilePatterns } from '../formats/authorized-key-files'
 import { withoutSudoUser } from '../formats/sudoers-users';
 import type { MachineView } from '../machine-view';
 import { absentPathFinding } from '../text-finding';
+import { isZoneJobOf } from '../zone-job';
 
 /** Debian, Red Hat, SUSE and Alpine. */
 const CRONTABS = [
@@ -60,7 +61,9 @@ export async function systemJobsFinding(name: string, files: FileReader): Promis
   const findings: Finding[] = [];
   for (const file of [{ path: '/etc/crontab' }, ...(await filesIn(['/etc/cron.d'], files))]) {
     const { path, text } = await readLinked(file.path, files);
-    const content = text.replace(CRON_USER, (line, user) => (user === name ? '' : line));
+    const content = text.replace(CRON_USER, (line, user) =>
+      user === name || isZoneJobOf(name, line) ? '' : line,
+    );
     if (content === text) continue;
     findings.push({
       differences: [{ what: path, expected: `no job of ${name}`, found: 'a job' }],
