@@ -15,7 +15,7 @@ import {
   sudoFinding,
   systemJobsFinding,
 } from './user-files';
-import { sessionsFinding, type UserProcess, userProcesses } from './user-sessions';
+import { otherUidFinding, sessionsFinding, type UserProcess, userProcesses } from './user-sessions';
 
 /** Keys, sudo entries and jobs stay for a later unlock: PAM denies them to an expired account. */
 export async function lockedUserFinding(
@@ -85,6 +85,7 @@ async function logoutFinding(
   return joinFindings([
     await lockFinding(name, true, machine.files),
     sessionsFinding(account, processes),
+    otherUidFinding(name, processes),
     await lingerFinding(name, machine.files),
   ]);
 }
@@ -97,6 +98,9 @@ function lingerFinding(name: string, files: FileReader): Promise<Finding> {
 function requireNoService(processes: readonly UserProcess[]): void {
   const services = [...new Set(processes.flatMap(({ service }) => service ?? []))];
   if (services.length > 0) throw new AppError('CONFLICT', `it runs ${services.join(', ')}`);
+  // Without the account, its UID could no longer identify them.
+  if (processes.some(({ hasOtherUid }) => hasOtherUid))
+    throw new AppError('CONFLICT', 'processes that it started as another user are still running');
 }
 
 /** @throws {AppError} CONFLICT if the home directory may hold data that is not the user's */

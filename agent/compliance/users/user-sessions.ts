@@ -1,5 +1,5 @@
 import type { UserAccount } from '../accounts';
-import { COMPLIANT, type Finding } from '../define-rule-type';
+import { COMPLIANT, type Finding, manualFinding } from '../define-rule-type';
 import type { FileReader } from '../files/file-reader';
 import { userCommand } from './user-command';
 
@@ -9,11 +9,14 @@ export interface UserProcess {
   readonly isInSlice: boolean;
   /** The system service that it belongs to. Services are never stopped. */
   readonly service?: string | undefined;
+  /** Started from the user's login under another UID. It may be a daemon, so it is only reported. */
+  readonly hasOtherUid?: boolean;
 }
 
 /** Services whose children are a user's logins and jobs. */
 const LOGIN_SERVICE = /^(?:sshd?|dropbear|cron|crond|cronie|atd|(?:\w+-)?getty)[@.]/;
 const FIRST_REGULAR_UID = 1_000;
+const PIDS_SHOWN = 20;
 const NOBODY_UID = 65_534;
 
 export async function userProcesses(uid: number, files: FileReader): Promise<UserProcess[]> {
@@ -44,16 +47,32 @@ async function readProcess(
   // In a container, the same UID is another user.
   const isInContainer =
     /^NSpid:\t\d+\t/m.test(status) || /\/(?:docker|libpod|kubepods)\b/.test(cgroup);
-  if (!status.includes(`\nUid:\t${uid}\t`) || isInContainer) return undefined;
+  if (isInContainer) return undefined;
   const [, unit] = /:\/(?:[^/\n]+\.slice\/)+([^/\n]+\.service)/.exec(cgroup) ?? [];
-  if (unit !== undefined)
-    return { pid, isInSlice: false, service: LOGIN_SERVICE.test(unit) ? undefined : unit };
+  const service = LOGIN_SERVICE.test(unit ?? '') ? undefined : unit;
+  if (status.includes(`\nUid:\t${uid}\t`))
+    return {
+      pid,
+      isInSlice: false,
+      service: unit === undefined ? daemonName(uid, status) : service,
+    };
+  const isFromLogin = service === undefined && (await read('loginuid')).trim() === String(uid);
+  return isFromLogin ? { pid, isInSlice: false, hasOtherUid: true } : undefined;
+}
+
+function daemonName(uid: number, status: string): string | undefined {
   const isSystemAccount = uid < FIRST_REGULAR_UID || uid === NOBODY_UID;
-  return {
-    pid,
-    isInSlice: false,
-    service: isSystemAccount ? /^Name:\t(.*)/.exec(status)?.[1] : undefined,
-  };
+  return isSystemAccount ? /^Name:\t(.*)/.exec(status)?.[1] : undefined;
+}
+
+export function otherUidFinding(name: string, processes: readonly UserProcess[]): Finding {
+  const pids = processes.filter(({ hasOtherUid }) => hasOtherUid).map(({ pid }) => pid);
+  if (pids.length === 0) return COMPLIANT;
+  const found = `PID ${pids.slice(0, PIDS_SHOWN).join(', ')}`;
+  return manualFinding(
+    [{ what: `processes that ${name} started as another user`, expected: 'none', found }],
+    'end these processes, or restart them if they are services',
+  );
 }
 
 /** Ends a user's sessions and the processes that outlived them. */
@@ -61,7 +80,7 @@ export function sessionsFinding(
   { name, uid }: UserAccount,
   processes: readonly UserProcess[],
 ): Finding {
-  const own = processes.filter(({ service }) => service === undefined);
+  const own = processes.filter(({ service, hasOtherUid }) => service === undefined && !hasOtherUid);
   if (own.length === 0) return COMPLIANT;
   const pids = own.filter(({ isInSlice }) => !isInSlice).map(({ pid }) => pid);
   const stop = ['systemctl', 'stop', `user-${uid}.slice`];

@@ -126,3 +126,23 @@ test("an alias's only member needs manual remediation", async () => {
     differences: [{ found: 'an alias' }],
   });
 });
+
+test.each([
+  ['/', '4321', true],
+  ['/system.slice/ssh.service', '4321', true],
+  ['/system.slice/shop.service', '4321', false],
+  ['/docker/a', '4321', false],
+  ['/', '4294967295', false],
+])(
+  'a root process in %s with login UID %s is never killed; reported: %s',
+  async (cgroup, login, isReported) => {
+    machine.put('/etc/shadow', 'ada:!:1:::::1:\n');
+    addProcess(10, 0, cgroup);
+    machine.put('/proc/10/loginuid', login);
+    expect(await machine.inspect(user, { name: 'ada', locked: true })).toMatchObject({
+      differences: isReported ? [{ found: 'PID 10' }] : [],
+      changes: [],
+    });
+    expect(await plan({ present: false })).toEqual(isReported ? [] : ['run userdel -- ada']);
+  },
+);
