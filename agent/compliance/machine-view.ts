@@ -11,6 +11,7 @@ import { type Accounts, readAccounts } from './accounts';
 import type { Change } from './change';
 import { createFileReader, type FileReader } from './files/file-reader';
 import { previewChange, type SimulatedChange } from './packages/simulate-change';
+import type { ProviderReader } from './packages/simulated-providers';
 import { createProviderReader } from './packages/virtual-packages';
 import { findServiceManager, type ServiceFacts } from './service-managers';
 import { createWindowsMachine, type WindowsMachine } from './windows-machine';
@@ -24,7 +25,7 @@ export interface MachineView {
   /** Looks up currently installed packages by name. */
   packages(): Promise<InstalledPackages>;
   /** An installed package that provides a virtual package. */
-  provider(name: string, manager: string): Promise<string | undefined>;
+  readonly provider: ProviderReader;
   /** Adds a package command's effect on other packages. For plans, not for inspections. */
   preview(change: Change): Promise<SimulatedChange>;
   /** A service's status; `undefined` without a supported service manager. */

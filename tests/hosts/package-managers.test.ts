@@ -67,6 +67,8 @@ describe.skipIf(!canRunHosts)('the package managers of other distributions', () 
         expect(await mend(packageInstalled, { packages: ['site-tool'], version })).toEqual([]);
       await archive.publish('site-app', '1.0', 'Requires: site-tool\nProvides: site-virtual\n');
       expect(await mend(packageInstalled, { packages: ['site-virtual'] })).toEqual([]);
+      const virtual = { packages: ['site-virtual'], installed: false };
+      expect(await mend(packageInstalled, virtual)).toHaveLength(1);
       await archive.publish('site-next', '1.0', 'Obsoletes: site-app\n');
       await expect(mend(packageInstalled, { packages: ['site-next'] })).rejects.toThrow(
         'would remove site-app;',

@@ -46,7 +46,7 @@ export async function approveChange(change: Change, run: Run): Promise<Change> {
 }
 
 /** @returns the reason if it fails */
-async function simulate(
+export async function simulate(
   { manager }: PackageSimulation,
   run: () => ReturnType<Run>,
 ): Promise<Transaction | string> {

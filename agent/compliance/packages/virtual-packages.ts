@@ -1,10 +1,11 @@
 import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import { fieldOf, stanzasOf } from '@/agent/collectors/debian/stanza';
 import { AppError } from '@/common/base/errors';
 import type { RunCommandDeps } from '../run-command';
+import { createSimulatedProviders, type ProviderReader } from './simulated-providers';
 
 interface ProviderDeps extends Pick<RunCommandDeps, 'run'> {
   readonly root: string;
@@ -12,22 +13,15 @@ interface ProviderDeps extends Pick<RunCommandDeps, 'run'> {
 
 const QUERY_MS = 60_000;
 const APT_LISTS = '/var/lib/apt/lists';
-const RPM_QUERY = ['rpm', '-q', '--queryformat', '%{NAME}\n', '--whatprovides'];
-const QUERIES: Readonly<Record<string, readonly string[]>> = {
-  apk: ['apk', 'info', '--installed'],
-  pacman: ['pacman', '-Qq'],
-};
 
 /** apt's results are cached until a package or the index changes. */
-export function createProviderReader(
-  deps: ProviderDeps,
-): (name: string, manager: string) => Promise<string | undefined> {
+export function createProviderReader(deps: ProviderDeps): ProviderReader {
   const known = new Map<string, { stamp: string; provider: string | undefined }>();
-  return async (name, manager) => {
-    if (manager !== 'apt') {
-      const end = await deps.run([...(QUERIES[manager] ?? RPM_QUERY), name], QUERY_MS);
-      return end.is === 'ended' && end.code === 0 ? /\S+/.exec(end.stdout)?.[0] : undefined;
-    }
+  const simulated = createSimulatedProviders(deps.root, deps.run);
+  return async (name, manager, action) => {
+    if (manager !== 'apt') return simulated(name, manager, action);
+    // apt-get never removes a provider.
+    if (action === 'remove') return undefined;
     const [status, lists] = await Promise.all(
       [STATUS_FILE, APT_LISTS].map((path) => stat(join(deps.root, path)).catch(() => undefined)),
     );
@@ -40,6 +34,9 @@ export function createProviderReader(
 }
 
 async function aptProvider(name: string, { root, run }: ProviderDeps): Promise<string | undefined> {
+  // Without an index, a real package looks virtual too.
+  const lists = await readdir(join(root, APT_LISTS)).catch(() => []);
+  if (!lists.some((file) => file.includes('_Packages'))) return undefined;
   for await (const stanza of stanzasOf(createReadStream(join(root, STATUS_FILE)))) {
     const provided = fieldOf(stanza, 'Provides')
       ?.replace(/\(.*?\)/g, '')

@@ -4,7 +4,13 @@ import type { Difference } from '@/common/compliance/compliance';
 import { Missing } from '@/common/expression/values';
 import type { CommandChange } from '../change';
 import { compareApkVersions, compareVersions } from '../compare-versions';
-import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../define-rule-type';
 import { listOrText } from '../formats/list-parameter';
 import type { MachineView } from '../machine-view';
 import { findPackageManager, type PackageManager } from '../package-managers';
@@ -57,11 +63,17 @@ export const packageInstalled = defineRuleType({
   async inspect({ packages, ...wanted }, machine) {
     const manager = await findPackageManager(machine.files);
     const wrong: Drift[] = [];
+    const providers: Finding[] = [];
     for (const name of new Set(packages)) {
       const drift = await driftOf(name, wanted, manager?.name, machine);
       if (drift !== undefined) wrong.push(drift);
+      else if (!wanted.installed && manager)
+        providers.push(await providerFinding(name, packages, manager.name, machine));
     }
-    return wrong.length === 0 ? COMPLIANT : findingOf(wrong, wanted, manager);
+    return joinFindings([
+      wrong.length === 0 ? COMPLIANT : findingOf(wrong, wanted, manager),
+      ...providers,
+    ]);
   },
 });
 
@@ -89,7 +101,8 @@ async function driftOf(
   if (version instanceof Missing) throw new AppError('INVALID', version.reason);
   const action = actionOf(wanted, version, manager);
   if (action === undefined) return undefined;
-  const provider = action === 'install' && manager && (await machine.provider(name, manager));
+  const provider =
+    action === 'install' && manager && (await machine.provider(name, manager, action));
   // A provider's version says nothing about the virtual package.
   if (provider && (wanted.version ?? wanted.at_least) === undefined) return undefined;
   const absent = provider ? `a virtual package provided by ${provider}` : 'not installed';
@@ -99,6 +112,21 @@ async function driftOf(
     action,
     difference: { what: `package ${name}`, expected: expectedText(wanted), found },
   };
+}
+
+/** A package that the rule does not name is reported, but not removed. */
+async function providerFinding(
+  name: string,
+  listed: readonly string[],
+  manager: string,
+  machine: MachineView,
+): Promise<Finding> {
+  const provider = await machine.provider(name, manager, 'remove');
+  if (provider === undefined || listed.includes(provider)) return COMPLIANT;
+  return manualFinding(
+    [{ what: `package ${name}`, expected: 'not installed', found: `provided by ${provider}` }],
+    `to remove ${provider}, list it in packages`,
+  );
 }
 
 /** The required action; `undefined` if the package is compliant. */

@@ -59,6 +59,7 @@ test.each([
   'audits query a provided name with candidate %s once, and simulate nothing',
   async (candidate, count) => {
     machine.put('/usr/bin/apt-get', '');
+    machine.put('/var/lib/apt/lists/site_Packages.lz4', '');
     const run = printing(`sql:\n  Installed: (none)\n  Candidate: ${candidate}\n`);
     const view = createMachineView({ root: machine.root, run });
     const inspect = () =>
@@ -80,4 +81,27 @@ test('apk pads its counter and tags names', () => {
     installs: ['b'],
     removes: ['a'],
   });
+});
+
+test('without an apt index, a provider neither satisfies a name nor is removed', async () => {
+  expect(changeText(await commandFor({ packages: 'sql' }))).toMatch(/install -- sql$/);
+  expect(await commandFor({ packages: 'sql', installed: false })).toBeUndefined();
+});
+
+test.each([
+  [true, 'Nothing to do.\n', 0, []],
+  [true, 'Installing:\n sql noarch 1\n\nTransaction Summary\n', 1, ['not installed']],
+  [true, 'Error: conflicting requests\n', 1, ['not installed']],
+  [false, 'Nothing to do.\n', 0, []],
+  [false, 'Removing:\n db noarch 1\n\nTransaction Summary\n', 1, ['provided by db']],
+])('installed: %s with a provider follows dnf: %j', async (installed, output, code, expected) => {
+  machine.put('/usr/bin/dnf', '');
+  const run = ([program]) => (program === 'rpm' ? printing('db\n') : printing(output, code))();
+  const view = createMachineView({ root: machine.root, run });
+  const { differences, changes } = await packageInstalled.inspect(
+    { packages: ['sql'], installed },
+    view,
+  );
+  expect(differences.map(({ found }) => found)).toEqual(expected);
+  expect(changes.map(changeText).join()).not.toContain('remove');
 });
