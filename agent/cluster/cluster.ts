@@ -6,6 +6,7 @@ import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import { type ClusterEvent, DEFAULT_ZONE, type MemberChange } from '@/common/fleet/member';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
+import type { ZoneNodes } from '@/common/protocol/zone-config';
 import type { ClusterStatus } from './cluster-api';
 import { FormerAddresses, findOriginal } from './former-addresses';
 import type { Gossip } from './gossip/gossip';
@@ -62,6 +63,7 @@ export class Cluster {
   #isClone = false;
   #awaitsServerSeeds = false;
   #serverSeeds: readonly string[] = [];
+  #zoneNodes: ZoneNodes = [];
   #places: () => readonly ZonePlace[] = () => [];
   #status: Status = { state: 'off', reason: 'Gossip has not started yet.' };
   #live: LiveMembership | undefined;
@@ -90,7 +92,11 @@ export class Cluster {
   }
 
   get contact(): ZoneContact {
-    const gap = (reason: string): ZoneContact => ({ membersGap: reason, peersGap: reason });
+    const gap = (reason: string): ZoneContact => ({
+      membersGap: reason,
+      peersGap: reason,
+      firstSyncGap: reason,
+    });
     if (!this.#deps.choice.isEnabled) return gap('');
     if (this.#live === undefined) return gap('gossip is not running on this agent');
     return this.#awaitsServerSeeds && this.#live.gossip.members().length === 1
@@ -178,7 +184,8 @@ export class Cluster {
   }
 
   /** Sets seeds from the server, in addition to configured and remembered ones. */
-  setServerSeeds(seeds: readonly string[]): void {
+  setServerSeeds(seeds: readonly string[], nodes: ZoneNodes = []): void {
+    this.#zoneNodes = nodes;
     this.#awaitsServerSeeds = false;
     this.#serverSeeds = seeds;
     this.#live?.seed(this.#seeds());
@@ -318,6 +325,7 @@ export class Cluster {
       zone: this.#zone,
       path: join(directory, 'members.json'),
       places: () => this.#places(),
+      zoneNodes: () => this.#zoneNodes,
       onChange: (change) => {
         emit(this.#changeListeners, change);
         this.#closeIfEvicted();

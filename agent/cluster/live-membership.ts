@@ -4,6 +4,7 @@ import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { ClusterEvent, MemberChange } from '@/common/fleet/member';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
+import type { ZoneNodes } from '@/common/protocol/zone-config';
 import type { FormerAddresses } from './former-addresses';
 import { type GossipConfig, LAN, LOCAL, WAN } from './gossip/config';
 import { Gossip } from './gossip/gossip';
@@ -31,6 +32,7 @@ export interface LiveMembershipDeps {
   readonly own: () => LocalMetadata;
   /** The last known zone hierarchy. */
   readonly places: () => readonly ZonePlace[];
+  readonly zoneNodes: () => ZoneNodes;
   readonly onChange: (change: MemberChange) => void;
   readonly onEvent: (event: ClusterEvent) => void;
 }
@@ -96,6 +98,7 @@ export class LiveMembership {
       clock,
       gossip: this.gossip,
       seeds: () => this.#otherSeeds(),
+      zoneNodes: deps.zoneNodes,
       isReachable: wire.isSealed,
       hasParentZone: () =>
         deps.places().some(({ name, parent }) => name === zone && parent !== null),

@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import type { MemberView } from '@/common/fleet/member';
+import type { ZoneNodes } from '@/common/protocol/zone-config';
 import { isPresent } from './gossip/broadcast';
 import type { Gossip } from './gossip/gossip';
 
@@ -9,6 +10,8 @@ export interface ZoneContact {
   readonly membersGap: string;
   /** Why a node that is out of reach may have other data; otherwise empty. */
   readonly peersGap: string;
+  /** The same for a store that has never been synchronised, which also waits for stale nodes. */
+  readonly firstSyncGap: string;
 }
 
 export interface ZoneContactDeps {
@@ -16,6 +19,7 @@ export interface ZoneContactDeps {
   readonly gossip: Pick<Gossip, 'self' | 'members' | 'joined'>;
   /** The addresses of each seed other than this agent; none while it is unresolved. */
   readonly seeds: () => ReadonlyMap<string, readonly string[]>;
+  readonly zoneNodes: () => ZoneNodes;
   /** Other hosts can join this agent, even if it has no seeds. */
   readonly isReachable: boolean;
   readonly hasParentZone: () => boolean;
@@ -51,9 +55,18 @@ export class ZoneContactTracker implements ZoneContact {
     if (silent !== undefined) return `member ${silent.metadata.name} does not respond`;
     const seed = this.#silentSeed();
     if (seed !== undefined) return `seed ${seed} has not responded`;
+    const unseen = this.#unseenNodes().find(({ isStale }) => !isStale);
+    if (unseen !== undefined) return `node ${unseen.name} has not responded`;
     const isEarly =
       isReachable && peers.length === 0 && clock.nowMs() - this.#startedMs < SETTLE_MS;
     return isEarly ? 'the agent has just started and has not discovered any peers yet' : '';
+  }
+
+  get firstSyncGap(): string {
+    const stale = this.#unseenNodes().find(({ isStale }) => isStale);
+    return stale === undefined
+      ? this.peersGap
+      : `node ${stale.name} is offline; start it, or remove it from the server`;
   }
 
   /** Call soon after a member has changed. */
@@ -75,6 +88,12 @@ export class ZoneContactTracker implements ZoneContact {
     const { gossip } = this.#deps;
     const { id, zone } = gossip.self.metadata;
     return gossip.members().filter(({ metadata }) => metadata.zone === zone && metadata.id !== id);
+  }
+
+  #unseenNodes(): ZoneNodes {
+    const { gossip, zoneNodes } = this.#deps;
+    const seen = new Set(gossip.members().map(({ metadata }) => metadata.id));
+    return zoneNodes().filter(({ id }) => !seen.has(id));
   }
 
   #silentSeed(): string | undefined {

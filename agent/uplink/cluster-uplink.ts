@@ -92,11 +92,14 @@ export class ClusterUplink {
     return this.#endpoint.counts();
   }
 
-  #applyZones({ zone, peers }: KnownZones, keyZones: readonly string[]): void {
+  #applyZones({ zone, peers, nodes }: KnownZones, keyZones: readonly string[]): void {
     const { cluster } = this.#deps;
     cluster.setServerZone(zone);
     cluster.placesChanged();
-    cluster.setServerSeeds(peers.map(({ address }) => address));
+    cluster.setServerSeeds(
+      peers.map(({ address }) => address),
+      nodes,
+    );
     for (const each of keyZones) cluster.keysChanged(each);
   }
 

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { keyFilePath, readKeyFileIfSound, writeKeyFile } from '@/agent/cluster/transport/key-file';
@@ -14,6 +14,7 @@ import {
   type ZoneConfig,
   type ZonesApplied,
   zoneConfig,
+  zoneNodes,
 } from '@/common/protocol/zone-config';
 import type { ZoneFollower } from './zone-follower';
 
@@ -102,15 +103,18 @@ export class ZoneStore implements ZoneFollower {
   }
 
   /** The list is written after adding keys and before removing them, so every listed key exists. */
-  #keep({ rings, ...config }: ZoneConfig): void {
+  #keep({ rings, nodes, ...config }: ZoneConfig): void {
     const changed = rings.filter((ring) => this.#writeRing(ring)).map(({ zone }) => zone);
     const keyZones = rings.map(({ zone }) => zone);
     const gone = (this.#known?.keyZones ?? []).filter((zone) => !keyZones.includes(zone));
-    const known = { ...config, keyZones };
+    const listed = { ...config, keyZones };
+    const known = { ...listed, ...(nodes && { nodes }) };
     if (changed.length === 0 && JSON.stringify(known) === JSON.stringify(this.#known)) return;
     const { dataDirectory, log, onChange } = this.#options;
     mkdirSync(join(dataDirectory, 'gossip'), { recursive: true, mode: 0o700 });
-    writeFileAtomic(pathIn(dataDirectory), `${JSON.stringify(known, null, 2)}\n`);
+    if (nodes === undefined) unlinkIfThere(nodesPathIn(dataDirectory));
+    else writeFileAtomic(nodesPathIn(dataDirectory), JSON.stringify(nodes));
+    writeFileAtomic(pathIn(dataDirectory), `${JSON.stringify(listed, null, 2)}\n`);
     for (const zone of gone) unlinkIfThere(keyFilePath(dataDirectory, zone));
     this.#known = known;
     log.info('zones received from the server', { zone: known.zone, keys: keyZones });
@@ -129,7 +133,10 @@ export class ZoneStore implements ZoneFollower {
 
   #read(): KnownZones | undefined {
     try {
-      return readKnownZones(this.#options.dataDirectory);
+      const known = readKnownZones(this.#options.dataDirectory);
+      const path = nodesPathIn(this.#options.dataDirectory);
+      if (known === undefined || !existsSync(path)) return known;
+      return { ...known, nodes: zoneNodes.parse(JSON.parse(readFileSync(path, 'utf8'))) };
     } catch (error) {
       this.#options.log.warn('stored zones unreadable, waiting for the server', {
         reason: messageOf(error),
@@ -158,6 +165,11 @@ export function readKnownZones(dataDirectory: string): KnownZones | undefined {
 
 function pathIn(dataDirectory: string): string {
   return join(dataDirectory, 'gossip', 'zones.json');
+}
+
+/** Separate, because an older agent rejects unknown keys in zones.json after a rollback. */
+function nodesPathIn(dataDirectory: string): string {
+  return join(dataDirectory, 'gossip', 'zone-nodes.json');
 }
 
 function linesOf(keys: readonly { readonly bytes: Uint8Array; readonly state: string }[]): string {

@@ -24,6 +24,7 @@ export const CAPABILITIES = {
   'agent-problems': 'alerts on pack files that do not load',
   'pack-impact': 'finding the nodes that a change affects',
   'ordered-rules': 'keys of rules, generators and parameters that are newer than version 0.3.0',
+  'zone-nodes': 'waiting for the key-value data of offline nodes',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;

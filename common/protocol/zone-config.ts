@@ -29,6 +29,13 @@ const ringKey = z.strictObject({
 
 export type RingKey = z.infer<typeof ringKey>;
 
+/** The oldest other nodes of an agent's zone, which are the most likely to have its data. */
+export const zoneNodes = z
+  .array(z.object({ id: z.string(), name: z.string(), isStale: z.boolean() }))
+  .max(PEERS_MAX);
+
+export type ZoneNodes = z.infer<typeof zoneNodes>;
+
 /** An agent's zone configuration. It contains secret keys. */
 export const zoneConfig = z.strictObject({
   /** The agent's zone. */
@@ -41,6 +48,8 @@ export const zoneConfig = z.strictObject({
     .max(RINGS_MAX),
   /** Seed peers. */
   peers: z.array(z.strictObject({ id: memberId, address: gossipAddress })).max(PEERS_MAX),
+  /** Only for agents with the capability `zone-nodes`. */
+  nodes: zoneNodes.exactOptional(),
 });
 
 export type ZoneConfig = z.infer<typeof zoneConfig>;

@@ -30,7 +30,7 @@ export interface KvPeersDeps {
   /** Membership and peer RPC, available while gossip is running. */
   readonly cluster: {
     readonly membership: Pick<Membership, 'self' | 'members' | 'find'> | undefined;
-    readonly contact?: Pick<ZoneContact, 'peersGap'>;
+    readonly contact?: Pick<ZoneContact, 'peersGap' | 'firstSyncGap'>;
     readonly wire: { readonly rpc: PeerRpc } | undefined;
   };
   /** The replica of this agent's current zone. */
@@ -76,7 +76,8 @@ export class KvPeers {
     const { cluster, replica } = this.#deps;
     if (replica().isSynchronised) return '';
     const [other] = this.#neighbours(1, this.#merged);
-    return other ? 'it is being compared with its peers' : (cluster.contact?.peersGap ?? '');
+    if (other !== undefined) return 'it is being compared with its peers';
+    return cluster.contact?.[replica().isComplete ? 'peersGap' : 'firstSyncGap'] ?? '';
   }
 
   start(): void {

@@ -46,7 +46,7 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
   async function configOf(nodeId: string): Promise<ZoneConfig | undefined> {
     const node = await database.prisma.node.findFirst({
       where: { id: nodeId, admission: 'active' },
-      select: { zone: true, mayRelay: true },
+      select: { zone: true, mayRelay: true, capabilities: true },
     });
     if (node === null) return undefined;
     const zone = node.zone || DEFAULT_ZONE;
@@ -92,6 +92,7 @@ interface Asker {
   readonly nodeId: string;
   readonly zone: string;
   readonly mayRelay: boolean;
+  readonly capabilities: unknown;
 }
 
 /** @returns the configuration and its key names, in `issuedKey` format */
@@ -113,11 +114,17 @@ async function compose(
     return { zone: name, keys: [...deps.keys.ringOf(own)] };
   });
   const parent = tree.parentOf(zone);
+  const { peers, nodes } = isGossiping(zone)
+    ? await registry.peersOf({ ...asker, parent })
+    : { peers: [], nodes: [] };
+  const acceptsNodes =
+    Array.isArray(asker.capabilities) && asker.capabilities.includes('zone-nodes');
   const config = {
     zone,
     zones: placesOf(tree, zones, zone),
     rings: rings.filter(({ keys }) => keys.length > 0),
-    peers: isGossiping(zone) ? await registry.peersOf({ ...asker, parent }) : [],
+    peers,
+    ...(acceptsNodes && nodes.length > 0 && { nodes }),
   };
   return { config, keys: allKeys.filter((key) => visible.includes(key.zone)).map(issuedKey) };
 }

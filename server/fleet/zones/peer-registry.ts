@@ -22,6 +22,8 @@ interface Asker {
 interface Rings {
   readonly all: Gossiper[];
   readonly relays: Gossiper[];
+  /** Includes stale nodes. */
+  readonly oldest: Gossiper[];
 }
 
 /** Provides gossip seed peers. */
@@ -45,22 +47,32 @@ export class PeerRegistry {
    * The node's successors in the ID ring of its zone and of the parent zone's relay candidates.
    * This spreads load and keeps the zone connected.
    */
-  async peersOf({ nodeId, zone, parent }: Asker): Promise<ZoneConfig['peers']> {
+  async peersOf({
+    nodeId,
+    zone,
+    parent,
+  }: Asker): Promise<Required<Pick<ZoneConfig, 'peers' | 'nodes'>>> {
     const { zones } = await this.#list.since(this.#clock.nowMs());
     const above = parent === null ? undefined : zones.get(parent);
     const peers = [
       ...following(nodeId, zones.get(zone)?.all ?? [], PEERS_MAX - ABOVE_MAX),
       ...following(nodeId, above?.relays ?? [], ABOVE_MAX),
     ];
-    return peers.map(({ id, address }) => ({ id, address }));
+    const others = (zones.get(zone)?.oldest ?? []).filter(({ id }) => id !== nodeId);
+    return {
+      peers: peers.map(({ id, address }) => ({ id, address })),
+      nodes: others.map(({ id, name, isStale }) => ({ id, name, isStale })),
+    };
   }
 }
 
 function ringsOf(gossipers: readonly Gossiper[]): Map<string, Rings> {
   const zones = new Map<string, Rings>();
   for (const gossiper of gossipers) {
-    const rings = zones.get(gossiper.zone) ?? { all: [], relays: [] };
+    const rings = zones.get(gossiper.zone) ?? { all: [], relays: [], oldest: [] };
     zones.set(gossiper.zone, rings);
+    if (gossiper.rank <= PEERS_MAX) rings.oldest.push(gossiper);
+    if (gossiper.isStale) continue;
     rings.all.push(gossiper);
     if (gossiper.mayRelay) rings.relays.push(gossiper);
   }

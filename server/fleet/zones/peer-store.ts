@@ -8,14 +8,19 @@ export interface Gossiper {
   readonly address: string;
   readonly zone: string;
   readonly mayRelay: boolean;
+  readonly name: string;
+  readonly isStale: boolean;
+  /** Its place in the zone by age, from 1. */
+  readonly rank: number;
 }
 
-/** Reporting nodes with a gossip address, sorted by ID. */
+/** Nodes with a gossip address, sorted by ID. */
 export async function listGossipers(sql: Sql, nowMs: number): Promise<readonly Gossiper[]> {
   const { rows } = await sql.query<Gossiper>(
-    `SELECT id, "gossipAddresses"[1] AS address, ${ZONE_OF_NODE} AS zone, "mayRelay" FROM "Node"
-     WHERE admission = 'active' AND GREATEST("lastReportAt", "zoneKeysAt") >= $1
-       AND cardinality("gossipAddresses") > 0
+    `SELECT id, "gossipAddresses"[1] AS address, ${ZONE_OF_NODE} AS zone, "mayRelay", name,
+       (GREATEST("lastReportAt", "zoneKeysAt") >= $1) IS NOT TRUE AS "isStale",
+       (row_number() OVER (PARTITION BY ${ZONE_OF_NODE} ORDER BY "enrolledAt", id))::int4 AS rank
+     FROM "Node" WHERE admission = 'active' AND cardinality("gossipAddresses") > 0
      ORDER BY id COLLATE "C"`,
     [new Date(nowMs - STALE_AFTER_MS)],
   );

@@ -137,3 +137,12 @@ test('the current gossip address is reported once, only after the server sends z
   expect(told.map(({ self }) => self.addresses)).toEqual([['192.0.2.7:6768']]);
   cancel();
 });
+
+test("the zone's nodes survive a restart, in a file that older agents do not read", () => {
+  const nodes = [{ id: 'a', name: 'a', isStale: true }];
+  openBook().take({ ...orders('lyon', {}), nodes });
+  expect(openBook().known?.nodes).toEqual(nodes);
+  expect(readdirSync(join(directory, 'gossip'))).toContain('zone-nodes.json');
+  openBook().take(orders('lyon', {}));
+  expect(openBook().known?.nodes).toBeUndefined();
+});

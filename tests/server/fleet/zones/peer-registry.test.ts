@@ -31,7 +31,7 @@ async function addGossipers(first: number, count: number): Promise<string[]> {
 }
 
 async function peersOf(nodeId: string): Promise<string[]> {
-  const peers = await book.peersOf({ nodeId, zone: 'lyon', parent: null });
+  const { peers } = await book.peersOf({ nodeId, zone: 'lyon', parent: null });
   return peers.map(({ id }) => id);
 }
 
@@ -60,4 +60,14 @@ test('a large fleet shares one peer query that is no older than the request', as
   await clock.advance(40);
   expect((await told).at(-1)).toContain('n200');
   expect(asked).toHaveBeenCalledOnce();
+});
+
+test('a stale node is no seed, but every newer node learns of it', async () => {
+  await addGossipers(0, 1);
+  await clock.advance(86_400_000);
+  await addGossipers(1, 30);
+  const { peers, nodes } = await book.peersOf({ nodeId: 'n030', zone: 'lyon', parent: null });
+  expect(peers.map(({ id }) => id)).not.toContain('n000');
+  expect(nodes).toHaveLength(16);
+  expect(nodes.filter(({ isStale }) => isStale)).toMatchObject([{ name: 'n000' }]);
 });
