@@ -51,6 +51,9 @@ test('file-only rule types run no programs', () => {
   for (const name of FILE_TYPES.filter((type) => type !== 'generator')) {
     expect(RULE_TYPE_NAMES).toContain(name);
     const path = join('agent/compliance/rule-types', `${name}.ts`);
-    expect(readFileSync(path, 'utf8')).not.toMatch(/is: 'command'|check:/);
+    const source = readFileSync(path, 'utf8');
+    expect(source).not.toMatch(/is: 'command'|check:(?! checkParameter)/);
+    // An author's validator must be in `exec`, which lifts the confinement.
+    if (source.includes('checkParameter')) expect(source).toContain('isFree: true');
   }
 });
