@@ -37,6 +37,30 @@ export function writeTexts(folder: string, files: Texts): void {
   }
 }
 
+/** Runs `opsbro server` in this process. */
+export async function runServerCommand(
+  data: string,
+  words: readonly string[],
+): Promise<CommandResult> {
+  const stdout: string[] = [];
+  const stderr: string[] = [];
+  const out: CliOutput = {
+    line: (text = '') => void stdout.push(text),
+    json: (value) => void stdout.push(JSON.stringify(value)),
+    table: (_, rows) => void stdout.push(...rows.map((row) => row.join(' '))),
+    error: (sentence) => void stderr.push(sentence),
+    step: () => undefined,
+    done: () => undefined,
+  };
+  const code = await runServerProgram([...words, '--data', data], {
+    out,
+    environment: { data: undefined, databaseUrl: undefined, user: 'root' },
+    projectDirectory: '/nowhere',
+    clock: systemClock,
+  });
+  return { code, stdout: stdout.join('\n'), stderr: stderr.join('\n') };
+}
+
 export async function startConsoleRig(): Promise<ConsoleRig> {
   const server = await startTestServer();
   const data = mkdtempSync(join(tmpdir(), 'opsbro-rig-'));
@@ -53,25 +77,7 @@ export async function startConsoleRig(): Promise<ConsoleRig> {
   const rig: ConsoleRig = {
     server,
     api,
-    async run(...words) {
-      const stdout: string[] = [];
-      const stderr: string[] = [];
-      const out: CliOutput = {
-        line: (text = '') => void stdout.push(text),
-        json: (value) => void stdout.push(JSON.stringify(value)),
-        table: (_, rows) => void stdout.push(...rows.map((row) => row.join(' '))),
-        error: (sentence) => void stderr.push(sentence),
-        step: () => undefined,
-        done: () => undefined,
-      };
-      const code = await runServerProgram([...words, '--data', data], {
-        out,
-        environment: { data: undefined, databaseUrl: undefined, user: 'root' },
-        projectDirectory: '/nowhere',
-        clock: systemClock,
-      });
-      return { code, stdout: stdout.join('\n'), stderr: stderr.join('\n') };
-    },
+    run: (...words) => runServerCommand(data, words),
     folder(files = {}) {
       const folder = mkdtempSync(join(data, 'packs-'));
       writeTexts(folder, files);

@@ -9,8 +9,8 @@ import { must } from './run';
  * The init system, or a variant of systemd: `ssh` and `postgres` add that server and sudo,
  * `stock` has wget instead of curl, like a standard Debian installation, and `services` is a web
  * and database server. `docker` adds Docker and Compose to `services`. `podman` has both engines,
- * `balancer` HAProxy, and `rules` the programs of every rule type. `stock` is Debian 12, and the
- * others are Debian 13.
+ * `balancer` HAProxy, and `rules` the programs of every rule type. `website` has Python, for
+ * Ansible, and a local package repository. `stock` is Debian 12, and the others are Debian 13.
  */
 export type RootKind =
   | 'systemd'
@@ -23,6 +23,7 @@ export type RootKind =
   | 'docker'
   | 'podman'
   | 'balancer'
+  | 'website'
   | 'rules';
 
 type Release = 'bookworm' | 'trixie';
@@ -48,6 +49,7 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
     'nftables',
   ],
   balancer: ['dbus', 'haproxy'],
+  website: ['dbus', 'python3', 'python3-apt'],
   rules: ['cron', 'nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
   stock: ['systemd', 'systemd-sysv', 'wget', 'curl-'],
@@ -66,6 +68,7 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   docker: 'services',
   podman: 'systemd',
   balancer: 'systemd',
+  website: 'ssh',
   rules: 'ssh',
   openrc: 'init',
 };
@@ -84,6 +87,7 @@ export function debianRoot(kind: RootKind): Promise<string> {
   const build = async (draft: string) => {
     await extendRoot(draft, PACKAGES[kind], base ? debianRoot(base) : bootstrappedRoot(release));
     if (kind === 'services') await downloadOptional(draft);
+    if (kind === 'website') await mirrorLocally(draft, 'nginx haproxy cron');
     if (UNPACKED[kind] !== undefined) await unpack(draft, UNPACKED[kind]);
   };
   return cachedRoot(kind, build, release);
@@ -101,6 +105,21 @@ function downloadOptional(draft: string): Promise<unknown> {
       apt-get install -y --no-install-recommends --download-only $name
       mkdir -p /var/cache/optional/$name; mv /var/cache/apt/archives/*.deb /var/cache/optional/$name
     done; apt-get clean`;
+  return patiently('chroot', [draft, 'sh', '-ec', script]);
+}
+
+/** Replaces apt's sources with a directory of these packages and their missing dependencies. */
+function mirrorLocally(draft: string, packages: string): Promise<unknown> {
+  const script = `apt-get install -y --no-install-recommends --download-only ${packages}
+    mkdir /srv/repository; cd /srv/repository
+    for download in /var/cache/apt/archives/*.deb; do
+      file=$(dpkg-deb --field "$download" Package).deb; mv "$download" $file
+      dpkg-deb --field $file
+      echo "Filename: ./$file"; stat -c 'Size: %s' $file
+      echo "SHA256: $(sha256sum $file | cut -c -64)"; echo
+    done >Packages
+    echo 'deb [trusted=yes] copy:/srv/repository ./' >/etc/apt/sources.list
+    apt-get update; apt-get clean`;
   return patiently('chroot', [draft, 'sh', '-ec', script]);
 }
 

@@ -194,6 +194,7 @@ const UP: Record<RootKind, string> = {
   docker: SYSTEMD_UP,
   podman: SYSTEMD_UP,
   balancer: SYSTEMD_UP,
+  website: SYSTEMD_UP,
   rules: SYSTEMD_UP,
   ssh: 'systemctl is-active ssh',
   init: 'runlevel | grep -q " [2-5]$"',

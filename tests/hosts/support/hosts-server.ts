@@ -17,6 +17,7 @@ import { acceptUpgrades } from '@/server/api/http/upgrades';
 import { createUserApi } from '@/server/api/http/user-api';
 import { createAgentFiles } from '@/server/api/install/agent-files';
 import { createInstallHandler } from '@/server/api/install/install-handler';
+import type { Services } from '@/server/api/services';
 import { createClientAddress } from '@/server/platform/client-address';
 import { wireServices } from '@/server/wire-services';
 import { openTestDatabase, quietLog } from '../../support/test-database';
@@ -28,6 +29,7 @@ export interface HostsServer extends AsyncDisposable {
   readonly spkiPin: string;
   /** Its data directory. */
   readonly directory: string;
+  readonly services: Services;
   issue(options?: {
     readonly usesMax?: number;
     readonly addressRange?: string;
@@ -88,6 +90,7 @@ export async function startHostsServer(
   return {
     spkiPin,
     directory,
+    services: wired.services,
     issue: (options = {}) => caller().enrolment.create(options),
     nodes: async () => (await caller().nodes.list({})).rows,
     async approve(nodeId) {
