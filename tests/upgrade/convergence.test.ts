@@ -57,7 +57,9 @@ test.each([
     'old-agent',
   ],
 ])('a push warns that the agent is too old for %s', async (what, rule, exit, code) => {
-  const warnings = expect.arrayContaining([expect.stringContaining(`web is too old for ${what}.`)]);
+  const warnings = expect.arrayContaining([
+    expect.stringContaining(`web does not support: ${what}.`),
+  ]);
   expect(await push(rule)).toMatchObject({ exit, code, warnings });
 });
 

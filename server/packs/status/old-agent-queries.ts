@@ -37,7 +37,7 @@ export async function findOldAgentWarnings(
     return [...texts].flatMap(([path, text]) => {
       const newer = path.startsWith(`${pack}/`) ? newerSyntax({ path, text }, secrets) : [];
       if (newer.length === 0) return [];
-      return `${path}: the agent on ${names}${more} is too old for ${newer.join(', ')}. It will reject the revision or fail to run this file. Upgrade the agent.`;
+      return `${path}: the agent on ${names}${more} does not support: ${newer.join(', ')}. It will reject the revision or fail to run this file. Upgrade the agent.`;
     });
   });
 }

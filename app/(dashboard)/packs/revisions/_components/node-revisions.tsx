@@ -36,7 +36,10 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
             {others.map((node) => (
               <tr key={node.nodeId}>
                 <RowTh>
-                  <Link href={`/nodes/${node.nodeId}`} className="font-medium hover:underline">
+                  <Link
+                    href={`/nodes/${node.nodeId}`}
+                    className="font-medium hover:underline sm:whitespace-nowrap"
+                  >
                     {node.name}
                   </Link>
                 </RowTh>
