@@ -76,6 +76,7 @@ export function readDocument<Kind extends DocumentKind>(
 const RULE_TITLES_PROTOCOL = 9;
 const PACK_WARNINGS_PROTOCOL = 10;
 const DEVICE_PROFILES_PROTOCOL = 11;
+const AUTOMATION_PROTOCOL = 12;
 
 /** Removes the fields that a server with an older protocol would reject. */
 export function documentForProtocol(protocol: number, document: NodeDocument): NodeDocument {
@@ -83,18 +84,24 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     const faults = readDocument('pack-faults', document.json)?.faults;
     return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
   }
-  if (protocol < DEVICE_PROFILES_PROTOCOL && document.kind === 'pack')
-    return withoutDeviceProfiles(document);
-  if (protocol >= RULE_TITLES_PROTOCOL || document.kind !== 'rules') return document;
-  const content = readDocument('rules', document.json);
+  if (protocol >= AUTOMATION_PROTOCOL) return document;
+  if (document.kind === 'pack') return olderPack(protocol, document);
+  const content = document.kind === 'rules' ? readDocument('rules', document.json) : undefined;
   if (content === undefined) return document;
-  const rules = content.rules.map(({ title: _title, ...rule }) => rule);
+  const hasTitles = protocol >= RULE_TITLES_PROTOCOL;
+  if (hasTitles && content.rules.every(({ secrets }) => secrets === undefined)) return document;
+  const rules = content.rules.map(({ title, secrets: _secrets, ...rule }) =>
+    hasTitles ? { ...rule, title } : rule,
+  );
   return { ...document, json: JSON.stringify({ ...content, rules }) };
 }
 
-function withoutDeviceProfiles(document: NodeDocument): NodeDocument {
+function olderPack(protocol: number, document: NodeDocument): NodeDocument {
   const pack = readDocument('pack', document.json);
-  if (!pack?.files.some(({ kind }) => kind === 'devices')) return document;
-  const files = pack.files.filter(({ kind }) => kind !== 'devices');
-  return { ...document, json: JSON.stringify({ ...pack, files }) };
+  if (pack === undefined) return document;
+  const hasProfiles = protocol >= DEVICE_PROFILES_PROTOCOL;
+  const files = pack.files.filter(({ kind }) => hasProfiles || kind !== 'devices');
+  const parameters = pack.parameters.filter(({ type }) => type !== 'mapping');
+  const isSame = files.length === pack.files.length && parameters.length === pack.parameters.length;
+  return isSame ? document : { ...document, json: JSON.stringify({ ...pack, files, parameters }) };
 }

@@ -2,6 +2,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { collectorParameters } from '@/agent/packs/collector-parameters';
 import { withSecrets } from '@/agent/packs/node-parameters';
+import { rulesDescriptorOf } from '@/agent/reporting/rules-descriptor';
+import { documentForProtocol } from '@/common/protocol/node-document';
 import { SiteRig, write } from './pass/site-rig';
 
 let rig: SiteRig;
@@ -71,6 +73,10 @@ test('only a rule that applies asks for its secret, and later rules wait for it'
     ['key'],
     undefined,
   ]);
+  const { compliance } = rig.open;
+  const json = JSON.stringify(rulesDescriptorOf(compliance.reports()[0], compliance.definitions()[0]));
+  const sent = (protocol) => documentForProtocol(protocol, { kind: 'rules', json }).json;
+  expect([11, 12].map((protocol) => sent(protocol).includes('"secrets"'))).toEqual([false, true]);
   expect(rig.outstanding().c).toContain('opsbro server packs secrets set test key');
   expect(rig.files('a', 'c')).toEqual(['old', undefined]);
 });
