@@ -169,10 +169,13 @@ export class Agent {
     uplink.onRequest((asked) => this.#requests.answer(asked));
     uplink.follow({
       convergence: {
-        outstanding: () => this.monitoring.enforcement.outstanding(),
+        outstanding: () => this.monitoring.outstanding(),
         onChange: (listener) => {
-          this.#bus.on('rulesRan', listener).on('packsLoaded', listener);
-          return () => void this.#bus.off('rulesRan', listener).off('packsLoaded', listener);
+          const events = ['rulesRan', 'packsLoaded', 'documentChanged'] as const;
+          for (const event of events) this.#bus.on(event, listener);
+          return () => {
+            for (const event of events) this.#bus.off(event, listener);
+          };
         },
       },
     });

@@ -1,3 +1,4 @@
+import type { OutstandingStep } from '@/common/compliance/convergence';
 import { join } from 'node:path';
 import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
 import type { Compliance } from '@/agent/compliance/compliance';
@@ -159,6 +160,18 @@ export class Monitoring {
     this.roles.load(packs);
     this.compliance.load(packs);
     this.generators.load(packs);
+  }
+
+  /** What has not converged. A changed detector may still make enforced rules apply. */
+  outstanding(): readonly OutstandingStep[] {
+    const mayApply = [...this.compliance.reports(), ...this.generators.reports()].some(
+      ({ mode, rules }) => mode === 'enforce' && rules.some(({ state }) => state === 'not-eligible'),
+    );
+    const detectors = (mayApply ? this.detection.pending() : []).map((id): OutstandingStep => {
+      const pack = id.split('.', 1).join();
+      return { pack, rules: id, rule: 'detector', code: 'pending', reason: 'has not run yet' };
+    });
+    return [...detectors, ...this.enforcement.outstanding()];
   }
 
   /** The names of the drifted items of `system.rules` whose rule file no longer loads. */

@@ -55,6 +55,8 @@ export class Detection {
   readonly #entries = new Map<string, DetectorEntry>();
   readonly #running = new Map<string, Promise<void>>();
   readonly #schedule: RunSchedule;
+  #marks: ReadonlyMap<string, string> | undefined;
+  readonly #changed = new Set<string>();
   #stopped = false;
 
   constructor(deps: DetectionDeps) {
@@ -76,6 +78,7 @@ export class Detection {
     }
     this.#forgetGone(failureOf);
     const markOf = definitionFingerprints(packs);
+    this.#noteChanges(new Map([...this.#entries].map(([id, { detector }]) => [id, markOf(detector.file)])));
     this.#schedule.replace(
       [...this.#entries.values()].map(({ detector }) => ({
         id: detector.id,
@@ -84,6 +87,16 @@ export class Detection {
         mark: markOf(detector.file),
       })),
     );
+  }
+
+  /** The detectors that a reload added or changed, and that have no result yet. */
+  pending(): readonly string[] {
+    return [...this.#changed].filter((id) => this.#entries.has(id));
+  }
+
+  #noteChanges(marks: ReadonlyMap<string, string>): void {
+    for (const [id, mark] of marks) if (this.#marks && this.#marks.get(id) !== mark) this.#changed.add(id);
+    this.#marks = marks;
   }
 
   stop(): void {
@@ -209,7 +222,8 @@ export class Detection {
     }
     if (isEarly) this.#schedule.tryAgain(detector.id);
     this.#deps.groups.give(giver, gives);
-    if (entry.state !== before || entry.reason !== reasonBefore) this.#deps.onChange();
+    const isFirst = !isEarly && this.#changed.delete(detector.id);
+    if (isFirst || entry.state !== before || entry.reason !== reasonBefore) this.#deps.onChange();
   }
 
   #forgetGone(failureOf: LoadFailureOf): void {

@@ -38,6 +38,14 @@ describe('detectors', () => {
     ]);
   });
 
+  test('are pending from a reload that changes them until they have run', async () => {
+    const agent = rig();
+    agent.load({ os: OS, added: 'summary: x\nif: "1 == 1"\ngroups: [added]' });
+    expect(agent.detection.pending()).toEqual(['test.added']);
+    await agent.clock.advance(2_500);
+    expect([agent.detection.pending(), agent.groups.all()]).toEqual([[], ['added']]);
+  });
+
   test('run right after the collector that they read from, and by themselves without one', async () => {
     const agent = rig({
       os: OS,
