@@ -62,7 +62,7 @@ export interface ClusterFacts {
   /** @param mode rule file mode: `audit`, `enforce` or `all` */
   driftedRules(mode: string): Value;
   failedHandlers(): Value;
-  rules(mode: string, packs: readonly string[]): Value;
+  rules(mode: string, packs: readonly string[], hasGenerators?: boolean): Value;
   violations(packs: readonly string[]): Value;
   handlers(): Value;
   /** Collectors that worked and then failed, each with `name` and `problem`. */

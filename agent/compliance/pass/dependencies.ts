@@ -55,8 +55,13 @@ export function applyDependencies(step: Step, plan: Plan): void {
   if (failed !== undefined) block(step, failed, 'unknown');
   else if (step.isEnforced && step.resolved !== undefined && !step.isCompliant) {
     const cause = findCause(step, plan, new Set([step]));
-    if (cause !== undefined) block(step, cause, step.isDue ? 'drifted' : 'unknown');
+    if (cause !== undefined) block(step, cause, blockedState(step, cause));
   }
+}
+
+/** A failure alerts by itself, so the steps that it blocks must not alert as well. */
+function blockedState({ isDue }: Step, { result }: Step): 'drifted' | 'unknown' {
+  return isDue && result.state !== 'error' ? 'drifted' : 'unknown';
 }
 
 function block(step: Step, cause: Step, state: 'drifted' | 'unknown'): void {

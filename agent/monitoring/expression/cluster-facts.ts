@@ -1,3 +1,4 @@
+import { reportedGeneratorId } from '@/agent/compliance/generators/generator-id';
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { KvStore } from '@/agent/cluster/kv/kv-store';
 import type { ZoneContact } from '@/agent/cluster/zone-contact';
@@ -51,6 +52,7 @@ interface KnownAgent {
       stateOf(rule: string): string | undefined;
       reports(): readonly ComplianceReport[];
     };
+    readonly generators?: { reports(): readonly ComplianceReport[] };
     readonly enforcement: {
       readonly waivers: { compliance(rules: string, rule: string): string | undefined };
     };
@@ -112,8 +114,8 @@ export function clusterFacts(
     complianceState: (rule) =>
       agent.monitoring?.compliance.stateOf(rule) ?? new Missing(`rule ${rule} not found`),
     driftedRules: (mode) => driftedRules(agent.monitoring?.compliance.reports() ?? [], mode),
-    rules: (mode, packs) => listRules(agent, mode, packs, ruleItems),
-    violations: (packs) => listRules(agent, 'all', packs, violationItems),
+    rules: (mode, packs, hasGenerators = false) => listRules(agent, { mode, packs, hasGenerators }, ruleItems),
+    violations: (packs) => listRules(agent, { mode: 'all', packs, hasGenerators: false }, violationItems),
     collectorOutages: () => fromJson(agent.collectorOutages?.list() ?? []),
     agentProblems: () => fromJson(agent.problems?.() ?? []),
     failedHandlers: () =>
@@ -146,11 +148,11 @@ function driftedRules(reports: readonly ComplianceReport[], mode: string): Value
 
 function listRules(
   { monitoring }: KnownAgent,
-  mode: string,
-  packs: readonly string[],
+  { mode, packs, hasGenerators }: { mode: string; packs: readonly string[]; hasGenerators: boolean },
   itemsOf: typeof ruleItems,
 ): Value {
-  const selected = (monitoring?.compliance.reports() ?? [])
+  const generators = (hasGenerators ? (monitoring?.generators?.reports() ?? []) : []).map((report) => ({ ...report, id: reportedGeneratorId(report.id) }));
+  const selected = [...(monitoring?.compliance.reports() ?? []), ...generators]
     .filter((report) => mode === 'all' || report.mode === mode)
     .filter(({ pack }) => packs.includes('*') || packs.includes(pack));
   const unloaded = (packs.includes('*') ? (monitoring?.unloadedRules?.() ?? []) : []).map(

@@ -195,6 +195,12 @@ export const CLUSTER_FUNCTIONS = [
         default: '*',
         help: 'Filter by pack names, separated by commas.',
       },
+      {
+        name: 'kind',
+        kind: 'text',
+        default: 'rules',
+        help: 'Set to all to include generators.',
+      },
     ],
     returns: 'a list of dicts with name, state and detail; missing if no rule file matches',
     examples: [["compliance_get_rules('enforce')[0]['state']", "'drifted'"]],
@@ -203,6 +209,7 @@ export const CLUSTER_FUNCTIONS = [
       cluster.rules(
         given.mode,
         given.packs.split(',').map((pack) => pack.trim()),
+        given.kind === 'all',
       ),
   }),
   defineFunction({

@@ -3,6 +3,9 @@ import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ruleOperations } from '@/agent/api/operations';
 import { orderErrors } from '@/agent/compliance/pass/file-order';
+import { clusterFacts } from '@/agent/monitoring/expression/cluster-facts';
+import { toJson } from '@/common/expression/json';
+import { Meter } from '@/common/expression/limits';
 import { viewOf } from '../../reporting/small-cluster';
 import { SiteRig, write } from './site-rig';
 
@@ -135,6 +138,16 @@ test('a failure blocks only what depends on it', async () => {
     e: 'failed: skipped because test.base: broken failed',
     g: 'failed: skipped because test.base: broken failed',
   });
+});
+
+test('checks see a failed generator as one problem, without the steps that it blocks', async () => {
+  rig.deploy({ generators: { a: { text: 'x', check: ['false'] }, b: { text: 'x', after: 'a' } } });
+  await rig.wait();
+  const facts = clusterFacts({ monitoring: { ...rig.open, enforcement: rig.open } }, () => false);
+  expect(toJson(facts.rules('enforce', ['*'], true), new Meter())).toMatchObject([
+    { name: 'test.generators.a: a', state: 'error' },
+    { name: 'test.generators.b: b', state: 'unknown' },
+  ]);
 });
 
 test('an unknown value blocks later rules, but an unknown condition does not', async () => {
