@@ -1,3 +1,4 @@
+import type { PackDraft } from '@/common/packs/pack-revision';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -110,10 +111,22 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
     return awaitDeployment(tools, options, { scope, revision: base, base, files });
   }
   const source = sourceOf(folder);
+  const printed = options.json ? [] : await warnOfOldAgents(tools, options, draft);
   const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout, skipValidation });
-  printRevision(tools, options, { ...pushed, base, files }, `${files.length} changed`);
+  const warnings = (pushed.warnings ?? []).filter((warning) => !printed.includes(warning));
+  printRevision(tools, options, { ...pushed, base, files, warnings }, `${files.length} changed`);
   await printPackWarnings(tools, options);
   await awaitDeployment(tools, options, { scope, ...pushed, base, files });
+}
+
+/** Prints the draft's warnings before it is sent, if a node may run an older agent. */
+async function warnOfOldAgents({ client, out }: CliTools, options: PushOptions, { scope, base, changes }: PackDraft): Promise<readonly string[]> {
+  const { packs } = client(options).api;
+  const nodes = await packs.nodes.query({ scope });
+  if (changes.length === 0 || !nodes.some(({ convergence }) => convergence.code === 'old-agent')) return [];
+  const { warnings = [] } = await packs.check.mutate({ scope, base, changes });
+  for (const warning of warnings) out.line(`Warning: ${warning}`);
+  return warnings;
 }
 
 async function rollback(
