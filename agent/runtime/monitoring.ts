@@ -1,4 +1,3 @@
-import type { OutstandingStep } from '@/common/compliance/convergence';
 import { join } from 'node:path';
 import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
 import type { Compliance } from '@/agent/compliance/compliance';
@@ -19,6 +18,7 @@ import type { RolledBackRevision } from '@/agent/uplink/pushed-packs/rolled-back
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
+import type { OutstandingStep } from '@/common/compliance/convergence';
 import type { CollectorState } from '@/common/fleet/collector';
 
 export interface MonitoringDeps {
@@ -165,7 +165,8 @@ export class Monitoring {
   /** What has not converged. A changed detector may still make enforced rules apply. */
   outstanding(): readonly OutstandingStep[] {
     const mayApply = [...this.compliance.reports(), ...this.generators.reports()].some(
-      ({ mode, rules }) => mode === 'enforce' && rules.some(({ state }) => state === 'not-eligible'),
+      ({ mode, rules }) =>
+        mode === 'enforce' && rules.some(({ state }) => state === 'not-eligible'),
     );
     const detectors = (mayApply ? this.detection.pending() : []).map((id): OutstandingStep => {
       const pack = id.split('.', 1).join();

@@ -1,7 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import type { Change } from '../change';
 import type { Finding } from '../define-rule-type';
-import { type Hold } from '../rule-outcome';
+import type { Hold } from '../rule-outcome';
 import type { Plan } from './plan';
 import type { Step } from './step';
 

@@ -5,7 +5,7 @@ import type { Step } from './step';
  * How a step relates to an earlier one. `after` is declared. `sequence` is an earlier rule of the
  * same file. `order` is a rule of a generator's pack, which only runs first.
  */
-export function linkOf(
+function linkOf(
   step: Step,
   earlier: Step,
   { order }: Plan,
@@ -20,7 +20,7 @@ export function linkOf(
   return isOwnRule && step.file.kind === 'generators' ? 'order' : undefined;
 }
 
-export function stepsBefore(step: Step, { steps }: Plan): readonly Step[] {
+function stepsBefore(step: Step, { steps }: Plan): readonly Step[] {
   return steps.slice(0, steps.indexOf(step));
 }
 

@@ -181,10 +181,12 @@ export class PassQueue {
   async #duringProgram(plan: Plan, work: Promise<void>): Promise<void> {
     const waiting = { plan, meanwhile: Promise.resolve() };
     this.#waiting = waiting;
-    await work.finally(() => {
+    try {
+      await work;
+    } finally {
       this.#waiting = undefined;
-      return waiting.meanwhile;
-    });
+      await waiting.meanwhile;
+    }
   }
 
   #withRelated(files: readonly PassFile[]): PassFile[] {

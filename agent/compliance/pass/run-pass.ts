@@ -54,14 +54,17 @@ export class Pass {
     }
     if (step.isDue && step.commands.length > 0) await this.#refreshLater();
     step.isVisited = true;
-    if (step.secrets.needed.size > 0)
-      for (const item of step.resolved?.items ?? [])
-        this.#plan.deps.states.markSecret(Object(item).file);
+    this.#markSecretFiles(step);
     applyDependencies(step, this.#plan);
     const overBudget = step.isDue ? this.#safeguards.overBudget(step, true) : undefined;
     if (overBudget !== undefined) step.hold(overBudget);
     if (step.isDue) await this.#apply(step);
     else if (this.#isAbandoned(step)) await this.#activation.abandon(step);
+  }
+
+  #markSecretFiles({ secrets, resolved }: Step): void {
+    if (secrets.needed.size === 0) return;
+    for (const item of resolved?.items ?? []) this.#plan.deps.states.markSecret(Object(item).file);
   }
 
   async #refresh(step: Step): Promise<void> {

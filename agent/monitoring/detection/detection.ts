@@ -78,7 +78,9 @@ export class Detection {
     }
     this.#forgetGone(failureOf);
     const markOf = definitionFingerprints(packs);
-    this.#noteChanges(new Map([...this.#entries].map(([id, { detector }]) => [id, markOf(detector.file)])));
+    this.#noteChanges(
+      new Map([...this.#entries].map(([id, { detector }]) => [id, markOf(detector.file)])),
+    );
     this.#schedule.replace(
       [...this.#entries.values()].map(({ detector }) => ({
         id: detector.id,
@@ -95,7 +97,8 @@ export class Detection {
   }
 
   #noteChanges(marks: ReadonlyMap<string, string>): void {
-    for (const [id, mark] of marks) if (this.#marks && this.#marks.get(id) !== mark) this.#changed.add(id);
+    for (const [id, mark] of marks)
+      if (this.#marks && this.#marks.get(id) !== mark) this.#changed.add(id);
     this.#marks = marks;
   }
 

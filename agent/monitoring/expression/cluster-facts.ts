@@ -1,7 +1,7 @@
-import { reportedGeneratorId } from '@/agent/compliance/generators/generator-id';
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { KvStore } from '@/agent/cluster/kv/kv-store';
 import type { ZoneContact } from '@/agent/cluster/zone-contact';
+import { reportedGeneratorId } from '@/agent/compliance/generators/generator-id';
 import type { ComplianceReport } from '@/common/compliance/compliance';
 import type { ClusterFacts } from '@/common/expression/host-facts';
 import { fromJson } from '@/common/expression/json';
@@ -114,8 +114,10 @@ export function clusterFacts(
     complianceState: (rule) =>
       agent.monitoring?.compliance.stateOf(rule) ?? new Missing(`rule ${rule} not found`),
     driftedRules: (mode) => driftedRules(agent.monitoring?.compliance.reports() ?? [], mode),
-    rules: (mode, packs, hasGenerators = false) => listRules(agent, { mode, packs, hasGenerators }, ruleItems),
-    violations: (packs) => listRules(agent, { mode: 'all', packs, hasGenerators: false }, violationItems),
+    rules: (mode, packs, hasGenerators = false) =>
+      listRules(agent, { mode, packs, hasGenerators }, ruleItems),
+    violations: (packs) =>
+      listRules(agent, { mode: 'all', packs, hasGenerators: false }, violationItems),
     collectorOutages: () => fromJson(agent.collectorOutages?.list() ?? []),
     agentProblems: () => fromJson(agent.problems?.() ?? []),
     failedHandlers: () =>
@@ -148,10 +150,16 @@ function driftedRules(reports: readonly ComplianceReport[], mode: string): Value
 
 function listRules(
   { monitoring }: KnownAgent,
-  { mode, packs, hasGenerators }: { mode: string; packs: readonly string[]; hasGenerators: boolean },
+  {
+    mode,
+    packs,
+    hasGenerators,
+  }: { mode: string; packs: readonly string[]; hasGenerators: boolean },
   itemsOf: typeof ruleItems,
 ): Value {
-  const generators = (hasGenerators ? (monitoring?.generators?.reports() ?? []) : []).map((report) => ({ ...report, id: reportedGeneratorId(report.id) }));
+  const generators = (hasGenerators ? (monitoring?.generators?.reports() ?? []) : []).map(
+    (report) => ({ ...report, id: reportedGeneratorId(report.id) }),
+  );
   const selected = [...(monitoring?.compliance.reports() ?? []), ...generators]
     .filter((report) => mode === 'all' || report.mode === mode)
     .filter(({ pack }) => packs.includes('*') || packs.includes(pack));

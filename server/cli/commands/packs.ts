@@ -1,4 +1,3 @@
-import type { PackDraft } from '@/common/packs/pack-revision';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -6,7 +5,7 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { ValuesOf } from '@/common/node/cli/command';
 import { keepReplaced } from '@/common/node/keep-replaced';
-import type { PushedRevision } from '@/common/packs/pack-revision';
+import type { PackDraft, PushedRevision } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
 import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
@@ -120,10 +119,15 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
 }
 
 /** Prints the draft's warnings before it is sent, if a node may run an older agent. */
-async function warnOfOldAgents({ client, out }: CliTools, options: PushOptions, { scope, base, changes }: PackDraft): Promise<readonly string[]> {
+async function warnOfOldAgents(
+  { client, out }: CliTools,
+  options: PushOptions,
+  { scope, base, changes }: PackDraft,
+): Promise<readonly string[]> {
   const { packs } = client(options).api;
   const nodes = await packs.nodes.query({ scope });
-  if (changes.length === 0 || !nodes.some(({ convergence }) => convergence.code === 'old-agent')) return [];
+  if (changes.length === 0 || !nodes.some(({ convergence }) => convergence.code === 'old-agent'))
+    return [];
   const { warnings = [] } = await packs.check.mutate({ scope, base, changes });
   for (const warning of warnings) out.line(`Warning: ${warning}`);
   return warnings;

@@ -74,7 +74,9 @@ test('only a rule that applies asks for its secret, and later rules wait for it'
     undefined,
   ]);
   const { compliance } = rig.open;
-  const json = JSON.stringify(rulesDescriptorOf(compliance.reports()[0], compliance.definitions()[0]));
+  const json = JSON.stringify(
+    rulesDescriptorOf(compliance.reports()[0], compliance.definitions()[0]),
+  );
   const sent = (protocol) => documentForProtocol(protocol, { kind: 'rules', json }).json;
   expect([11, 12].map((protocol) => sent(protocol).includes('"secrets"'))).toEqual([false, true]);
   expect(rig.outstanding().c).toContain('opsbro server packs secrets set test key');
