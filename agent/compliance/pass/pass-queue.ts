@@ -54,8 +54,10 @@ export class PassQueue {
   /** Replaces the files of one kind. */
   load(kind: RuleKind, files: readonly PassFile[], packs: readonly OrderedPack[]): void {
     const { states } = this.deps;
-    this.#files = [...this.#files.filter((file) => file.kind !== kind), ...files];
     this.#order = fileOrder(packs);
+    const keys = [...this.#order.keys()];
+    const all = [...this.#files.filter((file) => file.kind !== kind), ...files];
+    this.#files = all.sort((a, b) => keys.indexOf(a.key) - keys.indexOf(b.key));
     const marks = new Map(
       files.flatMap((file) =>
         file.compiled.rules.map((rule) => [stepKey(file, rule), definitionMark(file, rule)]),

@@ -39,7 +39,8 @@ export const SECRET_COMMANDS = [
       );
       const rows = (await packs.secrets.query({ pack })).filter((row) => row.name === name);
       const own = rows.find((row) => row.scope === saved.scope);
-      if (own?.nodes.length === 0 && own.withheld.length === 0) out.line('No node needs it yet.');
+      if (own?.nodes.length === 0 && own.withheld.length === 0)
+        out.line('No node needs it yet. Each receives it when a rule or collector there asks.');
       for (const warning of [...secretWarnings(value), ...rows.flatMap(warningsOf)])
         out.line(warning);
     },
