@@ -1,9 +1,10 @@
 import { createReadStream } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import { fieldOf, stanzasOf } from '@/agent/collectors/debian/stanza';
 import { AppError } from '@/common/base/errors';
+import type { FileReader } from '../files/file-reader';
 import type { RunCommandDeps } from '../run-command';
 import { createSimulatedProviders, type ProviderReader } from './simulated-providers';
 
@@ -13,6 +14,11 @@ interface ProviderDeps extends Pick<RunCommandDeps, 'run'> {
 
 const QUERY_MS = 60_000;
 const APT_LISTS = '/var/lib/apt/lists';
+
+/** Without an index, a real package looks virtual too. */
+export async function hasAptIndex(files: FileReader): Promise<boolean> {
+  return ((await files.names(APT_LISTS)) ?? []).some((file) => file.includes('_Packages'));
+}
 
 /** apt's results are cached until a package or the index changes. */
 export function createProviderReader(deps: ProviderDeps): ProviderReader {
@@ -34,9 +40,6 @@ export function createProviderReader(deps: ProviderDeps): ProviderReader {
 }
 
 async function aptProvider(name: string, { root, run }: ProviderDeps): Promise<string | undefined> {
-  // Without an index, a real package looks virtual too.
-  const lists = await readdir(join(root, APT_LISTS)).catch(() => []);
-  if (!lists.some((file) => file.includes('_Packages'))) return undefined;
   for await (const stanza of stanzasOf(createReadStream(join(root, STATUS_FILE)))) {
     const provided = fieldOf(stanza, 'Provides')
       ?.replace(/\(.*?\)/g, '')

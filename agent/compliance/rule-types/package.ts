@@ -19,6 +19,7 @@ import {
   type PackageAction,
   packageCommand,
 } from '../packages/package-command';
+import { hasAptIndex } from '../packages/virtual-packages';
 import { unsignedText, yesOrNo } from '../parameter-schemas';
 
 const packageName = z
@@ -101,17 +102,31 @@ async function driftOf(
   if (version instanceof Missing) throw new AppError('INVALID', version.reason);
   const action = actionOf(wanted, version, manager);
   if (action === undefined) return undefined;
-  const provider =
-    action === 'install' && manager && (await machine.provider(name, manager, action));
-  // A provider's version says nothing about the virtual package.
-  if (provider && (wanted.version ?? wanted.at_least) === undefined) return undefined;
-  const absent = provider ? `a virtual package provided by ${provider}` : 'not installed';
-  const found = version === undefined ? absent : `installed, ${version}`;
+  const found =
+    version === undefined
+      ? await absenceOf(name, wanted, manager, machine)
+      : `installed, ${version}`;
+  if (found === undefined) return undefined;
   return {
     name,
     action,
     difference: { what: `package ${name}`, expected: expectedText(wanted), found },
   };
+}
+
+/** Describes a package that is not installed; `undefined` if a provider satisfies the rule. */
+async function absenceOf(
+  name: string,
+  { version, at_least }: DesiredState,
+  manager: string | undefined,
+  machine: MachineView,
+): Promise<string | undefined> {
+  const provider = manager && (await machine.provider(name, manager, 'install'));
+  if (!provider) return 'not installed';
+  if (manager === 'apt' && !(await hasAptIndex(machine.files)))
+    return `only its provider ${provider}, and no apt index that shows whether it is virtual`;
+  // A provider's version says nothing about the virtual package.
+  return (version ?? at_least) && `a virtual package provided by ${provider}`;
 }
 
 /** A package that the rule does not name is reported, but not removed. */
