@@ -22,6 +22,7 @@ import { type LoadedRules, loadedRules } from './loaded-rules';
 import { backoffMs } from './pass/failures';
 import type { PassQueue } from './pass/pass-queue';
 import { hasConverged, isEnforcing, type PassFile } from './pass/related-files';
+import { isCorrection, staggerLeftMs } from './pass/safeguards';
 import { definitionMark, type Step } from './pass/step';
 import { outcome, type RuleOutcome } from './rule-outcome';
 import type { RuleStateStore } from './rule-state-store';
@@ -283,21 +284,30 @@ export class Compliance {
         compiled.rules.some((rule) => rule.definition.name === name && rule.version === version);
       const report = this.#report(compiled, kept?.rules.filter(isThere) ?? [], kept?.sinceMs);
       const loaded = loadedRules(this.#deps.source.kind, compiled, pack);
-      const isSame = known !== undefined && markOf(known) === markOf(loaded);
-      const entry: Entry = {
-        ...loaded,
-        ...(known && { isLaunched: known.isLaunched, looked: known.looked }),
-        report,
-        isPending: !isSame || known.isPending,
-        loadedMs: this.#deps.clock.nowMs(),
-        idleUntilMs: 0,
-        complete: (steps) => this.#complete(entry, steps),
-      };
-      this.#entries.set(compiled.id, entry);
+      this.#entries.set(compiled.id, this.#entryOf(loaded, report, known));
     } catch (error) {
       if (!AppError.is(error)) throw error;
       this.#deps.log.error('failed to load rules', { reason: error.message });
     }
+  }
+
+  #entryOf(loaded: LoadedRules, report: ComplianceReport, known: Entry | undefined): Entry {
+    const { clock, passes } = this.#deps;
+    const isSame = known !== undefined && markOf(known) === markOf(loaded);
+    const loadedMs = clock.nowMs();
+    // An unchanged file joins the correction, because its change may have failed with the other.
+    const isCorrected = isCorrection(loaded.pack.name, passes.deps);
+    const entry: Entry = {
+      ...loaded,
+      ...(known && { isLaunched: known.isLaunched, looked: known.looked }),
+      report,
+      isPending: !isSame || known.isPending,
+      loadedMs,
+      correctedMs: isCorrected ? loadedMs : undefined,
+      idleUntilMs: 0,
+      complete: (steps) => this.#complete(entry, steps),
+    };
+    return entry;
   }
 
   #runScheduled(id: string): void {
@@ -357,9 +367,9 @@ export class Compliance {
 
   /** When a held rule may be able to continue. */
   #retryMs({ loadedMs }: Entry, step: Step): number {
-    const { clock, turn } = this.#deps;
+    const { clock, turn, passes } = this.#deps;
     const { hold } = step.result;
-    if (hold === 'slot') return turn.waitMs();
+    if (hold === 'slot') return staggerLeftMs(step.cause ?? step, passes.deps) ?? turn.waitMs();
     if (hold === 'interruption') return BLOCKED_MS;
     if (hold === 'failed' && step.failure !== undefined && step.cause === undefined)
       return Math.max(RETRY_MS, backoffMs(step, clock.wallMs()));

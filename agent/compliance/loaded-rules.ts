@@ -16,6 +16,8 @@ export interface LoadedRules {
   readonly parameters: RootScope;
   /** Changes with the pack's parameters, and the file's mode, condition and order. */
   readonly settingsMark: string;
+  /** When it was loaded, if that was soon after another deployment of its pack. */
+  readonly correctedMs?: number | undefined;
   /** A user launched this original-format file, so its condition is ignored. */
   isLaunched: boolean;
   /** Collects the paths of all files that its rules inspect. */

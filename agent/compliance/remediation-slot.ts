@@ -5,6 +5,8 @@ import type { KnownNodes } from './generators/cluster-values';
 /** The number of sequential slots. In a smaller cluster, each node has its own. */
 const TURNS = 10;
 const TURN_MS = 30_000;
+/** The distance between the restarts of a correction, which must not wait for minutes. */
+const STAGGER_MS = 3_000;
 /** How long a manually granted slot lasts. */
 const HOLD_MS = 60_000;
 
@@ -46,6 +48,17 @@ export class RemediationSlot {
     const beginMs = own * TURN_MS;
     if (atMs >= beginMs && atMs < beginMs + TURN_MS) return earlyMs;
     return Math.max(earlyMs, (beginMs - atMs + turns * TURN_MS) % (turns * TURN_MS));
+  }
+
+  /** How long after a correction arrives this node may interrupt a service. */
+  staggerMs(): number {
+    const { clock, nodes } = this.#deps;
+    const members = nodes.members();
+    if (clock.nowMs() < this.#heldUntilMs || members instanceof Missing) return 0;
+    const ahead = members.filter(
+      ({ state, metadata }) => state !== 'left' && metadata.id < nodes.nodeId,
+    );
+    return (ahead.length % TURNS) * STAGGER_MS;
   }
 
   /** Grants this node a slot now, at an operator's request. */

@@ -27,7 +27,7 @@ export interface PassDeps {
   readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran' | 'restore'>;
   readonly budget: ChangeBudget;
   readonly pause: Pick<PauseSwitch, 'reason' | 'isExempt'>;
-  readonly turn: Pick<RemediationSlot, 'waitMs' | 'take'>;
+  readonly turn: Pick<RemediationSlot, 'waitMs' | 'staggerMs' | 'take'>;
   readonly states: StepStates;
   readonly kinds: Readonly<Record<RuleKind, KindState>>;
   /** Disables enforcement, regardless of each file's mode. */

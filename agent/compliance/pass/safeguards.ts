@@ -4,6 +4,7 @@ import { type Change, interruptedBy } from '../change';
 import { postCommand } from '../post-command';
 import type { Hold } from '../rule-outcome';
 import { backoffMs } from './failures';
+import type { PassDeps } from './pass-deps';
 import type { Plan } from './plan';
 import type { Step } from './step';
 
@@ -86,24 +87,27 @@ export class Safeguards {
         code: 'interruption',
         reason: `${reason}; to continue now, run "opsbro compliance launch ${step.file.key}"`,
       };
-    if (this.#hasSlot || step.isOpen || this.#prompt.has(step)) return undefined;
+    const leftMs = staggerLeftMs(step, this.#plan.deps);
+    const isTime = leftMs === undefined ? this.#hasSlot || this.#prompt.has(step) : leftMs <= 0;
+    if (isTime || step.isOpen) return undefined;
     return { code: 'slot', reason: WAITS_FOR_TURN };
   }
 
   /** Whether it need not wait for this host's slot. */
   #isPrompt(step: Step): boolean {
     const { steps, deps } = this.#plan;
-    const deployedMs = deps.states.deployedMs(step.pack);
-    const ageMs = deps.clock.wallMs() - (deployedMs ?? Number.NEGATIVE_INFINITY);
-    if (step.isManual || (step.isChanged && ageMs >= 0 && ageMs < CORRECTION_MS)) return true;
+    if (step.isManual) return true;
     // Generated files would be stale if they waited, but simultaneous restarts are worse.
     if (interruptionsOf(step).length > 0) return false;
+    if (step.failure !== undefined || (step.isChanged && isCorrection(step.pack, deps)))
+      return true;
     if (step.file.kind === 'generators') return true;
     const due = steps.filter((other) => other.isDue && other.isChanged === step.isChanged);
     if (!step.isChanged)
       return due.some((other) => other.file.kind === 'generators' && step.sharesCommand(other));
     // A host that is being built serves nothing of this pack yet.
-    return deployedMs === undefined && due.some((one) => one.pack === step.pack && installs(one));
+    const isNew = deps.states.deployedMs(step.pack) === undefined;
+    return isNew && due.some((one) => one.pack === step.pack && installs(one));
   }
 
   #isWoken(step: Step): boolean {
@@ -134,6 +138,19 @@ export class Safeguards {
     const leftMs = backoffMs(step, deps.clock.wallMs());
     return leftMs <= -MINUTE_MS || (leftMs <= 0 && !steps.some(isFresh));
   }
+}
+
+export function isCorrection(pack: string, { clock, states }: PassDeps): boolean {
+  const ageMs = clock.wallMs() - (states.deployedMs(pack) ?? Number.NEGATIVE_INFINITY);
+  return ageMs >= 0 && ageMs < CORRECTION_MS;
+}
+
+/** The time until a correction may interrupt a service; `undefined` for other steps. */
+export function staggerLeftMs(step: Step, { clock, turn }: PassDeps): number | undefined {
+  const { correctedMs } = step.file;
+  if (correctedMs === undefined || !step.isChanged || interruptionsOf(step).length === 0)
+    return undefined;
+  return correctedMs + turn.staggerMs() - clock.nowMs();
 }
 
 function interruptionsOf({ planned, commands }: Step): readonly Change[] {

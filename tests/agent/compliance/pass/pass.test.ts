@@ -204,7 +204,7 @@ test.each([
 test('corrections and rollbacks wait for no limit or slot, but drift does', async () => {
   for (const port of ['81', '80', '81']) {
     rig.deploy(pair(port, 'x', rig.restart));
-    await rig.wait();
+    await rig.wait(10);
     expect(rig.calls()).toEqual([`restart ${port} x`]);
     rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));
   }
@@ -217,6 +217,25 @@ test('corrections and rollbacks wait for no limit or slot, but drift does', asyn
   rig.deploy(pair('82', 'x', rig.restart));
   await rig.wait();
   expect(rig.outstanding()).toEqual({ a: 'paused: changes are paused: test' });
+});
+
+test('the third member restarts six seconds after a correction arrives', async () => {
+  rig.deploy(pair('81', 'x', rig.restart));
+  await rig.wait();
+  rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));
+  rig.deploy(pair('80', 'x', rig.restart));
+  await rig.wait(5, 1);
+  expect(rig.calls()).toEqual(['restart 81 x']);
+  await rig.wait(2, 1);
+  expect(rig.calls()).toEqual(['restart 80 x']);
+});
+
+test('a failing rule stays failed between its retries in a cluster', async () => {
+  rig.deploy({ rules: { base: [FAILING] } });
+  await rig.wait();
+  rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));
+  await rig.wait(90, 15);
+  expect(rig.told.map(({ state }) => state)).toEqual(['error']);
 });
 
 test('the budget holds only drift, which continues before its next interval', async () => {
