@@ -59,6 +59,16 @@ describe.skipIf(!canRunHosts)('the website of the automation tutorial', () => {
     await expect.poll(() => site.serving()).toBe(BOTH);
   });
 
+  test('a port that is in use is blocked and restored, although the reload exits with 0', async () => {
+    site.edit('parameters.yaml', 'default: 8443', 'default: 22');
+    await expect(push('--wait')).rejects.toThrow('the previous files were restored');
+    const listeners = 'grep -sc "listen 8443" /etc/nginx/conf.d/website.conf || :';
+    expect(await site.onEach(listeners)).toEqual(['1', '1', '']);
+    site.edit('parameters.yaml', 'default: 22', 'default: 8443');
+    await push('--wait');
+    await expect.poll(() => site.serving()).toBe(BOTH);
+  });
+
   test('a removed admin loses access and keeps the home directory', async () => {
     site.edit('parameters.yaml', 'release: { present: true', 'release: { present: false');
     await push('--wait');

@@ -70,7 +70,7 @@ async function describeStep(step: Step, commands: Commands, plan: Plan): Promise
   return {
     ...described,
     state: 'pending',
-    reason: `planned after the earlier changes; now: ${reason}`,
+    reason: `planned after the earlier changes${state === 'error' ? `; now: ${reason}` : ''}`,
   };
 }
 

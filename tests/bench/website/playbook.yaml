@@ -10,7 +10,7 @@
   tasks:
     - when: "'web' in group_names"
       block:
-        - apt: { name: [nginx, cron, sudo], cache_valid_time: 3600 }
+        - apt: { name: [nginx, cron, curl, sudo], cache_valid_time: 3600 }
         - copy: { dest: /var/www/html/index.html, content: "It works.\n", mode: "644" }
         - file: { path: /etc/nginx/sites-enabled/default, state: absent }
           notify: Reload nginx
@@ -52,5 +52,7 @@
   handlers:
     - name: Reload nginx
       systemd: { name: nginx, state: reloaded }
+    - listen: Reload nginx
+      command: curl -fksS -m 5 --retry 2 --retry-all-errors https://localhost:{{ port }}
     - name: Reload HAProxy
       systemd: { name: haproxy, state: reloaded }

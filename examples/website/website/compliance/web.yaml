@@ -11,4 +11,9 @@ rules:
   - name: TLS key
     file-content: { file: /etc/nginx/website.pem, content: "{{parameters.tls_pem}}\n" }
     post_commands: [systemctl reload nginx]
+  - name: Reload test
+    file-content: { file: /etc/nginx/website.curl, content: "url=https://localhost:{{parameters.port}}\n" }
+    post_commands:
+      - systemctl reload nginx
+      - curl -fksS -m 5 --retry 2 --retry-all-errors -K /etc/nginx/website.curl
   - service: { service: nginx, running: true, enabled: true }

@@ -1,6 +1,7 @@
 global
   user haproxy
   group haproxy
+  stats socket /run/haproxy/admin.sock mode 660
 defaults
   mode tcp
   timeout connect 2s
