@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { STATUS_FILE } from '@/agent/collectors/debian/dpkg-status';
 import { fieldOf, stanzasOf } from '@/agent/collectors/debian/stanza';
 import { AppError } from '@/common/base/errors';
-import type { FileReader } from '../files/file-reader';
+import { createFileReader, type FileReader } from '../files/file-reader';
 import type { RunCommandDeps } from '../run-command';
 import { createSimulatedProviders, type ProviderReader } from './simulated-providers';
 
@@ -17,7 +17,7 @@ const APT_LISTS = '/var/lib/apt/lists';
 
 /** Without an index, a real package looks virtual too. */
 export async function hasAptIndex(files: FileReader): Promise<boolean> {
-  return ((await files.names(APT_LISTS)) ?? []).some((file) => file.includes('_Packages'));
+  return (await files.names(APT_LISTS)).some((file) => file.includes('_Packages'));
 }
 
 /** apt's results are cached until a package or the index changes. */
@@ -48,7 +48,9 @@ async function aptProvider(name: string, { root, run }: ProviderDeps): Promise<s
       provided?.includes(name) &&
       / (?:installed|triggers-\w+)$/.test(fieldOf(stanza, 'Status') ?? '')
     )
-      return (await isRealPackage(name, run)) ? undefined : fieldOf(stanza, 'Package');
+      return (await hasAptIndex(createFileReader(root))) && (await isRealPackage(name, run))
+        ? undefined
+        : fieldOf(stanza, 'Package');
   }
   return undefined;
 }
