@@ -101,7 +101,7 @@ export class Safeguards {
     if (interruptionsOf(step).length > 0) return false;
     if (step.failure !== undefined || (step.isChanged && isCorrection(step.pack, deps)))
       return true;
-    if (step.file.kind === 'generators') return true;
+    if (step.file.kind === 'generators' || step.startsService) return true;
     const due = steps.filter((other) => other.isDue && other.isChanged === step.isChanged);
     if (!step.isChanged)
       return due.some((other) => other.file.kind === 'generators' && step.sharesCommand(other));

@@ -238,6 +238,23 @@ test('a failing rule stays failed between its retries in a cluster', async () =>
   expect(rig.told.map(({ state }) => state)).toEqual(['error']);
 });
 
+test('a stopped service is started outside the slot, with the file that corrects it', async () => {
+  rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));
+  rig.machine.put('/etc/b', 'bad');
+  rig.open.machine.service = async () => ({
+    isThere: true,
+    isRunning: rig.machine.text('/loaded') !== undefined,
+    manager: { commands: (verb) => [[rig.systemctl, verb, 'web']] },
+  });
+  rig.deploy({
+    rules: { web: [{ service: { service: 'web', running: true } }] },
+    generators: { b: { text: 'good', after: 'web', command: rig.reload } },
+  });
+  await rig.wait();
+  expect(rig.calls()).toEqual(['start old bad', 'start old good', 'reload old good']);
+  expect(rig.outstanding()).toEqual({});
+});
+
 test('the budget holds only drift, which continues before its next interval', async () => {
   const names = [...'cdefghijklmn'];
   const rules = names.map((name) => write(name, 'x'));
