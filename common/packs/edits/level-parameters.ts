@@ -27,7 +27,7 @@ export function withParameters(text: string, values: string): string {
       value,
     );
   }
-  return String(document);
+  return document.toString({ lineWidth: 0 });
 }
 
 export interface CommentedParameter {
