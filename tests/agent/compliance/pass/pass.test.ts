@@ -264,8 +264,12 @@ test('the budget holds only drift, which continues before its next interval', as
   });
   await rig.wait(20);
   expect(rig.files(...names).join('')).toHaveLength(12);
+  // A running agent would notice the removals at a real, not a simulated, time.
+  await Promise.all([rig.open.compliance.stop(), rig.open.generators.stop()]);
   for (const name of names) rmSync(rig.machine.at(`/etc/${name}`));
-  await rig.wait(4_000, 4_000);
+  rig.open = rig.start();
+  rig.loadPack();
+  await rig.wait();
   expect(rig.files(...names).join('')).toHaveLength(10);
   await rig.wait(65);
   expect(rig.files(...names).join('')).toHaveLength(12);
