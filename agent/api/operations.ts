@@ -1,7 +1,6 @@
 import type { KeyValues } from '@/agent/cluster/kv/key-values';
 import { collectorDetail } from '@/agent/collectors/collector-detail';
 import type { CollectorRunner } from '@/agent/collectors/runner';
-import { parseGeneratorId } from '@/agent/compliance/generators/generator-id';
 import type { OpenCompliance } from '@/agent/compliance/open-compliance';
 import type { SubmittedResult } from '@/agent/monitoring/checks/check-runner';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
@@ -10,6 +9,7 @@ import { findPack } from '@/agent/packs/find-in-pack';
 import type { PackTree } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
 import type { Monitoring } from '@/agent/runtime/monitoring';
+import { parseGeneratorId } from '@/common/compliance/generator-id';
 
 export interface OperationDeps {
   readonly runner: CollectorRunner;

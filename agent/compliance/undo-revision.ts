@@ -2,12 +2,12 @@ import type { RolledBackRevision } from '@/agent/uplink/pushed-packs/rolled-back
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { RuleEvent } from '@/common/compliance/compliance';
+import { reportedGeneratorId } from '@/common/compliance/generator-id';
 import { rolledBackText } from '@/common/packs/rollout';
 import { changeText, objectOf } from './change';
 import type { JournalEntry } from './change-journal';
 import type { Compliance } from './compliance';
 import type { Enforced, Enforcer } from './enforcer';
-import { reportedGeneratorId } from './generators/generator-id';
 
 export interface UndoRevisionDeps {
   readonly clock: Clock;

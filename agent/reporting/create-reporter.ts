@@ -1,12 +1,12 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { SectionSink } from '@/agent/collectors/report-sink';
-import { reportedGeneratorId } from '@/agent/compliance/generators/generator-id';
 import { dashboardDescriptorOf } from '@/agent/packs/dashboard-descriptor';
 import type { PackTree } from '@/agent/packs/pack-tree';
 import type { AgentEvents } from '@/agent/platform/agent-events';
 import type { Monitoring } from '@/agent/runtime/monitoring';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
+import { reportedGeneratorId } from '@/common/compliance/generator-id';
 import { checkDescriptorOf } from './check-descriptor';
 import { membershipDocument, roundTripsDocument } from './membership-documents';
 import { ROUND_TRIPS_MS } from './membership-reporter';

@@ -1,10 +1,10 @@
-import { parseGeneratorId } from '@/agent/compliance/generators/generator-id';
 import type {
   AppliedChange,
   ComplianceReport,
   PlannedRule,
   RuleFix,
 } from '@/common/compliance/compliance';
+import { parseGeneratorId } from '@/common/compliance/generator-id';
 import {
   type EnforcedRules,
   REPORTED_DIFF_LENGTH,

@@ -1,7 +1,7 @@
 import type { Pack } from '@/agent/packs/pack-tree';
 import { didYouMean } from '@/common/base/nearest';
+import { reportedGeneratorId } from '@/common/compliance/generator-id';
 import { afterNames } from '@/common/compliance/read-compliance';
-import { reportedGeneratorId } from '../generators/generator-id';
 
 export const RULE_KINDS = ['compliance', 'generators'] as const;
 export type RuleKind = (typeof RULE_KINDS)[number];

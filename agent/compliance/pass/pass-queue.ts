@@ -3,7 +3,7 @@ import type { Log } from '@/common/base/log';
 import type { PlannedRule } from '@/common/compliance/compliance';
 import { ruleNote } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
-import { parseGeneratorId } from '../generators/generator-id';
+import { parseGeneratorId } from '@/common/compliance/generator-id';
 import { describePlan } from './describe-plan';
 import { type FilePlace, fileOrder, type OrderedPack, type RuleKind } from './file-order';
 import type { PassDeps } from './pass-deps';

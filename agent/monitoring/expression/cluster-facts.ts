@@ -1,8 +1,8 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { KvStore } from '@/agent/cluster/kv/kv-store';
 import type { ZoneContact } from '@/agent/cluster/zone-contact';
-import { reportedGeneratorId } from '@/agent/compliance/generators/generator-id';
 import type { ComplianceReport } from '@/common/compliance/compliance';
+import { reportedGeneratorId } from '@/common/compliance/generator-id';
 import type { ClusterFacts } from '@/common/expression/host-facts';
 import { fromJson } from '@/common/expression/json';
 import { Missing, Unknown, type Value } from '@/common/expression/values';
