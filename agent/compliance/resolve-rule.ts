@@ -16,6 +16,8 @@ export interface ResolvedRule {
   /** The parameters for the rule type, once per item of `for_each`. */
   readonly items: readonly unknown[];
   readonly postCommands: readonly (readonly string[])[];
+  /** The first item that could not be resolved. The others are still applied. */
+  readonly skipped?: Unresolved | undefined;
 }
 
 /** The result of a rule without a desired state. */
@@ -52,19 +54,42 @@ async function resolveItems(
 ): Promise<Resolution> {
   const scopes = itemScopes(await list.resolve(context.surroundings({})));
   if (scopes instanceof Missing) return lacking(scopes);
-  const resolved: ResolvedRule[] = [];
-  for (const [name, item] of scopes) {
-    const one = await resolveItem(rule, { item }, context).catch((error: unknown) => {
-      return { result: outcome('error', failureText(error)) };
-    });
-    if ('items' in one) resolved.push(one);
-    else if (one.result.state !== 'not-eligible')
-      return { ...one, result: outcome(one.result.state, `item ${name}: ${one.result.reason}`) };
-  }
-  if (resolved.length === 0) return notApplicable(false, 'no item of for_each applies here');
+  const all: Resolution[] = [];
+  for (const scope of scopes) all.push(await resolveListed(rule, scope, context));
+  const resolved = all.filter((one) => 'items' in one);
+  const skipped = all
+    .filter((one) => 'result' in one)
+    .find(({ result }) => result.state !== 'not-eligible');
+  if (resolved.length === 0)
+    return skipped ?? notApplicable(false, 'no item of for_each applies here');
   const items = resolved.flatMap((one) => one.items);
+  const postCommands = [...new Set(resolved.flatMap((one) => one.postCommands))];
   requireDistinctFiles(rule.type, items);
-  return { items, postCommands: [...new Set(resolved.flatMap((one) => one.postCommands))] };
+  // Items with a command are one change.
+  return skipped !== undefined && postCommands.length > 0
+    ? skipped
+    : { items, postCommands, skipped };
+}
+
+/** A field that an item lacks is an error, because waiting does not supply it. */
+async function resolveListed(
+  rule: CompiledRule,
+  [name, scope]: readonly [string, RootScope],
+  context: ResolveContext,
+): Promise<Resolution> {
+  const absent: string[] = [];
+  const lookup: RootScope['lookup'] = (path) => {
+    const value = scope.lookup(path);
+    if (value instanceof Missing) absent.push(value.reason);
+    return value;
+  };
+  const one = await resolveItem(rule, { item: { ...scope, lookup } }, context).catch(
+    (error: unknown) => ({ result: outcome('error', failureText(error)) }),
+  );
+  if ('items' in one) return one;
+  const { state, reason } = one.result;
+  const lacksField = absent.some((each) => reason.includes(each));
+  return { ...one, result: outcome(lacksField ? 'error' : state, `item ${name}: ${reason}`) };
 }
 
 async function resolveItem(

@@ -7,7 +7,7 @@ import type { Step } from './step';
 
 /** Makes a step's changes and sets its result. An item that fails does not stop the others. */
 export async function applyStep(step: Step, plan: Plan): Promise<void> {
-  const holds: Hold[] = [];
+  const holds = skippedItem(step);
   for (const item of step.resolved?.items.keys() ?? []) {
     const hold = await applyItem(step, item, plan).catch((error: unknown): Hold => {
       return { code: 'failed', reason: plan.failureText(error) };
@@ -16,10 +16,20 @@ export async function applyStep(step: Step, plan: Plan): Promise<void> {
     // The next item would replace this one's pending follow-up commands.
     if (step.stores.followUps.has(step.author.rule)) break;
   }
+  setResult(step, holds);
+}
+
+function setResult(step: Step, holds: readonly Hold[]): void {
   const hold = holds.find(({ code }) => code === 'failed') ?? holds[0];
-  if (hold !== undefined) step.hold(hold);
+  if (hold !== undefined) step.hold(hold, hold.code === 'unknown' ? 'unknown' : undefined);
   else if (step.applied.length > 0) step.result = { ...step.result, state: 'fixed', reason: '' };
   else step.result = { ...step.result, state: 'compliant', reason: '', differences: [] };
+}
+
+function skippedItem({ resolved }: Step): Hold[] {
+  if (resolved?.skipped === undefined) return [];
+  const { state, reason } = resolved.skipped.result;
+  return [{ code: state === 'error' ? 'failed' : 'unknown', reason }];
 }
 
 /** @throws {AppError} if a change fails or does not remediate the item */

@@ -151,23 +151,37 @@ export class Step {
   setResolution(found: ResolvedRule | Unresolved): void {
     this.#author = undefined;
     this.resolved = 'items' in found ? found : undefined;
-    this.lacksValue = 'result' in found && found.lacksValue === true;
+    this.lacksValue = ('result' in found ? found : found.skipped)?.lacksValue === true;
     if ('result' in found) this.#setResult(found.result, []);
   }
 
   async inspect(machine: MachineView): Promise<void> {
     this.isStale = false;
     if (this.resolved === undefined) return;
-    try {
-      const findings: Finding[] = [];
-      for (const at of this.resolved.items.keys()) findings.push(await this.finding(at, machine));
-      const { differences, changes, remark } = joinFindings(findings);
-      const note = !this.isEnforced && this.owed.length > 0 ? OWED : '';
-      if (differences.length === 0) this.#setResult(outcome('compliant', note), []);
-      else this.#setResult({ ...outcome('drifted', this.waiver ?? remark), differences }, changes);
-    } catch (error) {
-      this.#setResult(outcome('error', failureText(error)), []);
+    const findings: Finding[] = [];
+    let problem = this.resolved.skipped?.result;
+    for (const at of this.resolved.items.keys()) {
+      try {
+        findings.push(await this.finding(at, machine));
+      } catch (error) {
+        problem ??= outcome('error', failureText(error));
+      }
     }
+    const finding = joinFindings(findings);
+    // One broken item must not keep the others from changing, such as from revoking a key.
+    const mayContinue = this.isEnforced && finding.changes.length > 0 && this.commands.length === 0;
+    if (problem === undefined || mayContinue) this.#setFinding(finding, problem?.reason);
+    else this.#setResult({ ...problem, differences: finding.differences }, []);
+  }
+
+  #setFinding({ differences, changes, remark }: Finding, problem: string | undefined): void {
+    const note = !this.isEnforced && this.owed.length > 0 ? OWED : '';
+    if (differences.length === 0) this.#setResult(outcome('compliant', note), []);
+    else
+      this.#setResult(
+        { ...outcome('drifted', this.waiver ?? problem ?? remark), differences },
+        changes,
+      );
   }
 
   /**

@@ -59,7 +59,7 @@ describe('parameters are overridden by name', () => {
     ['port: [', '2:1: Flow sequence'],
     [
       'more: { type: whole, default: 1, help: x }',
-      '1:9: more.type: expected one of int, float, bool, string, strings, found "whole".',
+      '1:9: more.type: expected one of int, float, bool, string, strings, mapping, found "whole".',
     ],
     ['more: { type: int, default: 1, hlep: x }', 'hlep is not a known key; did you mean help.'],
     ['more: { type: int, default: 1 }', '1:1: more.help is missing; expected a string.'],

@@ -7,6 +7,7 @@ rules:
     user: { name: "{{item.name}}", shell: /bin/bash, present: "{{item.present}}" }
   - for_each: "{{parameters.admins}}"
     if: "{{item.present}}"
+    after: []
     authorized-keys: { user: "{{item.name}}", keys: "{{item.ssh_keys}}", exclusive: true }
   - for_each: "{{parameters.admins}}"
     sudoers:

@@ -316,10 +316,31 @@ test.each([
   [['x', 'y'], 'a', 'failed: several items of for_each write /etc/a'],
   ['5', 'a', 'failed: for_each: expected a list or a mapping'],
   [[{ port: 1 }], 'a', 'failed: for_each, entry 1: expected a name'],
-  [['x'], '{{item.port}}', 'unknown: item x: item has no value'],
+  [['x'], '{{item.port}}', 'failed: item x: item has no value'],
   [['../x'], '{{item.name}}', 'failed: expected an absolute path'],
 ])('for_each: %j with the path %s writes nothing', async (items, name, reason) => {
   rig.deploy({ rules: { web: [write(name, 'x', { for_each: items })] } });
   await rig.wait();
   expect(rig.outstanding()[name]).toContain(reason);
+});
+
+test.each([
+  ['lacks a field', { name: 'c', mode: '600', isOn: true }],
+  ['lacks the field of its condition', { name: 'c', text: 'x', mode: '600' }],
+  ['has an invalid value', { name: 'c', text: 'x', mode: 'rw', isOn: true }],
+  ['cannot be inspected', { name: '../c', text: 'x', mode: '600', isOn: true }],
+  ['cannot be written', { name: 'absent/c', text: 'x', mode: '600', isOn: true }],
+])('an item that %s fails the rule, but the others are applied', async (_, item) => {
+  const content = {
+    file: '/etc/{{item.name}}',
+    content: '{{item.text}}',
+    permissions: '{{item.mode}}',
+  };
+  const items = [item, { name: 'a', text: 'new', mode: '600', isOn: true }];
+  rig.deploy({
+    rules: { web: [{ for_each: items, if: '{{item.isOn}}', 'file-content': content }] },
+  });
+  for (let run = 0; run < 2; run++)
+    expect(await rig.run('web')).toMatchObject([{ state: 'error', hold: 'failed' }]);
+  expect(rig.files('a')).toEqual(['new']);
 });
