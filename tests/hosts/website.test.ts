@@ -59,7 +59,7 @@ describe.skipIf(!canRunHosts)('the website of the automation tutorial', () => {
     await expect.poll(() => site.serving()).toBe(BOTH);
   });
 
-  test('a port that is in use is blocked and restored, although the reload exits with 0', async () => {
+  test('a port that is in use is blocked and restored', async () => {
     site.edit('parameters.yaml', 'default: 8443', 'default: 22');
     await expect(push('--wait')).rejects.toThrow('the previous files were restored');
     const listeners = 'grep -sc "listen 8443" /etc/nginx/conf.d/website.conf || :';

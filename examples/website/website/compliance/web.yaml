@@ -5,15 +5,20 @@ after: [packages]
 rules:
   - name: Home page
     file-content: { file: /var/www/html/index.html, content: "It works.\n", permissions: "644" }
+  - directory: { directory: /etc/systemd/system/nginx.service.d }
+  - name: Verified reload
+    file-content:
+      file: /etc/systemd/system/nginx.service.d/reload.conf
+      content: |
+        [Service]
+        ExecReload=
+        ExecReload=sh -c 'old=$(pgrep -nP $MAINPID); nginx -s reload && for i in $(seq 20); do \
+          sleep .5; [ "$(pgrep -nP $MAINPID)" != "$old" ] && exit; done'
+    post_commands: [systemctl daemon-reload]
   - name: No default site
     symlink: { link: /etc/nginx/sites-enabled/default, present: false }
     post_commands: [systemctl reload nginx]
   - name: TLS key
     file-content: { file: /etc/nginx/website.pem, content: "{{parameters.tls_pem}}\n" }
     post_commands: [systemctl reload nginx]
-  - name: Reload test
-    file-content: { file: /etc/nginx/website.curl, content: "url=https://localhost:{{parameters.port}}\n" }
-    post_commands:
-      - systemctl reload nginx
-      - curl -fksS -m 5 --retry 2 --retry-all-errors -K /etc/nginx/website.curl
   - service: { service: nginx, running: true, enabled: true }
