@@ -11,5 +11,5 @@ defaults
 listen website
   bind *:443
 {% for member in ok_nodes('web') %}
-  server {{ member.name }} {{ member.addr }}:{{ parameters.port }} check
+  server {{ member.name }} {{ member.addr }}:{{ parameters.port }} check check-ssl verify none
 {% endfor %}
