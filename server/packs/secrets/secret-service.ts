@@ -1,3 +1,4 @@
+import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { type ParameterDefinition, parameterMismatch } from '@/common/base/parameter';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
@@ -19,6 +20,7 @@ import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
+import { authorise } from '@/server/platform/policy';
 import { checkZone } from '../commit-revision';
 import {
   DeployedParameters,
@@ -40,6 +42,7 @@ import {
 import { findRuleTexts } from './secret-queries';
 
 export interface PackSecretDeps {
+  readonly clock: Clock;
   readonly database: Database;
   readonly secrets: SecretStore;
   readonly audit: AuditService;
@@ -101,7 +104,7 @@ export function createPackSecretService(deps: PackSecretDeps): PackSecretService
  */
 export async function saveSecret(
   sql: Sql,
-  { secrets, audit }: Pick<PackSecretDeps, 'secrets' | 'audit'>,
+  { clock, secrets, audit }: Pick<PackSecretDeps, 'clock' | 'secrets' | 'audit'>,
   { pack, name, scope: typed, value }: PackSecret,
   by: Actor,
 ): Promise<SavedSecret> {
@@ -119,6 +122,7 @@ export async function saveSecret(
     validateValue(`${pack}.${name}`, { multiline: files.length > 0, ...definition }, value);
     bound.push(destinationOf(name, layers.definitions, values, files));
   }
+  authoriseFiles(bound, by, clock.wallMs());
   const secret = { owner: OWNER_PREFIX + pack, name, scope, binding: bindingOf(bound) };
   const before = (await secrets.list(sql, secret)).find(
     (each) => each.name === name && each.scope === scope,
@@ -132,6 +136,13 @@ export async function saveSecret(
   const after = { scope, destinations: [...new Set(bound.map(destinationText))] };
   await audit.record(sql, { by, action: 'packs.set-secret', ...auditTarget(pack, name), after });
   return after;
+}
+
+/** A secret that rules write changes hosts, like the rules' other parameters. */
+function authoriseFiles(bound: readonly SecretDestination[], by: Actor, nowMs: number): void {
+  if (bound.every(({ files }) => files === undefined)) return;
+  const call = { path: 'packs.setSecret', type: 'mutation' } as const;
+  authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, nowMs);
 }
 
 function storedScope(typed: string, { id }: PackNode): string {

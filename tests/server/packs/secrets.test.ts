@@ -355,10 +355,12 @@ rules:
     'generators/templates/key.tpl': '{{ parameters.key }}',
   };
   const changes = Object.entries(files).map(([path, text]) => ({ path: `site/${path}`, text }));
-  await api().push({ scope: 'global', base: 0, changes, reason: 'Test' });
+  const packs = server.as({ ...admin, grants: ['enforce'] }).packs;
+  await packs.push({ scope: 'global', base: 0, changes, reason: 'Test' });
   const secret = { pack: 'site', name: 'key', scope: 'global', value: 'a\n'.repeat(32_768) };
   await expect(api().setSecret({ ...secret, value: `${secret.value}x` })).rejects.toThrow('65536');
-  expect((await api().setSecret(secret)).destinations).toEqual(['/etc/keys/* /etc/shop.key']);
+  await expect(api().setSecret(secret)).rejects.toThrow('"enforce" permission');
+  expect((await packs.setSecret(secret)).destinations).toEqual(['/etc/keys/* /etc/shop.key']);
   const report = async (kind, name, json) => {
     await sql(`DELETE FROM "NodeDocument" WHERE key = '${name}'`);
     await sql(
