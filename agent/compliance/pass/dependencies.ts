@@ -127,9 +127,14 @@ function blocks(link: ReturnType<typeof linkOf>, step: Step, other: Step, cause:
   const isQueued = hold === 'slot' || hold === 'budget';
   if (link === 'order') return isQueued && step.isChanged;
   if (link === 'sequence')
-    return isQueued || hold === 'failed' || cause.lacksValue || cause !== other;
+    return isQueued || hold === 'failed' || lacksSecret(cause) || cause !== other;
   // A rule that only waits to remediate drift must not delay a file that follows the cluster.
   return link === 'after' && (!isQueued || step.isChanged || step.file.kind !== 'generators');
+}
+
+/** A secret arrives after its rule, and a service must not start without it. */
+function lacksSecret({ lacksValue, secrets }: Step): boolean {
+  return lacksValue && secrets.needed.size > 0;
 }
 
 /** Failures that must not keep a step from ending an outage. */

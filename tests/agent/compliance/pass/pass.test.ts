@@ -150,11 +150,13 @@ test('checks see a failed generator as one problem, without the steps that it bl
   ]);
 });
 
-test('an unknown value blocks later rules, but an unknown condition does not', async () => {
-  const absent = '{{collector.absent.x}}';
+test('a missing secret blocks later rules, but an unknown condition does not', async () => {
+  const [absent, secret] = ['{{collector.absent.x}}', '{{parameters.key}}'];
+  const definition = { type: 'string', secret: true };
   rig.deploy({
+    parameters: [{ name: 'key', definition, value: '', level: 'global', place: '', hides: [] }],
     rules: {
-      web: [write('c', 'x', { if: absent }), write('d', 'x'), write('e', absent), write('f', 'x')],
+      web: [write('c', 'x', { if: absent }), write('d', 'x'), write('e', secret), write('f', 'x')],
     },
   });
   await rig.wait();
@@ -343,4 +345,17 @@ test.each([
   for (let run = 0; run < 2; run++)
     expect(await rig.run('web')).toMatchObject([{ state: 'error', hold: 'failed' }]);
   expect(rig.files('a')).toEqual(['new']);
+});
+
+test.each([
+  "kv_get('absent')",
+  '{{collector.system.absent}}',
+  '{{collector.absent.x}}',
+  "kv_get('absent') + 'x'",
+  "len(kv_get('absent'))",
+])('a rule that lacks %s blocks only the rules that name it', async (value) => {
+  const lacking = write('c', '{{variables.value}}', { variables: { value } });
+  rig.deploy({ rules: { web: [lacking, write('d', 'x'), write('e', 'x', { after: ['c'] })] } });
+  expect((await rig.run('web')).map(({ state }) => state)).toEqual(['unknown', 'fixed', 'drifted']);
+  expect(rig.files('c', 'd', 'e')).toEqual([undefined, 'x', undefined]);
 });
