@@ -56,7 +56,7 @@ function membersOf(wave: string, fleet: WaveFleet): WaveNode[] {
   const count = waveSize(wave, concerned || size);
   if (count === undefined) return [...readWave(wave)(rest, size)];
   const pool = rest.filter((node) => (concerned > 0 ? canValidate(node) : node.isHere));
-  return sparingRoles(byCoverage(pool, canaries), fleet).slice(0, count);
+  return sparingRoles(byCoverage(pool, fleet), fleet).slice(0, count);
 }
 
 /** The nodes that a group's wave left out to spare a role join the next one. */
@@ -69,16 +69,31 @@ function deferredBy(
   return readWave(wave)(rest, size).filter((node) => !next.includes(node));
 }
 
-/** First the nodes that exercise the most untested files, then other affected nodes. */
-function byCoverage(nodes: readonly WaveNode[], canaries: readonly WaveNode[]): WaveNode[] {
-  const tested = new Set(canaries.flatMap(({ impact }) => impact?.files ?? []));
+/** The online nodes whose changed files all apply to another one too, unlike a single load balancer. */
+function redundantNodes({ canaries, rest }: WaveFleet): ReadonlySet<WaveNode> {
+  const online = [...canaries, ...rest].filter(({ isHere }) => isHere);
+  const counts = new Map<string, number>();
+  for (const file of online.flatMap(({ impact = NO_IMPACT }) => impact.files))
+    counts.set(file, (counts.get(file) ?? 0) + 1);
+  return new Set(
+    online.filter(({ impact = NO_IMPACT }) => impact.files.every((file) => counts.get(file) !== 1)),
+  );
+}
+
+/** First the nodes that exercise the most untested files, preferring redundant ones, then other affected nodes. */
+function byCoverage(nodes: readonly WaveNode[], fleet: WaveFleet): WaveNode[] {
+  const tested = new Set(fleet.canaries.flatMap(({ impact }) => impact?.files ?? []));
   const untested = ({ impact = NO_IMPACT }: WaveNode) =>
     impact.files.filter((file) => !tested.has(file));
   const affected = nodes.filter((node) => kindOf(node) === 'affected');
   const first: WaveNode[] = [];
+  const redundant = redundantNodes(fleet);
+  const bestOf = (pool: readonly WaveNode[]): WaveNode | undefined => {
+    const gains = pool.map((node) => untested(node).length);
+    return pool[gains.indexOf(Math.max(1, ...gains))];
+  };
   for (;;) {
-    const gains = affected.map((node) => untested(node).length);
-    const best = affected[gains.indexOf(Math.max(1, ...gains))];
+    const best = bestOf(affected.filter((node) => redundant.has(node))) ?? bestOf(affected);
     if (best === undefined) return [...new Set([...first, ...affected, ...nodes])];
     first.push(best);
     for (const file of untested(best)) tested.add(file);
@@ -113,7 +128,7 @@ function sparingRoles(nodes: readonly WaveNode[], fleet: WaveFleet): WaveNode[] 
 /** The nodes of a wave that must go ahead of it, because the canaries so far say nothing about it. */
 function missingCanaries(wave: readonly WaveNode[], fleet: WaveFleet): WaveNode[] {
   if (fleet.rest.filter(canValidate).length < 2) return [];
-  const pool = sparingRoles(byCoverage(wave.filter(canValidate), fleet.canaries), fleet);
+  const pool = sparingRoles(byCoverage(wave.filter(canValidate), fleet), fleet);
   const kinds = fleet.canaries.map(kindOf);
   const isValidated =
     kinds.includes('affected') ||

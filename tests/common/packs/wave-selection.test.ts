@@ -37,6 +37,11 @@ test.each([
   ['db1? web1* web2*', '1,all', '1: web1, 2: db1 web2'],
   ['db1? db2? db3? db4?', '1,all', '1: db1, 1: db2, 2: db3 db4'],
   ['db1? db2?', '1,all', '1: db1, 2: db2'],
+  ['lb1* web1* web2*', '1,all', '1: web1, 2: lb1 web2'],
+  ['lb1*+ web1*+ web2*+', '1,1,all', '1: web1, 2: lb1, 3: web2'],
+  ['lb1* db1* web1* web2*', '10%', '1: web1, 2: lb1 db1 web2'],
+  ['lb1* lb2*- web1* web2*', '1', '1: web1, 2: lb1 lb2 web2'],
+  ['ops1 lb1* web1* web2*', 'ops,all', '1: ops1, 1: web1, 2: lb1 web2'],
 ])('waves follow the affected nodes: %s with %s', (fleet, waves, steps) => {
   expect(stepsOf(fleet, waves)).toBe(steps);
 });
