@@ -63,7 +63,7 @@ export class Cluster {
   #isClone = false;
   #awaitsServerSeeds = false;
   #serverSeeds: readonly string[] = [];
-  #zoneNodes: ZoneNodes = [];
+  #zoneNodes: ZoneNodes | undefined;
   #places: () => readonly ZonePlace[] = () => [];
   #status: Status = { state: 'off', reason: 'Gossip has not started yet.' };
   #live: LiveMembership | undefined;

@@ -32,7 +32,7 @@ export interface LiveMembershipDeps {
   readonly own: () => LocalMetadata;
   /** The last known zone hierarchy. */
   readonly places: () => readonly ZonePlace[];
-  readonly zoneNodes: () => ZoneNodes;
+  readonly zoneNodes: () => ZoneNodes | undefined;
   readonly onChange: (change: MemberChange) => void;
   readonly onEvent: (event: ClusterEvent) => void;
 }

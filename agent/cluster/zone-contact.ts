@@ -19,7 +19,8 @@ export interface ZoneContactDeps {
   readonly gossip: Pick<Gossip, 'self' | 'members' | 'joined'>;
   /** The addresses of each seed other than this agent; none while it is unresolved. */
   readonly seeds: () => ReadonlyMap<string, readonly string[]>;
-  readonly zoneNodes: () => ZoneNodes;
+  /** Undefined without a server. */
+  readonly zoneNodes: () => ZoneNodes | undefined;
   /** Other hosts can join this agent, even if it has no seeds. */
   readonly isReachable: boolean;
   readonly hasParentZone: () => boolean;
@@ -63,6 +64,9 @@ export class ZoneContactTracker implements ZoneContact {
   }
 
   get firstSyncGap(): string {
+    // Without the server's list, a silent seed may be the only node that has the data.
+    const seed = this.#deps.zoneNodes() === undefined ? this.#unknownSeed() : undefined;
+    if (seed !== undefined) return this.peersGap || `seed ${seed} has not responded`;
     const stale = this.#unseenNodes().find(({ isStale }) => isStale);
     return stale === undefined
       ? this.peersGap
@@ -93,18 +97,22 @@ export class ZoneContactTracker implements ZoneContact {
   #unseenNodes(): ZoneNodes {
     const { gossip, zoneNodes } = this.#deps;
     const seen = new Set(gossip.members().map(({ metadata }) => metadata.id));
-    return zoneNodes().filter(({ id }) => !seen.has(id));
+    return (zoneNodes() ?? []).filter(({ id }) => !seen.has(id));
   }
 
   #silentSeed(): string | undefined {
-    const { clock, gossip, seeds, hasParentZone } = this.#deps;
-    const members = gossip.members();
+    const { clock, gossip, hasParentZone } = this.#deps;
     // Seeds of the parent zone may never appear as members, and a seed does not name its zone.
     const isSettled = clock.nowMs() - this.#startedMs >= SETTLE_MS;
-    if (hasParentZone() && isSettled && members.length > 1) return undefined;
+    if (hasParentZone() && isSettled && gossip.members().length > 1) return undefined;
+    return this.#unknownSeed();
+  }
+
+  #unknownSeed(): string | undefined {
+    const { gossip, seeds } = this.#deps;
     const known = new Set([
       ...gossip.joined,
-      ...members.flatMap(({ metadata }) => metadata.addresses),
+      ...gossip.members().flatMap(({ metadata }) => metadata.addresses),
     ]);
     return [...seeds()].find(([, addresses]) => !addresses.some((each) => known.has(each)))?.[0];
   }

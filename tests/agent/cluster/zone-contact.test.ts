@@ -25,3 +25,20 @@ test.each([true, false])(
     expect(contact.firstSyncGap).toBe('');
   },
 );
+
+test('without a server, an empty store in a child zone waits for every seed', async () => {
+  const members = ['self', 'fresh'].map((name) => viewOf(name, 'alive'));
+  const [clock, joined] = [new FakeClock(), new Set()];
+  const contact = new ZoneContactTracker({
+    clock,
+    gossip: { self: members[0], members: () => members, joined },
+    seeds: () => new Map([['holder', ['192.0.2.9:6768']]]),
+    zoneNodes: () => undefined,
+    isReachable: true,
+    hasParentZone: () => true,
+  });
+  await clock.advance(3_600_000);
+  expect([contact.firstSyncGap, contact.peersGap]).toEqual(['seed holder has not responded', '']);
+  joined.add('192.0.2.9:6768');
+  expect(contact.firstSyncGap).toBe('');
+});
