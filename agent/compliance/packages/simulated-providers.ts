@@ -31,41 +31,41 @@ const DATABASES = [
   ),
 ];
 
-/** For managers other than apt. A compliant result is cached for an hour, or until a package changes. */
+/** For managers other than apt. Only the absence of a provider is cached, because the rest depends on the index. */
 export function createSimulatedProviders(root: string, run: Run): ProviderReader {
-  const known = new Map<string, { stamp: string; provider: string | undefined }>();
+  const unprovided = new Map<string, string>();
   return async (name, manager, action) => {
     if (action === 'remove' && ['pacman', 'rpm-ostree'].includes(manager)) return undefined;
     const files = await Promise.all(
       DATABASES.map((path) => stat(join(root, path)).catch(() => undefined)),
     );
     const stamp = `${Math.floor(systemClock.nowMs() / HOUR_MS)} ${files.map((file) => file?.mtimeMs)}`;
-    const key = `${action} ${name}`;
-    if (known.get(key)?.stamp === stamp) return known.get(key)?.provider;
-    const provider = await findProvider(name, manager, action, run);
-    if ((provider === undefined) === (action === 'remove')) known.set(key, { stamp, provider });
-    return provider;
+    if (action === 'remove' && unprovided.get(name) === stamp) return undefined;
+    const provider = await findProvider(name, manager, run);
+    if (provider === undefined) unprovided.set(name, stamp);
+    return provider && (await usesProvider(name, manager, action, run)) ? provider : undefined;
   };
 }
 
-async function findProvider(
+async function findProvider(name: string, manager: string, run: Run): Promise<string | undefined> {
+  const end = await run([...(QUERIES[manager] ?? RPM_QUERY), name], QUERY_MS);
+  return end.is === 'ended' && end.code === 0 ? /\S+/.exec(end.stdout)?.[0] : undefined;
+}
+
+async function usesProvider(
   name: string,
   managerName: string,
   action: Action,
   run: Run,
-): Promise<string | undefined> {
-  const end = await run([...(QUERIES[managerName] ?? RPM_QUERY), name], QUERY_MS);
-  const provider = end.is === 'ended' && end.code === 0 ? /\S+/.exec(end.stdout)?.[0] : undefined;
+): Promise<boolean> {
   const manager = MANAGERS.find((each) => each.name === managerName);
   const request = { action, packages: [name], version: undefined, allowed: [] };
   const simulation = manager && packageCommand(manager, request)?.simulation;
-  if (provider === undefined || simulation === undefined) return provider;
+  if (simulation === undefined) return true;
   const found = await simulate(simulation, () => run(simulation.offlineWords, QUERY_MS));
   // A command that would fail is no evidence of compliance.
   const isFailed = typeof found === 'string';
-  const isUsed =
-    action === 'remove'
-      ? isFailed || found.removes.length > 0
-      : !isFailed && !found.installs.includes(name);
-  return isUsed ? provider : undefined;
+  return action === 'remove'
+    ? isFailed || found.removes.length > 0
+    : !isFailed && !found.installs.includes(name);
 }

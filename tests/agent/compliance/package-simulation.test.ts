@@ -105,3 +105,12 @@ test.each([
   expect(differences.map(({ found }) => found)).toEqual(expected);
   expect(changes.map(changeText).join()).not.toContain('remove');
 });
+
+test('a provider stops counting as soon as the index has the real package', async () => {
+  let dnf = printing('Nothing to do.\n');
+  const run = ([program]) => (program === 'rpm' ? printing('db\n') : dnf)();
+  const { provider } = createMachineView({ root: machine.root, run });
+  expect(await provider('sql', 'dnf', 'install')).toBe('db');
+  dnf = printing('Installing:\n sql noarch 1\n\nTransaction Summary\n', 1);
+  expect(await provider('sql', 'dnf', 'install')).toBeUndefined();
+});
