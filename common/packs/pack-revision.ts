@@ -251,6 +251,8 @@ export interface PackFileText {
 export interface TextDifference extends FileDifference {
   readonly before: string | null;
   readonly after: string | null;
+  /** In a rollback: what an older agent does not support. */
+  readonly warning?: string;
 }
 
 /** A node's applied and desired revisions. */

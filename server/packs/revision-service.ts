@@ -55,7 +55,7 @@ import { addRollout, lockOpenRollout } from './rollouts/rollout-store';
 import type { FileSecretTools } from './secrets/file-secrets';
 import { saveSecret } from './secrets/secret-service';
 import { listNodes } from './status/node-status-queries';
-import { findOldAgentWarnings } from './status/old-agent-queries';
+import { findOldAgentWarnings, withOldAgentWarnings } from './status/old-agent-queries';
 import { findUnmatchedSettings } from './status/unmatched-settings';
 import {
   type DraftFaults,
@@ -97,11 +97,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       const texts = await findTexts(database, hashesOf([...before.files, ...after.files]));
       const textIn = ({ files }: StoredRevision, path: string) =>
         texts.get(files.find((file) => file.path === path)?.sha256 ?? '') ?? null;
-      return differencesOf(before.files, after.files).map((difference) => ({
+      const files = differencesOf(before.files, after.files).map((difference) => ({
         ...difference,
         before: textIn(before, difference.path),
         after: textIn(after, difference.path),
       }));
+      return to < from ? withOldAgentWarnings(database, { scope, base: from }, files) : files;
     },
 
     /** Replaces the secrets of a computed edit with placeholders that can be pushed. */

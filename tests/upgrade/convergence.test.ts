@@ -63,6 +63,13 @@ test.each([
   expect(await push(rule)).toMatchObject({ exit, code, warnings });
 });
 
+test('a rollback warns too', async () => {
+  const { base } = await push(COMPLIANT);
+  const words = ['server', 'packs', 'rollback', String(base), '--reason', 'test'];
+  const { stdout } = await runCli(CURRENT, words, server.variables);
+  expect(stdout).toMatch(/^Warning: .*web does not support: the secret key/);
+});
+
 test('an upgraded agent converges, and a second push changes nothing', async () => {
   await agent.stop();
   agent.installation = CURRENT;

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { ValuesOf } from '@/common/node/cli/command';
 import { keepReplaced } from '@/common/node/keep-replaced';
-import type { PackDraft, PushedRevision } from '@/common/packs/pack-revision';
+import type { PackDraft, PushedRevision, TextDifference } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
 import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
@@ -147,15 +147,27 @@ async function rollback(
   const base = newest?.number ?? 0;
   const differences = await api.packs.differences.query({ scope, from: base, to: revision });
   const files = differences.map(({ path, change }) => ({ path, change }));
+  const warned = warnOfRollback(tools, options, differences);
   if (dryRun) {
-    if (json) return tools.out.json({ scope, base, files });
+    if (json) return tools.out.json({ scope, base, files, ...warned });
     for (const line of files.length === 0 ? ['No changes.'] : fileLines(files))
       tools.out.line(line);
     return;
   }
   const pushed = await api.packs.restore.mutate({ scope, base, revision, reason, rollout });
   printRevision(tools, options, { ...pushed, base, files }, `restored from ${revision}`);
-  await awaitDeployment(tools, options, { scope, ...pushed, base, files });
+  await awaitDeployment(tools, options, { scope, ...pushed, base, files, ...warned });
+}
+
+/** @returns the fields for JSON output */
+function warnOfRollback(
+  { out }: CliTools,
+  { json }: Options,
+  differences: readonly TextDifference[],
+): Pick<PushedRevision, 'warnings'> {
+  const warnings = differences.flatMap(({ warning }) => warning ?? []);
+  if (!json) for (const warning of warnings) out.line(`Warning: ${warning}`);
+  return warnings.length > 0 ? { warnings } : {};
 }
 
 interface Deployed extends PushedRevision {

@@ -1,4 +1,9 @@
-import { GLOBAL_SCOPE, type PackDraft, scopeOfZone } from '@/common/packs/pack-revision';
+import {
+  GLOBAL_SCOPE,
+  type PackDraft,
+  scopeOfZone,
+  type TextDifference,
+} from '@/common/packs/pack-revision';
 import { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
 import type { Capability } from '@/common/protocol/capabilities';
 import type { Sql } from '@/server/db/database';
@@ -39,5 +44,19 @@ export async function findOldAgentWarnings(
       if (newer.length === 0) return [];
       return `${path}: the agent on ${names}${more} does not support: ${newer.join(', ')}. It will reject the revision or fail to run this file. Upgrade the agent.`;
     });
+  });
+}
+
+/** Adds these warnings to the files of a rollback. */
+export async function withOldAgentWarnings(
+  sql: Sql,
+  target: Pick<PackDraft, 'scope' | 'base'>,
+  files: readonly TextDifference[],
+): Promise<TextDifference[]> {
+  const changes = files.map(({ path, after }) => ({ path, text: after }));
+  const warnings = await findOldAgentWarnings(sql, { ...target, changes });
+  return files.map((file) => {
+    const warning = warnings.find((each) => each.startsWith(`${file.path}: `));
+    return warning === undefined ? file : { ...file, warning };
   });
 }

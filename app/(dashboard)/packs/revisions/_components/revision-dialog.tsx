@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { RevisionRow } from '@/common/packs/pack-revision';
 import { FileDifference } from './file-difference';
@@ -41,6 +42,7 @@ export function RevisionDialog({ revision, present, former, onClose }: RevisionD
       >
         {differences.error !== null && <p className="text-critical">{differences.error.message}</p>}
         {differences.data?.length === 0 && <p>The files are identical to the deployed revision.</p>}
+        <WarningList warnings={differences.data?.flatMap(({ warning }) => warning ?? []) ?? []} />
         {differences.data?.map((file) => (
           <FileDifference key={file.path} file={file} />
         ))}
