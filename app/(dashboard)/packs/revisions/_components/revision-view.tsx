@@ -146,7 +146,8 @@ interface FileListProps {
   readonly onEdit: (path: string) => void;
 }
 
-function FileList({ files = [], onEdit }: FileListProps) {
+function FileList({ files, onEdit }: FileListProps) {
+  if (files === undefined) return <Card title="Files">Loading…</Card>;
   return (
     <Card flush title="Files" note={formatPlural(files.length, 'file')}>
       {files.length === 0 ? (
