@@ -4,6 +4,7 @@ import type { Host } from '@/agent/collectors/host';
 import { fileCursor } from '@/agent/collectors/logs/file-cursor';
 import { followFile } from '@/agent/collectors/logs/follow-file';
 import { newReading } from '@/agent/collectors/logs/log-reading';
+import { nginxErrorReason } from '@/agent/collectors/service/nginx-error';
 
 const KEY = 'nginx_reload';
 const SAMPLE_BYTES = 262_144;
@@ -37,7 +38,7 @@ export async function nginxReloadProblem(
   const isSame = before?.master === master;
   const reasons: string[] = [];
   const onLine = (line: string): boolean => {
-    if (line.startsWith(`[emerg] ${master}#`, 20)) reasons.push(reasonOf(line));
+    if (line.startsWith(`[emerg] ${master}#`, 20)) reasons.push(nginxErrorReason(line));
     return true;
   };
   const options = { onLine, reading: newReading(), backlogBytesMax: SAMPLE_BYTES };
@@ -52,15 +53,4 @@ export async function nginxReloadProblem(
 
 function isOnHost(host: Host, pid: string): boolean {
   return !/^NSpid:\t\d+\t/m.test(host.tryText(`/proc/${pid}/status`) ?? '');
-}
-
-/** The rest of a message may quote a secret of the configuration. */
-function reasonOf(line: string): string {
-  const place = / in (\/\S+:\d+)$/.exec(line)?.[1];
-  if (place !== undefined) return `an error in ${place}`;
-  return (
-    /: (bind\(\) to \S+ failed.*|open\(\) .*|cannot load certificate.*?"\/[^"]+")/.exec(
-      line,
-    )?.[1] ?? ''
-  );
 }
