@@ -41,6 +41,16 @@ export function reloadedServices(words: readonly string[]): readonly string[] {
   return servicesOf(words, ['reload']);
 }
 
+/** The system services that keep running after a command, with the changed files. */
+export function activatedServices(words: readonly string[]): readonly string[] {
+  if (/^(?:\S*\/)?nginx -s reload$/.test(words.join(' '))) return ['nginx'];
+  // An option may select another manager or host, or only queue the job.
+  const hasOption = words.some((word) => /^-(?!q$|-quiet$|-$)/.test(word));
+  return hasOption || words.includes('stop')
+    ? []
+    : servicesOf(words, [...INTERRUPTIONS, ...RELOADS]);
+}
+
 /** It refreshes what the service or package manager knows, which later rules need. */
 export function isPreparation(words: readonly string[]): boolean {
   return words.includes('daemon-reload') || PACKAGE_MANAGERS.test(words[0] ?? '');

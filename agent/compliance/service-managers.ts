@@ -13,6 +13,8 @@ export interface ServiceFacts {
   readonly isPartlyEnabled?: boolean;
   /** It exited and is being restarted, so it is neither running nor stopped. */
   readonly isRestarting?: boolean;
+  /** Known only to systemd. `pid` is 0 without a main process, and `result` is why the last one ended. */
+  readonly process?: { readonly pid: number; readonly restarts: number; readonly result: string };
   /** Set for a unit that cannot be enabled or disabled: the units that start it, if any. */
   readonly startedBy?: string | undefined;
   /** The service manager's own term, such as `failed` or `masked`. */
@@ -41,7 +43,7 @@ export interface ServiceManager {
 
 const ENABLED = /^(?:enabled|static|alias)$/;
 const PROPERTIES =
-  '--property=Id,LoadState,ActiveState,SubState,NRestarts,UnitFileState,SourcePath,WantedBy,RequiredBy,TriggeredBy';
+  '--property=Id,LoadState,ActiveState,SubState,NRestarts,MainPID,Result,UnitFileState,SourcePath,WantedBy,RequiredBy,TriggeredBy';
 
 const systemd: ServiceManager = {
   name: 'systemd',
@@ -113,6 +115,11 @@ export function unitFacts(text: string): ServiceFacts {
   return {
     isThere: of('LoadState') !== 'not-found',
     isRestarting,
+    process: {
+      pid: Number(of('MainPID')),
+      restarts: Number(of('NRestarts')),
+      result: of('Result'),
+    },
     isRunning: !isRestarting && ['active', 'activating', 'reloading'].includes(runs),
     isEnabled: ['generated', 'indirect'].includes(starts) ? isStarted : ENABLED.test(starts),
     isPartlyEnabled: starts === 'enabled-runtime',

@@ -61,7 +61,9 @@ describe.skipIf(!canRunHosts)('the website of the automation tutorial', () => {
 
   test('a port that is in use is blocked and restored', async () => {
     site.edit('parameters.yaml', 'default: 8443', 'default: 22');
-    await expect(push('--wait')).rejects.toThrow('the previous files were restored');
+    await expect(push('--wait')).rejects.toThrow(
+      /bind\(\) to \S+:22 failed.*the previous files were restored/,
+    );
     const listeners = 'grep -sc "listen 8443" /etc/nginx/conf.d/website.conf || :';
     expect(await site.onEach(listeners)).toEqual(['1', '1', '']);
     site.edit('parameters.yaml', 'default: 22', 'default: 8443');

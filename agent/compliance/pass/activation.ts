@@ -6,12 +6,15 @@ import { causeText, dependsOn, partnersOf } from './dependencies';
 import { recordFailure } from './failures';
 import type { Plan } from './plan';
 import type { Step } from './step';
+import { prepareVerification, ServiceCrash } from './verify-services';
 
 /** Runs the commands of a pass, and restores the files of a change that cannot be completed. */
 export class Activation {
   readonly #plan: Plan;
   /** The commands that may have read each step's new files. They run again after a restore. */
   readonly #attempted = new Map<Step, Commands>();
+  /** The steps whose files made a running service exit. */
+  readonly #crashed = new Set<Step>();
 
   constructor(plan: Plan) {
     this.#plan = plan;
@@ -73,15 +76,20 @@ export class Activation {
 
   /** Repeats the commands of restored steps that failed with the previous files too. */
   async recover(steps: readonly Step[]): Promise<void> {
-    for (const { key } of steps) {
-      const change = steps.filter(
+    const left = new Set(steps);
+    for (const { key } of left) {
+      const change = [...left].filter(
         (step) =>
           step.failure?.needsRecovery && (step.key === key || step.failure.partners.includes(key)),
       );
       // The first failure may have had another cause, such as systemd's start limit.
       const isRepeated = change.some(({ failure }) => (failure?.count ?? 0) > 1);
-      const isDisruptive = (await this.#repeat(change)) && isRepeated && this.#interrupts(change);
-      recordFailure(change, { isRestored: true, isDisruptive }, this.#plan.deps);
+      const hasCrashed = change.some(({ failure }) => failure?.isDisruptive);
+      const hasRecovered = await this.#repeat(change);
+      const isDisruptive = hasCrashed || (hasRecovered && isRepeated && this.#interrupts(change));
+      const needsRecovery = hasCrashed && !hasRecovered;
+      recordFailure(change, { isRestored: true, needsRecovery, isDisruptive }, this.#plan.deps);
+      for (const step of change) left.delete(step);
     }
   }
 
@@ -136,16 +144,19 @@ export class Activation {
     if (first === undefined) return undefined;
     await this.#plan.invalidate();
     try {
+      const verify = await prepareVerification(words, this.#plan.deps.machine);
       const made = await this.#plan.deps.enforcer.make(postCommand(words), first.author, {
         sharedWith: owners.slice(1).map(({ author }) => author),
       });
       if (made.is === 'refused') return made;
+      await verify();
       for (const step of owners) {
         step.changeIds.push(made.id);
         step.owed = step.owed.slice(1);
       }
       return undefined;
     } catch (error) {
+      if (error instanceof ServiceCrash) for (const step of owners) this.#crashed.add(step);
       return { code: 'failed', reason: this.#plan.failureText(error) };
     }
   }
@@ -157,9 +168,10 @@ export class Activation {
     const change = this.#changeOf(owners);
     const note = await this.#restore(change);
     const isRestored = note !== '';
+    const hasCrashed = owners.some((step) => this.#crashed.has(step));
     const needsRecovery = isRestored && !(await this.#repeat(change));
-    const isDisruptive = isRestored && !needsRecovery && this.#interrupts(change);
-    const remark = needsRecovery ? ', but the command fails with them too' : '';
+    const isDisruptive = isRestored && (hasCrashed || (!needsRecovery && this.#interrupts(change)));
+    const remark = needsRecovery && !hasCrashed ? ', but the command fails with them too' : '';
     for (const step of change) step.hold({ code: 'failed', reason: reason + note + remark });
     recordFailure(change, { isRestored, needsRecovery, isDisruptive }, deps);
   }

@@ -25,11 +25,12 @@ export function recordFailure(
   const count = 1 + Math.min(...attempted.map((step) => step.failure?.count ?? 0));
   const isCheap = steps.every((step) => step.startsService || !step.runsProgram);
   const delayMaxMs = isCheap && !isRestored ? SHORT_DELAY_MAX_MS : DELAY_MAX_MS;
-  const growingMs = Math.min(delayMaxMs, FIRST_DELAY_MS * 2 ** (needsRecovery ? 0 : count - 1));
+  const doublings = needsRecovery && !isDisruptive ? 0 : count - 1;
+  const growingMs = Math.min(delayMaxMs, FIRST_DELAY_MS * 2 ** doublings);
   const shared = {
     ...{ count, isRestored, needsRecovery, isDisruptive },
     atMs: clock.wallMs(),
-    delayMs: isDisruptive ? DISRUPTIVE_DELAY_MS : growingMs,
+    delayMs: isDisruptive && !needsRecovery ? DISRUPTIVE_DELAY_MS : growingMs,
   };
   for (const step of attempted) {
     const partners = steps.filter((other) => other !== step).map(({ key }) => key);

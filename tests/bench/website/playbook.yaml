@@ -10,17 +10,8 @@
   tasks:
     - when: "'web' in group_names"
       block:
-        - apt: { name: [nginx, cron, procps, sudo], cache_valid_time: 3600 }
+        - apt: { name: [nginx, cron, sudo], cache_valid_time: 3600 }
         - copy: { dest: /var/www/html/index.html, content: "It works.\n", mode: "644" }
-        - file: { path: /etc/systemd/system/nginx.service.d, state: directory }
-        - copy:
-            dest: /etc/systemd/system/nginx.service.d/reload.conf
-            content: |
-              [Service]
-              ExecReload=
-              ExecReload=sh -c 'old=$(pgrep -nP $MAINPID); nginx -s reload && for i in $(seq 20); do \
-                sleep .5; [ "$(pgrep -nP $MAINPID)" != "$old" ] && exit; done'
-          notify: Reload nginx
         - file: { path: /etc/nginx/sites-enabled/default, state: absent }
           notify: Reload nginx
         - copy: { dest: /etc/nginx/website.pem, src: "{{ tls_pem }}", mode: "600" }
@@ -60,6 +51,6 @@
         validate: visudo -cf %s
   handlers:
     - name: Reload nginx
-      systemd: { name: nginx, state: reloaded, daemon_reload: true }
+      systemd: { name: nginx, state: reloaded }
     - name: Reload HAProxy
       systemd: { name: haproxy, state: reloaded }

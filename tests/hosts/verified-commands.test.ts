@@ -1,0 +1,82 @@
+// Covers: agent/compliance
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { canRunHosts } from './support/can-run-hosts';
+import { startHost } from './support/host';
+import { openNetwork } from './support/network';
+import { copySmallAgent } from './support/small-agent';
+
+const opsbro = (words) => `node /opt/opsbro/opsbro.mjs ${words} --data /var/lib/opsbro`;
+
+/** The service runs its configuration as a script, at startup and on SIGHUP. */
+const PROGRAM = `trap '. /etc/$1.conf' HUP
+. /etc/$1.conf
+while :; do sleep 1000 & wait; done`;
+
+/** Name, unit settings, command, new configuration, and whether that is kept. */
+const CASES = [
+  ['exits', '', 'systemctl restart exits', 'exit 1', false],
+  ['killed', '', 'systemctl try-restart killed.service', 'kill -KILL $$', false],
+  ['loops', 'Restart=always', 'systemctl restart loops', 'exit 1', false],
+  ['waits', 'Restart=always\nRestartSec=1h', 'service waits restart', 'exit 1', false],
+  ['signalled', '', 'systemctl reload signalled', 'exit 1', false],
+  ['restarted', 'Restart=always', 'systemctl restart restarted', ': new', true],
+  ['reloaded', '', 'systemctl reload reloaded', ': new', true],
+] as const;
+
+describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
+  let network: Awaited<ReturnType<typeof openNetwork>>;
+  let host: Awaited<ReturnType<typeof startHost>>;
+
+  const put = (path, text) => {
+    mkdirSync(dirname(join(host.root, path)), { recursive: true });
+    writeFileSync(join(host.root, path), text);
+  };
+
+  beforeAll(async () => {
+    network = await openNetwork(184);
+    host = await startHost({ network, name: 'h-184' });
+    await copySmallAgent(join(host.root, 'opt/opsbro'));
+    put('/opt/program', PROGRAM);
+    put('/etc/opsbro/allowlist.yaml', 'enforce: ["*"]\nfiles: [/]\nexec: ["*"]\n');
+    put('/etc/opsbro/packs/site/pack.yaml', 'name: site\nversion: 1.0.0\nsummary: A site.\n');
+    for (const [name, settings, command, content] of CASES) {
+      const file = `/etc/${name}.conf`;
+      put(file, ': old');
+      put(
+        `/etc/systemd/system/${name}.service`,
+        `[Service]\nExecStart=sh /opt/program ${name}\nExecReload=sh -c 'kill -HUP $MAINPID'\n${settings}`,
+      );
+      const rule = { 'file-content': { file, content }, post_commands: [command] };
+      const started = { service: { service: name, running: true } };
+      const rules = /reload|try-/.test(command) ? [rule, started] : [rule];
+      const definition = { summary: name, mode: 'enforce', interval: '10s', rules };
+      put(`/etc/opsbro/packs/site/compliance/${name}.yaml`, JSON.stringify(definition));
+    }
+    const { code, output } = await host.sh(`set -e; systemctl daemon-reload
+      systemctl start ${CASES.map(([name]) => name).join(' ')}
+      ${opsbro('agent service-install --wait 5m')}`);
+    expect(code, output).toBe(0);
+  });
+  afterAll(async () => {
+    await host?.[Symbol.asyncDispose]();
+    await network?.[Symbol.asyncDispose]();
+  });
+
+  test.for(CASES)('leaves the service %s running', async ([name, , , content, isKept]) => {
+    const status = async () => {
+      const { output } = await host.sh(opsbro('compliance state --json'));
+      const [rule] = JSON.parse(output).find(({ id }) => id === `site.${name}`).rules;
+      return `${rule?.state}: ${rule?.reason}`;
+    };
+    await expect
+      .poll(status, { interval: 2_000 })
+      .toMatch(isKept ? /^(?:fixed|compliant)/ : /^error: .*the previous files were restored/);
+    await expect
+      .poll(async () =>
+        (await host.sh(`systemctl is-active ${name}; cat /etc/${name}.conf`)).output.trim(),
+      )
+      .toBe(`active\n${isKept ? content : ': old'}`);
+  });
+});
