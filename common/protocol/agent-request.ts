@@ -59,6 +59,8 @@ export const agentRequest = z.discriminatedUnion('ask', [
    * enforcement allowlist and any pause still apply.
    */
   z.strictObject({ ask: z.literal('enforce-rules'), rules: name }),
+  /** Starts the next scheduled run of all enforced files now. Returns an `OutstandingReport`. */
+  z.strictObject({ ask: z.literal('recheck-rules') }),
   /** Remediates one rule once, within the host's allowlist, and returns its status. */
   z.strictObject({
     ask: z.literal('fix-rule'),

@@ -41,6 +41,7 @@ export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capabilit
   'forget-item': 'check-items',
   'fix-rule': 'fix-rule',
   'pack-impact': 'pack-impact',
+  'recheck-rules': 'ordered-rules',
   exec: 'exec',
   'patch-status': 'patching',
   'sync-generators': 'patching',

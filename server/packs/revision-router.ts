@@ -43,6 +43,11 @@ export const revisionRouter = router({
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.revisions.nodes(input.scope)),
 
+  /** Run the enforced rules of converged nodes ahead of their schedule, and list the nodes. */
+  recheck: operatorProcedure
+    .input(ofScope)
+    .mutation(({ ctx, input }) => ctx.services.revisions.recheck(input.scope)),
+
   /** List the overrides and watches of a scope that match nothing or have no effect. */
   unmatched: viewerProcedure
     .input(ofScope)

@@ -56,6 +56,7 @@ import type { FileSecretTools } from './secrets/file-secrets';
 import { saveSecret } from './secrets/secret-service';
 import { listNodes } from './status/node-status-queries';
 import { findOldAgentWarnings, withOldAgentWarnings } from './status/old-agent-queries';
+import { recheckNodes } from './status/recheck-nodes';
 import { findUnmatchedSettings } from './status/unmatched-settings';
 import {
   type DraftFaults,
@@ -124,6 +125,9 @@ export function createRevisionService(deps: RevisionServiceDeps) {
 
     /** Each node's revision of a scope, failures first. */
     nodes: (scope: string) => listNodes(database, scope, deps.clock.wallMs()),
+
+    recheck: async (scope: string): Promise<PackNodeRow[]> =>
+      recheckNodes(await listNodes(database, scope, deps.clock.wallMs()), deps.requests),
 
     /**
      * Previews a push on the agents' current data.

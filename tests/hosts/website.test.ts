@@ -50,6 +50,12 @@ describe.skipIf(!canRunHosts)('the website of the automation tutorial', () => {
     expect(await site.onEach(state)).toEqual(before);
   });
 
+  test('an unchanged push finds a service that has just stopped', async () => {
+    await site.hosts[0].sh('systemctl stop nginx');
+    await push('--wait');
+    expect((await site.hosts[0].sh('systemctl is-active nginx')).code).toBe(0);
+  });
+
   test('it serves again when a wrong port is corrected', async () => {
     site.edit('generators/templates/nginx.tpl', '{{ parameters.port }}', '8444');
     await push('--wait');

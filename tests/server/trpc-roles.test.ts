@@ -219,6 +219,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'packs.explain': 'operator',
   'packs.files': 'operator',
   'packs.history': 'viewer',
+  'packs.recheck': 'operator',
   'packs.unmatched': 'viewer',
   'packs.nodes': 'viewer',
   'packs.parameters': 'operator',

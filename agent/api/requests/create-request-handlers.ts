@@ -14,6 +14,7 @@ import type { Monitoring } from '@/agent/runtime/monitoring';
 import { AppError } from '@/common/base/errors';
 import { FUNCTIONS, type FunctionDoc } from '@/common/expression/function-table';
 import type { CheckReport } from '@/common/monitoring/check-report';
+import { toOutstandingReport } from '@/common/packs/node-convergence';
 import type { Operations } from '../operations';
 import { completePath } from './complete-path';
 import { kvHandlers } from './kv-handlers';
@@ -115,6 +116,10 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
     'run-collector': ({ collector }) => operations.run(collector),
     'explain-detector': ({ detector }) => operations.explainDetector(detector),
     ...ruleHandlers(operations),
+    'recheck-rules': async () => {
+      await deps.monitoring.enforcement.passes.recheck();
+      return toOutstandingReport(deps.monitoring.outstanding());
+    },
     ...kvHandlers(operations.kv, deps.zone),
     traces: ({ fromMs, untilMs }) => hostEvents(THIS_MACHINE, fromMs, untilMs),
     'explain-role': async ({ role }) => (await operations.explainRole(role)).healthyIf,

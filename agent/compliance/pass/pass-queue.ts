@@ -80,6 +80,12 @@ export class PassQueue {
     if (!isQueued) void this.exclusively(() => this.#runDue());
   }
 
+  /** Runs all enforced files now, with the safeguards of a scheduled run. */
+  recheck(): Promise<void> {
+    for (const file of this.#files.filter(isEnforcing)) this.schedule(file);
+    return this.#tail;
+  }
+
   /**
    * Runs a file at an operator's request.
    * @param fixed the only rule to run, which is then enforced

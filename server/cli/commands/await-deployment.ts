@@ -93,8 +93,12 @@ async function poll(
       own && ((await rollouts()).find(({ createdMs }) => createdMs === own.createdMs) ?? own),
     nodes: await api.packs.nodes.query({ scope }),
   });
+  const confirm = async (reported: Progress): Promise<Progress> =>
+    waits && !isBusy(reported, waits, 0)
+      ? { ...reported, nodes: await api.packs.recheck.mutate({ scope }) }
+      : reported;
   for (;;) {
-    const progress = await read();
+    const progress = await confirm(await read());
     const elapsedMs = clock.nowMs() - startMs;
     if (elapsedMs >= limitMs || !isBusy(progress, waits, elapsedMs)) {
       out.done();
