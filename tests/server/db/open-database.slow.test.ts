@@ -84,7 +84,8 @@ describe('raw SQL', () => {
     await database.query('SELECT count(*) FROM generate_series(1, 3000000) AS n WHERE n % 7 = 0');
     delay.disable();
     expect(delay.count).toBeGreaterThan(10);
-    expect(delay.max / 1e6).toBeLessThan(100);
+    // A query on this thread would be one pause for nearly the whole time.
+    expect(delay.max).toBeLessThan((delay.mean * delay.count) / 4);
   });
 
   test('describes the database', () => {
