@@ -30,13 +30,14 @@ export async function recordRun(
       );
   const running = { ...claim, name: runLeaseName(claim.name, 'running') };
   const finished = { ...claim, name: runLeaseName(claim.name, 'finished') };
-  let isRunning = true;
+  const ended = new AbortController();
+  const { signal } = ended;
   // Unlike a renewal, an acquisition also restores a lease that expired while the agent was down.
   const renew = async (): Promise<void> => {
-    while (isRunning)
-      await sleep((await send(running)) ? RENEW_MS : RETRY_MS, undefined, { ref: false });
+    while (!signal.aborted)
+      await sleep((await send(running)) ? RENEW_MS : RETRY_MS, undefined, { signal });
   };
-  void renew();
+  renew().catch(() => undefined);
   try {
     const code = await run();
     if (INTERRUPTED.includes(code)) return code;
@@ -44,7 +45,7 @@ export async function recordRun(
     while (!(await send(finished)) && systemClock.nowMs() < deadlineMs) await sleep(RETRY_MS);
     return code;
   } finally {
-    isRunning = false;
+    ended.abort();
     await send({ op: 'release', name: running.name, holder: running.holder });
   }
 }
