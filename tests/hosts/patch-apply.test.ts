@@ -423,7 +423,7 @@ describe.skipIf(!canRunHosts)('restarts with systemd', () => {
     await sh(host, REPLACE_LIBC);
     const names = (await scan()).programs.map(({ name }) => name);
     expect(names).toEqual(expect.arrayContaining(['app.service', 'dbus.service', 'systemd']));
-    expect(names).not.toContain('opsbro-agent.service');
+    expect(names).toContain('opsbro-agent.service');
     expect(
       await sh(
         host,
