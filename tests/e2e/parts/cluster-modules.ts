@@ -37,7 +37,8 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await zone?.built.end();
+  // The topology page would keep polling a stopped agent during the next test.
+  await openAt('/nodes').finally(() => zone?.built.end());
 });
 
 afterEach(() => {
