@@ -39,7 +39,7 @@ export class PassQueue {
   #files: readonly PassFile[] = [];
   #order: ReadonlyMap<string, FilePlace> = new Map();
   readonly #due = new Set<string>();
-  readonly #audits = new Map<string, Promise<void>>();
+  readonly #audits = new Map<string, { readonly file: PassFile; readonly run: Promise<void> }>();
   #tail: Promise<void>;
   #queued = 0;
   /** The pass that is waiting for a program, and the passes that run meanwhile. */
@@ -110,7 +110,7 @@ export class PassQueue {
 
   /** The audit of a file that is in progress. */
   auditOf({ key }: PassFile): Promise<void> | undefined {
-    return this.#audits.get(key);
+    return this.#audits.get(key)?.run;
   }
 
   get isBusy(): boolean {
@@ -119,7 +119,8 @@ export class PassQueue {
 
   /** Resolves when the passes that are running or queued have finished. */
   async settled(): Promise<void> {
-    await Promise.all([this.isBusy && this.#tail, ...this.#audits.values()]);
+    const audits = [...this.#audits.values()].map(({ run }) => run);
+    await Promise.all([this.isBusy && this.#tail, ...audits]);
   }
 
   /** Lets the current step finish and starts no other. */
@@ -150,12 +151,15 @@ export class PassQueue {
     return isEnforcing(file) && this.deps.auditOnly !== true;
   }
 
-  /** Concurrent calls for a file share the run in progress. */
+  /** Concurrent calls share the run in progress, unless a reload has discarded its result. */
   #audit(file: PassFile): Promise<void> {
-    const run =
-      this.#audits.get(file.key) ??
-      this.#run([file], { isClosed: true }).finally(() => this.#audits.delete(file.key));
-    this.#audits.set(file.key, run);
+    const running = this.#audits.get(file.key);
+    if (running?.file === file) return running.run;
+    const start = (): Promise<void> => this.#run([file], { isClosed: true });
+    const run = (running?.run.then(start) ?? start()).finally(() => {
+      if (this.#audits.get(file.key)?.file === file) this.#audits.delete(file.key);
+    });
+    this.#audits.set(file.key, { file, run });
     return run;
   }
 

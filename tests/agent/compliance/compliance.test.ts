@@ -1,7 +1,8 @@
 // @module-tag linux
 import { chmodSync, existsSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { RULE_TYPES } from '@/agent/compliance/rule-types';
+import { RunView } from '@/agent/compliance/run-view';
 import { ComplianceRig } from './compliance-rig';
 import { DRIFTED } from './every-rule';
 
@@ -48,6 +49,31 @@ test('a run that a reload interrupts is repeated before its interval ends', asyn
   await rig.clock.advance(1);
   await compliance.settled();
   expect(compliance.stateOf('test.motd')).toBe('COMPLIANT');
+});
+
+test.each([
+  ['the same file', motd('audit', 'interval: 1h'), false],
+  ['another interval', motd('audit', 'interval: 2h'), false],
+  ['another rule', motd('audit', 'interval: 1h').replace('Welcome', 'Hello'), false],
+  ['a launch of the same file', motd('audit', 'interval: 1h'), true],
+  ['a launch of another rule', motd('audit', 'interval: 1h').replace('Welcome', 'Hello'), true],
+])('a slow audit does not absorb the run after a reload: %s', async (_, text, isLaunched) => {
+  rig = new ComplianceRig();
+  const { compliance } = rig.open;
+  const { forget } = RunView.prototype;
+  const slowClose = vi.spyOn(RunView.prototype, 'forget').mockImplementationOnce(async function () {
+    await forget.call(this);
+    await rig.clock.advance(3_000);
+  });
+  onTestFinished(() => slowClose.mockRestore());
+  rig.load({ motd: motd('audit', 'interval: 1h') });
+  const interrupted = compliance.run('motd');
+  rig.load({ motd: text });
+  if (isLaunched) expect((await compliance.run('motd')).state).toBe('drifted');
+  await interrupted;
+  await rig.clock.advance(3_000);
+  await compliance.settled();
+  expect(compliance.stateOf('test.motd')).toBe('DRIFTED');
 });
 
 test('drift is remediated once, and commands run only after the change', async () => {
