@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HOUR_MS } from '@/common/base/duration';
+import { AppError } from '@/common/base/errors';
 import { systemClock } from '@/common/node/system-clock';
 import { MANAGERS } from '../package-managers';
 import type { RunCommandDeps } from '../run-command';
@@ -23,6 +24,8 @@ const QUERIES: Readonly<Record<string, readonly string[]>> = {
   apk: ['apk', 'info', '--installed'],
   pacman: ['pacman', '-Qq'],
 };
+/** A missing package has the same exit code. */
+const DATABASE_ERROR = /^error: /im;
 const DATABASES = [
   '/lib/apk/db/installed',
   '/var/lib/pacman/local',
@@ -41,15 +44,20 @@ export function createSimulatedProviders(root: string, run: Run): ProviderReader
     );
     const stamp = `${Math.floor(systemClock.nowMs() / HOUR_MS)} ${files.map((file) => file?.mtimeMs)}`;
     if (action === 'remove' && unprovided.get(name) === stamp) return undefined;
-    const provider = await findProvider(name, manager, run);
-    if (provider === undefined) unprovided.set(name, stamp);
+    const query = findProvider(name, manager, run);
+    // Without an answer a package counts as missing, which only a removal would pass.
+    const provider = await (action === 'remove' ? query : query.catch(() => undefined));
+    if (action === 'remove' && provider === undefined) unprovided.set(name, stamp);
     return provider && (await usesProvider(name, manager, action, run)) ? provider : undefined;
   };
 }
 
 async function findProvider(name: string, manager: string, run: Run): Promise<string | undefined> {
   const end = await run([...(QUERIES[manager] ?? RPM_QUERY), name], QUERY_MS);
-  return end.is === 'ended' && end.code === 0 ? /\S+/.exec(end.stdout)?.[0] : undefined;
+  if (end.is === 'ended' && end.code === 0) return /\S+/.exec(end.stdout)?.[0];
+  if (end.is === 'ended' && end.code === 1 && !DATABASE_ERROR.test(end.stderr)) return undefined;
+  const reason = end.is === 'failed' ? end.reason : end.stderr.trim() || 'the query failed';
+  throw new AppError('INVALID', `cannot find the provider of ${name}: ${reason}`);
 }
 
 async function usesProvider(
