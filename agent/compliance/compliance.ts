@@ -356,6 +356,9 @@ export class Compliance {
     const { id } = entry.compiled;
     const isNewDrift = events.some(({ from, to }) => from === 'compliant' && to === 'drifted');
     if (isNewDrift && !isEnforcing(entry)) this.#schedule.runWithin(id, RECHECK_MS);
+    const { states } = this.#deps.passes.deps;
+    if (steps.some((step) => step.isEnforced && step.resolved && states.of(step.key).watched))
+      this.#schedule.runWithin(id, RECHECK_MS);
     const held = steps.filter(({ isEnforced, result }) => isEnforced && result.hold !== undefined);
     for (const step of held) this.#schedule.runWithin(id, this.#retryMs(entry, step));
     const isBlocked = held.some(

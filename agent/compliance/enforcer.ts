@@ -4,13 +4,21 @@ import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { type Allowlist, allowlistRefusal } from './allowlist';
 import { backUp } from './back-up';
-import { type Change, changeText, interruptedBy, type KnownChange, objectOf } from './change';
+import {
+  type Change,
+  type CommandChange,
+  changeText,
+  interruptedBy,
+  type KnownChange,
+  objectOf,
+} from './change';
 import type { ChangeBudget } from './change-budget';
 import { type ChangeJournal, type JournalEntry, UNDO } from './change-journal';
 import { isRestored, type StateView, withState } from './command-state';
 import type { FileWriter } from './files/file-writer';
 import { approveChange } from './packages/simulate-change';
 import type { PauseSwitch } from './pause-switch';
+import { postCommand } from './post-command';
 import type { ChangeAuthor, RemediationLoops } from './remediation-loops';
 import { failureText, type Hold } from './rule-outcome';
 import { runCommand } from './run-command';
@@ -167,6 +175,23 @@ export class Enforcer {
    */
   repeat({ change, rule, version = '' }: JournalEntry): Promise<Enforced> {
     return this.make(change, { rule, version });
+  }
+
+  /**
+   * Starts a systemd service that has been down since an allowed reload or restart.
+   * @param command that reload or restart, whose permission it needs
+   * @throws {AppError} if it fails
+   */
+  async startAgain(service: string, command: CommandChange): Promise<Enforced> {
+    const hold = this.#forbidden(command, undefined);
+    if (hold !== undefined) return { is: 'refused', ...hold };
+    const systemctl = (verb: string): CommandChange =>
+      postCommand(['systemctl', verb, '--', service]);
+    // This clears the start limit. It fails for a unit that systemd has unloaded.
+    await runCommand(systemctl('reset-failed'), this.#deps).catch(() => undefined);
+    // Unlike a start, a restart does not wait for RestartSec.
+    const rule = UNDO + command.words.join(' ');
+    return { is: 'made', id: await this.#carryOut(systemctl('restart'), { rule }) };
   }
 
   /** Call at startup to clean up changes interrupted by an agent exit. */

@@ -8,10 +8,14 @@ import { changeText, objectOf } from './change';
 import type { JournalEntry } from './change-journal';
 import type { Compliance } from './compliance';
 import type { Enforced, Enforcer } from './enforcer';
+import type { MachineView } from './machine-view';
+import { runVerified } from './pass/run-verified';
+import { hasFailed } from './pass/verify-services';
 
 export interface UndoRevisionDeps {
   readonly clock: Clock;
-  readonly enforcer: Pick<Enforcer, 'changesSince' | 'revert' | 'repeat'>;
+  readonly enforcer: Pick<Enforcer, 'changesSince' | 'revert' | 'repeat' | 'startAgain'>;
+  readonly machine: MachineView;
   /** All rule runners, including generators. */
   readonly keepers: readonly Pick<Compliance, 'definitions'>[];
 }
@@ -32,8 +36,9 @@ interface Undoing {
  */
 export async function undoRevision(
   { scope, revision, sinceMs, packs }: RolledBackRevision,
-  { clock, enforcer, keepers }: UndoRevisionDeps,
+  deps: UndoRevisionDeps,
 ): Promise<readonly RuleEvent[]> {
+  const { clock, enforcer, keepers } = deps;
   const present = new Set(keepers.flatMap(rulesOf));
   const undoings = new Map<string, Undoing>();
   const newest = enforcer
@@ -53,7 +58,7 @@ export async function undoRevision(
     await attempt(undoing, `restore ${objectOf(entry.change)}`, () => enforcer.revert(entry));
   }
   const ran = new Map<string, Enforced>();
-  for (const undoing of undoings.values()) await runAgain(undoing, enforcer, ran);
+  for (const undoing of undoings.values()) await runAgain(undoing, deps, ran);
   const atMs = clock.wallMs();
   // For changes that are already reverted, only commands remain.
   const all = [...undoings].filter(([, { done, left }]) => done.length + left.length > 0);
@@ -79,7 +84,7 @@ function writesFiles({ change }: JournalEntry): boolean {
  */
 async function runAgain(
   undoing: Undoing,
-  enforcer: UndoRevisionDeps['enforcer'],
+  deps: UndoRevisionDeps,
   ran: Map<string, Enforced>,
 ): Promise<void> {
   if (undoing.changes.length === 0) return;
@@ -87,11 +92,24 @@ async function runAgain(
   const commands = new Map(after.map((entry) => [changeText(entry.change), entry]));
   for (const [text, entry] of commands) {
     await attempt(undoing, `${text} again`, async () => {
-      const made = ran.get(text) ?? (await enforcer.repeat(entry));
+      const made = ran.get(text) ?? (await repeat(entry, deps));
       ran.set(text, made);
       return made;
     });
   }
+}
+
+async function repeat(entry: JournalEntry, deps: UndoRevisionDeps): Promise<Enforced> {
+  const isDown = (name: string): Promise<boolean> =>
+    deps.machine.service(name).then(hasFailed, () => false);
+  const words = entry.change.is === 'command' ? entry.change.words : [];
+  const run = (): Promise<Enforced> => deps.enforcer.repeat(entry);
+  const { made, services } = await runVerified(words, deps, { run, needsStart: isDown });
+  for (const { name } of services) {
+    if (await isDown(name))
+      throw new AppError('INVALID', `service ${name} fails with the previous files too`);
+  }
+  return made;
 }
 
 async function attempt(

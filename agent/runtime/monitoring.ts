@@ -193,7 +193,12 @@ export class Monitoring {
     this.#bus.emit(
       'rulesRan',
       await passes.exclusively(() =>
-        undoRevision(undone, { clock: this.#clock, enforcer, keepers }),
+        undoRevision(undone, {
+          clock: this.#clock,
+          enforcer,
+          keepers,
+          machine: passes.deps.machine,
+        }),
       ),
     );
   }

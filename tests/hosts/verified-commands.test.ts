@@ -21,9 +21,27 @@ const CASES = [
   ['loops', 'Restart=always', 'systemctl restart loops', 'exit 1', false],
   ['waits', 'Restart=always\nRestartSec=1h', 'service waits restart', 'exit 1', false],
   ['signalled', '', 'systemctl reload signalled', 'exit 1', false],
+  ['quits', '', 'systemctl reload quits', 'exit 0', false],
+  [
+    'retries',
+    'Restart=on-failure\nRestartSec=2',
+    'systemctl restart retries',
+    '! mkdir /run/retries || exit 1',
+    true,
+  ],
   ['restarted', 'Restart=always', 'systemctl restart restarted', ': new', true],
   ['reloaded', '', 'systemctl reload reloaded', ': new', true],
 ] as const;
+
+/** These keep the new configuration. `stopped` is not running beforehand. */
+const LATE_CASES = [
+  ['late', '', 'systemctl restart late', 'sleep 10; exit 1'],
+  ['late-loop', 'Restart=always', 'systemctl restart late-loop', 'sleep 10; exit 1'],
+  ['late-reload', '', 'systemctl reload late-reload', 'sleep 10; exit 1'],
+  ['late-kill', '', 'systemctl try-restart late-kill', 'sleep 10; kill -KILL $$'],
+  ['stopped', '', 'systemctl restart stopped', 'exit 1'],
+] as const;
+const ALL_CASES = [...CASES, ...LATE_CASES];
 
 describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
   let network: Awaited<ReturnType<typeof openNetwork>>;
@@ -34,6 +52,28 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
     writeFileSync(join(host.root, path), text);
   };
 
+  const putRule = (name, command, content) => {
+    const rule = {
+      'file-content': { file: `/etc/${name}.conf`, content },
+      post_commands: [command],
+    };
+    const definition = { summary: name, mode: 'enforce', interval: '1h', rules: [rule] };
+    put(`/etc/opsbro/packs/site/compliance/${name}.yaml`, JSON.stringify(definition));
+  };
+  const expectRule = (name) =>
+    expect.poll(
+      async () => {
+        const { output } = await host.sh(opsbro('compliance state --json'));
+        const [rule] = JSON.parse(output).find(({ id }) => id === `site.${name}`).rules;
+        return `${rule?.state}: ${rule?.reason}`;
+      },
+      { interval: 2_000 },
+    );
+  const expectService = (name) =>
+    expect.poll(async () =>
+      (await host.sh(`systemctl is-active ${name}; cat /etc/${name}.conf`)).output.trim(),
+    );
+
   beforeAll(async () => {
     network = await openNetwork(184);
     host = await startHost({ network, name: 'h-184' });
@@ -41,21 +81,17 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
     put('/opt/program', PROGRAM);
     put('/etc/opsbro/allowlist.yaml', 'enforce: ["*"]\nfiles: [/]\nexec: ["*"]\n');
     put('/etc/opsbro/packs/site/pack.yaml', 'name: site\nversion: 1.0.0\nsummary: A site.\n');
-    for (const [name, settings, command, content] of CASES) {
+    for (const [name, settings, command, content] of ALL_CASES) {
       const file = `/etc/${name}.conf`;
       put(file, ': old');
       put(
         `/etc/systemd/system/${name}.service`,
         `[Service]\nExecStart=sh /opt/program ${name}\nExecReload=sh -c 'kill -HUP $MAINPID'\n${settings}`,
       );
-      const rule = { 'file-content': { file, content }, post_commands: [command] };
-      const started = { service: { service: name, running: true } };
-      const rules = /reload|try-/.test(command) ? [rule, started] : [rule];
-      const definition = { summary: name, mode: 'enforce', interval: '10s', rules };
-      put(`/etc/opsbro/packs/site/compliance/${name}.yaml`, JSON.stringify(definition));
+      putRule(name, command, content);
     }
     const { code, output } = await host.sh(`set -e; systemctl daemon-reload
-      systemctl start ${CASES.map(([name]) => name).join(' ')}
+      systemctl start ${ALL_CASES.map(([name]) => name).join(' ')}; systemctl stop stopped
       ${opsbro('agent service-install --wait 5m')}`);
     expect(code, output).toBe(0);
   });
@@ -65,18 +101,19 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
   });
 
   test.for(CASES)('leaves the service %s running', async ([name, , , content, isKept]) => {
-    const status = async () => {
-      const { output } = await host.sh(opsbro('compliance state --json'));
-      const [rule] = JSON.parse(output).find(({ id }) => id === `site.${name}`).rules;
-      return `${rule?.state}: ${rule?.reason}`;
-    };
-    await expect
-      .poll(status, { interval: 2_000 })
-      .toMatch(isKept ? /^(?:fixed|compliant)/ : /^error: .*the previous files were restored/);
-    await expect
-      .poll(async () =>
-        (await host.sh(`systemctl is-active ${name}; cat /etc/${name}.conf`)).output.trim(),
-      )
-      .toBe(`active\n${isKept ? content : ': old'}`);
+    await expectRule(name).toMatch(
+      isKept ? /^(?:fixed|compliant)/ : /^error: .*the previous files were restored/,
+    );
+    await expectService(name).toBe(`active\n${isKept ? content : ': old'}`);
   });
+
+  test.for(LATE_CASES)(
+    'reports the failure of %s, and a correction starts it',
+    async ([name, , command]) => {
+      await expectRule(name).toContain(`error: service ${name} has failed since this change`);
+      putRule(name, command, ': new');
+      await expectService(name).toBe('active\n: new');
+      await expectRule(name).toMatch(/^(?:fixed|compliant)/);
+    },
+  );
 });

@@ -5,8 +5,10 @@ import { nextCommand, type SharedCommand } from './command-order';
 import { causeText, dependsOn, partnersOf } from './dependencies';
 import { recordFailure } from './failures';
 import type { Plan } from './plan';
+import { runVerified } from './run-verified';
+import { watchServices } from './service-watch';
 import type { Step } from './step';
-import { prepareVerification, ServiceCrash } from './verify-services';
+import { hasFailed, ServiceCrash } from './verify-services';
 
 /** Runs the commands of a pass, and restores the files of a change that cannot be completed. */
 export class Activation {
@@ -15,6 +17,8 @@ export class Activation {
   readonly #attempted = new Map<Step, Commands>();
   /** The steps whose files made a running service exit. */
   readonly #crashed = new Set<Step>();
+  /** The services that exited. */
+  readonly #exited = new Set<string>();
 
   constructor(plan: Plan) {
     this.#plan = plan;
@@ -133,7 +137,7 @@ export class Activation {
     // A stopped service cannot judge the new files, and may need them to start.
     for (const name of reloadedServices(words)) {
       const facts = await deps.machine.service(name).catch(() => undefined);
-      if (facts?.isThere && !facts.isRunning)
+      if (facts?.isThere && !facts.isRunning && !(await this.#needsStart(name)))
         return { code: 'manual', reason: `service ${name} is not running` };
     }
     return undefined;
@@ -142,23 +146,46 @@ export class Activation {
   async #run({ words, owners }: SharedCommand<Step>): Promise<Hold | undefined> {
     const [first] = owners;
     if (first === undefined) return undefined;
+    const { deps } = this.#plan;
+    const sharedWith = owners.slice(1).map(({ author }) => author);
     await this.#plan.invalidate();
     try {
-      const verify = await prepareVerification(words, this.#plan.deps.machine);
-      const made = await this.#plan.deps.enforcer.make(postCommand(words), first.author, {
-        sharedWith: owners.slice(1).map(({ author }) => author),
+      const { made, services } = await runVerified(words, deps, {
+        needsStart: (name) => this.#needsStart(name),
+        run: () => deps.enforcer.make(postCommand(words), first.author, { sharedWith }),
       });
       if (made.is === 'refused') return made;
-      await verify();
       for (const step of owners) {
+        watchServices(step, services, deps);
         step.changeIds.push(made.id);
         step.owed = step.owed.slice(1);
       }
       return undefined;
     } catch (error) {
-      if (error instanceof ServiceCrash) for (const step of owners) this.#crashed.add(step);
+      if (error instanceof ServiceCrash) this.#recordCrash(error, owners);
       return { code: 'failed', reason: this.#plan.failureText(error) };
     }
+  }
+
+  #recordCrash({ services }: ServiceCrash, owners: readonly Step[]): void {
+    for (const name of services) this.#exited.add(name);
+    for (const step of owners) {
+      this.#crashed.add(step);
+      watchServices(
+        step,
+        services.map((name) => ({ name })),
+        this.#plan.deps,
+      );
+    }
+  }
+
+  /** It went down after one of these commands, and no operator has stopped it. */
+  async #needsStart(name: string): Promise<boolean> {
+    const { steps, deps } = this.#plan;
+    const watched = steps.flatMap(({ key }) => deps.states.of(key).watched ?? []);
+    if (!watched.some((service) => service.name === name)) return false;
+    const facts = await deps.machine.service(name).catch(() => undefined);
+    return hasFailed(facts) || (this.#exited.has(name) && facts?.isRunning === false);
   }
 
   async #rollBack(owners: readonly Step[], reason: string): Promise<void> {

@@ -5,6 +5,7 @@ import { applyDependencies } from './dependencies';
 import { recordFailure } from './failures';
 import type { Plan } from './plan';
 import type { Safeguards } from './safeguards';
+import { inspectWatched } from './service-watch';
 import { definitionMark, type Step } from './step';
 
 export interface PassControl {
@@ -37,7 +38,10 @@ export class Pass {
       await this.#retryServices();
       await this.#activation.finish();
     }
-    for (const step of plan.steps) if (step.isEnforced) this.#settle(step);
+    for (const step of plan.steps.filter((each) => each.isEnforced)) {
+      this.#settle(step);
+      await inspectWatched(step, plan.deps);
+    }
     plan.deps.states.save();
   }
 

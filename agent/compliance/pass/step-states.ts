@@ -20,12 +20,23 @@ const failure = z.object({
 });
 export type Failure = z.output<typeof failure>;
 
+const watchedService = z.object({
+  name: z.string(),
+  restarts: z.number().optional(),
+  /** When it last started or reloaded. */
+  sinceMs: z.number(),
+  problem: z.enum(['failed', 'looping']).optional(),
+});
+export type WatchedService = z.output<typeof watchedService>;
+
 const stepState = z.object({
   /** The definition with which it was last compliant, unless another was loaded since. */
   settled: z.string().optional(),
   failure: failure.optional(),
   /** The IDs of its file changes, from the start of a shared change until its commands succeed. */
   open: z.array(z.string()).optional(),
+  /** The services of its last commands, until they have stayed up. */
+  watched: z.array(watchedService).optional(),
 });
 type StepState = z.output<typeof stepState>;
 

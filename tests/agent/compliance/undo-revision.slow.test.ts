@@ -30,7 +30,7 @@ function undo(sinceMs: number) {
   const { clock, open } = rig;
   const undone = { scope: 'global', revision: 2, sinceMs, packs: ['test'] };
   const keepers = [open.compliance, open.generators];
-  return undoRevision(undone, { clock, enforcer: open.enforcer, keepers });
+  return undoRevision(undone, { ...open.passes.deps, clock, keepers });
 }
 
 test("a removed rule's changes are rolled back once, and its service is reloaded", async () => {

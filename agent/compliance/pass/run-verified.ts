@@ -1,0 +1,35 @@
+import type { Enforced, Enforcer } from '../enforcer';
+import type { MachineView } from '../machine-view';
+import { activatedServices, postCommand } from '../post-command';
+import { type ActivatedService, prepareVerification } from './verify-services';
+
+interface VerifiedCommand {
+  readonly run: () => Promise<Enforced>;
+  /** Whether a service is down because of an earlier command. A reload would not start it. */
+  readonly needsStart: (service: string) => Promise<boolean>;
+}
+
+/**
+ * Runs a post-command, and verifies the services that it reloads or restarts.
+ * @throws {AppError} if it fails or has no effect
+ */
+export async function runVerified(
+  words: readonly string[],
+  { machine, enforcer }: { machine: MachineView; enforcer: Pick<Enforcer, 'startAgain'> },
+  { run, needsStart }: VerifiedCommand,
+): Promise<{ made: Enforced; services: readonly ActivatedService[] }> {
+  const names = activatedServices(words);
+  const services: ActivatedService[] = [];
+  let started = 0;
+  for (const name of names) {
+    if (!(await needsStart(name))) continue;
+    const verify = await prepareVerification(['systemctl', 'restart', name], machine);
+    const made = await enforcer.startAgain(name, postCommand(words));
+    if (made.is === 'made') services.push(...(await verify()));
+    // Each has read the current files, and a signal could end a service that is still starting.
+    if (made.is === 'refused' || ++started === names.length) return { made, services };
+  }
+  const verify = await prepareVerification(words, machine);
+  const made = await run();
+  return { made, services: made.is === 'made' ? await verify() : [] };
+}
