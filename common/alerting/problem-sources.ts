@@ -104,8 +104,7 @@ export function sourcesMatching(check: string): readonly ExternalSource[] {
 
 /** Whether a name or pattern refers to problems without a node. A custom pack may use it too. */
 export function isNodeless(check: string): boolean {
-  const sources = sourcesMatching(check);
-  return sources.length > 0 && !sources.some((source) => traitsOf(source).mayNameNode);
+  return sourcesMatching(check).some((source) => !traitsOf(source).mayNameNode);
 }
 
 export function traitsOf(source: SourceName): Omit<SourceTraits, 'prefix'> {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { AlertMatcher } from '@/common/alerting/alert-matcher';
-import { sourcesMatching, traitsOf } from '@/common/alerting/problem-sources';
+import { isNodeless, sourcesMatching } from '@/common/alerting/problem-sources';
 import {
   type FormerDuration,
   formerDuration,
@@ -191,7 +191,7 @@ export async function countNodes(
   const isSelected = group.trim() === '' ? 'TRUE' : groupSetSql(readGroupSet(group), values);
   const ids = values.push(nodeIds);
   const names = values.push(roles);
-  const isAnyNode = checks.flatMap(sourcesMatching).some((name) => traitsOf(name).mayNameNode);
+  const isAnyNode = checks.some((check) => sourcesMatching(check).length > 0 && !isNodeless(check));
   const wanted = `$${values.push(isAnyNode ? [] : checks)}::text[]`;
   const { rows } = await sql.query<{ nodes: number }>(
     `SELECT count(*)::int4 AS nodes FROM "Node" WHERE admission = 'active' AND ${isSelected}

@@ -82,6 +82,9 @@ test.each([
   'server.*',
   'channels.phone',
   'packs.rollback',
+  'packs.*',
+  'patch.*',
+  'channels.*',
   'patch.run-7',
 ])('the silence of %s is not limited to this node', async (check) => {
   const made = await alerts('silence', '--check', check, 'deployment');
