@@ -37,17 +37,22 @@ const DATABASES = [
 /** For managers other than apt. Only the absence of a provider is cached, because the rest depends on the index. */
 export function createSimulatedProviders(root: string, run: Run): ProviderReader {
   const unprovided = new Map<string, string>();
-  return async (name, manager, action) => {
-    if (action === 'remove' && ['pacman', 'rpm-ostree'].includes(manager)) return undefined;
+  const findRemovable = async (name: string, manager: string): Promise<string | undefined> => {
+    if (['pacman', 'rpm-ostree'].includes(manager)) return undefined;
     const files = await Promise.all(
       DATABASES.map((path) => stat(join(root, path)).catch(() => undefined)),
     );
     const stamp = `${Math.floor(systemClock.nowMs() / HOUR_MS)} ${files.map((file) => file?.mtimeMs)}`;
-    if (action === 'remove' && unprovided.get(name) === stamp) return undefined;
-    const query = findProvider(name, manager, run);
+    if (unprovided.get(name) === stamp) return undefined;
+    const provider = await findProvider(name, manager, run);
+    if (provider === undefined) unprovided.set(name, stamp);
+    return provider;
+  };
+  return async (name, manager, action) => {
     // Without an answer a package counts as missing, which only a removal would pass.
-    const provider = await (action === 'remove' ? query : query.catch(() => undefined));
-    if (action === 'remove' && provider === undefined) unprovided.set(name, stamp);
+    const provider = await (action === 'remove'
+      ? findRemovable(name, manager)
+      : findProvider(name, manager, run).catch(() => undefined));
     return provider && (await usesProvider(name, manager, action, run)) ? provider : undefined;
   };
 }
