@@ -61,10 +61,16 @@ async function listensElsewhere(
 ): Promise<boolean> {
   const parameters = context.agent.parametersOf('webserver');
   if (parameters === undefined || !server.watch.runsOnHost(context.host)) return false;
-  const config = await configOf(server, { ...context, parameters }).catch(() => undefined);
-  if (config === undefined || config.listeners.map(addressText).includes(where)) return false;
-  const open = await listeningPorts(context.host);
-  return config.listeners.some(({ port }) => open.has(port));
+  const isElsewhere = async (): Promise<boolean> => {
+    const config = await configOf(server, { ...context, parameters }).catch(() => undefined);
+    if (config === undefined || config.listeners.map(addressText).includes(where)) return false;
+    const open = await listeningPorts(context.host);
+    return config.listeners.some(({ port }) => open.has(port));
+  };
+  if (await isElsewhere()) return true;
+  // A configuration from before a reload stays cached for as long as an alert needs.
+  server.cache(context.host).untilMs = 0;
+  return isElsewhere();
 }
 
 /**
