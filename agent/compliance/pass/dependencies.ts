@@ -42,7 +42,8 @@ export function partnersOf(step: Step, plan: Plan): readonly Step[] {
 /** Holds a step if one that it depends on, or shares a command with, cannot be completed. */
 export function applyDependencies(step: Step, plan: Plan): void {
   const hasOwnReason = step.planned.length > 0 && step.isEnforced && !step.isDue;
-  if (hasOwnReason || step.result.state === 'not-eligible') return;
+  // Otherwise a blocked step would alternate between queued and skipped with every slot.
+  if ((hasOwnReason && step.result.hold !== 'slot') || step.result.state === 'not-eligible') return;
   const failed = stepsBefore(step, plan).find(
     (other) =>
       other.result.state === 'error' &&
@@ -53,7 +54,7 @@ export function applyDependencies(step: Step, plan: Plan): void {
       !isExcused(step, other),
   );
   if (failed !== undefined) block(step, failed, 'unknown');
-  else if (step.isEnforced && step.resolved !== undefined && !step.isCompliant) {
+  else if (!hasOwnReason && step.isEnforced && step.resolved !== undefined && !step.isCompliant) {
     const cause = findCause(step, plan, new Set([step]));
     if (cause !== undefined) block(step, cause, blockedState(step, cause));
   }
@@ -140,7 +141,8 @@ function lacksSecret({ lacksValue, secrets }: Step): boolean {
 /** Failures that must not keep a step from ending an outage. */
 function isExcused(step: Step, cause: Step): boolean {
   // A service may fail to start until its configuration is corrected.
-  if (cause.startsService && cause.result.state === 'error') return step.isDue && !step.runsProgram;
+  if (cause.startsService && cause.result.state === 'error')
+    return (step.isDue || step.result.hold === 'slot') && !step.runsProgram;
   // The host is as it was when this step last complied.
   const { failure } = cause;
   const isUnaffected = !step.isChanged && !step.isOpen && !failure?.partners.includes(step.key);

@@ -240,6 +240,14 @@ test('a failing rule stays failed between its retries in a cluster', async () =>
   expect(rig.told.map(({ state }) => state)).toEqual(['error']);
 });
 
+test('a rule after a failing one stays skipped outside the slot', async () => {
+  rig.deploy({ rules: { base: [FAILING, write('a', 'x')] } });
+  await rig.wait();
+  rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));
+  await rig.wait(180, 15);
+  expect(rig.told.map(({ rules }) => rules[1].state)).toEqual(['unknown']);
+});
+
 test('a stopped service is started outside the slot, with the file that corrects it', async () => {
   rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));
   rig.machine.put('/etc/b', 'bad');
