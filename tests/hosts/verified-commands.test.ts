@@ -21,6 +21,20 @@ const CASES = [
   ['loops', 'Restart=always', 'systemctl restart loops', 'exit 1', false],
   ['waits', 'Restart=always\nRestartSec=1h', 'service waits restart', 'exit 1', false],
   ['signalled', '', 'systemctl reload signalled', 'exit 1', false],
+  [
+    'unanswered',
+    "ExecReload=sh -c 'sleep 1; . /etc/unanswered.conf'",
+    'systemctl reload unanswered',
+    'exit 1',
+    false,
+  ],
+  [
+    'unstarted',
+    'ExecStartPre=sh /etc/unstarted.conf',
+    'systemctl try-restart unstarted',
+    'exit 1',
+    false,
+  ],
   ['quits', '', 'systemctl reload quits', 'exit 0', false],
   [
     'retries',

@@ -1,7 +1,8 @@
+import { messageOf } from '@/common/base/errors';
 import type { Enforced, Enforcer } from '../enforcer';
 import type { MachineView } from '../machine-view';
 import { activatedServices, postCommand } from '../post-command';
-import { type ActivatedService, prepareVerification } from './verify-services';
+import { type ActivatedService, prepareVerification, ServiceCrash } from './verify-services';
 
 interface VerifiedCommand {
   readonly run: () => Promise<Enforced>;
@@ -30,6 +31,27 @@ export async function runVerified(
     if (made.is === 'refused' || ++started === names.length) return { made, services };
   }
   const verify = await prepareVerification(words, machine);
-  const made = await run();
+  const made = await detectingCrash(words, machine, run);
   return { made, services: made.is === 'made' ? await verify() : [] };
+}
+
+/** A crash can also fail the command itself. Of these, only a restart recovers by running again. */
+async function detectingCrash(
+  words: readonly string[],
+  machine: MachineView,
+  run: VerifiedCommand['run'],
+): Promise<Enforced> {
+  const select = async (names: readonly string[], isRunning: boolean): Promise<string[]> => {
+    const all = await Promise.all(
+      names.map((name) => machine.service(name).catch(() => undefined)),
+    );
+    return names.filter((_, at) => all[at]?.process?.result && all[at].isRunning === isRunning);
+  };
+  const running = await select(words.includes('restart') ? [] : activatedServices(words), true);
+  try {
+    return await run();
+  } catch (error) {
+    const exited = await select(running, false);
+    throw exited.length > 0 ? new ServiceCrash(messageOf(error), exited) : error;
+  }
 }

@@ -24,13 +24,13 @@ export function watchServices(
 /** Fails a compliant step while a service that it reloaded or restarted does not stay up. */
 export async function inspectWatched(step: Step, deps: PassDeps): Promise<void> {
   const { watched } = deps.states.of(step.key);
-  if (watched === undefined || !step.isCompliant) return;
+  if (watched === undefined || step.resolved === undefined) return;
   const names = step.commands.flatMap(activatedServices);
   const current = watched.filter(({ name }) => names.includes(name));
   const left = (await Promise.all(current.map((service) => observe(service, deps)))).flat();
   deps.states.update(step.key, { watched: left.length > 0 ? left : undefined });
   const name = left.find(({ problem }) => problem !== undefined)?.name;
-  if (name === undefined) return;
+  if (name === undefined || !step.isCompliant) return;
   const reason = `service ${name} has failed since this change (see "journalctl -u ${name}")`;
   step.hold({ code: 'failed', reason });
 }
