@@ -116,7 +116,7 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
 
   test.for(CASES)('leaves the service %s running', async ([name, , , content, isKept]) => {
     await expectRule(name).toMatch(
-      isKept ? /^(?:fixed|compliant)/ : /^error: .*the previous files were restored/,
+      isKept ? /^(?:fixed|compliant)/ : /^error: .*the previous files were restored/s,
     );
     await expectService(name).toBe(`active\n${isKept ? content : ': old'}`);
   });
