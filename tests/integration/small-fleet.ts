@@ -140,6 +140,8 @@ export class SmallFleet implements AsyncDisposable {
     member.store.stop();
     member.peers.stop();
     await member.agent.stop('the test is over');
+    // The agent does not wait for a pass in progress, which would recreate its directory.
+    await member.agent.monitoring.compliance.settled();
     await deploymentApplied(member.packs);
   }
 
