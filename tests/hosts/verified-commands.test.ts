@@ -66,6 +66,14 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
     writeFileSync(join(host.root, path), text);
   };
 
+  const putUnit = (name, settings) => {
+    const file = `/etc/${name}.conf`;
+    put(file, ': old');
+    put(
+      `/etc/systemd/system/${name}.service`,
+      `[Service]\nExecStart=sh /opt/program ${name}\nExecReload=sh -c 'kill -HUP $MAINPID'\n${settings}`,
+    );
+  };
   const putRule = (name, command, content) => {
     const rule = {
       'file-content': { file: `/etc/${name}.conf`, content },
@@ -96,12 +104,7 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
     put('/etc/opsbro/allowlist.yaml', 'enforce: ["*"]\nfiles: [/]\nexec: ["*"]\n');
     put('/etc/opsbro/packs/site/pack.yaml', 'name: site\nversion: 1.0.0\nsummary: A site.\n');
     for (const [name, settings, command, content] of ALL_CASES) {
-      const file = `/etc/${name}.conf`;
-      put(file, ': old');
-      put(
-        `/etc/systemd/system/${name}.service`,
-        `[Service]\nExecStart=sh /opt/program ${name}\nExecReload=sh -c 'kill -HUP $MAINPID'\n${settings}`,
-      );
+      putUnit(name, settings);
       putRule(name, command, content);
     }
     const { code, output } = await host.sh(`set -e; systemctl daemon-reload
@@ -130,4 +133,20 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
       await expectRule(name).toMatch(/^(?:fixed|compliant)/);
     },
   );
+
+  test('a correction starts a service that crashed while the agent was killed', async () => {
+    const command = 'systemctl reload unverified';
+    putUnit('unverified', '');
+    await host.sh('systemctl start unverified');
+    putRule(
+      'unverified',
+      command,
+      '! mkdir /run/once || systemctl kill -s KILL opsbro-agent; exit 1',
+    );
+    await expectRule('unverified').toContain(
+      'error: service unverified has failed since this change',
+    );
+    putRule('unverified', command, ': corrected');
+    await expectService('unverified').toBe('active\n: corrected');
+  });
 });

@@ -152,7 +152,16 @@ export class Activation {
     try {
       const { made, services } = await runVerified(words, deps, {
         needsStart: (name) => this.#needsStart(name),
-        run: () => deps.enforcer.make(postCommand(words), first.author, { sharedWith }),
+        run(running) {
+          // For an agent that exits before the verification.
+          watchServices(
+            first,
+            running.map((name) => ({ name })),
+            deps,
+          );
+          deps.states.save();
+          return deps.enforcer.make(postCommand(words), first.author, { sharedWith });
+        },
       });
       if (made.is === 'refused') return made;
       for (const step of owners) {

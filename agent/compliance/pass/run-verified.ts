@@ -5,7 +5,8 @@ import { activatedServices, postCommand } from '../post-command';
 import { type ActivatedService, prepareVerification, ServiceCrash } from './verify-services';
 
 interface VerifiedCommand {
-  readonly run: () => Promise<Enforced>;
+  /** @param running the services that this command would not start again if they crashed */
+  readonly run: (running: readonly string[]) => Promise<Enforced>;
   /** Whether a service is down because of an earlier command. A reload would not start it. */
   readonly needsStart: (service: string) => Promise<boolean>;
 }
@@ -49,7 +50,7 @@ async function detectingCrash(
   };
   const running = await select(words.includes('restart') ? [] : activatedServices(words), true);
   try {
-    return await run();
+    return await run(running);
   } catch (error) {
     const exited = await select(running, false);
     throw exited.length > 0 ? new ServiceCrash(messageOf(error), exited) : error;
