@@ -1,4 +1,4 @@
-import { isNodeless, sourcesMatching } from '@/common/alerting/problem-sources';
+import { isNodeless, sourcesMatching, traitsOf } from '@/common/alerting/problem-sources';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 import { compileGroupSet } from '@/common/expression/group-set/group-set';
@@ -125,6 +125,7 @@ export class FleetNames {
     const isListed = sourcesMatching(typed).every((source) => source === 'monitor');
     const missing = isListed ? await this.#nameProblem('Check', typed) : [];
     if (missing.length > 0 || !needsNode || !isNodeless(typed)) return missing;
+    if (sourcesMatching(typed).some((source) => traitsOf(source).mayNameNode)) return [];
     const ofNodes = await this.#list<{ name: string }>(NODE_CHECKS);
     if (ofNodes.some(({ name }) => isNamed(name, typed))) return [];
     return [`${typed} belongs to no node. To match it, select no node, group or role.`];
