@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { OidcProvider } from '../server/access/auth/oidc-provider';
-import { hydrated, load, navigate, openPage } from './support/browser';
+import { hydrated, load, openPage } from './support/browser';
 import { consoleApi } from './support/console-api';
 import { ada } from './support/dashboard';
 import { createAdminSession } from './support/first-admin';
@@ -117,7 +117,8 @@ async function invite({ name, email }: { name: string; email: string }): Promise
 
 /** @returns the TOTP secret in base 32 */
 async function turnTwoStepOn(page: Page): Promise<string> {
-  await navigate(page, `${launched.url}/settings/account`);
+  // The document may not be hydrated yet, and its router would then lose a navigation.
+  await load(page, `${launched.url}/settings/account`);
   await page.getByRole('button', { name: 'Turn on' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Password', { exact: true }).fill(grace.password);
@@ -134,7 +135,7 @@ async function turnTwoStepOn(page: Page): Promise<string> {
 }
 
 async function makeToken(page: Page): Promise<string> {
-  await navigate(page, `${launched.url}/settings/tokens`);
+  await load(page, `${launched.url}/settings/tokens`);
   await page.getByRole('button', { name: 'New token' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name', { exact: true }).fill('nightly report');
