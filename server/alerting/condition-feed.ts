@@ -153,7 +153,8 @@ export class ConditionFeed {
     const { clock, database } = this.#deps;
     if (database.health().full || this.#outdated.wasJustQuarantined(id)) return false;
     if (clock.nowMs() - this.#listening.nowMs >= RETURN_MS_MAX) return true;
-    return (peers?.confirmedMs ?? 0) > this.#listening.wallMs;
+    // A live agent may still be waiting to reconnect.
+    return peers?.state !== 'alive' && (peers?.confirmedMs ?? 0) > this.#listening.wallMs;
   }
 
   async #lookAtChecks(nodeIds: readonly string[]): Promise<ObservedConditions> {
