@@ -72,6 +72,30 @@ test('nodes are not marked down because of a server outage or while reconnecting
   expect(rig.receiver.titles).toEqual(['problem: db-2 is down']);
 });
 
+test.each([
+  ['alive', 0],
+  ['dead', 1],
+])(
+  'after a server outage, a node that its peers report as %s has %i alerts at first',
+  async (peerState, count) => {
+    rig.clock.freeze(3_600_000);
+    await rig.restart();
+    await rig.look();
+    rig.clock.freeze(RECONNECT_MS_MAX + 20_000);
+    await rig.report('db-1');
+    const { node, alertMember } = rig.database.prisma;
+    await node.update({
+      where: { id: 'db-2' },
+      data: { peerState, peerConfirmedAt: new Date(rig.clock.wallMs()) },
+    });
+    await rig.look();
+    expect(await alertMember.count()).toBe(count);
+    rig.clock.freeze(15_000);
+    await rig.look();
+    expect(await alertMember.count()).toBe(1);
+  },
+);
+
 test('removing a node closes its notified alerts', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
