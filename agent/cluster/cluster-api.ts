@@ -5,6 +5,8 @@ import type { ClusterEvent, MemberChange, MemberState, MemberView } from '@/comm
  * reason.
  */
 export interface ClusterApi {
+  /** Resolves when gossip is neither starting nor restarting. */
+  gossipIdle(): Promise<void>;
   /** GET /v1/cluster */
   cluster(): ClusterStatus;
   /** GET /v1/members; GET /agent/members in the original's format. Includes this agent. */
@@ -120,3 +122,6 @@ export interface ZoneView {
   /** The number of known live members. */
   readonly members: number;
 }
+
+/** The reason code of an operation that was not attempted, because gossip is about to run. */
+export const GOSSIP_STARTING = 'gossip-starting';

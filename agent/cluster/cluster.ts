@@ -7,7 +7,7 @@ import type { Random } from '@/common/base/random';
 import { type ClusterEvent, DEFAULT_ZONE, type MemberChange } from '@/common/fleet/member';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
 import type { ZoneNodes } from '@/common/protocol/zone-config';
-import type { ClusterStatus } from './cluster-api';
+import { type ClusterStatus, GOSSIP_STARTING } from './cluster-api';
 import { FormerAddresses, findOriginal } from './former-addresses';
 import type { Gossip } from './gossip/gossip';
 import { advertisedAddresses, type Interfaces, type Listening, listeningOf } from './listening';
@@ -45,6 +45,9 @@ const COMES_BACK = 'run "opsbro gossip join" or restart it to rejoin.';
 
 type Status = Pick<ClusterStatus, 'state' | 'reason'>;
 
+const NOT_STARTED: Status = { state: 'off', reason: 'Gossip has not started yet.' };
+const RESTARTING: Status = { state: 'off', reason: 'Gossip is restarting.' };
+
 /**
  * Runs gossip for the current zone and keys, and reopens it when they change. Failures become a
  * status and never stop the agent.
@@ -65,7 +68,7 @@ export class Cluster {
   #serverSeeds: readonly string[] = [];
   #zoneNodes: ZoneNodes | undefined;
   #places: () => readonly ZonePlace[] = () => [];
-  #status: Status = { state: 'off', reason: 'Gossip has not started yet.' };
+  #status = NOT_STARTED;
   #live: LiveMembership | undefined;
   /** Serialises operations, because each closes what the previous one opened. */
   #work: Promise<unknown> = Promise.resolve();
@@ -125,7 +128,16 @@ export class Cluster {
   /** @throws {AppError} CONFLICT with the reason why gossip is off */
   requireGossip(): LiveMembership {
     if (this.#live !== undefined) return this.#live;
-    throw new AppError('CONFLICT', this.#status.reason);
+    const isStarting = this.#status === NOT_STARTED || this.#status === RESTARTING;
+    const reasonCode = isStarting ? GOSSIP_STARTING : undefined;
+    throw new AppError('CONFLICT', this.#status.reason, { reasonCode });
+  }
+
+  /** Resolves when no start, restart or stop is pending. */
+  async idle(): Promise<void> {
+    const pending = this.#work;
+    await pending;
+    if (pending !== this.#work) await this.idle();
   }
 
   /** Subscribes to member changes, across zone changes and gossip restarts. */
@@ -245,7 +257,7 @@ export class Cluster {
   async #reopen(): Promise<void> {
     if (!this.#isStarted || this.#status.state === 'left') return;
     const live = this.#live;
-    this.#status = { state: 'off', reason: 'Gossip is restarting.' };
+    this.#status = RESTARTING;
     const hasMoved = live !== undefined && live.gossip.self.metadata.zone !== this.#zone;
     if (hasMoved) await this.#announceLeave(live);
     await this.#close(this.#status);

@@ -27,6 +27,7 @@ export interface ClusterApiParts {
 export function createClusterApi({ cluster, nodeId, keys, resolve }: ClusterApiParts): ClusterApi {
   const gossip = () => cluster.requireGossip().gossip;
   return {
+    gossipIdle: () => cluster.idle(),
     cluster: () => statusOf(cluster, nodeId),
     members: () => gossip().members(),
     member: (name) => found(gossip(), name),

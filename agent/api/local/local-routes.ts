@@ -1,3 +1,4 @@
+import { GOSSIP_STARTING } from '@/agent/cluster/cluster-api';
 import { AppError } from '@/common/base/errors';
 import { parseJson } from '@/common/base/json';
 import { type NodeAlertRequest, nodeAlertRequest } from '@/common/protocol/node-alerts';
@@ -98,10 +99,24 @@ export async function respond(api: LocalApi, call: LocalCall): Promise<unknown> 
   return respondBy(route, api, call);
 }
 
-/** @throws {AppError} INVALID for a badly encoded name, or any API error */
-export function respondBy(route: Route, api: LocalApi, { pathname, query, body }: LocalCall) {
+/**
+ * A call that needs gossip waits for a pending start, such as after a change of key or zone.
+ * @throws {AppError} INVALID for a badly encoded name, or any API error
+ */
+export async function respondBy(
+  route: Route,
+  api: LocalApi,
+  { pathname, query, body }: LocalCall,
+): Promise<unknown> {
   const [, name = ''] = route.path.exec(pathname) ?? [];
-  return route.answer(api, decode(name), body, query);
+  const run = (): unknown => route.answer(api, decode(name), body, query);
+  try {
+    return await run();
+  } catch (error) {
+    if (!AppError.is(error) || error.reasonCode !== GOSSIP_STARTING) throw error;
+    await api.gossipIdle();
+    return run();
+  }
 }
 
 function decode(text: string): string {
