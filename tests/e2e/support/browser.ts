@@ -94,6 +94,7 @@ export async function navigate(page: Page, url: string): Promise<void> {
   const { pathname } = new URL(url);
   const hasRouter = await page.evaluate<boolean>('window.next?.router !== undefined');
   if (!hasRouter || new URL(page.url()).pathname === pathname) return load(page, url);
+  await hydrated(page);
   await page.evaluate(`window.next.router.push(${JSON.stringify(url)})`);
   await page.waitForURL((now) => now.pathname === pathname);
 }
