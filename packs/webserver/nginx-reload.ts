@@ -38,6 +38,8 @@ export async function nginxReloadProblem(
   const isSame = before?.master === master;
   const reasons: string[] = [];
   const onLine = (line: string): boolean => {
+    // Follows the line with the address by half a second, so a run can fall between them.
+    if (before?.problem && line.endsWith(': still could not bind()')) return true;
     if (line.startsWith(`[emerg] ${master}#`, 20)) reasons.push(nginxErrorReason(line));
     return true;
   };

@@ -134,6 +134,16 @@ test.each([
     /: an error in \/etc\/nginx\/a.conf:3;/,
   ],
   ['7#7: cannot load certificate "/a.pem": BIO_new_file() failed', /certificate "\/a.pem";/],
+  // The collector runs after each line.
+  [
+    '7#7: bind() to [::]:81 failed (98: Address already in use)\n7#7: still could not bind()',
+    /\[::\]:81/,
+  ],
+  ['7#7: still could not bind()', /^warning: .*: an error;/],
+  [
+    '7#7: bind() to [::]:81 failed (98: Address already in use)\n7#7: no "events" section',
+    /: an error;/,
+  ],
   // From nginx -t.
   ['70#70: unknown directive "typo" in /etc/nginx/a.conf:3', /^ok/],
 ])('nginx logs %s, which counts until its workers are replaced', async (message, expected) => {
@@ -151,8 +161,10 @@ test.each([
   };
   useWorker(8);
   expect(await rig.check('reloads')).toMatch(/^ok/);
-  appendFileSync(log, `2026/01/01 00:00:00 [emerg] ${message}\n`);
-  await rig.check('reloads');
+  for (const line of message.split('\n')) {
+    appendFileSync(log, `2026/01/01 00:00:00 [emerg] ${line}\n`);
+    await rig.check('reloads');
+  }
   rig.restart();
   expect(await rig.check('reloads')).toMatch(expected);
   useWorker(9);
