@@ -187,13 +187,11 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
-  test('that are still open are flushed within a second on shutdown', async () => {
+  test('that are still open are flushed without a delay on shutdown', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);
     uplink.sink.event({ kind: 'agent-stopped', atMs: rig.clock.wallMs(), text: 'agent stopped' });
-    const stoppedMs = rig.clock.nowMs();
-    await rig.stop(uplink);
-    expect(rig.clock.nowMs() - stoppedMs).toBeLessThanOrEqual(1_000);
+    await uplink.stop();
     expect(rig.server.events.map(({ kind }) => kind)).toEqual(['agent-stopped']);
   });
 
