@@ -16,6 +16,7 @@ const REGISTRY_ACCESS = { NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?
 
 /** Files that race against the product's own timeouts. */
 const SENSITIVE = [
+  'tests/game-day/lost-sight.test.ts',
   'tests/hosts/coordination.test.ts',
   'tests/hosts/gossip.test.ts',
   'tests/lab/clock-scenarios.test.ts',
