@@ -22,6 +22,11 @@ const config: NextConfig = {
   redirects: async () => [
     { source: '/settings/channels', destination: '/alerts/channels', permanent: true },
     { source: '/settings/routing', destination: '/alerts/routing', permanent: true },
+    { source: '/nodes/roles', destination: '/cluster/services', permanent: true },
+    { source: '/nodes/roles/:role', destination: '/cluster/services/:role', permanent: true },
+    { source: '/nodes/topology', destination: '/cluster/topology', permanent: true },
+    { source: '/settings/zones', destination: '/cluster/zones', permanent: true },
+    { source: '/packs/kv', destination: '/cluster/keys', permanent: true },
   ],
   // Through the package's index, every icon would be compiled three times to use a hundred.
   modularizeImports: { 'lucide-react': { transform: 'lucide-react/icons/{{kebabCase member}}' } },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { reasonParts } from '@/app/(dashboard)/nodes/roles/[role]/_components/reason-parts';
+import { reasonParts } from '@/app/(dashboard)/cluster/services/[role]/_components/reason-parts';
 
 const checksOf = (reason: string) =>
   reasonParts(reason)

@@ -4,7 +4,7 @@ import {
   linesOf,
   parentsFor,
   zoneNameError,
-} from '@/app/(dashboard)/settings/zones/_components/prepare-zones';
+} from '@/app/(dashboard)/cluster/zones/_components/prepare-zones';
 import { zoneName } from '@/common/fleet/member';
 import type { ZoneKeyChange, ZoneRow } from '@/common/fleet/zone';
 

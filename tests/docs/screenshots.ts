@@ -63,7 +63,7 @@ await capture('node', `/nodes/${(await firstRow('nodes.list')).id}`);
 await capture('check', '/checks/linux.memory');
 await capture('monitors', '/monitors');
 await capture('compliance', '/compliance');
-await capture('topology', '/nodes/topology');
+await capture('topology', '/cluster/topology');
 await capture('channel', '/alerts/channels', async () => {
   await page
     .getByRole('button', { name: /(new|add).* channel/i })

@@ -273,7 +273,7 @@ async function expectLists(
   expect(clippedPx).toBeLessThanOrEqual(0);
   expect(await page.getByRole('table').innerText()).not.toMatch(/\d OK/);
 
-  await open('/nodes/topology?view=table');
+  await open('/cluster/topology?view=table');
   for (const name of ['web', 'db'] as const) await shows(rowOf(page, name), wordOf(name));
 }
 

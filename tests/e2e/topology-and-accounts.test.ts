@@ -1,4 +1,4 @@
-// Covers: app/(dashboard)/nodes/topology, server/fleet/membership
+// Covers: app/(dashboard)/cluster/topology, server/fleet/membership
 // Covers: app/(auth), app/(dashboard)/settings, server/access
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

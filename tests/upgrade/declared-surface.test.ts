@@ -104,8 +104,9 @@ test('dashboard pages', async () => {
     .map((parts) => parts.slice(0, -1).filter((part) => !part.startsWith('(')))
     .map((parts) => `/${parts.join('/').replace(/\[\w+\]/g, '*')}`);
   const redirects = (await nextConfig.redirects?.()) ?? [];
-  const moved = redirects.filter(({ destination }) => pages.includes(destination));
-  expectNothingRemoved('pages', [...pages, ...moved.map(({ source }) => source)]);
+  const pageOf = (pattern: string): string => pattern.replace(/:\w+/g, '*');
+  const moved = redirects.filter(({ destination }) => pages.includes(pageOf(destination)));
+  expectNothingRemoved('pages', [...pages, ...moved.map(({ source }) => pageOf(source))]);
 });
 
 test('authentication routes', () => {

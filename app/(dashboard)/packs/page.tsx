@@ -16,12 +16,7 @@ export default async function PacksPage() {
       <PageHeader
         title="Packs"
         note={formatPlural(packs.length, 'pack')}
-        actions={
-          <>
-            <ButtonLink href="/packs/kv">Key-value store</ButtonLink>
-            <ButtonLink href="/packs/revisions">Deployments</ButtonLink>
-          </>
-        }
+        actions={<ButtonLink href="/packs/revisions">Deployments</ButtonLink>}
       />
       <PackList packs={packs} />
     </>

@@ -12,6 +12,7 @@ import {
   FlaskConical,
   Globe,
   History,
+  KeyRound,
   LayoutGrid,
   type LucideIcon,
   Network,
@@ -45,7 +46,7 @@ interface SectionGroup {
   readonly sections: readonly Section[];
 }
 
-/** Navigation destinations: what is happening, what is monitored, what happened, and set-up. */
+/** Navigation destinations: what is happening, what is monitored, the cluster, reports and set-up. */
 export const SECTION_GROUPS: readonly SectionGroup[] = [
   {
     title: '',
@@ -88,6 +89,33 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
         keywords: 'uptime http tcp tls dns ping heartbeat',
         counted: 'monitors',
         includes: ['/status-page'],
+      },
+    ],
+  },
+  {
+    title: 'Cluster',
+    sections: [
+      {
+        href: '/cluster/services',
+        label: 'Services',
+        icon: Boxes,
+        key: 'r',
+        keywords: 'cluster roles health discovery dns srv',
+      },
+      {
+        href: '/cluster/topology',
+        label: 'Topology and zones',
+        icon: Network,
+        key: 't',
+        keywords: 'cluster gossip members relays partition map raft leader',
+        includes: ['/cluster/zones'],
+      },
+      {
+        href: '/cluster/keys',
+        label: 'Keys',
+        icon: KeyRound,
+        key: 'k',
+        keywords: 'cluster key-value store kv values',
       },
     ],
   },
@@ -182,14 +210,6 @@ export const PLACES: readonly Section[] = [
     key: 'z',
     keywords: 'patch reboot security upgrade agents',
   },
-  { href: '/nodes/roles', label: 'Roles', icon: Boxes, key: 'r', keywords: 'services health' },
-  {
-    href: '/nodes/topology',
-    label: 'Topology',
-    icon: Network,
-    key: 't',
-    keywords: 'cluster gossip members zones relays partition map',
-  },
   {
     href: '/lab/functions',
     label: 'Expression functions',
@@ -220,6 +240,16 @@ export const OTHER_PLACES: readonly Omit<Section, 'key'>[] = [
     label: 'Noise report',
     icon: History,
     keywords: 'alerts noisy flapping',
+  },
+];
+
+/** Palette entries that viewers do not get. */
+export const OPERATOR_PLACES: readonly Omit<Section, 'key'>[] = [
+  {
+    href: '/cluster/zones',
+    label: 'Zones',
+    icon: Network,
+    keywords: 'cluster gossip key rotate relay dns raft',
   },
 ];
 

@@ -45,7 +45,7 @@ const KINDS: Readonly<Record<SearchKind, KindShown>> = {
   role: {
     group: 'Roles',
     icon: Boxes,
-    href: (id) => `/nodes/roles/${encodeURIComponent(id)}`,
+    href: (id) => `/cluster/services/${encodeURIComponent(id)}`,
   },
   monitor: {
     group: 'Monitors',

@@ -216,7 +216,7 @@ test('a DNS monitor compares the records that three nodes receive', async () => 
 
 test('the topology page shows the Raft leader, and the loss of a voter', async () => {
   await openAt('/nodes');
-  await link('Topology').click();
+  await link('Topology and zones').click();
   await open(page.getByText('Raft', { exact: true }), page.getByLabel('Reported by'));
   await page.getByLabel('Reported by').selectOption({ label: 'web-1 (default)' });
   await until(

@@ -350,7 +350,7 @@ test('a node shows its processes now and in the past, and explains absent servic
   await load(page, `${url}?moment=${Date.now()}`);
   await page.getByText(/^Sampled at/).waitFor();
   expect(await processes.getByRole('row').count()).toBeGreaterThan(1);
-  await link('Services').click();
+  await page.getByLabel('Node sections').getByRole('link', { name: 'Services' }).click();
   await page
     .getByText(/systemd services|systemd is not running/)
     .first()

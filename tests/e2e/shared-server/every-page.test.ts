@@ -25,7 +25,7 @@ const DIALOGS: Readonly<Record<string, string>> = {
   '/alerts/silences': 'New silence',
   '/alerts/channels': 'New channel',
   '/alerts/routing': 'New route',
-  '/settings/zones': 'New zone',
+  '/cluster/zones': 'New zone',
   '/settings/account': 'Turn on',
 };
 
@@ -47,7 +47,7 @@ const LOADED_ELSEWHERE = [
     (name) => `/settings/${name}`,
   ),
   // kv-store.test.ts, parts/pushed-packs.ts and parts/alerts.ts
-  ...['/packs/kv', '/packs/linux', '/alerts/routing'],
+  ...['/cluster/keys', '/packs/linux', '/alerts/routing'],
 ];
 
 const SMALL_PHONE = { width: 375, height: 667 };
@@ -152,9 +152,9 @@ describe('every page', () => {
     '{node}/config',
     '/nodes/groups',
     '/nodes/groups/linux',
-    '/nodes/roles',
+    '/cluster/services',
     '/updates',
-    '/nodes/topology?view=raft',
+    '/cluster/topology?view=raft',
     '/monitors',
     '/reports/availability',
     '/status-page',
@@ -164,7 +164,7 @@ describe('every page', () => {
     '/dashboards/explore',
     '/dashboards/explore?t=*.loadaverage.load1;threshold(4)&compare=period',
     '/packs',
-    '/packs/kv',
+    '/cluster/keys',
     '/packs/revisions',
     '/packs/linux',
     '/?at=1',
@@ -178,7 +178,7 @@ describe('every page', () => {
     '/settings/enrolment',
     '/alerts/channels',
     '/alerts/routing',
-    '/settings/zones',
+    '/cluster/zones',
     '/settings/users',
     '/settings/audit',
     '/settings/backups',
@@ -230,6 +230,18 @@ describe('every page', () => {
     await page.context().close();
     expect([...faults, ...found]).toEqual([]);
   });
+});
+
+test.each([
+  ['/nodes/roles', '/cluster/services'],
+  ['/nodes/roles/shop.web?page=2', '/cluster/services/shop.web?page=2'],
+  ['/nodes/topology?view=raft&zone=paris', '/cluster/topology?view=raft&zone=paris'],
+  ['/settings/zones', '/cluster/zones'],
+  ['/packs/kv?prefix=web', '/cluster/keys?prefix=web'],
+])('the former address %s redirects to %s', async (former, current) => {
+  const response = await fetch(`${launched.url}${former}`, { redirect: 'manual' });
+  const { pathname, search } = new URL(response.headers.get('location') ?? '', launched.url);
+  expect([response.status, pathname + search]).toEqual([308, current]);
 });
 
 test('the default icon path, which browsers request during navigation, serves the icon', async () => {

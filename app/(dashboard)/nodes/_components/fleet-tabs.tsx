@@ -3,10 +3,8 @@ import { PageTabs } from '@/app/_components/ui/page-tabs';
 const TABS = [
   { href: '/nodes', label: 'All nodes' },
   { href: '/nodes/groups', label: 'Groups' },
-  { href: '/nodes/roles', label: 'Roles' },
   { href: '/nodes/inventory', label: 'Inventory' },
   { href: '/updates', label: 'Updates' },
-  { href: '/nodes/topology', label: 'Topology' },
   { href: '/exec', label: 'Run a command' },
   { href: '/lab', label: 'Lab' },
 ];

@@ -79,7 +79,7 @@ export function ReportView({ report, search, children }: ReportViewProps) {
 }
 
 function hrefOf({ kind, id }: AvailabilityRow): string {
-  return kind === 'role' ? '/nodes/roles' : `/${kind}s/${encodeURIComponent(id)}`;
+  return kind === 'role' ? '/cluster/services' : `/${kind}s/${encodeURIComponent(id)}`;
 }
 
 interface ReportTableProps {

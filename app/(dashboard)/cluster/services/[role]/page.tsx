@@ -18,7 +18,7 @@ export async function generateMetadata({ params }: RolePageProps) {
 
 export default async function RolePage({ params, searchParams }: RolePageProps) {
   const role = decodeURIComponent((await params).role);
-  await requireUser(`/nodes/roles/${encodeURIComponent(role)}`);
+  await requireUser(`/cluster/services/${encodeURIComponent(role)}`);
   const index = Math.max(0, (await readParams(searchParams)).page - 1);
   const api = await serverApi();
   const first = await api.roles.get({ role, page: index }).catch((error: unknown) => {

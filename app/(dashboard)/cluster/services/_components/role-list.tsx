@@ -14,7 +14,6 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { formatCount, formatPlural } from '@/common/base/format';
 import type { RoleRow } from '@/common/monitoring/role-view';
-import { FleetTabs } from '../../_components/fleet-tabs';
 import { RoleHealthSummary } from './role-status';
 
 const REFRESH_MS = 30_000;
@@ -43,7 +42,6 @@ export function RoleList({ first }: { first: readonly RoleRow[] }) {
   return (
     <>
       <PageHeader title="Roles" note={formatPlural(data.length, 'role')} />
-      <FleetTabs />
       {error !== null && (
         <ErrorCard title="Failed to load the roles">
           {error.message} Showing the last loaded data.
@@ -75,7 +73,7 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
           <tr key={role.id} className="hover:bg-hover/60">
             <RowTh>
               <Link
-                href={`/nodes/roles/${encodeURIComponent(role.id)}`}
+                href={`/cluster/services/${encodeURIComponent(role.id)}`}
                 prefetch={false}
                 className="font-mono font-medium hover:underline"
               >

@@ -62,8 +62,7 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
   return (
     <>
       <PageHeader
-        title="Key-value store"
-        trail={[{ href: '/packs', label: 'Packs' }]}
+        title="Keys"
         note="Values shared by all agents in a zone. Checks and generated files read them with kv_get(key)."
         actions={
           mayWrite &&

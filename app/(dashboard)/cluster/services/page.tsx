@@ -5,7 +5,7 @@ import { RoleList } from './_components/role-list';
 export const metadata = { title: 'Roles' };
 
 export default async function RolesPage() {
-  await requireUser('/nodes/roles');
+  await requireUser('/cluster/services');
   const api = await serverApi();
   return <RoleList first={await api.roles.list()} />;
 }

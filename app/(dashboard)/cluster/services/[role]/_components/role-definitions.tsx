@@ -64,7 +64,7 @@ function Needs({ needs }: { needs: readonly string[] }) {
       {needs.map((role) => (
         <Link
           key={role}
-          href={`/nodes/roles/${encodeURIComponent(role)}`}
+          href={`/cluster/services/${encodeURIComponent(role)}`}
           className="font-mono hover:underline [overflow-wrap:anywhere]"
         >
           {role}

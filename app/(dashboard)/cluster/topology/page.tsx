@@ -7,7 +7,7 @@ const ENTRIES_SHOWN = 50;
 export const metadata = { title: 'Topology' };
 
 export default async function TopologyPage() {
-  await requireUser('/nodes/topology');
+  await requireUser('/cluster/topology');
   const api = await serverApi();
   const [first, history] = await Promise.all([
     api.membership.topology(),

@@ -16,7 +16,7 @@ import { formatPlural } from '@/common/base/format';
 import type { Topology } from '@/common/fleet/membership-view';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Timeline } from '../../../_components/timeline/timeline';
-import { FleetTabs } from '../../_components/fleet-tabs';
+import { TopologyTabs } from '../../_components/topology-tabs';
 import { filterByZone, zonesOf } from './prepare-topology';
 import { TopologyMap } from './topology-map';
 import { TopologyTable } from './topology-table';
@@ -97,7 +97,7 @@ export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
         title="Topology"
         note={`${formatPlural(data.nodes.length, 'node')} in ${formatPlural(zones.length, 'zone')}`}
       />
-      <FleetTabs />
+      <TopologyTabs />
       {error !== null && (
         <ErrorCard title="Failed to load the cluster">
           {error.message} Showing the last loaded data.

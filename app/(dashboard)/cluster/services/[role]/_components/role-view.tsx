@@ -44,10 +44,7 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
     <>
       <PageHeader
         title={<span className="font-mono">{data.id}</span>}
-        trail={[
-          { href: '/nodes', label: 'Nodes' },
-          { href: '/nodes/roles', label: 'Roles' },
-        ]}
+        trail={[{ href: '/cluster/services', label: 'Services' }]}
         note={
           <span className="flex flex-wrap items-center gap-x-3 gap-y-1">
             <RoleHealthSummary {...data} />

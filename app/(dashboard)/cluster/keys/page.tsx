@@ -3,13 +3,13 @@ import { serverApi } from '@/app/_lib/server-api';
 import { mayActAs } from '@/common/admin/user';
 import { KvView } from './_components/kv-view';
 
-export const metadata = { title: 'Key-value store' };
+export const metadata = { title: 'Keys' };
 
 /** Other nodes can be searched by name. */
 const NODES_OFFERED = 50;
 
 export default async function KvPage() {
-  const user = await requireUser('/packs/kv');
+  const user = await requireUser('/cluster/keys');
   const api = await serverApi();
   const { rows } = await api.nodes.list({ pageSize: NODES_OFFERED, sort: 'age', agentsOnly: true });
   const mayWrite = mayActAs(user, 'operator') && user.grants.includes('enforce');
