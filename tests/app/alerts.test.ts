@@ -174,7 +174,7 @@ test('a matcher reads as a sentence', () => {
     'everything on web-1, web-2',
   );
   expect(matcherText({ ...all, roles: ['web.shop', 'db.*'], group: 'paris' })).toBe(
-    'everything on nodes with role web.shop or db.* in paris',
+    'everything on nodes with service web.shop or db.* in paris',
   );
   expect(matcherText({ ...all, severities: ['warning', 'critical'], checks: ['a.b'] })).toBe(
     'a.b, warning or critical only',

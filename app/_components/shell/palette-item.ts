@@ -7,7 +7,7 @@ export const PALETTE_GROUPS = [
   'Monitors',
   'Checks',
   'Groups',
-  'Roles',
+  'Services',
   'Packs',
   'Dashboards',
   'Pages',

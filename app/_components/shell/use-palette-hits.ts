@@ -43,7 +43,7 @@ const KINDS: Readonly<Record<SearchKind, KindShown>> = {
     href: (name) => `/nodes/groups/${encodeURIComponent(name)}`,
   },
   role: {
-    group: 'Roles',
+    group: 'Services',
     icon: Boxes,
     href: (id) => `/cluster/services/${encodeURIComponent(id)}`,
   },

@@ -70,7 +70,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await open(link('Status page'), button('Edit page'));
   await open(button('Edit page'), dialog());
   await dialog().getByLabel('Publish at /status').check();
-  await dialog().getByLabel('Add a monitor or role').fill('sho');
+  await dialog().getByLabel('Add a monitor or service').fill('sho');
   await dialog().getByRole('button', { name: 'Add Shop' }).click();
   await dialog().getByLabel('Public name of Shop').fill('Online <b>store</b>');
   await expectAccessible(page);

@@ -35,13 +35,13 @@ export function MatcherFields({ groupLabel, fields, errors, onChange }: MatcherF
         />
       </div>
       <TextField
-        label="Roles"
+        label="Services"
         name="matcher-roles"
         {...NAMES}
-        placeholder="any role"
+        placeholder="any service"
         value={fields.roles}
         error={errors.roles}
-        hint="A role such as web.shop, or web.* for all roles in a pack."
+        hint="A service such as web.shop, or web.* for all services in a pack."
         onChange={({ target }) => onChange({ roles: target.value })}
       />
       <TextField

@@ -2,7 +2,8 @@ import { SEVERITIES } from '@/common/alerting/alert';
 import { type AlertMatcher, isEverything } from '@/common/alerting/alert-matcher';
 import { formatPlural } from '@/common/base/format';
 
-export const ROLES_EXPECTED = 'Enter roles such as web.shop, or web.* for all roles in a pack.';
+export const ROLES_EXPECTED =
+  'Enter services such as web.shop, or web.* for all services in a pack.';
 
 export const ITEMS_EXPECTED =
   'Enter up to 500 items, one per line, of at most 200 characters each.';
@@ -33,7 +34,7 @@ export function matcherText(matcher: AlertMatcher, nodeNames: readonly string[] 
   const played = roles.join(' or ');
   const players = [nodes || (played && 'nodes'), played]
     .filter((part) => part !== '')
-    .join(' with role ');
+    .join(' with service ');
   const where = [players, group].filter((part) => part !== '').join(' in ');
   const bad = SEVERITIES.filter((severity) => severities.includes(severity)).join(' or ');
   return `${what}${where === '' ? '' : ` on ${where}`}${bad === '' ? '' : `, ${bad} only`}`;

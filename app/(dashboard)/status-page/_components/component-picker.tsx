@@ -93,7 +93,7 @@ function CandidateSearch({
   return (
     <div className="flex flex-col gap-1">
       <TextField
-        label="Add a monitor or role"
+        label="Add a monitor or service"
         name="search"
         type="search"
         placeholder="Search by name"
@@ -120,7 +120,7 @@ function CandidateSearch({
         </button>
       ))}
       <p role="status" className="text-small text-ink-3">
-        {matches.length === 0 && 'No other monitor or role found.'}
+        {matches.length === 0 && 'No other monitor or service found.'}
         {matches.length > MATCHES_SHOWN &&
           `${matches.length - MATCHES_SHOWN} more. Type to narrow the list.`}
       </p>

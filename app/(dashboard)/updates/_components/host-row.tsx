@@ -70,7 +70,7 @@ export function HostRow({ runId, host }: HostRowProps): ReactElement {
       </div>
       {reason !== '' && <p className="text-ink-2">{reason}</p>}
       {state === 'failed' && isOut && (
-        <p>This host {failedStatusText(host)}. No other member of its roles starts meanwhile.</p>
+        <p>This host {failedStatusText(host)}. No other member of its services starts meanwhile.</p>
       )}
       {isOpen && <HostDetails key={state} runId={runId} host={host} />}
     </li>

@@ -199,7 +199,7 @@ function AdvancedFields({ field, isAgent }: { field: FieldProps; isAgent: boolea
       <TextField
         {...field('parallel', 'Hosts at a time')}
         inputMode="numeric"
-        hint="After the canary. Never two of one role."
+        hint="After the canary. Never two of one service."
       />
       {!isAgent && (
         <TextField {...field('drain', 'Drain time')} hint="For open connections and DNS caches." />
@@ -215,7 +215,7 @@ function AdvancedFields({ field, isAgent }: { field: FieldProps; isAgent: boolea
       />
       <TextField
         {...field('ignore', 'Do not wait for')}
-        hint="Checks, roles or generators, such as linux.cpu."
+        hint="Checks, services or generators, such as linux.cpu."
       />
     </div>
   );

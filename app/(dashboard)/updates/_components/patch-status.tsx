@@ -23,7 +23,7 @@ const RUNS: Readonly<Record<PatchRunState, Look>> = {
 const HOSTS: Readonly<Record<ShownHostState, Look>> = {
   waiting: ['pending', 'Waiting'],
   downloading: ['pending', 'Downloading'],
-  'checking-roles': ['pending', 'Checking roles'],
+  'checking-roles': ['pending', 'Checking services'],
   draining: ['pending', 'Draining'],
   installing: ['pending', 'Installing'],
   rebooting: ['pending', 'Rebooting'],

@@ -41,7 +41,7 @@ export function RunPreview({
   return (
     <Card title="Preview" flush>
       <Table caption="Hosts in order" className="cards-on-phones">
-        <TableHead columns={['Host', 'Wave', 'Roles', 'Packages']} />
+        <TableHead columns={['Host', 'Wave', 'Services', 'Packages']} />
         <tbody>
           {hosts.map((host) => (
             <tr key={host.nodeId} className="[overflow-wrap:anywhere]">
@@ -49,7 +49,7 @@ export function RunPreview({
               <Td label="Wave" className="whitespace-nowrap">
                 {waveText(host.wave)}
               </Td>
-              <Td label="Roles">{host.roles.join(', ') || NOT_KNOWN}</Td>
+              <Td label="Services">{host.roles.join(', ') || NOT_KNOWN}</Td>
               <Td className="sm:w-1/2">
                 {host.wave > 0 && <Packages host={host} />}
                 {host.note !== '' && <p className="text-warning">{host.note}</p>}

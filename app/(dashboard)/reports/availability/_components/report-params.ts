@@ -10,7 +10,7 @@ export const REPORT_PARAMS = {
 
 export const KIND_LABELS: Readonly<Record<AvailabilityRow['kind'], string>> = {
   monitor: 'Monitors',
-  role: 'Roles',
+  role: 'Services',
   node: 'Nodes',
 };
 

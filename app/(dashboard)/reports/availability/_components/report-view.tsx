@@ -56,7 +56,7 @@ export function ReportView({ report, search, children }: ReportViewProps) {
       )}
       {rows.length === 0 && (
         <EmptyState icon={CalendarDays} title="Nothing to report">
-          No monitor, role or node matches. Choose another month or clear the filters.
+          No monitor, service or node matches. Choose another month or clear the filters.
         </EmptyState>
       )}
       {REPORT_KINDS.map((kind) => (
