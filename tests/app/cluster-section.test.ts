@@ -17,6 +17,7 @@ test.each([
   ['gossip', '/cluster/topology'],
   ['key', '/cluster/keys'],
   ['kv', '/cluster/keys'],
+  ['lock', '/cluster/locks'],
 ])('searching for "%s" finds %s among the first three pages', (query, href) => {
   const found = findAll([...PLACES, ...OTHER_PLACES, ...OPERATOR_PLACES], query).slice(0, 3);
   expect(found.map((place) => place.href)).toContain(href);

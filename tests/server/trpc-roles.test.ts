@@ -188,6 +188,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'membership.evidence': 'viewer',
   'membership.history': 'viewer',
   'membership.list': 'viewer',
+  'membership.locks': 'viewer',
   'membership.partition': 'viewer',
   'membership.topology': 'viewer',
   'membership.watch': 'viewer',

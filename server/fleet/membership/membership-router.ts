@@ -25,6 +25,11 @@ export const membershipRouter = router({
     .input(z.strictObject({ zone: zoneName }))
     .query(({ ctx, input }) => ctx.services.membership.partition(input.zone)),
 
+  /** List a zone's locks and job runs, or the reason why they are unavailable. */
+  locks: viewerProcedure
+    .input(z.strictObject({ zone: zoneName }))
+    .query(({ ctx, input }) => ctx.services.membership.locks(input.zone)),
+
   /** List membership events, newest first. `before` is the last ID of the previous page. */
   history: viewerProcedure
     .input(

@@ -27,6 +27,7 @@ import { evidenceOf } from './evidence';
 import { listMemberEvents } from './member-event-store';
 import { createMembershipStore, type MembershipStore } from './membership-store';
 import { topologyEdges } from './topology-edges';
+import { zoneLockReader } from './zone-lock-reader';
 
 export interface MembershipServiceDeps {
   readonly database: Database;
@@ -50,6 +51,7 @@ export function createMembershipService(deps: MembershipServiceDeps) {
   return {
     ...reads,
     ...requests,
+    locks: zoneLockReader(deps, store),
     /** Streams nodes that report cluster changes, optionally filtered. */
     watch: changedNodes(deps, 'members'),
   };

@@ -9,6 +9,7 @@ import type { Database } from '@/server/db/database';
 import { type StoredStatusFields, statusFieldsOf } from '../nodes/node-row';
 import { HAS_AGENT, isLiveSql, statusColumns } from '../nodes/status-sql';
 import type { EvidenceRow, ReachedRow } from './evidence';
+import type { NodeHostname } from './lock-listing';
 
 const NODES_MAX = 2_000;
 
@@ -72,6 +73,14 @@ export function createMembershipStore(database: Database) {
            AND doc."nodeId" <> $1
          ORDER BY ms, node.name`,
         [nodeId],
+      );
+      return rows;
+    },
+
+    async hostnames(ids: readonly string[]): Promise<readonly NodeHostname[]> {
+      const { rows } = await database.query<NodeHostname>(
+        'SELECT id, hostname FROM "Node" WHERE id = ANY($1::text[])',
+        [ids],
       );
       return rows;
     },

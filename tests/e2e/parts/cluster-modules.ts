@@ -214,7 +214,7 @@ test('a DNS monitor compares the records that three nodes receive', async () => 
   }
 });
 
-test('the topology page shows the Raft leader, and the loss of a voter', async () => {
+test('the topology page shows the Raft leader and the loss of a voter, and the locks page a holder', async () => {
   await openAt('/nodes');
   await link('Topology and zones').click();
   await open(page.getByText('Raft', { exact: true }), page.getByLabel('Reported by'));
@@ -226,6 +226,14 @@ test('the topology page shows the Raft leader, and the loss of a voter', async (
   );
   await shows('Raft', /has been the leader.*tolerates 1 more voter failure/);
   await expectAccessible(page);
+  const raftUrl = page.url();
+  await link('Locks').click();
+  await shows('Held locks', /No locks are held/);
+  const holding = zone.run('web-1', 'lock', 'migration', '--', 'sleep', '12');
+  await page.getByRole('row', { name: /^migration .* pid \d+ .*1 of 1/ }).waitFor();
+  await expectAccessible(page);
+  expect((await holding).code).toBe(0);
+  await load(page, raftUrl);
   await zone.kill('web-3');
   onTestFailed(() => zone.start('web-3'));
   await shows('Raft', /Degraded.*tolerates 0 more.*web-3\s+Not responding/s);

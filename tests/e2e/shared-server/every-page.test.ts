@@ -165,6 +165,7 @@ describe('every page', () => {
     '/dashboards/explore?t=*.loadaverage.load1;threshold(4)&compare=period',
     '/packs',
     '/cluster/keys',
+    '/cluster/locks',
     '/packs/revisions',
     '/packs/linux',
     '/?at=1',
