@@ -35,6 +35,8 @@ export interface CompiledRules {
 export interface CompiledRule {
   readonly definition: Pick<RuleDefinition, 'name' | 'title' | 'why' | 'after'>;
   readonly type: RuleType;
+  /** A generator's output path, as defined. */
+  readonly target?: string;
   /** Changes when the rule does, not when it moves in its file. */
   readonly version: string;
   readonly condition: Program | null;

@@ -22,12 +22,13 @@ export function rulesDescriptorOf(
     mode,
     intervalMs,
     summary: report.summary.slice(0, 512),
-    rules: compiled.rules.map(({ definition: { name, title, why }, type, version }) => {
+    rules: compiled.rules.map(({ definition: { name, title, why }, type, version, target }) => {
       const found = rules.find((rule) => rule.name === name);
       return {
         name,
         ...(title && { title }),
         ...(found?.secrets && { secrets: [...found.secrets] }),
+        ...(target && { target: cut(target) }),
         why,
         type: type.name,
         version,

@@ -23,6 +23,8 @@ const reportedRule = z.strictObject({
   version: machineText(64).default(''),
   /** The secret parameters that it needs on this node. */
   secrets: z.array(machineText(64, 1)).max(5_000).exactOptional(),
+  /** A generator's output path as defined, which is a template with `for_each`. */
+  target: machineText(REPORTED_TEXT_LENGTH, 1).exactOptional(),
   /** The rule's rationale; may be empty. */
   why: machineText(1_000),
   state: z.enum(COMPLIANCE_STATES),

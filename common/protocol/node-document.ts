@@ -89,8 +89,9 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
   const content = document.kind === 'rules' ? readDocument('rules', document.json) : undefined;
   if (content === undefined) return document;
   const hasTitles = protocol >= RULE_TITLES_PROTOCOL;
-  if (hasTitles && content.rules.every(({ secrets }) => secrets === undefined)) return document;
-  const rules = content.rules.map(({ title, secrets: _secrets, ...rule }) =>
+  const hasNewFields = content.rules.some((rule) => 'secrets' in rule || 'target' in rule);
+  if (hasTitles && !hasNewFields) return document;
+  const rules = content.rules.map(({ title, secrets: _secrets, target: _target, ...rule }) =>
     hasTitles ? { ...rule, title } : rule,
   );
   return { ...document, json: JSON.stringify({ ...content, rules }) };

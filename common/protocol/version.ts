@@ -11,7 +11,8 @@
  * - 9: rule titles.
  * - 10: the agent's commit and capabilities; pack warnings.
  * - 11: larger facts; check items.
- * - 12: convergence in the pack status; the secrets that rules need; mapping parameters.
+ * - 12: convergence in the pack status; the secrets that rules need; mapping parameters;
+ *   the paths that generators write.
  */
 export const PROTOCOL = 12;
 export const PROTOCOL_MIN = 2;

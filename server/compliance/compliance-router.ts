@@ -29,6 +29,9 @@ export const complianceRouter = router({
   /** Get rule status by node, for the 300 least compliant nodes. */
   matrix: viewerProcedure.query(({ ctx }) => ctx.services.compliance.matrix()),
 
+  /** List generators with their output paths, nodes and last change, least compliant first. */
+  generators: viewerProcedure.query(({ ctx }) => ctx.services.compliance.generators()),
+
   /** Get a rule's expected and actual values on each node. */
   rule: viewerProcedure
     .input(z.strictObject({ rules: name, rule: name }))

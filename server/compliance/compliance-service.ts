@@ -12,6 +12,7 @@ import {
   sumOfRules,
   type Waiver,
 } from '@/common/compliance/compliance-view';
+import type { GeneratorRow } from '@/common/compliance/generator-view';
 import type { RulesDescriptor } from '@/common/compliance/reported-rules';
 import { WAIVER_MS_MAX, WAIVERS_MAX, type WaiverEdit } from '@/common/compliance/waiver';
 import type { Database } from '@/server/db/database';
@@ -25,6 +26,7 @@ import type { TimelineService } from '@/server/platform/timeline/timeline-servic
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { createComplianceStore } from './compliance-store';
 import { driftCauses } from './drift-causes';
+import { findGenerators } from './generator-queries';
 import { killSwitch } from './kill-switch';
 import { findMatrix } from './matrix-store';
 import { type RemediationDeps, remediation } from './remediation';
@@ -118,6 +120,8 @@ function complianceReads(deps: ComplianceServiceDeps) {
         waivers: waivers.filter((waiver) => ['', rule].includes(waiver.rule)),
       };
     },
+
+    generators: (): Promise<GeneratorRow[]> => findGenerators(database, clock.wallMs()),
 
     history: (query: RuleHistoryQuery) => findRuleEvents(database, query),
 

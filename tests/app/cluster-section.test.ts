@@ -18,6 +18,8 @@ test.each([
   ['key', '/cluster/keys'],
   ['kv', '/cluster/keys'],
   ['lock', '/cluster/locks'],
+  ['generator', '/cluster/files'],
+  ['template', '/cluster/files'],
 ])('searching for "%s" finds %s among the first three pages', (query, href) => {
   const found = findAll([...PLACES, ...OTHER_PLACES, ...OPERATOR_PLACES], query).slice(0, 3);
   expect(found.map((place) => place.href)).toContain(href);

@@ -83,6 +83,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'compliance.endWaiver': 'operator',
   'compliance.fix': 'proven operator',
   'compliance.enforce': 'proven operator',
+  'compliance.generators': 'viewer',
   'compliance.groups': 'viewer',
   'compliance.history': 'viewer',
   'compliance.killSwitch': 'viewer',

@@ -58,6 +58,7 @@ export function compileGenerator(
       {
         definition: { name, why: '' },
         type: generatedFile,
+        target: read.path,
         version: createHash('sha256')
           .update(JSON.stringify([read, text]))
           .digest('hex')

@@ -166,6 +166,7 @@ describe('every page', () => {
     '/packs',
     '/cluster/keys',
     '/cluster/locks',
+    '/cluster/files',
     '/packs/revisions',
     '/packs/linux',
     '/?at=1',

@@ -2,8 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { syncGenerators } from '@/agent/patching/sync-generators';
+import { rulesDescriptorOf } from '@/agent/reporting/rules-descriptor';
 import type { MemberState } from '@/common/fleet/member';
 import { DRAINING_GROUP } from '@/common/fleet/patch';
+import { documentForProtocol, readDocument } from '@/common/protocol/node-document';
 import { PackBench } from '../../packs/pack-bench';
 import { viewOf } from '../../reporting/small-cluster';
 import { ComplianceRig } from '../compliance-rig';
@@ -47,6 +49,21 @@ const TEMPLATE = `backend back_http
     {% endfor %}
 # by {{ node.name }}, one of {{ nodes | length }}
 `;
+
+test('the output path is reported, except to a server that would reject it', async () => {
+  bench.write('core/site/generators/haproxy.yml', ORIGINAL);
+  bench.write('core/site/generators/templates/haproxy.cfg', 'text');
+  await generate();
+  const { generators } = rig.open;
+  const json = JSON.stringify(
+    rulesDescriptorOf(generators.reports()[0], generators.definitions()[0]),
+  );
+  const sent = (protocol: number) =>
+    readDocument('rules', documentForProtocol(protocol, { kind: 'rules', key: '', json }).json);
+  expect(sent(12)?.rules).toMatchObject([{ type: 'generator', target: FILE }]);
+  expect(sent(11)?.rules).toMatchObject([{ type: 'generator' }]);
+  expect(sent(11)?.rules[0]).not.toHaveProperty('target');
+});
 
 test('a load balancer file follows the cluster and drops dead backends', async () => {
   bench.write('core/site/generators/haproxy.yml', ORIGINAL);
