@@ -3,14 +3,14 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { NodeDetail, NodeEdit, NodePage, NodeRow } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
-import type { Database } from '@/server/db/database';
+import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import { differences } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { findNodesByHealth, findRowDetails, type HealthMoment } from './node-health-queries';
-import type { NewNode, NodeStore } from './node-store';
+import type { EditedNode, NewNode, NodeStore } from './node-store';
 
 export interface NodeServiceDeps {
   readonly database: Database;
@@ -78,36 +78,40 @@ function nodeQueries(deps: NodeServiceDeps) {
 
 function nodeChanges(deps: NodeServiceDeps) {
   const { database, nodes, audit, timeline, bus } = deps;
+
+  async function save(sql: Sql, edit: NodeEdit, by: Actor): Promise<EditedNode> {
+    const edited = (await nodes.edit(sql, edit)) ?? missing(edit.nodeId);
+    await audit.record(sql, {
+      by,
+      action: 'node.edit',
+      target: `node:${edit.nodeId}`,
+      targetName: edited.after.name,
+      ...differences(requested(edited.before), requested(edited.after)),
+    });
+    return edited;
+  }
+
+  async function announce({ before, after }: EditedNode, by: Actor): Promise<void> {
+    const nodeId = after.id;
+    bus.publish({ kind: 'desired', nodeId });
+    bus.publish({ kind: 'node', nodeId });
+    // Alerts use the node's name and match on its groups.
+    if (before.name !== after.name || before.groups.join() !== after.groups.join()) {
+      bus.publish({ kind: 'groups', nodeId });
+    }
+    const text = changesBetween(before, after);
+    await timeline.record({ kind: 'node-edited', nodeId, actor: by.user.name, text });
+  }
+
   return {
     /**
      * Saves a node's settings and pushes them to the agent, which confirms the revision.
      * @throws {AppError} NOT_FOUND
      */
     async edit(edit: NodeEdit, by: Actor): Promise<NodeDetail> {
-      const { before, after } = await database.transaction(async (sql) => {
-        const edited = (await nodes.edit(sql, edit)) ?? missing(edit.nodeId);
-        await audit.record(sql, {
-          by,
-          action: 'node.edit',
-          target: `node:${edit.nodeId}`,
-          targetName: edited.after.name,
-          ...differences(requested(edited.before), requested(edited.after)),
-        });
-        return edited;
-      });
-      bus.publish({ kind: 'desired', nodeId: edit.nodeId });
-      bus.publish({ kind: 'node', nodeId: edit.nodeId });
-      // Alerts use the node's name and match on its groups.
-      if (before.name !== after.name || before.groups.join() !== after.groups.join()) {
-        bus.publish({ kind: 'groups', nodeId: edit.nodeId });
-      }
-      const text = changesBetween(before, after);
-      await timeline.record({
-        kind: 'node-edited',
-        nodeId: edit.nodeId,
-        actor: by.user.name,
-        text,
-      });
+      const edited = await database.transaction((sql) => save(sql, edit, by));
+      await announce(edited, by);
+      const { after } = edited;
       return (await findRowDetails(database, [after], await momentOf(deps)))(after);
     },
 

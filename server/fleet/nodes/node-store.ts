@@ -32,6 +32,11 @@ export interface NewNode {
   readonly zone?: string;
 }
 
+export interface EditedNode {
+  readonly before: Unmarked<NodeDetail>;
+  readonly after: Unmarked<NodeDetail>;
+}
+
 export type NodeStore = ReturnType<typeof createNodeStore>;
 
 /** Stores nodes. States are time-dependent, so each query takes the current time. */
@@ -51,10 +56,7 @@ function nodeChanges({ prisma }: Database) {
     },
 
     /** Saves the settings and increments the revision, past the agent's if it is ahead of a restore. */
-    async edit(
-      sql: Sql,
-      edit: NodeEdit,
-    ): Promise<{ before: Unmarked<NodeDetail>; after: Unmarked<NodeDetail> } | undefined> {
+    async edit(sql: Sql, edit: NodeEdit): Promise<EditedNode | undefined> {
       const found = await sql.query<NodeModel>('SELECT * FROM "Node" WHERE id = $1 FOR UPDATE', [
         edit.nodeId,
       ]);

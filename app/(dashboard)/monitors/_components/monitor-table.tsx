@@ -3,8 +3,8 @@
 import Link from 'next/link';
 import type { ReactElement } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
+import { RowCheckbox } from '@/app/_components/ui/row-checkbox';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import { useMayEdit } from '@/app/_lib/role';
 import { formatMs, formatPlural, NOT_KNOWN } from '@/common/base/format';
 import { availablePercent, percentText } from '@/common/monitoring/availability';
 import type { MonitorPage, MonitorRow } from '@/common/monitoring/monitor-view';
@@ -33,7 +33,7 @@ export function MonitorTable({ page: { rows, names }, ...rest }: MonitorTablePro
         <tr>
           <Th className="w-3/5 sm:w-1/3">
             <span className="flex items-center gap-3">
-              <Tick
+              <RowCheckbox
                 label={`Select all ${formatPlural(names.length, 'monitor')}`}
                 isOn={selected.length === names.length}
                 onChange={(isOn) => onSelect(isOn ? names : [])}
@@ -73,7 +73,7 @@ function MonitorLine({
     <tr className="hover:bg-hover/60">
       <RowTh>
         <div className="flex items-center gap-3">
-          <Tick
+          <RowCheckbox
             label={`Select ${title}`}
             isOn={selected.includes(name)}
             onChange={(isOn) =>
@@ -129,26 +129,5 @@ function MonitorLine({
         {status?.latencyMs == null ? NOT_KNOWN : formatMs(status.latencyMs)}
       </Td>
     </tr>
-  );
-}
-
-function Tick({
-  label,
-  isOn,
-  onChange,
-}: {
-  label: string;
-  isOn: boolean;
-  onChange: (isOn: boolean) => void;
-}): ReactElement | null {
-  if (!useMayEdit()) return null;
-  return (
-    <input
-      type="checkbox"
-      aria-label={label}
-      checked={isOn}
-      onChange={({ target }) => onChange(target.checked)}
-      className="size-4 shrink-0 accent-accent max-md:hidden"
-    />
   );
 }
