@@ -2,6 +2,7 @@ import { tracked } from '@trpc/server';
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
 import { groupName } from '@/common/fleet/desired-state';
+import { ASSIGNED_GROUPS_MAX, groupAssignment } from '@/common/fleet/group-assignment';
 import { nodeQuery, overviewQuery } from '@/common/fleet/node-query';
 import {
   operatorProcedure,
@@ -51,11 +52,21 @@ export const nodeRouter = router({
       z.strictObject({
         nodeId,
         displayName,
-        groups: z.array(groupName).max(64),
+        groups: z.array(groupName).max(ASSIGNED_GROUPS_MAX),
         collectorIntervalsMs: z.record(collectorName, z.number().int().min(1_000).max(86_400_000)),
       }),
     )
     .mutation(({ ctx, input }) => ctx.services.nodes.edit(input, ctx.actor)),
+
+  /** Assign a group to up to 200 nodes. Their other groups and settings are kept. */
+  addToGroup: operatorProcedure
+    .input(groupAssignment)
+    .mutation(({ ctx, input }) => ctx.services.nodes.assignGroup(input, true, ctx.actor)),
+
+  /** Remove an assigned group from up to 200 nodes. Configured and detected memberships remain. */
+  removeFromGroup: operatorProcedure
+    .input(groupAssignment)
+    .mutation(({ ctx, input }) => ctx.services.nodes.assignGroup(input, false, ctx.actor)),
 
   /** Delete a node and all its data. This cannot be undone. */
   remove: provenAdminProcedure

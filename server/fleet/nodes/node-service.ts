@@ -1,6 +1,11 @@
 import type { MaintenanceTest } from '@/common/alerting/engine/node-maintenance';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import {
+  ASSIGNED_GROUPS_MAX,
+  type AssignmentResult,
+  type GroupAssignment,
+} from '@/common/fleet/group-assignment';
 import type { NodeDetail, NodeEdit, NodePage, NodeRow } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
 import type { Database, Sql } from '@/server/db/database';
@@ -113,6 +118,41 @@ function nodeChanges(deps: NodeServiceDeps) {
       await announce(edited, by);
       const { after } = edited;
       return (await findRowDetails(database, [after], await momentOf(deps)))(after);
+    },
+
+    /**
+     * Assigns a group to nodes or removes the assignment, on all of them or none.
+     * @throws {AppError} NOT_FOUND; INVALID if a node would have too many groups
+     */
+    async assignGroup(
+      { group, nodeIds }: GroupAssignment,
+      isAssigned: boolean,
+      by: Actor,
+    ): Promise<AssignmentResult> {
+      const { found, edits } = await database.transaction(async (sql) => {
+        const found = await nodes.lock(sql, nodeIds);
+        for (const nodeId of nodeIds) if (!found.some(({ id }) => id === nodeId)) missing(nodeId);
+        const edits: EditedNode[] = [];
+        for (const node of found.filter(({ groups }) => groups.includes(group) !== isAssigned)) {
+          const others = node.groups.filter((name) => name !== group);
+          const groups = isAssigned ? [...others, group] : others;
+          if (isAssigned && groups.length > ASSIGNED_GROUPS_MAX) {
+            const message = `${node.name} already has the maximum of ${ASSIGNED_GROUPS_MAX} assigned groups. Remove one first. No node was changed.`;
+            throw new AppError('INVALID', message);
+          }
+          edits.push(await save(sql, { ...requested(node), nodeId: node.id, groups }, by));
+        }
+        return { found, edits };
+      });
+      for (const edited of edits) await announce(edited, by);
+      const current = found.map(
+        (node) => edits.find(({ after }) => after.id === node.id)?.after ?? node,
+      );
+      const members = isAssigned ? [] : current.filter(({ memberOf }) => memberOf.includes(group));
+      return {
+        changed: edits.map(({ after }) => after.name).sort(),
+        stillMembers: members.map(({ name }) => name).sort(),
+      };
     },
 
     /** Admits an agent's key. Repeating it creates no second node or event. */

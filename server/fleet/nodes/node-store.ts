@@ -55,6 +55,15 @@ function nodeChanges({ prisma }: Database) {
       return count === 1;
     },
 
+    /** Locks the existing nodes among `ids` for an edit, in the order that ingest uses. */
+    async lock(sql: Sql, ids: readonly string[]): Promise<Unmarked<NodeDetail>[]> {
+      const { rows } = await sql.query<NodeModel>(
+        'SELECT * FROM "Node" WHERE id = ANY($1::text[]) ORDER BY id FOR UPDATE',
+        [ids],
+      );
+      return rows.map((row) => nodeDetail(row));
+    },
+
     /** Saves the settings and increments the revision, past the agent's if it is ahead of a restore. */
     async edit(sql: Sql, edit: NodeEdit): Promise<EditedNode | undefined> {
       const found = await sql.query<NodeModel>('SELECT * FROM "Node" WHERE id = $1 FOR UPDATE', [

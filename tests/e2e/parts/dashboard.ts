@@ -168,6 +168,39 @@ describe('configuration', () => {
     await navigate(page, `${launched.url}/nodes?group=canary`);
     await page.getByRole('link', { name: 'the machine here' }).first().waitFor();
   });
+
+  test('of groups is changed for selected nodes, and on the page of a group', async () => {
+    const { page } = await signedIn('/nodes');
+    const dialog = page.getByRole('dialog');
+    const { name } = await consoleApi(launched).nodes.find.query({ nodeId });
+    const isAssigned = async (): Promise<boolean> =>
+      (await consoleApi(launched).nodes.find.query({ nodeId })).groups.includes('shop');
+    async function submit(label: string): Promise<void> {
+      await dialog.getByRole('button', { name: label }).click();
+      await dialog.waitFor({ state: 'detached' });
+    }
+    async function changeSelected(action: string, label: string): Promise<void> {
+      await page.getByRole('checkbox', { name: `Select ${name}`, exact: true }).check();
+      await page.getByRole('button', { name: action }).click();
+      await dialog.getByLabel('Group', { exact: true }).fill('shop');
+      await submit(label);
+    }
+    await changeSelected('Add to group', 'Add 1 node');
+    expect(await isAssigned()).toBe(true);
+
+    await navigate(page, `${launched.url}/nodes/groups/shop`);
+    await page.getByRole('button', { name: `Remove ${name} from shop` }).click();
+    await submit('Remove 1 node');
+    await page.getByText('No nodes in shop').waitFor();
+    await page.getByRole('button', { name: 'Add nodes' }).click();
+    await dialog.getByRole('checkbox', { name, exact: true }).check();
+    await submit('Add 1 node');
+    expect(await isAssigned()).toBe(true);
+
+    await navigate(page, `${launched.url}/nodes`);
+    await changeSelected('Remove from group', 'Remove 1 node');
+    expect(await isAssigned()).toBe(false);
+  });
 });
 
 describe('when live updates stop', () => {

@@ -17,6 +17,7 @@ afterAll(() => browser?.close());
 /** By page, the button that opens its dialog. */
 const DIALOGS: Readonly<Record<string, string>> = {
   '/nodes': 'Add a node',
+  '/nodes/groups/linux': 'Add nodes',
   '/monitors': 'Add monitor',
   '{node}': 'Edit',
   '/settings/users': 'Invite',

@@ -37,7 +37,7 @@ export const OPERATIONS = {
   setting: operations({
     api: `account.rename, channels.setHeartbeat, dashboards.save, devices.watchPorts,
       nodes.edit, parents.set, rollouts.edit, rollouts.setPolicy, routes.save, routes.order,
-      routes.addOverride, routes.removeOverride,
+      nodes.addToGroup, nodes.removeFromGroup, routes.addOverride, routes.removeOverride,
       silences.extend, statusPage.save, statusPage.updateIncident, users.edit, zones.edit,
       zones.moveNode, zones.switchGossip`,
     server: `parents set, parents clear, devices watch, devices unwatch, packs policy approval,

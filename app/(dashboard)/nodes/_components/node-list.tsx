@@ -22,9 +22,11 @@ import { type FilterChange, NodeFilter } from './node-filter';
 import { isFiltered, type NodeParams, nodeParams, nodeQueryOf, PAGE_SIZE } from './node-params';
 import { NodeTable } from './node-table';
 import { outOfOrder } from './prepare-order';
+import { SelectionBar } from './selection-bar';
 import { SetParentsButton } from './set-parents-button';
 import { useDensity } from './use-density';
 import { useNodeList } from './use-node-list';
+import { useNodeSelection } from './use-node-selection';
 import { ViewMenu } from './view-menu';
 
 const NO_FILTER = { q: null, group: null, state: null, health: null, page: null };
@@ -48,6 +50,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
   const { page, isOld, error, refresh } = useNodeList({ query, first, firstQuery, held });
   const attention = useAttentionText('nodes');
   const [density, setDensity] = useDensity();
+  const selection = useNodeSelection();
   if (page.total === 0 && !isFiltered(params)) {
     return (
       <>
@@ -96,6 +99,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
               total={page.total}
               density={density}
               params={params}
+              selection={selection}
               onSort={(change) => void setParams(change)}
             />
             <NodeCards rows={rows} />
@@ -106,6 +110,7 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
         <NodePager page={page} index={params.page} onPage={(at) => void setParams({ page: at })} />
         <OrderNote rows={rows} params={params} onSort={refresh} />
       </div>
+      {selection.nodes.size > 0 && <SelectionBar selection={selection} />}
     </>
   );
 }

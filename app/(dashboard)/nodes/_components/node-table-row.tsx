@@ -6,6 +6,7 @@ import { CheckNumbers } from '@/app/_components/ui/check-numbers';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { RowCheckbox } from '@/app/_components/ui/row-checkbox';
 import { RowTh, Td } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
@@ -48,6 +49,8 @@ interface NodeTableRowProps {
   readonly rowIndex: number;
   readonly density: Density;
   readonly isMarked: boolean;
+  readonly isSelected: boolean;
+  readonly onSelect: (isSelected: boolean) => void;
 }
 
 const HEIGHTS: Readonly<Record<Density, string>> = {
@@ -56,7 +59,8 @@ const HEIGHTS: Readonly<Record<Density, string>> = {
   dense: '*:h-7 *:py-0',
 };
 
-export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowProps) {
+export function NodeTableRow(props: NodeTableRowProps) {
+  const { row, rowIndex, density, isMarked, isSelected, onSelect } = props;
   const status = useNow((nowMs) => nodeStatus(row, nowMs));
   const { vitals } = row;
   return (
@@ -69,19 +73,24 @@ export function NodeTableRow({ row, rowIndex, density, isMarked }: NodeTableRowP
         status !== 'live' && '*:text-ink-3 [&_.fill-meter]:fill-ink-3',
       )}
     >
-      <RowTh className="sticky left-0 z-[1] max-w-44 min-[105rem]:max-w-60">
-        <Link
-          id={`node-${row.id}`}
-          href={`/nodes/${row.id}`}
-          title={row.name}
-          prefetch={false}
-          className="touch-target block truncate rounded-sm font-medium text-ink hover:underline"
-        >
-          {row.name}
-        </Link>
-        {row.hostname !== row.name && density === 'comfortable' && (
-          <span className="block truncate text-small leading-4 text-ink-3">{row.hostname}</span>
-        )}
+      <RowTh className="sticky left-0 z-[1] max-w-48 min-[105rem]:max-w-64">
+        <div className="flex items-center gap-3">
+          <RowCheckbox label={`Select ${row.name}`} isOn={isSelected} onChange={onSelect} />
+          <div className="min-w-0">
+            <Link
+              id={`node-${row.id}`}
+              href={`/nodes/${row.id}`}
+              title={row.name}
+              prefetch={false}
+              className="touch-target block truncate rounded-sm font-medium text-ink hover:underline"
+            >
+              {row.name}
+            </Link>
+            {row.hostname !== row.name && density === 'comfortable' && (
+              <span className="block truncate text-small leading-4 text-ink-3">{row.hostname}</span>
+            )}
+          </div>
+        </div>
       </RowTh>
       <Td>
         <NodeHealth node={row} />

@@ -1,6 +1,7 @@
 'use client';
 import { useRouter } from 'next/navigation';
 import { useState } from 'react';
+import { RowCheckbox } from '@/app/_components/ui/row-checkbox';
 import { Table, Th } from '@/app/_components/ui/table';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import type { NodeRow } from '@/common/fleet/node';
@@ -8,6 +9,7 @@ import { type NodeParams, type NodeSort, PAGE_SIZE, sortedBy } from './node-para
 import { NodeTableRow } from './node-table-row';
 import { SortTh } from './sort-th';
 import type { Density } from './use-density';
+import type { NodeSelection } from './use-node-selection';
 
 interface NodeTableProps {
   readonly rows: readonly NodeRow[];
@@ -15,11 +17,12 @@ interface NodeTableProps {
   readonly total: number;
   readonly density: Density;
   readonly params: NodeParams;
+  readonly selection: NodeSelection;
   readonly onSort: (change: ReturnType<typeof sortedBy>) => void;
 }
 
 /** The node list on wide screens. */
-export function NodeTable({ rows, total, density, params, onSort }: NodeTableProps) {
+export function NodeTable({ rows, total, density, params, selection, onSort }: NodeTableProps) {
   const marked = useMarkedRow(rows);
   const head = (sort: NodeSort) => ({ sort, params, onSort: () => onSort(sortedBy(sort, params)) });
   return (
@@ -31,7 +34,17 @@ export function NodeTable({ rows, total, density, params, onSort }: NodeTablePro
       >
         <thead>
           <tr aria-rowindex={1}>
-            <SortTh {...head('name')} className="sticky left-0 z-[1] rounded-tl-lg bg-surface">
+            <SortTh
+              {...head('name')}
+              className="sticky left-0 z-[1] rounded-tl-lg bg-surface [&>input]:mr-3 [&>input]:align-middle"
+              before={
+                <RowCheckbox
+                  label="Select all on this page"
+                  isOn={rows.every(({ id }) => selection.nodes.has(id))}
+                  onChange={(isOn) => selection.select(rows, isOn)}
+                />
+              }
+            >
               Name
             </SortTh>
             <SortTh {...head('health')}>Health</SortTh>
@@ -58,6 +71,8 @@ export function NodeTable({ rows, total, density, params, onSort }: NodeTablePro
               rowIndex={params.page * PAGE_SIZE + index + 2}
               density={density}
               isMarked={row.id === marked}
+              isSelected={selection.nodes.has(row.id)}
+              onSelect={(isOn) => selection.select([row], isOn)}
             />
           ))}
         </tbody>

@@ -1,4 +1,5 @@
 import { ArrowDown, ArrowUp } from 'lucide-react';
+import type { ReactNode } from 'react';
 import { cx } from '@/app/_lib/cx';
 import { directionOf, type NodeParams, type NodeSort } from './node-params';
 
@@ -7,6 +8,8 @@ interface SortableThProps {
   readonly direction: 'asc' | 'desc' | null;
   readonly onSort: () => void;
   readonly children: string;
+  /** A control before the label. */
+  readonly before?: ReactNode;
   readonly numeric?: boolean;
   readonly className?: string;
 }
@@ -25,7 +28,14 @@ export function SortTh({ sort, params, ...header }: SortThProps) {
  * A column header that sorts without a page load. The label sets the baseline, whichever side the
  * arrow is on.
  */
-export function SortableTh({ direction, onSort, children, numeric, className }: SortableThProps) {
+export function SortableTh({
+  direction,
+  onSort,
+  children,
+  before,
+  numeric,
+  className,
+}: SortableThProps) {
   const isHere = direction !== null;
   const Arrow = direction === 'desc' ? ArrowDown : ArrowUp;
   return (
@@ -38,6 +48,7 @@ export function SortableTh({ direction, onSort, children, numeric, className }: 
         className,
       )}
     >
+      {before}
       <button
         type="button"
         onClick={onSort}

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { FakeClock } from '../../../support/fake-clock';
 import {
   actorFor,
@@ -22,6 +22,59 @@ const nothing = { displayName: '', groups: [], collectorIntervalsMs: {} };
 const membership = (group: string, source: string) => {
   return { group, source, detector: '', sinceMs: 1 };
 };
+
+describe('a bulk group change', () => {
+  const find = (nodeId: string) => server.as(viewer).nodes.find({ nodeId });
+
+  test('keeps other settings, skips unchanged nodes, and is pushed and audited', async () => {
+    const { nodes } = server.as(admin);
+    await addNodes(server, [{ id: 'e' }, { id: 'f', groups: ['shop'] }], clock.wallMs());
+    const settings = { displayName: 'Till', collectorIntervalsMs: { disk: 60_000 } };
+    await nodes.edit({ nodeId: 'e', groups: ['web'], ...settings });
+    const publish = vi.spyOn(server.services.bus, 'publish');
+    onTestFinished(() => publish.mockRestore());
+    expect(await nodes.addToGroup({ group: 'shop', nodeIds: ['e', 'f', 'e'] })).toEqual({
+      changed: ['Till'],
+      stillMembers: [],
+    });
+    const groups = ['shop', 'web'];
+    expect(await find('e')).toMatchObject({ ...settings, groups, desiredRevision: 2 });
+    expect(await find('f')).toMatchObject({ groups: ['shop'], desiredRevision: 0 });
+    expect(publish).toHaveBeenCalledWith({ kind: 'desired', nodeId: 'e' });
+    const { entries } = await server.services.audit.list({ action: 'node.edit', limit: 1 });
+    expect(entries).toMatchObject([
+      { target: 'node:e', before: { groups: ['web'] }, after: { groups } },
+    ]);
+  });
+
+  test('names the nodes that a detector keeps in the group', async () => {
+    const members = [
+      { id: 'g', groups: ['redis', 'web'] },
+      { id: 'h', groups: ['redis'] },
+      { id: 'i', detected: ['redis'] },
+    ];
+    await addNodes(server, members, clock.wallMs());
+    const json = { memberships: [membership('redis', 'detected')] };
+    await server.database.prisma.nodeDocument.create({
+      data: { nodeId: 'h', kind: 'groups', key: '', json, at: new Date(), epoch: 'e', sequence: 1 },
+    });
+    expect(
+      await server.as(admin).nodes.removeFromGroup({ group: 'redis', nodeIds: ['g', 'h', 'i'] }),
+    ).toEqual({ changed: ['g', 'h'], stillMembers: ['h', 'i'] });
+    expect(await find('g')).toMatchObject({ groups: ['web'], memberOf: ['web'] });
+  });
+
+  test('changes no node if one is unknown or full, or the name is invalid', async () => {
+    const full = Array.from({ length: 64 }, (_, at) => `g${at}`);
+    await addNodes(server, [{ id: 'j' }, { id: 'k', groups: full }], clock.wallMs());
+    const add = (group: string, other: string) =>
+      server.as(admin).nodes.addToGroup({ group, nodeIds: ['j', other] });
+    await expect(add('shop', 'gone')).rejects.toThrow('Node gone not found.');
+    await expect(add('shop', 'k')).rejects.toThrow('k already has the maximum of 64');
+    await expect(add('Shop 1', 'j')).rejects.toThrow('lowercase letters');
+    expect(await find('j')).toMatchObject({ groups: [], desiredRevision: 0 });
+  });
+});
 
 describe('an edit', () => {
   test('is stored sorted and deduplicated, and increments the revision', async () => {

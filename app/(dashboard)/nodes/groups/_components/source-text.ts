@@ -5,7 +5,7 @@ import type { SourceCounts } from '@/common/monitoring/group-view';
 
 /** Label and help text per membership source. */
 export const SOURCE_LABELS: Readonly<Record<GroupSource, { word: string; help: string }>> = {
-  given: { word: 'assigned', help: 'Assigned on the node page or by its join token.' },
+  given: { word: 'assigned', help: 'Assigned in the dashboard or by a join token.' },
   configured: { word: 'configured', help: 'Set in the agent configuration.' },
   detected: { word: 'detected', help: 'Assigned by a matching detector.' },
   hosting: {

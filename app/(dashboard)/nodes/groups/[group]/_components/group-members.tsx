@@ -4,6 +4,7 @@ import Link from 'next/link';
 import { useState } from 'react';
 import { DetectorDiagnosis } from '@/app/_components/explain/agent-explanation';
 import { ExplainedRow } from '@/app/_components/explain/explained-row';
+import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { NodeHealth } from '@/app/_components/ui/node-health';
@@ -16,20 +17,22 @@ import { SOURCE_LABELS } from '../../_components/source-text';
 interface GroupMembersProps {
   readonly members: readonly GroupMember[];
   readonly group: string;
+  /** Undefined if the user cannot change the group. */
+  readonly onRemove: ((member: GroupMember) => void) | undefined;
 }
 
 const COLUMNS = 4;
 
 /** A group's nodes and membership sources. Rule explanations are fetched from the node. */
-export function GroupMembers({ members, group }: GroupMembersProps) {
+export function GroupMembers({ members, group, onRemove }: GroupMembersProps) {
   const [open, setOpen] = useState<string>();
   const nodes = useNodeRows(members.map(({ nodeId }) => nodeId));
   if (members.length === 0) {
     return (
       <Card flush title="Members">
         <EmptyState icon={Server} title={`No nodes in ${group}`}>
-          Assign this group with Edit on a node’s page. Detectors assign it automatically when their
-          condition matches.
+          Operators add nodes here or from the node list. Detectors assign the group automatically
+          when their condition matches.
         </EmptyState>
       </Card>
     );
@@ -72,7 +75,19 @@ export function GroupMembers({ members, group }: GroupMembersProps) {
                   {node && <NodeHealth node={node} />}
                 </Td>
                 <Td label="Source" className="align-top">
-                  <Reasons reasons={member.reasons} />
+                  <div className="flex flex-wrap items-baseline gap-x-3">
+                    <Reasons reasons={member.reasons} />
+                    {onRemove !== undefined &&
+                      member.reasons.some(({ source }) => source === 'given') && (
+                        <Button
+                          variant="quiet"
+                          aria-label={`Remove ${member.name} from ${group}`}
+                          onClick={() => onRemove(member)}
+                        >
+                          Remove
+                        </Button>
+                      )}
+                  </div>
                 </Td>
               </ExplainedRow>
             );

@@ -1,22 +1,31 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { ListFilter } from 'lucide-react';
+import { ListFilter, Plus } from 'lucide-react';
 import Link from 'next/link';
 import { parseAsInteger, useQueryState } from 'nuqs';
-import { ButtonLink } from '@/app/_components/ui/button';
+import { useState } from 'react';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Pagination } from '@/app/_components/ui/pagination';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useCopyCall } from '@/app/_lib/copy-calls';
+import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { EventIcon } from '@/app/(dashboard)/_components/event-icon';
 import { formatPlural } from '@/common/base/format';
+import { groupName } from '@/common/fleet/desired-state';
 import type { TimelineEntry } from '@/common/fleet/timeline';
-import { GROUP_MEMBERS_PAGE, type GroupPage } from '@/common/monitoring/group-view';
+import {
+  GROUP_MEMBERS_PAGE,
+  type GroupMember,
+  type GroupPage,
+} from '@/common/monitoring/group-view';
+import { GroupAssignmentDialog } from '../../../_components/group-assignment-dialog';
 import { sourcesText } from '../../_components/source-text';
+import { AddNodesDialog } from './add-nodes-dialog';
 import { GroupDetectors } from './group-detectors';
 import { GroupMembers } from './group-members';
 
@@ -47,6 +56,9 @@ export function GroupView({ first, firstIndex }: GroupViewProps) {
   );
   useGroupUpdates(undefined, () => void refetch());
   useCopyCall({ title: 'This group', path: 'groups.get', type: 'query', input: query });
+  const mayAssign = useMayEdit() && groupName.safeParse(data.name).success;
+  const [isAdding, setIsAdding] = useState(false);
+  const [removed, setRemoved] = useState<GroupMember>();
   const why = sourcesText(data.bySource);
   return (
     <>
@@ -58,11 +70,18 @@ export function GroupView({ first, firstIndex }: GroupViewProps) {
         ]}
         note={`${formatPlural(data.nodeCount, 'node')}${why === '' ? '' : `: ${why}`}`}
         actions={
-          data.nodeCount > 0 && (
-            <ButtonLink icon={ListFilter} href={`/nodes?group=${encodeURIComponent(data.name)}`}>
-              Show in node list
-            </ButtonLink>
-          )
+          <>
+            {data.nodeCount > 0 && (
+              <ButtonLink icon={ListFilter} href={`/nodes?group=${encodeURIComponent(data.name)}`}>
+                Show in node list
+              </ButtonLink>
+            )}
+            {mayAssign && (
+              <Button variant="primary" icon={Plus} onClick={() => setIsAdding(true)}>
+                Add nodes
+              </Button>
+            )}
+          </>
         }
       />
       {error !== null && (
@@ -71,7 +90,11 @@ export function GroupView({ first, firstIndex }: GroupViewProps) {
         </ErrorCard>
       )}
       <GroupDetectors detectors={data.detectors} />
-      <GroupMembers members={data.members} group={data.name} />
+      <GroupMembers
+        members={data.members}
+        group={data.name}
+        onRemove={mayAssign ? setRemoved : undefined}
+      />
       <Pagination
         index={index}
         pages={Math.ceil(data.nodeCount / GROUP_MEMBERS_PAGE)}
@@ -80,6 +103,21 @@ export function GroupView({ first, firstIndex }: GroupViewProps) {
       <Card flush title="Membership changes" note="newest first">
         <GroupChanges changes={data.changes} />
       </Card>
+      {isAdding && <AddNodesDialog group={data.name} onClose={() => setIsAdding(false)} />}
+      {removed !== undefined && (
+        <GroupAssignmentDialog
+          title={`Remove from ${data.name}`}
+          action="remove"
+          group={data.name}
+          nodeIds={[removed.nodeId]}
+          onDone={() => setRemoved(undefined)}
+          onClose={() => setRemoved(undefined)}
+        >
+          <p className="[overflow-wrap:anywhere]">
+            {removed.name} will no longer be assigned to {data.name}.
+          </p>
+        </GroupAssignmentDialog>
+      )}
     </>
   );
 }
