@@ -26,6 +26,8 @@ export interface Alerted {
   readonly state: Severity;
   readonly text: string;
   readonly sinceMs: number;
+  /** For a node: only its agent has stopped, as opposed to the host. */
+  readonly isAgentStopped: boolean;
   readonly handling: Handling | null;
   readonly alert: AlertOfProblem;
 }
@@ -48,6 +50,7 @@ export async function findAlerted(
     `SELECT "incidentId", key, kind, "nodeId", "check", condition ->> 'item' AS item, handling, hold,
        severity AS state, coalesce(condition ->> 'title', condition ->> 'text') AS text,
        (condition ->> 'sinceMs')::float8 AS "sinceMs",
+       condition @> '{"isAgentStopped": true}' AS "isAgentStopped",
        ARRAY(SELECT "channelId" FROM "AlertTold" told
          WHERE told."incidentId" = problem."incidentId" AND told.members ? problem.key) AS "channelIds"
      FROM ${OPEN_PROBLEMS} problem WHERE "nodeId" = ANY($1::text[]) OR key = ANY($2::text[])

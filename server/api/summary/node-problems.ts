@@ -10,6 +10,7 @@ import type { Sql } from '@/server/db/database';
 import type { NodeService } from '@/server/fleet/nodes/node-service';
 import { findFailingChecks } from '@/server/monitoring/checks/check-list-queries';
 import type { CollectorService } from '@/server/monitoring/collectors/collector-service';
+import { asAgentStopped } from './agent-stop-text';
 import {
   type Alerted,
   type FailingRule,
@@ -65,10 +66,12 @@ function byUrgency(one: NodeProblemRow, other: NodeProblemRow): number {
 }
 
 function ofAgent(node: NodeRow, alerted: readonly Alerted[], nowMs: number): NodeProblemRow[] {
-  const alert = alerted.find(({ kind }) => kind === 'node')?.alert;
+  const own = alerted.find(({ kind }) => kind === 'node');
+  const alert = own?.alert;
   const path = `/nodes/${node.id}${node.deviceState ? '/timeline' : '/cluster'}`;
   return attentionOfNode(node, nowMs)
     .filter(({ kind }) => kind !== 'collectors-failing')
+    .map((item) => (own?.isAgentStopped ? asAgentStopped(item) : item))
     .map(({ kind, state, handling, text, sinceMs }) => {
       const row = { ...NOTHING, state, handling, sinceMs, path };
       if (kind === 'clock-skew') return { ...row, kind: 'node', title: `The ${text}` };

@@ -26,6 +26,7 @@ import type { DeployedMonitors } from '@/server/monitors/deployed-monitors';
 import { withStates } from '@/server/monitors/monitor-reader';
 import { findMonitors } from '@/server/monitors/monitor-store';
 import type { HealthService } from '../health/health-service';
+import { asAgentStopped } from './agent-stop-text';
 import { type FleetSummary, fleetSummaryAt } from './fleet-summary-queries';
 import { type Alerted, alertOf, findAlerted } from './node-problem-queries';
 import { type NodeProblemDeps, problemsOfNode } from './node-problems';
@@ -231,7 +232,8 @@ function withAlert(item: Attention, alerted: readonly Alerted[]): Attention {
       ? kind === 'node' && item.kind.startsWith('node-')
       : kind === 'check' && check === item.check,
   );
-  return own === undefined ? item : { ...item, alert: own.alert };
+  if (own === undefined) return item;
+  return { ...(own.isAgentStopped ? asAgentStopped(item) : item), alert: own.alert };
 }
 
 /** The monitors that are not paused. */

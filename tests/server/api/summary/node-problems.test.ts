@@ -4,6 +4,7 @@ import { requestAck } from '@/server/alerting/incidents/ack-store';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
 import { findTargetNode } from '@/server/alerting/incidents/target-node-queries';
 import { problemsOfNode } from '@/server/api/summary/node-problems';
+import { createSummaryService } from '@/server/api/summary/summary-service';
 import { createNodeService } from '@/server/fleet/nodes/node-service';
 import { createNodeStore } from '@/server/fleet/nodes/node-store';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
@@ -37,6 +38,31 @@ function problems() {
     'db-1',
   );
 }
+
+test.each([
+  ['refused', 'is not reporting: agent stopped'],
+  ['no-answer', 'is down: unreachable from its peers and the server'],
+])('after the probe result %s, the node and the overview say that it %s', async (failure, text) => {
+  const { database, clock } = rig;
+  const at = new Date(clock.wallMs() + 1);
+  const member = { subjectId: 'db-1', name: 'db-1', zone: '', incarnation: 1, detail: '' };
+  await database.prisma.memberEvent.create({
+    data: { ...member, at, change: 'died', accusations: [{ failure }] },
+  });
+  await database.prisma.node.update({
+    where: { id: 'db-1' },
+    data: { peerState: 'dead', peerConfirmedAt: at },
+  });
+  clock.freeze(60_000);
+  await rig.look();
+  expect((await problems()).rows).toMatchObject([{ kind: 'node', title: `db-1 ${text}` }]);
+  const none = { list: async () => [] };
+  const { attention } = await createSummaryService({
+    ...{ database, clock, deployedMonitors: none, queryRules: none },
+    health: { server: () => ({ problems: [] }) },
+  }).overview();
+  expect(attention.filter(({ nodeId }) => nodeId === 'db-1')).toMatchObject([{ text }]);
+});
 
 async function disks(states: Record<string, string>) {
   const items = Object.entries(states).map(([name, state]) => ({
