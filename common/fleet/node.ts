@@ -114,12 +114,13 @@ export function collectorsText({
     .join(', ');
 }
 
-/** A node's groups, manually assigned first. */
+/** A node's groups, those that were assigned or configured first. */
 export function groupsInOrder({
   groups,
+  configuredGroups = [],
   memberOf,
-}: Pick<NodeRow, 'groups' | 'memberOf'>): readonly string[] {
-  return [...groups, ...memberOf.filter((group) => !groups.includes(group))];
+}: Pick<NodeRow, 'groups' | 'configuredGroups' | 'memberOf'>): readonly string[] {
+  return [...new Set([...groups, ...configuredGroups, ...memberOf])];
 }
 
 export type NodeCounts = Readonly<Record<NodeStatusName, number>>;
@@ -147,6 +148,8 @@ export interface NodeRow {
   readonly hostname: string;
   /** Groups assigned on the server. */
   readonly groups: readonly string[];
+  /** Groups set in the agent's configuration; absent if there are none. */
+  readonly configuredGroups?: readonly string[];
   /** All groups: assigned, configured and detected. */
   readonly memberOf: readonly string[];
   readonly lastReportMs: number | null;

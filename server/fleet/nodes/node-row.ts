@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { countsOf } from '@/common/base/check-counts';
 import { MEMBER_STATES } from '@/common/fleet/member';
 import {
@@ -20,17 +21,25 @@ const ROW_COLUMNS = [
 ];
 
 /** The columns that `nodeRow` needs, less than half of the row. */
-export const ROW_SQL = ROW_COLUMNS.map((name) => `"${name}"`).join(', ');
-export type StoredRow = Pick<NodeModel, (typeof ROW_COLUMNS)[number]>;
+export const ROW_SQL = `${ROW_COLUMNS.map((name) => `"${name}"`).join(', ')},
+  jsonb_path_query_array(memberships, '$[*] ? (@.source == "configured")') AS memberships`;
+export type StoredRow = Pick<NodeModel, (typeof ROW_COLUMNS)[number] | 'memberships'>;
+
+const memberships = z.array(z.object({ group: z.string(), source: z.string() })).catch([]);
 
 /** Converts a stored row for the node table and fleet overview. */
 export function nodeRow(node: StoredRow): Unmarked<NodeRow> {
+  const configuredGroups = memberships
+    .parse(node.memberships)
+    .flatMap(({ group, source }) => (source === 'configured' ? [group] : []))
+    .sort();
   return {
     id: node.id,
     ...statusFieldsOf(node),
     name: node.name,
     hostname: node.hostname,
     groups: node.groups,
+    ...(configuredGroups.length > 0 && { configuredGroups }),
     memberOf: node.memberOf,
     os: node.os,
     agentVersion: node.agentVersion,

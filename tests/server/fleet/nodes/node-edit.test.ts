@@ -1,4 +1,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { groupsInOrder } from '@/common/fleet/node';
+import { saveMemberOf } from '@/server/fleet/nodes/node-group-store';
 import { FakeClock } from '../../../support/fake-clock';
 import {
   actorFor,
@@ -22,6 +24,21 @@ const nothing = { displayName: '', groups: [], collectorIntervalsMs: {} };
 const membership = (group: string, source: string) => {
   return { group, source, detector: '', sinceMs: 1 };
 };
+
+test('assigned and configured groups are shown before detected ones', async () => {
+  await addNodes(server, [{ id: 'm', groups: ['prod'] }], clock.wallMs());
+  const json = { memberships: [membership('debian', 'detected'), membership('web', 'configured')] };
+  await server.database.prisma.nodeDocument.create({
+    data: { nodeId: 'm', kind: 'groups', key: '', json, at: new Date(), epoch: 'e', sequence: 1 },
+  });
+  await saveMemberOf(server.database, 'm');
+  const { nodes } = server.as(viewer);
+  const shown = [...(await nodes.list({ ids: ['m'] })).rows, await nodes.find({ nodeId: 'm' })];
+  expect(shown.map(groupsInOrder)).toEqual([
+    ['prod', 'web', 'debian'],
+    ['prod', 'web', 'debian'],
+  ]);
+});
 
 describe('a bulk group change', () => {
   const find = (nodeId: string) => server.as(viewer).nodes.find({ nodeId });
