@@ -78,3 +78,13 @@ export const kvWrite = z.strictObject({
 
 export type KvWrite = z.infer<typeof kvWrite>;
 export type KvDeletion = z.infer<typeof kvDeletion>;
+
+/** A record as the server returns it. */
+export interface AuthoredKvRecord extends KvRecord {
+  /** The user who wrote this version through the server, while the timeline retains the write. */
+  readonly author?: string;
+}
+
+export interface AuthoredKvList extends Omit<KvList, 'records'> {
+  readonly records: AuthoredKvRecord[];
+}

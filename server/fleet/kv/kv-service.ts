@@ -1,7 +1,9 @@
 import type { Clock } from '@/common/base/clock';
+import { storable } from '@/common/base/text';
 import {
+  type AuthoredKvList,
+  type AuthoredKvRecord,
   type KvDeletion,
-  type KvList,
   type KvRecord,
   type KvWrite,
   kvFound,
@@ -14,12 +16,14 @@ import { createRateLimit } from '@/server/platform/rate-limit';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 
 export interface KvServiceDeps {
   readonly ask: RequestNode;
   readonly audit: Pick<AuditService, 'recordAlone'>;
   readonly clock: Clock;
   readonly timeline: Pick<TimelineService, 'record'>;
+  readonly entries: Pick<TimelineStore, 'actorsOf'>;
 }
 
 /** The per-user rate limit. Each write reaches every agent of a zone. */
@@ -29,7 +33,7 @@ const WRITES = { turns: 60, windowMs: 60_000 };
  * Accesses a zone's key-value store through one of its agents; the server has no copy. Failed node
  * requests throw {AppError}.
  */
-export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) {
+export function createKvService({ ask, audit, clock, timeline, entries }: KvServiceDeps) {
   const limit = createRateLimit(clock, WRITES);
 
   async function get(nodeId: string, key: string): Promise<KvRecord | null> {
@@ -53,28 +57,43 @@ export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) 
     await audit.recordAlone({ by, action, ...target, ...values });
   }
 
-  function recordChange(nodeId: string, by: Actor, text: string): Promise<void> {
-    return timeline.record({ kind: 'configuration-pushed', nodeId, actor: by.user.name, text });
+  function recordChange(nodeId: string, by: Actor, text: string, subject = ''): Promise<void> {
+    const actor = by.user.name;
+    return timeline.record({ kind: 'configuration-pushed', nodeId, actor, text, subject });
+  }
+
+  /** Agents know only the node that wrote a value. The timeline has the user. */
+  async function withAuthors(records: readonly KvRecord[]): Promise<AuthoredKvRecord[]> {
+    const authors = await entries.actorsOf(records.map(subjectOf));
+    return records.map((one) => {
+      const author = authors.get(subjectOf(one));
+      return author === undefined ? one : { ...one, author };
+    });
   }
 
   return {
     /** Lists keys by prefix. */
-    async list(nodeId: string, prefix: string): Promise<KvList> {
-      return parseResponse(await ask(nodeId, { ask: 'kv-list', prefix }), bySchema(kvList));
+    async list(nodeId: string, prefix: string): Promise<AuthoredKvList> {
+      const list = parseResponse(await ask(nodeId, { ask: 'kv-list', prefix }), bySchema(kvList));
+      return { ...list, records: await withAuthors(list.records) };
     },
 
-    get,
+    async get(nodeId: string, key: string): Promise<AuthoredKvRecord | null> {
+      const found = await get(nodeId, key);
+      return found && ((await withAuthors([found]))[0] ?? found);
+    },
 
     /** @throws {AppError} FORBIDDEN; CONFLICT with the current value if the version differs */
-    async put(nodeId: string, write: KvWrite, by: Actor): Promise<KvRecord | null> {
+    async put(nodeId: string, write: KvWrite, by: Actor): Promise<AuthoredKvRecord | null> {
       const { key, value } = write;
       await record(nodeId, key, { value }, by);
       const written = parseResponse(
         await ask(nodeId, { ask: 'kv-put', ...write }),
         bySchema(kvFound),
       );
-      await recordChange(nodeId, by, `wrote ${key} in the key-value store of its zone`);
-      return written;
+      const text = `wrote ${key} in the key-value store of its zone`;
+      await recordChange(nodeId, by, text, written === null ? '' : subjectOf(written));
+      return written && { ...written, author: by.user.name };
     },
 
     /** @throws {AppError} FORBIDDEN, NOT_FOUND, CONFLICT */
@@ -88,4 +107,9 @@ export function createKvService({ ask, audit, clock, timeline }: KvServiceDeps) 
       );
     },
   };
+}
+
+/** The timeline subject of one version of a key. */
+function subjectOf({ key, writer, version }: KvRecord): string {
+  return storable(`key ${key} ${writer} ${version}`);
 }

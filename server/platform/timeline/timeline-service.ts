@@ -77,6 +77,7 @@ export function createTimelineService({ database, entries, bus, clock }: Timelin
       readonly nodeId: string | null;
       readonly actor: string;
       readonly text: string;
+      readonly subject?: string;
     }): Promise<void> {
       const added = await database.transaction((sql) =>
         entries.add(sql, [{ ...entry, atMs: clock.wallMs() }]),

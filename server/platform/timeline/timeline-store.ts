@@ -128,6 +128,15 @@ function entryReads(database: Database) {
       return rows.map(entryOf);
     },
 
+    /** By subject, the actor of its newest entry. */
+    async actorsOf(subjects: readonly string[]): Promise<ReadonlyMap<string, string>> {
+      const { rows } = await database.query<{ subject: string; actor: string }>(
+        'SELECT subject, actor FROM "TimelineEntry" WHERE subject = ANY($1::text[]) ORDER BY at, id',
+        [subjects],
+      );
+      return new Map(rows.map(({ subject, actor }) => [subject, actor]));
+    },
+
     /** The existing entries among `ids`, oldest first. */
     async find(ids: readonly string[], filter: TimelineFilter = {}) {
       const values: SqlValue[] = [ids.map(BigInt)];

@@ -51,7 +51,7 @@ test('a value is written in the UI, and a conflicting write shows both versions'
 
   await call('kv.put', { nodeId, key: 'web/weight', value: '20' });
   await dialog.getByRole('button', { name: 'Save' }).click();
-  await dialog.getByText(/^\S+ changed this value while you were editing/).waitFor();
+  await dialog.getByText(`${ada.name} changed this value while you were editing`).waitFor();
   expect(await dialog.locator('pre').first().innerText()).toBe('20');
   expect(await dialog.getByLabel('Your value').inputValue()).toBe('30');
   expect(await seriousFaults(page)).toEqual([]);

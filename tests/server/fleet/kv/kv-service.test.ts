@@ -64,6 +64,24 @@ test('writes go to an agent of the zone and are audited with the previous value'
   ]);
 });
 
+test('a value names the user who wrote it, until a host overwrites it', async () => {
+  await server.as(operator).kv.put({ ...at('authored'), value: '1' });
+  const { kv } = server.as(viewer);
+  const authors = async () => {
+    const { records } = await kv.list({ nodeId: agent.nodeId, prefix: 'authored' });
+    return [await kv.get(at('authored')), ...records].map((one) => [one?.value, one?.author]);
+  };
+  expect(await authors()).toEqual([
+    ['1', 'Olga'],
+    ['1', 'Olga'],
+  ]);
+  member.store.put('authored', '2');
+  expect(await authors()).toEqual([
+    ['2', undefined],
+    ['2', undefined],
+  ]);
+});
+
 test('a list truncates long values and counts omitted entries', async () => {
   for (let number = 0; number < 160; number++) member.store.put(`many/${number}`, 'x'.repeat(300));
   const list = await server.as(viewer).kv.list({ nodeId: agent.nodeId, prefix: 'many/' });

@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { KvRecord } from '@/common/fleet/kv';
+import type { AuthoredKvRecord } from '@/common/fleet/kv';
 import { KvForm } from './kv-form';
 import { KvStatus } from './kv-status';
 
@@ -43,7 +43,7 @@ export function KvDialog({ nodeId, name, mayWrite, onClose }: KvDialogProps) {
 }
 
 /** The read-only view. */
-function KvReadOnlyView({ record }: { readonly record: KvRecord | null }) {
+function KvReadOnlyView({ record }: { readonly record: AuthoredKvRecord | null }) {
   return (
     <div className="flex flex-col gap-3 p-4">
       <KvStatus known={record} isBeaten={false} />

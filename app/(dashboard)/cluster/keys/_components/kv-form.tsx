@@ -5,7 +5,7 @@ import { Button } from '@/app/_components/ui/button';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { TextField } from '@/app/_components/ui/text-field';
-import { type KvRecord, kvKey, kvWrite } from '@/common/fleet/kv';
+import { type AuthoredKvRecord, kvKey, kvWrite } from '@/common/fleet/kv';
 import { LocalTime } from '../../../alerts/_components/local-time';
 import { endOf, errorOfSpan } from './kv-end';
 import { KvStatus } from './kv-status';
@@ -16,7 +16,7 @@ interface KvFormProps {
   /** The key; empty for a new entry. */
   readonly name: string;
   /** The record when the form opened; null if absent. */
-  readonly first: KvRecord | null;
+  readonly first: AuthoredKvRecord | null;
   readonly onClose: () => void;
 }
 

@@ -1,9 +1,10 @@
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import type { KvRecord } from '@/common/fleet/kv';
+import type { AuthoredKvRecord } from '@/common/fleet/kv';
+import { writerText } from './writer-text';
 
 interface KvStatusProps {
   /** The current value, if any. */
-  readonly known: KvRecord | null;
+  readonly known: AuthoredKvRecord | null;
   /** Whether it changed while the form was open. */
   readonly isBeaten: boolean;
 }
@@ -17,14 +18,14 @@ export function KvStatus({ known, isBeaten }: KvStatusProps) {
   if (!isBeaten) {
     return (
       <p className="text-small text-ink-3">
-        Updated {when} by {known.writerName}.
+        Updated {when} {writerText(known)}.
       </p>
     );
   }
   return (
     <div role="alert" className="flex flex-col gap-1.5">
       <p className="font-medium">
-        {known.writerName} changed this value while you were editing ({when}):
+        {known.author ?? known.writerName} changed this value while you were editing ({when}):
       </p>
       <pre className="max-h-48 overflow-auto rounded-md border border-line bg-canvas p-2 font-mono text-small">
         {known.value}

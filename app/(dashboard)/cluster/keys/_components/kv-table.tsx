@@ -1,10 +1,11 @@
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import type { KvList } from '@/common/fleet/kv';
+import type { AuthoredKvList } from '@/common/fleet/kv';
 import { LocalTime } from '../../../alerts/_components/local-time';
+import { writerText } from './writer-text';
 
 interface KvTableProps {
-  readonly list: KvList;
+  readonly list: AuthoredKvList;
   readonly onOpen: (key: string) => void;
 }
 
@@ -22,23 +23,23 @@ export function KvTable({ list: { records }, onOpen }: KvTableProps) {
     <Table caption="Values" className="[&_tbody_tr:last-child>*]:border-b-0">
       <TableHead columns={['Key', 'Value', 'Updated']} />
       <tbody>
-        {records.map(({ key, value, writerName, writtenMs, expiresMs }) => (
-          <tr key={key} className="hover:bg-hover/60">
+        {records.map((record) => (
+          <tr key={record.key} className="hover:bg-hover/60">
             <RowTh>
               <button
                 type="button"
                 className="touch-target text-left font-mono font-medium [overflow-wrap:anywhere] hover:underline"
-                onClick={() => onOpen(key)}
+                onClick={() => onOpen(record.key)}
               >
-                {key}
+                {record.key}
               </button>
             </RowTh>
-            <Td className="max-w-md truncate font-mono">{value}</Td>
+            <Td className="max-w-md truncate font-mono">{record.value}</Td>
             <Td>
-              <RelativeTime atMs={writtenMs} /> by {writerName}
-              {expiresMs !== null && (
+              <RelativeTime atMs={record.writtenMs} /> {writerText(record)}
+              {record.expiresMs !== null && (
                 <span className="block text-small text-ink-3">
-                  until <LocalTime atMs={expiresMs} />
+                  until <LocalTime atMs={record.expiresMs} />
                 </span>
               )}
             </Td>

@@ -2,7 +2,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { KvRecord, KvWrite } from '@/common/fleet/kv';
+import type { AuthoredKvRecord, KvWrite } from '@/common/fleet/kv';
 
 interface Place {
   readonly nodeId: string;
@@ -17,7 +17,7 @@ interface Refusal {
  * Compare-and-set writes and deletes. After a conflict, `isBeaten` is true and `known` is the
  * current record, which the next write compares against.
  */
-export function useKvWrite(place: Place, first: KvRecord | null, onDone: () => void) {
+export function useKvWrite(place: Place, first: AuthoredKvRecord | null, onDone: () => void) {
   const { kv } = useTRPC();
   const client = useQueryClient();
   const [known, setKnown] = useState(first);
