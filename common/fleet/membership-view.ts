@@ -83,6 +83,8 @@ export interface MemberEventView extends Omit<MemberChange, 'id'> {
   readonly nodeId: string;
   /** Names of the first reporters. */
   readonly witnesses: readonly string[];
+  /** By ID, the names of the enrolled nodes that probed it. */
+  readonly names: Readonly<Record<string, string>>;
 }
 
 /** An agent's live member list. */

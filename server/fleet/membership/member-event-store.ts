@@ -24,7 +24,11 @@ export async function listMemberEvents(
        event.at, event.detail, event.accusations,
        ARRAY(SELECT coalesce(node.name, left(witness, 8))
          FROM unnest(event.witnesses) WITH ORDINALITY AS reported(witness, place)
-         LEFT JOIN "Node" node ON node.id = witness ORDER BY place) AS witnesses
+         LEFT JOIN "Node" node ON node.id = witness ORDER BY place) AS witnesses,
+       (SELECT coalesce(jsonb_object_agg(node.id, node.name), '{}') FROM "Node" node
+        WHERE node.id IN (SELECT jsonb_array_elements_text(
+          jsonb_path_query_array(event.accusations, '$[*].accuser')
+          || jsonb_path_query_array(event.accusations, '$[*].helpers[*]')))) AS names
      FROM "MemberEvent" event
      WHERE ($1::text IS NULL OR event."subjectId" = $1) AND ($2::int8 IS NULL OR event.id < $2)
      ORDER BY event.id DESC LIMIT $3`,
@@ -44,6 +48,7 @@ interface Row {
   readonly detail: string;
   readonly accusations: unknown;
   readonly witnesses: readonly string[];
+  readonly names: MemberEventView['names'];
 }
 
 const suspicions = z.array(suspicionReport).catch([]);

@@ -66,6 +66,15 @@ describe('a member event', () => {
     ]);
   });
 
+  test('has the names of the peers that probed the member', async () => {
+    await tell('web-1', diedBy('web-2', { helpers: [idOf('db-1'), idOf('unenrolled')] }));
+    await tell('web-1', changeOf('db-2', 'returned', { incarnation: 2 }));
+    expect((await listMemberEvents(database, { limit: 9 })).map(({ names }) => names)).toEqual([
+      {},
+      { [idOf('web-2')]: 'web-2', [idOf('db-1')]: 'db-1' },
+    ]);
+  });
+
   test('describes the failed probes and truncates the list of names', async () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     await addMembers(database, Object.fromEntries(names.map((name) => [name, 0])), 0);

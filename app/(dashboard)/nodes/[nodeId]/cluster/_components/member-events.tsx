@@ -6,11 +6,10 @@ import { suspicionText } from '@/common/fleet/suspicion-text';
 
 interface MemberEventsProps {
   readonly events: readonly MemberEventView[];
-  readonly names: Readonly<Record<string, string>>;
 }
 
 /** Membership events observed by peers, including refuted suspicions. */
-export function MemberEvents({ events, names }: MemberEventsProps) {
+export function MemberEvents({ events }: MemberEventsProps) {
   if (events.length === 0) return null;
   return (
     <Card flush title="History" note="newest first">
@@ -27,7 +26,7 @@ export function MemberEvents({ events, names }: MemberEventsProps) {
               </RowTh>
               <Td label="Event">{WORDS[event.change]}</Td>
               <Td label="Reason" className="[overflow-wrap:anywhere] text-ink-2">
-                {whyOf(event, names)}
+                {whyOf(event)}
               </Td>
               <Td label="Reported by" className="[overflow-wrap:anywhere] text-ink-2">
                 {event.witnesses.join(', ')}
@@ -55,10 +54,7 @@ const WORDS: Readonly<Record<MemberEventView['change'], string>> = {
   twice: 'duplicate identity',
 };
 
-function whyOf(
-  { accusations, detail }: MemberEventView,
-  names: MemberEventsProps['names'],
-): string {
+function whyOf({ accusations, detail, names }: MemberEventView): string {
   const why = suspicionText(accusations, (id) => names[id] ?? id.slice(0, 8));
   return why === '' ? detail : why;
 }

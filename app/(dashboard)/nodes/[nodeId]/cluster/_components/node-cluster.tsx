@@ -59,7 +59,7 @@ export function NodeCluster({ first, events }: NodeClusterProps) {
       ) : (
         <NotInCluster />
       )}
-      <MemberEvents events={history.data} names={evidence.names} />
+      <MemberEvents events={history.data} />
     </div>
   );
 }
