@@ -222,7 +222,7 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
   const { scope, base, reason, rollout, next, mark } = wanted;
   const nowMs = clock.wallMs();
   const author = by.user.name;
-  const number = await database.transaction(async (sql) => {
+  const committed = await database.transaction(async (sql) => {
     // The rollout driver takes these locks in the same order.
     const open =
       rollout === undefined && wanted.former === null
@@ -238,9 +238,8 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
       authoriseRules(changed, by, nowMs, await packsWithRules(sql));
     };
     const change = { scope, reason, author, by, next, check, ...(mark !== undefined && { mark }) };
-    const revision = await (open === undefined
-      ? commitRevision(sql, deps, change)
-      : commitBesideRollout(sql, deps, open, change));
+    const beside = open && (await commitBesideRollout(sql, deps, open, change));
+    const revision = beside?.revision ?? (await commitRevision(sql, deps, change));
     await checkParameters(sql, deps, scope, paths);
     await checkMonitorParents(sql, paths, { base, isRestore: wanted.former !== null });
     rejectFaults(wanted.faults);
@@ -249,10 +248,10 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
       const who = { author, authorId: by.user.id, createdMs: nowMs };
       await addRollout(sql, { scope, revision, base, plan: rollout, state, ...who });
     }
-    return revision;
+    return beside ?? { revision, changeRevision: revision };
   });
-  await announceRevision(deps, { scope, number, author, reason });
-  return number;
+  await announceRevision(deps, { scope, number: committed.changeRevision, author, reason });
+  return committed.revision;
 }
 
 /** Reads the stored files only if a change is invalid without them. */

@@ -13,10 +13,16 @@ import { findRulePacks } from '../rule-packs';
 import { rolloutConflict } from './admit-push';
 import { rebaseRollout, type StoredRollout } from './rollout-store';
 
+export interface CommittedChange {
+  /** The newest revision. */
+  readonly revision: number;
+  /** The revision that has the change's reason and author in the history. */
+  readonly changeRevision: number;
+}
+
 /**
  * Deploys a monitoring change while a rollout is open. Agents accept only higher revision numbers,
  * so this commits two revisions: the rollout's base with the change, then its target with the change.
- * @returns the newest revision
  * @throws {AppError} CONFLICT if the change can modify hosts or overlaps with the rollout
  */
 export async function commitBesideRollout(
@@ -24,7 +30,7 @@ export async function commitBesideRollout(
   tools: CommitTools,
   rollout: StoredRollout,
   { check, ...change }: RevisionChange,
-): Promise<number> {
+): Promise<CommittedChange> {
   const { scope } = rollout;
   const target = await revisionOf(sql, scope);
   const next = await change.next(sql, target);
@@ -52,7 +58,7 @@ export async function commitBesideRollout(
   // An agent reverts only the host changes made since it applied its current revision.
   const pinsNodes = inFlight.some(({ path }) => modifiesHosts(path, rulePacks));
   await rebaseRollout(sql, rollout, { base, revision, pinsNodes });
-  return revision;
+  return { revision, changeRevision: base };
 }
 
 /** Every file of a pack may depend on the pack's manifest and parameters. */

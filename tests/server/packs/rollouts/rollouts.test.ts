@@ -9,6 +9,7 @@ import {
 import { rolledBackText } from '@/common/packs/rollout';
 import { addRuleEvents } from '@/server/compliance/rule-event-store';
 import type { Database } from '@/server/db/database';
+import { listRevisions } from '@/server/packs/revision-store';
 import { RolloutDriver } from '@/server/packs/rollouts/rollout-driver';
 import { revisionFor, rolledBackBefore } from '@/server/packs/rollouts/rollout-store';
 import { createBus, type LiveEvent } from '@/server/platform/live/bus';
@@ -453,6 +454,10 @@ test('an unrelated edit is deployed during a rollout and survives its rollback, 
   );
 
   const revision = await pushFile(check, 'summary: Unrelated\npassive: true\n');
+  const history = await listRevisions(server.database, { scope, before: null, limit: 2 });
+  expect(history.map(({ reason }) => reason)).toEqual([risky, check]);
+  const entries = await server.as(viewer).timeline.list({ limit: 20 });
+  expect(entries.map(({ text }) => text)).toContain(`${check} (revision ${revision - 1})`);
   await pass(LOOK);
   expect(await last()).toMatchObject({ state: 'running', revision, wave: 1, why: risky });
   expect(await pathsFor(other)).toContain(check);
