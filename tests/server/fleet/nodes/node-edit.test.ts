@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { groupsInOrder } from '@/common/fleet/node';
 import { saveMemberOf } from '@/server/fleet/nodes/node-group-store';
 import { FakeClock } from '../../../support/fake-clock';
@@ -43,13 +43,11 @@ test('assigned and configured groups are shown before detected ones', async () =
 describe('a bulk group change', () => {
   const find = (nodeId: string) => server.as(viewer).nodes.find({ nodeId });
 
-  test('keeps other settings, skips unchanged nodes, and is pushed and audited', async () => {
+  test('keeps other settings, skips unchanged nodes, and is recorded and audited', async () => {
     const { nodes } = server.as(admin);
     await addNodes(server, [{ id: 'e' }, { id: 'f', groups: ['shop'] }], clock.wallMs());
     const settings = { displayName: 'Till', collectorIntervalsMs: { disk: 60_000 } };
     await nodes.edit({ nodeId: 'e', groups: ['web'], ...settings });
-    const publish = vi.spyOn(server.services.bus, 'publish');
-    onTestFinished(() => publish.mockRestore());
     expect(await nodes.addToGroup({ group: 'shop', nodeIds: ['e', 'f', 'e'] })).toEqual({
       changed: ['Till'],
       stillMembers: [],
@@ -57,7 +55,9 @@ describe('a bulk group change', () => {
     const groups = ['shop', 'web'];
     expect(await find('e')).toMatchObject({ ...settings, groups, desiredRevision: 2 });
     expect(await find('f')).toMatchObject({ groups: ['shop'], desiredRevision: 0 });
-    expect(publish).toHaveBeenCalledWith({ kind: 'desired', nodeId: 'e' });
+    expect(await server.as(viewer).timeline.list({ nodeId: 'e', limit: 1 })).toMatchObject([
+      { actor: admin.name, text: 'groups are now shop, web' },
+    ]);
     const { entries } = await server.services.audit.list({ action: 'node.edit', limit: 1 });
     expect(entries).toMatchObject([
       { target: 'node:e', before: { groups: ['web'] }, after: { groups } },
