@@ -131,17 +131,11 @@ function nodeChanges(deps: NodeServiceDeps) {
     ): Promise<AssignmentResult> {
       const { found, edits } = await database.transaction(async (sql) => {
         const found = await nodes.lock(sql, nodeIds);
-        for (const nodeId of nodeIds) if (!found.some(({ id }) => id === nodeId)) missing(nodeId);
+        const unknown = nodeIds.find((nodeId) => !found.some(({ id }) => id === nodeId));
+        if (unknown !== undefined) missing(unknown);
+        const wanted = found.flatMap((node) => groupEdit(node, group, isAssigned) ?? []);
         const edits: EditedNode[] = [];
-        for (const node of found.filter(({ groups }) => groups.includes(group) !== isAssigned)) {
-          const others = node.groups.filter((name) => name !== group);
-          const groups = isAssigned ? [...others, group] : others;
-          if (isAssigned && groups.length > ASSIGNED_GROUPS_MAX) {
-            const message = `${node.name} already has the maximum of ${ASSIGNED_GROUPS_MAX} assigned groups. Remove one first. No node was changed.`;
-            throw new AppError('INVALID', message);
-          }
-          edits.push(await save(sql, { ...requested(node), nodeId: node.id, groups }, by));
-        }
+        for (const edit of wanted) edits.push(await save(sql, edit, by));
         return { found, edits };
       });
       for (const edited of edits) await announce(edited, by);
@@ -176,6 +170,24 @@ type NodeSettings = Pick<
 
 function requested({ displayName, groups, collectorIntervalsMs }: NodeSettings) {
   return { displayName, groups, collectorIntervalsMs };
+}
+
+/**
+ * @returns undefined if the node needs no change
+ * @throws {AppError} INVALID if it would have too many groups
+ */
+function groupEdit(
+  node: NodeSettings & Pick<NodeDetail, 'id' | 'name'>,
+  group: string,
+  isAssigned: boolean,
+): NodeEdit | undefined {
+  if (node.groups.includes(group) === isAssigned) return undefined;
+  if (isAssigned && node.groups.length >= ASSIGNED_GROUPS_MAX) {
+    const message = `${node.name} already has the maximum of ${ASSIGNED_GROUPS_MAX} assigned groups. Remove one first. No node was changed.`;
+    throw new AppError('INVALID', message);
+  }
+  const groups = isAssigned ? [...node.groups, group] : node.groups.filter((one) => one !== group);
+  return { ...requested(node), nodeId: node.id, groups };
 }
 
 function changesBetween(before: NodeSettings, after: NodeSettings): string {
