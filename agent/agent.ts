@@ -111,15 +111,16 @@ export class Agent {
     });
     this.cluster = this.#createCluster();
     this.keyValues = new KeyValues(deps, this.cluster);
+    this.#peers = new ZonePeers(this.cluster, this.#deps.uplink.nodeId);
+    this.modules = this.#createModules();
     const { dataDirectory, gossip: choice } = config;
     this.#clusterUplink = new ClusterUplink({
       ...deps,
       dataDirectory,
       choice,
       cluster: this.cluster,
+      modules: this.modules,
     });
-    this.#peers = new ZonePeers(this.cluster, this.#deps.uplink.nodeId);
-    this.modules = this.#createModules();
     this.#evaluators = this.#createEvaluators();
     this.#takeFunctions(packs);
     this.monitoring = this.#createMonitoring();

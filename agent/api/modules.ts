@@ -7,7 +7,7 @@ import type { AgentConfig } from '@/agent/config/config';
 import type { PackStore } from '@/agent/packs/pack-store';
 import type { AgentEvents } from '@/agent/platform/agent-events';
 import type { AgentModule } from '@/agent/platform/agent-module';
-import type { Clock } from '@/common/base/clock';
+import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
@@ -15,6 +15,8 @@ import { execCall, type JobStatus, jobWithoutOutput } from '@/common/fleet/exec'
 import type { NodeModules } from '@/common/fleet/exec-view';
 import type { ModuleStatus } from '@/common/fleet/module-status';
 import type { PatchTask } from '@/common/fleet/patch';
+import type { ZoneModule } from '@/common/fleet/zone';
+import type { ModuleApplied, ZoneModules } from '@/common/protocol/zone-config';
 
 export interface ModuleDeps {
   readonly clock: Clock;
@@ -38,8 +40,8 @@ export interface ModuleDeps {
 interface ModuleDefinition {
   /** The setting that turns it on. */
   readonly setting: string;
-  isEnabled(config: AgentConfig): boolean;
-  start(deps: ModuleDeps): Promise<AgentModule>;
+  isEnabled(config: AgentConfig, zone: ZoneModules): boolean;
+  start(deps: ModuleDeps & { zoneModules(): ZoneModules }): Promise<AgentModule>;
 }
 
 const MODULES = {
@@ -53,7 +55,7 @@ const MODULES = {
   },
   raft: {
     setting: 'raft.enabled',
-    isEnabled: ({ raft }) => raft.enabled,
+    isEnabled: ({ raft }, zone) => raft.enabled ?? zone.raft,
     start: async (deps) => new (await import('@/agent/cluster/raft/raft-module')).RaftModule(deps),
   },
   packSync: {
@@ -63,7 +65,7 @@ const MODULES = {
   },
   dns: {
     setting: 'dns.enabled',
-    isEnabled: ({ dns }) => dns.enabled,
+    isEnabled: ({ dns }, zone) => dns.enabled ?? zone.dns,
     start: async (deps) => (await import('@/agent/cluster/dns/dns-module')).startDns(deps),
   },
   websocket: {
@@ -85,13 +87,20 @@ type Running<Name extends ModuleName> = Awaited<ReturnType<(typeof MODULES)[Name
 const NAMES = Object.keys(MODULES) as ModuleName[];
 /** A port may become free, or a missing file may appear. */
 const RETRY_MS = 30_000;
+const NO_ZONE_MODULES: ZoneModules = { dns: false, raft: false };
 
-/** Loads and runs the configured modules. A module that cannot start does not stop the agent. */
+/**
+ * Loads and runs the modules that the host or its zone enables. A module that cannot start does not
+ * stop the agent.
+ */
 export class Modules {
   readonly #deps: ModuleDeps;
   readonly #running = new Map<ModuleName, AgentModule>();
   readonly #errors = new Map<ModuleName, string>();
-  #isStopped = false;
+  readonly #starting = new Set<ModuleName>();
+  readonly #retries = new Map<ModuleName, Cancel>();
+  #zoneModules = NO_ZONE_MODULES;
+  #isActive = false;
 
   constructor(deps: ModuleDeps) {
     this.#deps = deps;
@@ -99,13 +108,30 @@ export class Modules {
   }
 
   async start(): Promise<void> {
-    await Promise.all(NAMES.filter((name) => this.#isEnabled(name)).map((n) => this.#start(n)));
+    this.#isActive = true;
+    await this.#reconcile();
   }
 
   stop(): void {
-    this.#isStopped = true;
-    for (const module of this.#running.values()) module.stop();
-    this.#running.clear();
+    this.#isActive = false;
+    for (const name of NAMES) this.#stop(name);
+  }
+
+  /** Starts and stops the modules that the host's configuration leaves to the zone. */
+  async applyZoneModules(zoneModules: ZoneModules = NO_ZONE_MODULES): Promise<void> {
+    this.#zoneModules = zoneModules;
+    await this.#reconcile();
+  }
+
+  /** The effect of a zone's switch on this node. */
+  applied(name: ZoneModule): ModuleApplied {
+    const isHostSetting = this.#deps.config[name].enabled !== undefined;
+    if (this.#starting.has(name) && !this.#errors.has(name)) {
+      return { state: 'starting', isHostSetting, error: '' };
+    }
+    const { state, detail } = this.find(name)?.status() ?? this.#inactive(name);
+    const bootstrapError = name === 'raft' ? this.find(name)?.bootstrapError : undefined;
+    return { state, isHostSetting, error: state === 'error' ? detail : (bootstrapError ?? '') };
   }
 
   find<Name extends ModuleName>(name: Name): Running<Name> | undefined {
@@ -157,29 +183,59 @@ export class Modules {
   }
 
   #isEnabled(name: ModuleName): boolean {
-    return MODULES[name].isEnabled(this.#deps.config);
+    const definition: ModuleDefinition = MODULES[name];
+    return definition.isEnabled(this.#deps.config, this.#zoneModules);
+  }
+
+  #shouldRun(name: ModuleName): boolean {
+    return this.#isActive && this.#isEnabled(name);
+  }
+
+  async #reconcile(): Promise<void> {
+    await Promise.all(
+      NAMES.map((name) => (this.#shouldRun(name) ? this.#start(name) : this.#stop(name))),
+    );
   }
 
   #inactive(name: ModuleName): Omit<ModuleStatus, 'name'> {
     if (this.#isEnabled(name)) {
       return { state: 'error', detail: this.#errors.get(name) ?? 'Not started yet.', counters: {} };
     }
-    return { state: 'off', detail: `Set ${MODULES[name].setting} in agent.yaml.`, counters: {} };
+    const followsZone =
+      (name === 'dns' || name === 'raft') && this.#deps.config[name].enabled === undefined;
+    const alternative = followsZone ? ", or enable it for the node's zone on the server" : '';
+    const detail = `Set ${MODULES[name].setting} in agent.yaml${alternative}.`;
+    return { state: 'off', detail, counters: {} };
   }
 
   async #start(name: ModuleName): Promise<void> {
-    if (this.#isStopped) return;
+    if (this.#running.has(name) || this.#starting.has(name)) return;
+    this.#retries.get(name)?.();
+    this.#starting.add(name);
     const log = this.#deps.log.part(name.toLowerCase());
     try {
-      const module = await MODULES[name].start({ ...this.#deps, log });
-      if (this.#isStopped) module.stop();
-      else this.#running.set(name, module);
+      const zoneModules = (): ZoneModules => this.#zoneModules;
+      this.#running.set(name, await MODULES[name].start({ ...this.#deps, log, zoneModules }));
+      this.#errors.delete(name);
       log.info('module started');
     } catch (error) {
       const reason = messageOf(error);
       if (reason !== this.#errors.get(name)) log.error('module cannot start', { reason });
       this.#errors.set(name, reason);
-      this.#deps.clock.after(RETRY_MS, () => void this.#start(name));
+      this.#retries.set(
+        name,
+        this.#deps.clock.after(RETRY_MS, () => void this.#start(name)),
+      );
     }
+    this.#starting.delete(name);
+    if (!this.#shouldRun(name)) this.#stop(name);
+  }
+
+  #stop(name: ModuleName): void {
+    this.#retries.get(name)?.();
+    this.#errors.delete(name);
+    this.#running.get(name)?.stop();
+    if (!this.#running.delete(name) || !this.#isActive) return;
+    this.#deps.log.part(name.toLowerCase()).info('module stopped');
   }
 }

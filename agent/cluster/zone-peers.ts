@@ -28,6 +28,12 @@ export class ZonePeers {
       .map(({ metadata }) => metadata);
   }
 
+  /** Whether it has left the cluster or moved to another zone, as opposed to having failed. */
+  hasLeft(id: string): boolean {
+    const member = this.#cluster.membership?.find(id);
+    return member !== undefined && (member.state === 'left' || member.metadata.zone !== this.zone);
+  }
+
   nameOf(id: string): string {
     return this.#cluster.membership?.find(id)?.metadata.name ?? id;
   }

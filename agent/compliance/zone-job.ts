@@ -90,7 +90,11 @@ async function readStatus(): Promise<RaftStatus | Finding> {
       'start the agent, with OPSBRO_DATA for another directory',
     );
   const status = raftStatus.safeParse(body).data;
-  if (status === undefined) return drift('not running', 'set raft.enabled and restart the agent');
+  if (status === undefined)
+    return drift(
+      'not running',
+      'enable Raft for the zone, or set raft.enabled and restart the agent',
+    );
   if (status.cluster === '')
     return drift('no cluster', 'start the voters, or run "opsbro raft bootstrap"');
   return status.leader === null ? drift(NO_QUORUM, 'see "opsbro raft state"') : status;

@@ -55,11 +55,13 @@ function shownValue({ alerts }: AgentConfig, parameter: string): unknown {
   return places.join('; ');
 }
 
-const FIXED_DEFAULTS: Readonly<Record<string, string | null>> = {
+const FIXED_DEFAULTS: Readonly<Record<string, string | boolean | null>> = {
   'alerts.channels': null,
+  'dns.enabled': false,
   'dns.ports': null,
   'dns.ttl': '5s',
   'nagios.interval': '30s',
+  'raft.enabled': false,
 };
 
 /** The default in configuration syntax. */

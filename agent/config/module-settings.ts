@@ -28,7 +28,9 @@ const domain = setting('a domain name such as opsbro or fleet.internal', (value)
 const portsByName = z.record(z.string(), port);
 
 const dns = z.strictObject({
-  enabled: yesOrNo.default(false).describe('Serve DNS and Prometheus HTTP service discovery.'),
+  enabled: yesOrNo
+    .optional()
+    .describe("Serve DNS and Prometheus HTTP service discovery. Default: the zone's switch."),
   address: listenAddress.default('127.0.0.1').describe('Listen address. Default: 127.0.0.1.'),
   port: port.default(6766).describe('UDP and TCP port. Default: 6766.'),
   domain: domain.default('opsbro').describe('Domain. Default: opsbro.'),
@@ -137,7 +139,9 @@ const updates = z.strictObject({
 });
 
 const raft = z.strictObject({
-  enabled: yesOrNo.default(false).describe('Allow this node to take locks and to become a voter.'),
+  enabled: yesOrNo
+    .optional()
+    .describe("Allow this node to take locks and to become a voter. Default: the zone's switch."),
 });
 
 const packSync = z.strictObject({

@@ -8,7 +8,8 @@ import { atNextTick } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
-import type { GossipSelf } from '@/common/protocol/zone-config';
+import type { GossipSelf, ZoneModules } from '@/common/protocol/zone-config';
+import { type AppliedModulesSources, appliedModules } from './applied-modules';
 import { MemberRelays } from './member-relays';
 import type { Uplink } from './uplink';
 import type { UplinkStatus } from './uplink-status';
@@ -20,6 +21,9 @@ export interface ClusterUplinkDeps {
   readonly dataDirectory: string;
   readonly choice: ResolvedGossipSettings;
   readonly cluster: Cluster;
+  readonly modules: AppliedModulesSources['modules'] & {
+    applyZoneModules(zoneModules: ZoneModules | undefined): Promise<void>;
+  };
   readonly uplink: Pick<Uplink, 'follow' | 'onKeyChanged' | 'setRelays' | 'dialServer'> & {
     status(): Pick<UplinkStatus, 'state' | 'through'>;
   };
@@ -50,6 +54,7 @@ export class ClusterUplink {
       dataDirectory,
       log: log.part('zones'),
       self: () => this.#self(),
+      modules: () => appliedModules(deps, this.#store.known?.keyZones ?? []),
       onChange: (known, keyZones) => this.#applyZones(known, keyZones),
     });
     this.#endpoint = new TunnelEndpoint({
@@ -92,7 +97,7 @@ export class ClusterUplink {
     return this.#endpoint.counts();
   }
 
-  #applyZones({ zone, peers, nodes }: KnownZones, keyZones: readonly string[]): void {
+  #applyZones({ zone, peers, nodes, modules }: KnownZones, keyZones: readonly string[]): void {
     const { cluster } = this.#deps;
     cluster.setServerZone(zone);
     cluster.placesChanged();
@@ -100,6 +105,7 @@ export class ClusterUplink {
       peers.map(({ address }) => address),
       nodes,
     );
+    void this.#deps.modules.applyZoneModules(modules);
     for (const each of keyZones) cluster.keysChanged(each);
   }
 

@@ -1,7 +1,11 @@
 import type { Cancel } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import type { GossipSelf, ZonesApplied } from '@/common/protocol/zone-config';
+import {
+  type GossipSelf,
+  ZONE_MODULES_PROTOCOL,
+  type ZonesApplied,
+} from '@/common/protocol/zone-config';
 import type { ServerLink } from './server-link';
 
 /** Receives zone configuration from the server. */
@@ -25,9 +29,10 @@ interface FollowZones {
 /** Runs for the life of the connection. */
 export function followZones(link: ServerLink, protocol: number, { zones, log }: FollowZones): void {
   if (zones === undefined) return;
-  const confirm = (applied: ZonesApplied) => {
+  const confirm = ({ modules, ...applied }: ZonesApplied) => {
     const self = understoodBy(protocol, applied.self);
-    link.confirmZones({ ...applied, self }).catch((error: unknown) => {
+    const newer = protocol >= ZONE_MODULES_PROTOCOL && modules && { modules };
+    link.confirmZones({ ...applied, self, ...newer }).catch((error: unknown) => {
       log.info('failed to confirm zone keys', { reason: messageOf(error) });
     });
   };

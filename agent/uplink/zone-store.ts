@@ -11,15 +11,20 @@ import { zoneKeyName } from '@/common/node/zone-key-id';
 import {
   formatStoredKey,
   type GossipSelf,
+  type ModulesApplied,
   type ZoneConfig,
   type ZonesApplied,
   zoneConfig,
+  zoneModules,
   zoneNodes,
 } from '@/common/protocol/zone-config';
 import type { ZoneFollower } from './zone-follower';
 
 /** The last zone configuration. Keys are stored in separate files. */
 const written = zoneConfig.omit({ rings: true }).extend({ keyZones: z.array(zoneName) });
+
+/** With its zone, because an older agent may have changed zone without updating the file. */
+const writtenModules = zoneModules.omit({ raftFounders: true }).extend({ zone: zoneName });
 
 export type KnownZones = z.infer<typeof written>;
 
@@ -28,6 +33,8 @@ export interface ZoneStoreOptions {
   readonly log: Log;
   /** Sent before the server pushes its configuration. */
   readonly self: () => GossipSelf;
+  /** Reported with each confirmation; undefined if unknown. */
+  readonly modules?: () => ModulesApplied | undefined;
   /** @param keyZones the zones whose key files were written or removed */
   readonly onChange: (known: KnownZones, keyZones: readonly string[]) => void;
 }
@@ -45,7 +52,7 @@ export class ZoneStore implements ZoneFollower {
   #known: KnownZones | undefined;
   /** Set once the server has sent it during this run. */
   #held: readonly string[] | undefined;
-  #reportedSelf = '';
+  #reported = '';
 
   constructor(options: ZoneStoreOptions) {
     this.#options = options;
@@ -91,29 +98,37 @@ export class ZoneStore implements ZoneFollower {
 
   /** Reports this agent's state if it has changed. */
   selfChanged(): void {
-    if (this.#held === undefined || JSON.stringify(this.self()) === this.#reportedSelf) return;
+    if (this.#held === undefined) return;
+    const before = this.#reported;
     const applied = this.#applied();
+    if (this.#reported === before) return;
     for (const listener of this.#listeners) listener(applied);
   }
 
   #applied(): ZonesApplied {
     const self = this.self();
-    this.#reportedSelf = JSON.stringify(self);
-    return { held: [...(this.#held ?? [])], self };
+    const modules = this.#options.modules?.();
+    this.#reported = JSON.stringify([self, modules]);
+    return { held: [...(this.#held ?? [])], self, ...(modules && { modules }) };
   }
 
   /** The list is written after adding keys and before removing them, so every listed key exists. */
-  #keep({ rings, nodes, ...config }: ZoneConfig): void {
+  #keep({ rings, nodes, modules, ...config }: ZoneConfig): void {
     const changed = rings.filter((ring) => this.#writeRing(ring)).map(({ zone }) => zone);
     const keyZones = rings.map(({ zone }) => zone);
     const gone = (this.#known?.keyZones ?? []).filter((zone) => !keyZones.includes(zone));
     const listed = { ...config, keyZones };
-    const known = { ...listed, ...(nodes && { nodes }) };
+    const known = { ...listed, ...(nodes && { nodes }), ...(modules && { modules }) };
     if (changed.length === 0 && JSON.stringify(known) === JSON.stringify(this.#known)) return;
     const { dataDirectory, log, onChange } = this.#options;
     mkdirSync(join(dataDirectory, 'gossip'), { recursive: true, mode: 0o700 });
     if (nodes === undefined) unlinkIfThere(nodesPathIn(dataDirectory));
     else writeFileAtomic(nodesPathIn(dataDirectory), JSON.stringify(nodes));
+    if (modules === undefined) unlinkIfThere(modulesPathIn(dataDirectory));
+    else {
+      const stored = { zone: config.zone, dns: modules.dns, raft: modules.raft };
+      writeFileAtomic(modulesPathIn(dataDirectory), JSON.stringify(stored));
+    }
     writeFileAtomic(pathIn(dataDirectory), `${JSON.stringify(listed, null, 2)}\n`);
     for (const zone of gone) unlinkIfThere(keyFilePath(dataDirectory, zone));
     this.#known = known;
@@ -133,10 +148,13 @@ export class ZoneStore implements ZoneFollower {
 
   #read(): KnownZones | undefined {
     try {
-      const known = readKnownZones(this.#options.dataDirectory);
-      const path = nodesPathIn(this.#options.dataDirectory);
-      if (known === undefined || !existsSync(path)) return known;
-      return { ...known, nodes: zoneNodes.parse(JSON.parse(readFileSync(path, 'utf8'))) };
+      const { dataDirectory } = this.#options;
+      const known = readKnownZones(dataDirectory);
+      if (known === undefined) return undefined;
+      const nodes = readIfPresent(nodesPathIn(dataDirectory), zoneNodes);
+      const stored = readIfPresent(modulesPathIn(dataDirectory), writtenModules);
+      const modules = stored?.zone === known.zone && { dns: stored.dns, raft: stored.raft };
+      return { ...known, ...(nodes && { nodes }), ...(modules && { modules }) };
     } catch (error) {
       this.#options.log.warn('stored zones unreadable, waiting for the server', {
         reason: messageOf(error),
@@ -170,6 +188,15 @@ function pathIn(dataDirectory: string): string {
 /** Separate, because an older agent rejects unknown keys in zones.json after a rollback. */
 function nodesPathIn(dataDirectory: string): string {
   return join(dataDirectory, 'gossip', 'zone-nodes.json');
+}
+
+/** Separate for the same reason. */
+function modulesPathIn(dataDirectory: string): string {
+  return join(dataDirectory, 'gossip', 'zone-modules.json');
+}
+
+function readIfPresent<Shape>(path: string, schema: z.ZodType<Shape>): Shape | undefined {
+  return existsSync(path) ? schema.parse(JSON.parse(readFileSync(path, 'utf8'))) : undefined;
 }
 
 function linesOf(keys: readonly { readonly bytes: Uint8Array; readonly state: string }[]): string {

@@ -2,6 +2,9 @@ import { z } from 'zod';
 import { machineText } from '@/common/base/text';
 import { memberId } from './member';
 
+/** The smallest cluster that tolerates a failure. */
+export const RAFT_VOTERS_MIN = 3;
+
 const name = machineText(128);
 
 /** A zone's Raft cluster as one node sees it. */

@@ -25,6 +25,7 @@ export const CAPABILITIES = {
   'pack-impact': 'finding the nodes that a change affects',
   'ordered-rules': 'keys of rules, generators and parameters that are newer than version 0.3.0',
   'zone-nodes': 'waiting for the key-value data of offline nodes',
+  'zone-modules': 'the DNS and Raft switches of zones',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;

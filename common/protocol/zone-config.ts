@@ -1,13 +1,18 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/text';
 import { gossipAddress, memberId, zoneName } from '@/common/fleet/member';
+import { RAFT_VOTERS_MIN } from '@/common/fleet/raft-status';
 import { bytes } from './session';
 
 export const PEERS_MAX = 16;
-const ZONES_MAX = 1_024;
+export const ZONES_MAX = 1_024;
 const RINGS_MAX = 256;
 /** Per zone. */
 export const KEYS_MAX = 8;
 const STORED_KEYS_MAX = RINGS_MAX * KEYS_MAX;
+export const MODULE_ERROR_LENGTH_MAX = 512;
+/** The first protocol version in which agents report `modulesApplied`. */
+export const ZONE_MODULES_PROTOCOL = 12;
 
 /** An agent's gossip details, sent before it receives its zone configuration. */
 export const gossipSelf = z.strictObject({
@@ -36,6 +41,16 @@ export const zoneNodes = z
 
 export type ZoneNodes = z.infer<typeof zoneNodes>;
 
+/** A zone's switches. A host's own `dns.enabled` or `raft.enabled` takes precedence. */
+export const zoneModules = z.strictObject({
+  dns: z.boolean(),
+  raft: z.boolean(),
+  /** The first voters, sent to the node that must create the zone's Raft cluster. Never stored. */
+  raftFounders: z.array(memberId).max(RAFT_VOTERS_MIN).exactOptional(),
+});
+
+export type ZoneModules = z.infer<typeof zoneModules>;
+
 /** An agent's zone configuration. It contains secret keys. */
 export const zoneConfig = z.strictObject({
   /** The agent's zone. */
@@ -50,15 +65,42 @@ export const zoneConfig = z.strictObject({
   peers: z.array(z.strictObject({ id: memberId, address: gossipAddress })).max(PEERS_MAX),
   /** Only for agents with the capability `zone-nodes`. */
   nodes: zoneNodes.exactOptional(),
+  /** Only for agents with the capability `zone-modules`, and only if a switch is on. */
+  modules: zoneModules.exactOptional(),
 });
 
 export type ZoneConfig = z.infer<typeof zoneConfig>;
+
+const moduleApplied = z.strictObject({
+  state: z.enum(['off', 'starting', 'running', 'error']),
+  /** The host's own configuration decides, not the zone's switch. */
+  isHostSetting: z.boolean(),
+  /** Empty without an error. A running Raft module reports why it cannot create the cluster. */
+  error: machineText(MODULE_ERROR_LENGTH_MAX),
+});
+
+export type ModuleApplied = z.infer<typeof moduleApplied>;
+
+/** What an agent runs of the parts that a zone can switch on. */
+export const modulesApplied = z.strictObject({
+  /** The zone that it gossips in, which its local configuration may set. */
+  zone: zoneName,
+  /** `running` only with a zone key. */
+  gossip: moduleApplied,
+  dns: moduleApplied,
+  raft: moduleApplied,
+  /** The zones of which it has a Raft log, even while Raft is off. */
+  raftZones: z.array(zoneName).max(ZONES_MAX),
+});
+
+export type ModulesApplied = z.infer<typeof modulesApplied>;
 
 /** An agent's applied configuration and gossip details, reported on change. */
 export const zonesApplied = z.strictObject({
   /** Keys stored on disk, each as `zone key-id state`. */
   held: z.array(z.string().max(128)).max(STORED_KEYS_MAX),
   self: gossipSelf,
+  modules: modulesApplied.exactOptional(),
 });
 
 export type ZonesApplied = z.infer<typeof zonesApplied>;

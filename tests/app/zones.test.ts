@@ -1,4 +1,9 @@
 import { expect, test } from 'vitest';
+import { zonesWithoutGossip } from '@/app/(dashboard)/nodes/topology/_components/zones-without-gossip';
+import {
+  exceptionText,
+  moduleText,
+} from '@/app/(dashboard)/settings/zones/_components/prepare-switches';
 import {
   gossipText,
   linesOf,
@@ -8,12 +13,18 @@ import {
 import { zoneName } from '@/common/fleet/member';
 import type { ZoneKeyChange, ZoneRow } from '@/common/fleet/zone';
 
+const UNUSED = { running: 0, exceptions: [] };
+
 function zone(name: string, change: Partial<ZoneRow> = {}): ZoneRow {
   return {
     name,
     note: '',
     parent: null,
     hasGossip: true,
+    hasDns: false,
+    hasRaft: false,
+    switches: { gossip: UNUSED, dns: UNUSED, raft: UNUSED },
+    raftCluster: 'off',
     nodes: 3,
     createdMs: 0,
     keys: [],
@@ -66,4 +77,30 @@ test('the dialog and the server accept the same zone names', () => {
   for (const name of ['lyon', 'a:b', '-x', 'Ü', '', 'x'.repeat(64), 'x'.repeat(65)]) {
     expect(zoneNameError(name) === undefined).toBe(zoneName.safeParse(name).success);
   }
+});
+
+test('a switch is not shown as on while it cannot work', () => {
+  const wordOf = (change: Partial<ZoneRow>): string =>
+    moduleText(zone('lyon', { hasRaft: true, ...change }), 'raft').word;
+  expect(wordOf({ raftCluster: 'created' })).toBe('On');
+  expect(wordOf({ raftCluster: 'created', hasGossip: false })).toBe('Needs gossip');
+  expect(wordOf({ raftCluster: 'too-few-nodes' })).toBe('Needs 3 nodes');
+  expect(wordOf({ raftCluster: 'lost' })).toBe('Cluster lost');
+});
+
+test('nodes that fail to start a module are named with their error', () => {
+  const nodes = ['web-1', 'web-2'].map((name) => ({ id: name, name, error: 'port in use' }));
+  expect(exceptionText({ reason: 'failed', count: 5, nodes })).toBe(
+    'Failed: web-1, web-2 (port in use) and 3 more',
+  );
+});
+
+test('gossip counts as off in a zone with nodes that has neither the switch nor peers', () => {
+  const zones = ['default', 'own-keys', 'empty'].map((name) => ({ name, hasGossip: false }));
+  const nodes = [
+    { zone: '', members: 1, gone: 0 },
+    { zone: 'own-keys', members: 2, gone: 0 },
+    { zone: 'lyon', members: 1, gone: 0 },
+  ];
+  expect(zonesWithoutGossip([...zones, zone('lyon')], nodes)).toEqual(['default']);
 });

@@ -1,12 +1,19 @@
+import { Resolver } from 'node:dns/promises';
+import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { type AddressInfo, createServer } from 'node:net';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { type ModuleDeps, Modules } from '@/agent/api/modules';
 import { Cluster } from '@/agent/cluster/cluster';
 import { gossipDirectory } from '@/agent/cluster/create-cluster';
 import { systemGossip } from '@/agent/cluster/system-gossip';
+import { ZonePeers } from '@/agent/cluster/zone-peers';
 import { type ResolvedGossipSettings, resolveGossip } from '@/agent/config/gossip-settings';
+import { resolveModules } from '@/agent/config/module-settings';
 import { ClusterUplink } from '@/agent/uplink/cluster-uplink';
 import { connectServer } from '@/agent/uplink/server-link';
 import { NO_CHECKS } from '@/common/base/check-counts';
+import type { ZoneRow } from '@/common/fleet/zone';
 import { systemClock } from '@/common/node/system-clock';
 import { systemRandom } from '@/common/node/system-random';
 import { Machine } from '../server/ingest/enrolment/machine';
@@ -32,6 +39,9 @@ class GossipingAgent {
   readonly machine: Machine;
   readonly cluster: Cluster;
   readonly #choice: ResolvedGossipSettings;
+  /** The host's own DNS settings. */
+  readonly dns = { ...resolveModules([]).dns };
+  modules: Modules | undefined;
   #between: ClusterUplink | undefined;
   /** Whether the direct route to the server is cut. */
   isCut = false;
@@ -63,6 +73,8 @@ class GossipingAgent {
     this.connect();
     await cluster.start();
     await machine.until('connected');
+    const atMs = systemClock.wallMs();
+    machine.uplink.sink.event({ kind: 'agent-started', atMs, text: 'agent started' });
   }
 
   connect(): void {
@@ -72,8 +84,24 @@ class GossipingAgent {
     const choice = this.#choice;
     const clock = systemClock;
     this.#between?.stop();
-    this.#between = new ClusterUplink({ clock, log, dataDirectory, choice, cluster, uplink });
+    this.modules?.stop();
+    const modules = new Modules({
+      ...{ clock, random: systemRandom(), log, cluster },
+      config: { dataDirectory, ...resolveModules([{ dns: this.dns }]) },
+      peers: new ZonePeers(cluster, machine.nodeId),
+    } as unknown as ModuleDeps);
+    this.modules = modules;
+    this.#between = new ClusterUplink({
+      clock,
+      log,
+      dataDirectory,
+      choice,
+      cluster,
+      uplink,
+      modules,
+    });
     this.#between.start();
+    void modules.start();
   }
 
   /** Names of the members it considers alive, including itself. */
@@ -90,6 +118,7 @@ class GossipingAgent {
   /** Simulates a crash. */
   async die(): Promise<void> {
     this.#between?.stop();
+    this.modules?.stop();
     await Promise.all([this.cluster.stop(), this.machine.stop()]);
   }
 
@@ -99,7 +128,7 @@ class GossipingAgent {
   }
 }
 
-async function until<Value>(what: () => Value, expected: Value): Promise<void> {
+async function until<Value>(what: () => Value | Promise<Value>, expected: Value): Promise<void> {
   await expect.poll(what, { timeout: PATIENCE_MS, interval: 100 }).toEqual(expected);
 }
 
@@ -171,6 +200,91 @@ test(
     const left = others.find((agent) => agent !== used)?.machine.hostname;
     await until(() => far.machine.uplink.status().through, left);
     await far.machine.until('connected', PATIENCE_MS);
+  },
+  PATIENCE_MS * 2,
+);
+
+async function defaultZone(): Promise<ZoneRow | undefined> {
+  return (await server.as(viewer).zones.list()).find(({ name }) => name === 'default');
+}
+
+/** The sorted names of the voters, once there is a leader. */
+async function votersSeenBy(agent: GossipingAgent | undefined): Promise<string[]> {
+  const status = await agent?.modules?.find('raft')?.state();
+  return status?.leader ? status.voters.map(({ name }) => name).sort() : [];
+}
+
+/** The first three become the voters. */
+async function startRaftZone(names: readonly string[]): Promise<GossipingAgent[]> {
+  const { zones } = server.as(admin);
+  await zones.switchGossip({ name: 'default', isOn: true });
+  const started = names.map((name) => new GossipingAgent(name));
+  for (const agent of started) await agent.start('');
+  await zones.switchRaft({ name: 'default', isOn: true });
+  await until(() => votersSeenBy(started[0]), names.slice(0, 3));
+  return started;
+}
+
+test(
+  'the DNS switch applies live, reports a port in use, and holds while the server is unreachable',
+  async () => {
+    const blocker = createServer().listen(0, '127.0.0.1');
+    onTestFinished(() => void blocker.close());
+    await once(blocker, 'listening');
+    const { port } = blocker.address() as AddressInfo;
+    const [one, two] = [new GossipingAgent('one'), new GossipingAgent('two')];
+    Object.assign(one.dns, { port });
+    Object.assign(two.dns, { enabled: false });
+    await Promise.all([one.start(''), two.start('')]);
+    await server.as(admin).zones.switchDns({ name: 'default', isOn: true });
+    await until(
+      async () => (await defaultZone())?.switches.dns.exceptions,
+      [
+        {
+          reason: 'failed',
+          count: 1,
+          nodes: [
+            { id: one.machine.nodeId, name: 'one', error: expect.stringContaining('EADDRINUSE') },
+          ],
+        },
+        {
+          reason: 'host-off',
+          count: 1,
+          nodes: [{ id: two.machine.nodeId, name: 'two', error: '' }],
+        },
+      ],
+    );
+
+    await once(blocker.close(), 'close');
+    one.isCut = true;
+    await one.machine.stop();
+    one.connect();
+    const resolver = new Resolver({ timeout: 500, tries: 1 });
+    resolver.setServers([`127.0.0.1:${port}`]);
+    const addresses = (): Promise<string[]> => resolver.resolve4('one.node.opsbro').catch(() => []);
+    await until(addresses, ['127.0.0.1']);
+
+    one.isCut = false;
+    await server.as(admin).zones.switchDns({ name: 'default', isOn: false });
+    await until(addresses, []);
+    expect(one.modules?.find('dns')).toBeUndefined();
+  },
+  PATIENCE_MS * 2,
+);
+
+test(
+  'the Raft switch creates one cluster, which survives switching it off and on',
+  async () => {
+    const started = await startRaftZone(['a', 'b', 'c']);
+    const clusterId = async (): Promise<string | undefined> =>
+      (await started[0]?.modules?.find('raft')?.state())?.cluster;
+    const before = await clusterId();
+    await until(async () => (await defaultZone())?.raftCluster, 'created');
+    await server.as(admin).zones.switchRaft({ name: 'default', isOn: false });
+    await until(() => started.filter(({ modules }) => modules?.find('raft')).length, 0);
+    await server.as(admin).zones.switchRaft({ name: 'default', isOn: true });
+    await until(() => votersSeenBy(started[1]), ['a', 'b', 'c']);
+    expect(await clusterId()).toBe(before);
   },
   PATIENCE_MS * 2,
 );

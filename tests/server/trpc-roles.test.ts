@@ -310,7 +310,9 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'zones.moveNode': 'proven admin',
   'zones.remove': 'proven admin',
   'zones.rotateKey': 'proven admin',
+  'zones.switchDns': 'proven admin',
   'zones.switchGossip': 'proven admin',
+  'zones.switchRaft': 'proven admin',
 };
 
 /** These also need the `enforce` permission, which no caller in this matrix has. */

@@ -18,7 +18,9 @@ export const NO_CLUSTER: RaftStatus = {
   leaderForMs: null,
   recentElections: 0,
   diskSyncMs: 0,
-  warnings: ['No cluster was found in this zone. Create one with "opsbro raft bootstrap".'],
+  warnings: [
+    'No cluster was found in this zone. Enable Raft for the zone on the server, or create one with "opsbro raft bootstrap".',
+  ],
 };
 
 /** This node's own view. Only a leader with a quorum names a leader. */

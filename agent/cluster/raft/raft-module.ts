@@ -1,10 +1,11 @@
-import { join } from 'node:path';
 import type { AgentModule } from '@/agent/platform/agent-module';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { RaftStatus } from '@/common/fleet/raft-status';
+import type { ZoneModules } from '@/common/protocol/zone-config';
 import type { ZonePeers } from '../zone-peers';
 import { initialState, newClusterId, recovered, supersedes } from './cluster-lifecycle';
 import { describeRaft, NO_CLUSTER } from './describe-raft';
@@ -12,11 +13,16 @@ import { type LockResult, lockRequest, RECOVERY_LOCK } from './lock-table';
 import { RaftClient } from './raft-client';
 import { readRaftFile, type StoredRaft } from './raft-file';
 import { TICK_MS } from './raft-node';
+import { raftLogPath } from './raft-paths';
 import { RAFT_TOPIC, type RaftCall, raftCall } from './raft-protocol';
 import { RaftReplica } from './raft-replica';
+import { VoterManager } from './voter-manager';
 
 const LOCK_MS_MAX = 3_000;
 const CHANGE_MS_MAX = 15_000;
+const MAINTENANCE_MS = 5_000;
+/** The term of a new cluster before its first election. */
+const FIRST_TERM = 1;
 
 export interface RaftModuleDeps {
   readonly clock: Clock;
@@ -24,6 +30,9 @@ export interface RaftModuleDeps {
   readonly log: Log;
   readonly config: { readonly dataDirectory: string };
   readonly peers: ZonePeers;
+  readonly cluster: { readonly serverZone: string };
+  /** The switches of the zone that the server assigned. */
+  zoneModules(): ZoneModules;
 }
 
 /** Raft for this node's zone. Its operations throw {AppError} with the reason. */
@@ -31,9 +40,14 @@ export class RaftModule implements AgentModule {
   readonly #deps: RaftModuleDeps;
   readonly #client: RaftClient;
   readonly #counters = { messages: 0, malformed: 0, otherCluster: 0 };
+  readonly #voters: VoterManager;
+  readonly #maintenance: Job;
   #zone = '';
   #replica: RaftReplica | undefined;
   #failure = '';
+  #bootstrapError = '';
+  /** The leader no longer lists this node, whose log predates its removal. */
+  #isRemoved = false;
   #cancelTick: Cancel | undefined;
 
   /** @throws {AppError} INVALID if the log is damaged */
@@ -43,6 +57,22 @@ export class RaftModule implements AgentModule {
     this.#openZone();
     deps.peers.serve(RAFT_TOPIC, ({ id }, body) => this.#guard(() => this.#handle(id, body)));
     this.#tick();
+    this.#voters = new VoterManager({
+      ...deps,
+      client: this.#client,
+      changeVoter: (op, id) => this.changeVoter(op, id),
+    });
+    this.#maintenance = new Job({
+      clock: deps.clock,
+      pauseMs: MAINTENANCE_MS,
+      run: () => this.#maintain(),
+      onError: (reason) => deps.log.warn('failed to update the voters', { reason }),
+    }).start();
+  }
+
+  /** Why this node cannot create the cluster that the server requested; otherwise empty. */
+  get bootstrapError(): string {
+    return this.#bootstrapError;
   }
 
   get isLeader(): boolean {
@@ -53,7 +83,7 @@ export class RaftModule implements AgentModule {
   get problem(): string {
     const node = this.#replica?.node;
     if (this.#failure !== '') return `Raft in ${this.#zone} has lost a voter. ${this.#failure}`;
-    if (!node?.voters.includes(this.#deps.peers.selfId) || node.leader !== undefined) return '';
+    if (!this.#isVoter || node?.leader !== undefined || this.#isRemoved) return '';
     return `Raft in ${this.#zone} has no leader, so locks and leader-only jobs have stopped; see "opsbro raft state"`;
   }
 
@@ -140,12 +170,58 @@ export class RaftModule implements AgentModule {
 
   stop(): void {
     this.#cancelTick?.();
-    this.#failure = 'The agent is stopping.';
+    void this.#maintenance.stop();
+    this.#failure = 'Raft is stopping on this node.';
     this.#replica = undefined;
   }
 
   get #path(): string {
-    return join(this.#deps.config.dataDirectory, 'raft', `${this.#zone}.log`);
+    return raftLogPath(this.#deps.config.dataDirectory, this.#zone);
+  }
+
+  get #isVoter(): boolean {
+    return this.#replica?.node.voters.includes(this.#deps.peers.selfId) ?? false;
+  }
+
+  /** A node that its local configuration puts in another zone must not manage that zone. */
+  get #isManaged(): boolean {
+    const { cluster, zoneModules } = this.#deps;
+    return zoneModules().raft && cluster.serverZone === this.#zone;
+  }
+
+  async #maintain(): Promise<void> {
+    const isLeaderless = this.#isVoter && this.#replica?.node.leader === undefined;
+    if (isLeaderless) await this.#detectRemoval();
+    else this.#isRemoved = false;
+    const { raftFounders } = this.#deps.zoneModules();
+    const isFounder = this.#isManaged && this.#replica === undefined && raftFounders !== undefined;
+    this.#bootstrapError = isFounder
+      ? await this.bootstrap(raftFounders).then(() => '', messageOf)
+      : '';
+    if (!this.#isManaged) return;
+    if (this.isLeader) await this.#voters.reconcile(this.#describe());
+    else if (isLeaderless) await this.#resumeBootstrap();
+  }
+
+  async #detectRemoval(): Promise<void> {
+    const found = await this.#client.discover();
+    if (!found?.leader || found.cluster !== this.#replica?.cluster) return;
+    this.#isRemoved = !found.voters.some(({ id }) => id === this.#deps.peers.selfId);
+  }
+
+  /**
+   * Completes an interrupted bootstrap. Once any voter has seen an election, another one without a
+   * log may have lost it, and must not be invited again.
+   */
+  async #resumeBootstrap(): Promise<void> {
+    const { cluster, term, voters: described } = this.#describe();
+    if (term !== FIRST_TERM) return;
+    const voters = described.map(({ id }) => id);
+    const statuses = await Promise.all(voters.map((id) => this.#client.statusOf(id)));
+    const isUnused = (each: RaftStatus | undefined): boolean =>
+      each?.cluster === '' || (each?.cluster === cluster && each.term === FIRST_TERM);
+    if (!statuses.every(isUnused) || (await this.#client.discover())?.leader) return;
+    for (const id of voters.toSorted()) await this.#invite(id, { call: 'join', cluster, voters });
   }
 
   #openZone(): void {
@@ -221,7 +297,7 @@ export class RaftModule implements AgentModule {
   #unavailable(id: string): AppError {
     return new AppError(
       'CONFLICT',
-      `${this.#deps.peers.nameOf(id)} cannot join. It must be reachable in this zone, have raft.enabled set and belong to no other Raft cluster.`,
+      `${this.#deps.peers.nameOf(id)} cannot join. It must be reachable in this zone, have Raft enabled and belong to no other Raft cluster.`,
     );
   }
 }

@@ -3,7 +3,13 @@ import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { ZoneTree } from '@/common/fleet/zone-tree';
-import type { GossipSelf, ZoneConfig, ZonesApplied } from '@/common/protocol/zone-config';
+import type { Capability } from '@/common/protocol/capabilities';
+import type {
+  GossipSelf,
+  ZoneConfig,
+  ZoneModules,
+  ZonesApplied,
+} from '@/common/protocol/zone-config';
 import type { Database } from '@/server/db/database';
 import type { Bus } from '@/server/platform/live/bus';
 import { issuedKey, recordIssued } from './issued-key-store';
@@ -76,12 +82,13 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
       }
     },
 
-    async confirm(nodeId, { held, self }) {
+    async confirm(nodeId, reported) {
+      const { held } = reported;
       const wrong = held.find((line) => !HELD.test(line));
       if (wrong !== undefined) {
         throw new AppError('INVALID', `${JSON.stringify(wrong)} is not a valid zone key ID.`);
       }
-      const applied = { nodeId, held, self, nowMs: clock.wallMs() };
+      const applied = { ...reported, nodeId, nowMs: clock.wallMs() };
       if (await saveApplied(database, applied)) bus.publish({ kind: 'zones', nodeId: '' });
       if (held.length > 0) await progress.look();
     },
@@ -117,16 +124,27 @@ async function compose(
   const { peers, nodes } = isGossiping(zone)
     ? await registry.peersOf({ ...asker, parent })
     : { peers: [], nodes: [] };
-  const acceptsNodes =
-    Array.isArray(asker.capabilities) && asker.capabilities.includes('zone-nodes');
+  const accepts = (capability: Capability): boolean =>
+    Array.isArray(asker.capabilities) && asker.capabilities.includes(capability);
+  const modules = modulesOf(
+    zones.find(({ name }) => name === zone),
+    asker.nodeId,
+  );
   const config = {
     zone,
     zones: placesOf(tree, zones, zone),
     rings: rings.filter(({ keys }) => keys.length > 0),
     peers,
-    ...(acceptsNodes && nodes.length > 0 && { nodes }),
+    ...(accepts('zone-nodes') && nodes.length > 0 && { nodes }),
+    ...(accepts('zone-modules') && modules && { modules }),
   };
   return { config, keys: allKeys.filter((key) => visible.includes(key.zone)).map(issuedKey) };
+}
+
+function modulesOf(zone: StoredZone | undefined, nodeId: string): ZoneModules | undefined {
+  if (zone === undefined || !(zone.hasDns || zone.hasRaft)) return undefined;
+  const { hasDns: dns, hasRaft: raft, raftFounders } = zone;
+  return { dns, raft, ...(raftFounders[0] === nodeId && { raftFounders: [...raftFounders] }) };
 }
 
 /** A node's zone may have no database row. */

@@ -54,13 +54,21 @@ export async function saveApplied(
   sql: Sql,
   applied: ZonesApplied & { readonly nodeId: string; readonly nowMs: number },
 ): Promise<boolean> {
-  const { nodeId, held, self, nowMs } = applied;
+  const { nodeId, held, self, modules, nowMs } = applied;
   const { rows } = await sql.query<{ isSame: boolean; zone: string }>(
     `WITH before AS (SELECT "gossipAddresses" = $5 AS same FROM "Node" WHERE id = $1)
-     UPDATE "Node" SET "zoneKeys" = $2, "zoneKeysAt" = $3, "mayRelay" = $4, "gossipAddresses" = $5
+     UPDATE "Node" SET "zoneKeys" = $2, "zoneKeysAt" = $3, "mayRelay" = $4, "gossipAddresses" = $5,
+       "zoneModules" = $6::text::jsonb
      WHERE id = $1
      RETURNING (SELECT same FROM before) AS "isSame", ${ZONE_OF_NODE} AS zone`,
-    [nodeId, held, new Date(nowMs), self.mayRelay, self.addresses],
+    [
+      nodeId,
+      held,
+      new Date(nowMs),
+      self.mayRelay,
+      self.addresses,
+      modules ? JSON.stringify(modules) : null,
+    ],
   );
   const [row] = rows;
   if (row === undefined || row.isSame || self.addresses.length === 0) return false;

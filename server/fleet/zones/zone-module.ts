@@ -1,4 +1,5 @@
 import type { Clock } from '@/common/base/clock';
+import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import type { Database } from '@/server/db/database';
@@ -7,6 +8,7 @@ import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { createAgentZones } from './agent-zones';
+import { advanceRaftCreation } from './raft-creation';
 import { ZoneKeys } from './zone-keys';
 import { ZoneProgress } from './zone-progress';
 import { openZoneSecret } from './zone-secret';
@@ -25,7 +27,9 @@ export interface ZoneModuleDeps {
   readonly directory: string;
 }
 
-/** Zones and their gossip keys. */
+const RAFT_CREATION_MS = 5_000;
+
+/** Zones, their switches and their gossip keys. */
 export async function openZoneModule(deps: ZoneModuleDeps) {
   const { database, clock } = deps;
   await addZone(database, { name: DEFAULT_ZONE, note: '', parent: null }, clock.wallMs());
@@ -33,6 +37,13 @@ export async function openZoneModule(deps: ZoneModuleDeps) {
   const progress = new ZoneProgress({ ...deps, keys });
   const job = progress.start();
   deps.lifecycle.onStop(() => job.stop());
+  const raftCreation = new Job({
+    clock,
+    pauseMs: RAFT_CREATION_MS,
+    run: () => advanceRaftCreation(deps),
+    onError: (reason) => deps.log.warn('failed to plan Raft clusters', { reason }),
+  }).start();
+  deps.lifecycle.onStop(() => raftCreation.stop());
   return {
     services: { zones: createZoneService({ ...deps, keys }) },
     agents: createAgentZones({ ...deps, keys, progress }),

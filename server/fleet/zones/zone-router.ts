@@ -4,9 +4,10 @@ import { zoneEdit } from '@/common/fleet/zone';
 import { provenAdminProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
 const named = z.strictObject({ name: zoneName });
+const switched = named.extend({ isOn: z.boolean() });
 
 export const zoneRouter = router({
-  /** List zones with node counts and key rotation progress. */
+  /** List zones with node counts, the status of their switches and key rotation progress. */
   list: viewerProcedure.query(({ ctx }) => ctx.services.zones.list()),
 
   /** Create a zone. */
@@ -26,9 +27,23 @@ export const zoneRouter = router({
 
   /** Enable or disable gossip by distributing or withdrawing the zone key. */
   switchGossip: provenAdminProcedure
-    .input(named.extend({ isOn: z.boolean() }))
+    .input(switched)
     .mutation(({ ctx, input }) =>
       ctx.services.zones.switchGossip(input.name, input.isOn, ctx.actor),
+    ),
+
+  /** Enable or disable DNS on the zone's nodes. A host's own `dns.enabled` takes precedence. */
+  switchDns: provenAdminProcedure
+    .input(switched)
+    .mutation(({ ctx, input }) =>
+      ctx.services.zones.switchModule(input.name, 'dns', input.isOn, ctx.actor),
+    ),
+
+  /** Enable Raft and create the zone's cluster if it never had one, or disable it and keep its data. */
+  switchRaft: provenAdminProcedure
+    .input(switched)
+    .mutation(({ ctx, input }) =>
+      ctx.services.zones.switchModule(input.name, 'raft', input.isOn, ctx.actor),
     ),
 
   /** Rotate the zone key: distribute, activate, retire. Each step waits for all agents. */

@@ -1,7 +1,8 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import { grouped } from '@/common/base/grouped';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
-import type { ZoneEdit, ZoneKeyChange, ZoneRow } from '@/common/fleet/zone';
+import type { ZoneEdit, ZoneKeyChange, ZoneModule, ZoneRow } from '@/common/fleet/zone';
 import { ZoneTree } from '@/common/fleet/zone-tree';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -9,6 +10,9 @@ import { differences } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { planRaft } from './raft-creation';
+import { switchStatus } from './switch-status';
+import { listZoneAgents } from './zone-agent-queries';
 import type { KeyChange, ZoneKeys } from './zone-keys';
 import {
   addZone,
@@ -21,9 +25,11 @@ import {
   removeZone,
   type StoredKey,
   type StoredZone,
+  SWITCH_COLUMNS,
   saveNodeZone,
   saveZone,
   setGossip,
+  setModule,
 } from './zone-store';
 
 export interface ZoneServiceDeps {
@@ -41,21 +47,36 @@ const AWAITED_SHOWN_MAX = 8;
 
 /** Zone management. */
 export function createZoneService(deps: ZoneServiceDeps) {
-  return { list: () => listRows(deps), ...treeChanges(deps), ...keyChanges(deps) };
+  return {
+    list: () => listRows(deps),
+    ...treeChanges(deps),
+    ...keyChanges(deps),
+    ...moduleChanges(deps),
+  };
 }
 
 async function listRows({ database, keys, clock }: ZoneServiceDeps): Promise<readonly ZoneRow[]> {
-  const [zones, allKeys, counts] = await Promise.all([
+  const nowMs = clock.wallMs();
+  const [zones, allKeys, counts, agents] = await Promise.all([
     listZones(database),
     listKeys(database),
     countNodes(database),
+    listZoneAgents(database, nowMs),
   ]);
-  const nowMs = clock.wallMs();
+  const agentsByZone = grouped(agents, ({ zone }) => zone);
   const rowOf = async (zone: StoredZone): Promise<ZoneRow> => {
     const own = allKeys.filter((key) => key.zone === zone.name);
     const change = await keys.awaited(database, zone, own, nowMs);
+    const { isRaftCreated: _created, raftFounders: _founders, ...shown } = zone;
+    const ownAgents = agentsByZone.get(zone.name) ?? [];
     return {
-      ...zone,
+      ...shown,
+      switches: {
+        gossip: switchStatus('gossip', zone.hasGossip, ownAgents),
+        dns: switchStatus('dns', zone.hasDns, ownAgents),
+        raft: switchStatus('raft', zone.hasRaft, ownAgents),
+      },
+      raftCluster: planRaft(zone, agents).state,
       nodes: counts.get(zone.name) ?? 0,
       keys: own.map(({ id, step, createdMs }) => ({ id, step, createdMs })).sort(usedFirst),
       change: change === undefined ? null : changeView(change),
@@ -181,6 +202,25 @@ function keyChanges(deps: ZoneServiceDeps) {
           action: 'zone.key-force',
           ...target(name),
           after: { step: progress },
+        });
+      });
+    },
+  };
+}
+
+function moduleChanges(deps: ZoneServiceDeps) {
+  return {
+    /** @throws {AppError} NOT_FOUND */
+    async switchModule(name: string, module: ZoneModule, isOn: boolean, by: Actor): Promise<void> {
+      await changed(deps, async (sql, zones) => {
+        if (found(zones, name)[SWITCH_COLUMNS[module]] === isOn) return;
+        await setModule(sql, name, module, isOn);
+        await deps.audit.record(sql, {
+          by,
+          action: `zone.${module}-${isOn ? 'on' : 'off'}`,
+          ...target(name),
+          before: { [module]: !isOn },
+          after: { [module]: isOn },
         });
       });
     },

@@ -1,5 +1,5 @@
 import { STALE_AFTER_MS } from '@/common/fleet/node';
-import type { ZoneEdit, ZoneKeyStep } from '@/common/fleet/zone';
+import type { ZoneEdit, ZoneKeyStep, ZoneModule } from '@/common/fleet/zone';
 import { deleteSecretsOfScope } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
@@ -8,6 +8,10 @@ import { isGone } from '../nodes/status-sql';
 /** A zone's database row. */
 export interface StoredZone extends ZoneEdit {
   readonly hasGossip: boolean;
+  readonly hasDns: boolean;
+  readonly hasRaft: boolean;
+  readonly isRaftCreated: boolean;
+  readonly raftFounders: readonly string[];
   readonly createdMs: number;
 }
 
@@ -23,7 +27,9 @@ export interface StoredKey {
 /** Sorted by name. */
 export async function listZones(sql: Sql): Promise<readonly StoredZone[]> {
   const { rows } = await sql.query<StoredZone & { readonly createdAt: Date }>(
-    `SELECT name, note, parent, "hasGossip", "createdAt" FROM "Zone" ORDER BY name COLLATE "C"`,
+    `SELECT name, note, parent, "hasGossip", "hasDns", "hasRaft", "isRaftCreated", "raftFounders",
+       "createdAt"
+     FROM "Zone" ORDER BY name COLLATE "C"`,
   );
   return rows.map(({ createdAt, ...zone }) => ({ ...zone, createdMs: createdAt.getTime() }));
 }
@@ -70,6 +76,33 @@ export async function saveZone(sql: Sql, { name, note, parent }: ZoneEdit): Prom
 
 export async function setGossip(sql: Sql, name: string, hasGossip: boolean): Promise<void> {
   await sql.query('UPDATE "Zone" SET "hasGossip" = $2 WHERE name = $1', [name, hasGossip]);
+}
+
+export const SWITCH_COLUMNS = { dns: 'hasDns', raft: 'hasRaft' } as const;
+
+/** Founders are only valid while the zone is being watched, so the Raft switch discards them. */
+export async function setModule(
+  sql: Sql,
+  name: string,
+  module: ZoneModule,
+  isOn: boolean,
+): Promise<void> {
+  const founders = module === 'raft' ? `, "raftFounders" = '{}'` : '';
+  await sql.query(`UPDATE "Zone" SET "${SWITCH_COLUMNS[module]}" = $2${founders} WHERE name = $1`, [
+    name,
+    isOn,
+  ]);
+}
+
+export async function saveRaftCreation(
+  sql: Sql,
+  { name, isRaftCreated, raftFounders }: StoredZone,
+): Promise<void> {
+  await sql.query('UPDATE "Zone" SET "isRaftCreated" = $2, "raftFounders" = $3 WHERE name = $1', [
+    name,
+    isRaftCreated,
+    [...raftFounders],
+  ]);
 }
 
 export async function removeZone(sql: Sql, name: string): Promise<void> {

@@ -146,3 +146,14 @@ test("the zone's nodes survive a restart, in a file that older agents do not rea
   openBook().take(orders('lyon', {}));
   expect(openBook().known?.nodes).toBeUndefined();
 });
+
+test('switches survive a restart, but the request to create a Raft cluster does not', () => {
+  const modules = { dns: true, raft: true, raftFounders: ['a'.repeat(26)] };
+  openBook().take({ ...orders('lyon', {}), modules });
+  expect(changes.at(-1)?.known.modules).toEqual(modules);
+  expect(openBook().known?.modules).toEqual({ dns: true, raft: true });
+  // An older agent rejects unknown keys in this file.
+  expect(readFileSync(join(directory, 'gossip/zones.json'), 'utf8')).not.toContain('modules');
+  openBook().take(orders('lyon', {}));
+  expect(openBook().known?.modules).toBeUndefined();
+});

@@ -75,7 +75,7 @@ export class Website implements AsyncDisposable {
     return server;
   }
 
-  /** Installs the agents and bootstraps Raft, as the tutorial does. */
+  /** Installs the agents and enables Raft, as the tutorial does. */
   async enrol(server: HostsServer): Promise<void> {
     const { zones, enrolment } = server.admin();
     await zones.switchGossip({ name: 'default', isOn: true });
@@ -84,11 +84,9 @@ export class Website implements AsyncDisposable {
       await sh(this.hosts[index], oneLiner);
     };
     await Promise.all(Object.values(GROUPS).map(install));
-    await this.onEach(`opsbro agent parameters set raft.enabled true
-      systemctl restart opsbro-agent
-      opsbro agent wait-initialized --timeout 300
+    await zones.switchRaft({ name: 'default', isOn: true });
+    await this.onEach(`opsbro agent wait-initialized --timeout 300
       opsbro gossip wait-members --group web --count 2 --timeout 300`);
-    await sh(this.hosts[2], 'opsbro raft bootstrap web-1 web-2 lb-1');
     await this.onEach('opsbro raft wait-leader --timeout 300');
   }
 

@@ -39,7 +39,7 @@ export const OPERATIONS = {
       nodes.edit, parents.set, rollouts.edit, rollouts.setPolicy, routes.save, routes.order,
       nodes.addToGroup, nodes.removeFromGroup, routes.addOverride, routes.removeOverride,
       silences.extend, statusPage.save, statusPage.updateIncident, users.edit, zones.edit,
-      zones.moveNode, zones.switchGossip`,
+      zones.moveNode, zones.switchGossip, zones.switchDns, zones.switchRaft`,
     server: `parents set, parents clear, devices watch, devices unwatch, packs policy approval,
       packs policy unfreeze, packs rollout edit, service-install, service-uninstall,
       service-remove`,

@@ -57,3 +57,41 @@ test.each([
   ]);
   modules.stop();
 });
+
+function modulesWithRaft(raft: { enabled?: boolean }): Modules {
+  const dataDirectory = mkdtempSync(join(tmpdir(), 'opsbro-modules-'));
+  const serve = (): void => undefined;
+  const modules = new Modules({
+    clock: new FakeClock(),
+    random: { next: () => 0 },
+    log: new QuietLog(),
+    config: { dataDirectory, ...resolveModules([{ raft }]) },
+    cluster: { serve },
+    peers: { serve, zone: 'default', selfId: memberIdOf(1) },
+  } as unknown as ModuleDeps);
+  onTestFinished(() => {
+    modules.stop();
+    rmSync(dataDirectory, { recursive: true, force: true });
+  });
+  return modules;
+}
+
+test.each([
+  ['follows the zone without a host setting', {}, ['off', 'running', 'off'], false],
+  ['stays on if the host enables it', { enabled: true }, ['running', 'running', 'running'], true],
+  ['stays off if the host disables it', { enabled: false }, ['off', 'off', 'off'], true],
+])('a module %s', async (_title, setting, expected, isHostSetting) => {
+  const modules = modulesWithRaft(setting);
+  await modules.start();
+  for (const [step, raft] of [false, true, false].entries()) {
+    await modules.applyZoneModules({ dns: false, raft });
+    expect(modules.applied('raft')).toEqual({ state: expected[step], isHostSetting, error: '' });
+  }
+});
+
+test('a module that is switched off while it loads does not stay running', async () => {
+  const modules = modulesWithRaft({});
+  await modules.start();
+  await Promise.all([modules.applyZoneModules({ dns: false, raft: true }), modules.applyZoneModules()]);
+  expect(modules.find('raft')).toBeUndefined();
+});

@@ -17,6 +17,7 @@ import type { Topology } from '@/common/fleet/membership-view';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Timeline } from '../../../_components/timeline/timeline';
 import { TopologyTabs } from '../../_components/topology-tabs';
+import { GossipOffNotice } from './gossip-off-notice';
 import { filterByZone, zonesOf } from './prepare-topology';
 import { TopologyMap } from './topology-map';
 import { TopologyTable } from './topology-table';
@@ -118,6 +119,7 @@ export function TopologyView({ first, history, pageSize }: TopologyViewProps) {
           />
         )}
       </div>
+      <GossipOffNotice topology={shown} />
       {data.nodes.length <= 1 && view !== 'history' && view !== 'raft' && <StandaloneCluster />}
       {view === 'map' && <TopologyMap topology={shown} />}
       {view === 'table' && <TopologyTable topology={shown} />}

@@ -4,9 +4,15 @@ import type { ReactNode } from 'react';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
-import type { ZoneRow } from '@/common/fleet/zone';
+import type { ZoneModule, ZoneRow } from '@/common/fleet/zone';
 
-export type ZoneOperation = 'on' | 'off' | 'rotate' | 'force' | 'remove';
+export type ZoneOperation =
+  | 'on'
+  | 'off'
+  | `${ZoneModule}-${'on' | 'off'}`
+  | 'rotate'
+  | 'force'
+  | 'remove';
 
 interface ZoneOperationDialogProps {
   readonly zone: ZoneRow;
@@ -39,17 +45,23 @@ export function ZoneOperationDialog({ zone, verb, onDone, onClose }: ZoneOperati
 function useVerb(verb: ZoneOperation, name: string, onSuccess: () => void) {
   const { zones } = useTRPC();
   const gossip = useMutation(zones.switchGossip.mutationOptions({ onSuccess }));
+  const dns = useMutation(zones.switchDns.mutationOptions({ onSuccess }));
+  const raft = useMutation(zones.switchRaft.mutationOptions({ onSuccess }));
   const rotate = useMutation(zones.rotateKey.mutationOptions({ onSuccess }));
   const force = useMutation(zones.forceKey.mutationOptions({ onSuccess }));
   const remove = useMutation(zones.remove.mutationOptions({ onSuccess }));
   const starts: Readonly<Record<ZoneOperation, () => void>> = {
     on: () => gossip.mutate({ name, isOn: true }),
     off: () => gossip.mutate({ name, isOn: false }),
+    'dns-on': () => dns.mutate({ name, isOn: true }),
+    'dns-off': () => dns.mutate({ name, isOn: false }),
+    'raft-on': () => raft.mutate({ name, isOn: true }),
+    'raft-off': () => raft.mutate({ name, isOn: false }),
     rotate: () => rotate.mutate({ name }),
     force: () => force.mutate({ name }),
     remove: () => remove.mutate({ name }),
   };
-  const all = [gossip, rotate, force, remove];
+  const all = [gossip, dns, raft, rotate, force, remove];
   return {
     start: starts[verb],
     isPending: all.some(({ isPending }) => isPending),
@@ -66,6 +78,7 @@ interface OperationLabels {
 
 function wordsOf(verb: ZoneOperation, zone: ZoneRow): OperationLabels {
   const { name } = zone;
+  const gossipNote = zone.hasGossip ? '' : ' It also needs gossip, which is off in this zone.';
   switch (verb) {
     case 'on':
       return {
@@ -88,7 +101,58 @@ function wordsOf(verb: ZoneOperation, zone: ZoneRow): OperationLabels {
         words: (
           <p>
             Agents discard the zone key and stop monitoring each other. Agents that reach this
-            server only through a relay stop reporting until gossip is enabled again.
+            server only through a relay stop reporting until gossip is enabled again. DNS answers
+            and Raft depend on gossip.
+          </p>
+        ),
+      };
+    case 'dns-on':
+      return {
+        title: `Enable DNS in ${name}`,
+        does: 'Enable DNS',
+        harmless: true,
+        words: (
+          <p>
+            Each agent answers for the domain opsbro on 127.0.0.1, port 6766, unless its own
+            configuration differs. The host’s resolver is not changed.{gossipNote}
+          </p>
+        ),
+      };
+    case 'dns-off':
+      return {
+        title: `Disable DNS in ${name}`,
+        does: 'Disable DNS',
+        harmless: false,
+        words: (
+          <p>
+            OpsBro names and Prometheus service discovery stop working, except on hosts that set
+            dns.enabled themselves.
+          </p>
+        ),
+      };
+    case 'raft-on':
+      return {
+        title: `Enable Raft in ${name}`,
+        does: 'Enable Raft',
+        harmless: true,
+        words: (
+          <p>
+            Raft provides locks and jobs that run once per zone. An existing cluster is kept;
+            otherwise the three oldest nodes create one. Voters that leave or fail are replaced
+            automatically. A host’s own raft.enabled takes precedence.{gossipNote}
+          </p>
+        ),
+      };
+    case 'raft-off':
+      return {
+        title: `Disable Raft in ${name}`,
+        does: 'Disable Raft',
+        harmless: false,
+        words: (
+          <p>
+            Commands that hold a lock are stopped, and jobs that run once per zone no longer run.
+            Hosts that set raft.enabled themselves continue only if they include a majority of the
+            voters. The Raft data is kept for when you enable it again.
           </p>
         ),
       };

@@ -1,11 +1,12 @@
 'use client';
 import { Ellipsis } from 'lucide-react';
 import { Menu, MenuItem } from '@/app/_components/ui/menu';
-import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import type { ZoneRow } from '@/common/fleet/zone';
+import { moduleText } from './prepare-switches';
 import { gossipText, linesOf, type ZoneLine } from './prepare-zones';
+import { SwitchCell } from './switch-cell';
 import type { ZoneOperation } from './zone-operation-dialog';
 
 export type ZoneAction = 'edit' | ZoneOperation;
@@ -24,6 +25,8 @@ export function ZoneTable({ zones, onAction }: ZoneTableProps) {
         <tr>
           <Th>Zone</Th>
           <Th>Gossip</Th>
+          <Th>DNS</Th>
+          <Th>Raft</Th>
           <Th>Key</Th>
           <Th numeric>Nodes</Th>
           <Th>
@@ -38,7 +41,13 @@ export function ZoneTable({ zones, onAction }: ZoneTableProps) {
               <ZoneTitle zone={zone} depth={depth} />
             </RowTh>
             <Td label="Gossip">
-              <Gossip zone={zone} />
+              <SwitchCell text={gossipText(zone)} status={zone.switches.gossip} />
+            </Td>
+            <Td label="DNS">
+              <SwitchCell text={moduleText(zone, 'dns')} status={zone.switches.dns} />
+            </Td>
+            <Td label="Raft">
+              <SwitchCell text={moduleText(zone, 'raft')} status={zone.switches.raft} />
             </Td>
             <Td label="Key" className="font-mono text-small">
               {zone.keys[0]?.id ?? '–'}
@@ -72,18 +81,6 @@ function ZoneTitle({ zone: { name, note, parent }, depth }: ZoneLine) {
   );
 }
 
-function Gossip({ zone }: { zone: ZoneRow }) {
-  const { kind, word, note } = gossipText(zone);
-  return (
-    <span className="max-sm:text-right">
-      <Status kind={kind} word={word} />
-      {note !== '' && (
-        <span className="block text-small text-ink-3 [overflow-wrap:anywhere]">{note}</span>
-      )}
-    </span>
-  );
-}
-
 interface ZoneMenuProps {
   readonly zone: ZoneRow;
   readonly onAction: (action: ZoneAction) => void;
@@ -106,6 +103,12 @@ function ZoneMenu({ zone, onAction }: ZoneMenuProps) {
           <MenuItem onSelect={() => onAction('force')}>Force next step…</MenuItem>
         )}
         {zone.hasGossip && <MenuItem onSelect={() => onAction('off')}>Disable gossip…</MenuItem>}
+        <MenuItem onSelect={() => onAction(zone.hasDns ? 'dns-off' : 'dns-on')}>
+          {zone.hasDns ? 'Disable DNS…' : 'Enable DNS…'}
+        </MenuItem>
+        <MenuItem onSelect={() => onAction(zone.hasRaft ? 'raft-off' : 'raft-on')}>
+          {zone.hasRaft ? 'Disable Raft…' : 'Enable Raft…'}
+        </MenuItem>
         {zone.name !== DEFAULT_ZONE && (
           <MenuItem onSelect={() => onAction('remove')}>Remove…</MenuItem>
         )}
