@@ -123,6 +123,15 @@ export class Modules {
     await this.#reconcile();
   }
 
+  /** Call before this node moves to another zone. A failure does not prevent the move. */
+  async leaveZone(): Promise<void> {
+    try {
+      await this.find('raft')?.resign();
+    } catch (error) {
+      this.#deps.log.part('raft').warn('failed to leave the voters', { reason: messageOf(error) });
+    }
+  }
+
   /** The effect of a zone's switch on this node. */
   applied(name: ZoneModule): ModuleApplied {
     const isHostSetting = this.#deps.config[name].enabled !== undefined;

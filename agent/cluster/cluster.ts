@@ -181,6 +181,11 @@ export class Cluster {
     if (this.#ownZone === '') void this.#moveTo(this.#serverZone);
   }
 
+  /** Whether `setServerZone` would make running gossip leave its zone. */
+  wouldLeaveFor(serverZone: string): boolean {
+    return this.#live !== undefined && this.#ownZone === '' && serverZone !== this.#zone;
+  }
+
   /**
    * Sets the zone locally.
    * @returns when gossip runs there or has failed
@@ -215,7 +220,7 @@ export class Cluster {
 
   /** Call when the source given to `setPlaces` has changed. */
   placesChanged(): void {
-    this.#live?.placesChanged();
+    if (!this.#isMoving) this.#live?.placesChanged();
   }
 
   /**
@@ -224,6 +229,8 @@ export class Cluster {
    * @throws {AppError} INVALID for a damaged file
    */
   keysChanged(zone: string): void {
+    // The leave must be sent with the old zone's key. Reopening then reads the new keys.
+    if (this.#isMoving) return;
     const wire = this.#live?.wire;
     const isOpenedOtherwise = zone === this.#zone && wire?.isSealed !== this.#deps.keys.has(zone);
     if (!isOpenedOtherwise && wire?.reloadKeys() !== false) return;
@@ -247,6 +254,11 @@ export class Cluster {
     return this.requireGossip();
   }
 
+  /** Gossip still runs in the previous zone. */
+  get #isMoving(): boolean {
+    return this.#live !== undefined && this.#live.gossip.self.metadata.zone !== this.#zone;
+  }
+
   async #moveTo(zone: string): Promise<void> {
     if (zone === this.#zone) return;
     this.#zone = zone;
@@ -258,8 +270,7 @@ export class Cluster {
     if (!this.#isStarted || this.#status.state === 'left') return;
     const live = this.#live;
     this.#status = RESTARTING;
-    const hasMoved = live !== undefined && live.gossip.self.metadata.zone !== this.#zone;
-    if (hasMoved) await this.#announceLeave(live);
+    if (live !== undefined && this.#isMoving) await this.#announceLeave(live);
     await this.#close(this.#status);
     await this.#open();
   }

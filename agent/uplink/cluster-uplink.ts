@@ -6,6 +6,7 @@ import { readZoneFiles } from '@/agent/cluster/zone-files';
 import type { ResolvedGossipSettings } from '@/agent/config/gossip-settings';
 import { atNextTick } from '@/agent/platform/shared-tick';
 import type { Cancel, Clock } from '@/common/base/clock';
+import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
 import type { GossipSelf, ZoneModules } from '@/common/protocol/zone-config';
@@ -23,6 +24,8 @@ export interface ClusterUplinkDeps {
   readonly cluster: Cluster;
   readonly modules: AppliedModulesSources['modules'] & {
     applyZoneModules(zoneModules: ZoneModules | undefined): Promise<void>;
+    /** Ends this node's duties in its current zone. Never rejects. */
+    leaveZone(): Promise<void>;
   };
   readonly uplink: Pick<Uplink, 'follow' | 'onKeyChanged' | 'setRelays' | 'dialServer'> & {
     status(): Pick<UplinkStatus, 'state' | 'through'>;
@@ -46,6 +49,8 @@ export class ClusterUplink {
   #cancelLook: Cancel = () => undefined;
   #reachedMs = Number.NEGATIVE_INFINITY;
   #reachesServer = false;
+  /** The configuration to apply once this node has left its zone. */
+  #afterLeave: { known: KnownZones; keyZones: readonly string[] } | undefined;
 
   constructor(deps: ClusterUplinkDeps) {
     const { clock, log, dataDirectory, cluster, uplink } = deps;
@@ -55,7 +60,7 @@ export class ClusterUplink {
       log: log.part('zones'),
       self: () => this.#self(),
       modules: () => appliedModules(deps, this.#store.known?.keyZones ?? []),
-      onChange: (known, keyZones) => this.#applyZones(known, keyZones),
+      onChange: (known, keyZones) => this.#zonesChanged(known, keyZones),
     });
     this.#endpoint = new TunnelEndpoint({
       clock,
@@ -95,6 +100,25 @@ export class ClusterUplink {
   /** The traffic relayed for peers. */
   tunnels(): TunnelCounts {
     return this.#endpoint.counts();
+  }
+
+  /** Gossip keeps the old zone's keys in memory until the new configuration is applied. */
+  #zonesChanged(known: KnownZones, keyZones: readonly string[]): void {
+    const { cluster, modules, log } = this.#deps;
+    if (this.#afterLeave !== undefined) {
+      this.#afterLeave.known = known;
+      this.#afterLeave.keyZones = [...this.#afterLeave.keyZones, ...keyZones];
+    } else if (cluster.wouldLeaveFor(known.zone)) {
+      const pending = { known, keyZones };
+      this.#afterLeave = pending;
+      modules
+        .leaveZone()
+        .then(() => {
+          this.#afterLeave = undefined;
+          this.#applyZones(pending.known, pending.keyZones);
+        })
+        .catch((error: unknown) => log.error('zone change failed', { reason: messageOf(error) }));
+    } else this.#applyZones(known, keyZones);
   }
 
   #applyZones({ zone, peers, nodes, modules }: KnownZones, keyZones: readonly string[]): void {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { moveLines } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-move';
 import { zonesWithoutGossip } from '@/app/(dashboard)/nodes/topology/_components/zones-without-gossip';
 import {
   exceptionText,
@@ -103,4 +104,21 @@ test('gossip counts as off in a zone with nodes that has neither the switch nor 
     { zone: 'lyon', members: 1, gone: 0 },
   ];
   expect(zonesWithoutGossip([...zones, zone('lyon')], nodes)).toEqual(['default']);
+});
+
+test('the preview of a move lists a lost quorum and a last member first', () => {
+  const lines = moveLines({
+    ...{ from: 'lyon', to: 'paris', targetHasGossip: false, isLive: true },
+    raft: { outcome: 'stays', votersAfter: 3, failureToleranceAfter: -1 },
+    services: [
+      { id: 'web.shop', isPassing: true, otherPassing: 2 },
+      { id: 'db.main', isPassing: true, otherPassing: 0 },
+    ],
+  });
+  expect(lines).toEqual([
+    { kind: 'critical', text: expect.stringContaining('lyon will have no quorum') },
+    { kind: 'critical', text: 'Service db.main loses its last passing member in lyon.' },
+    { kind: 'warning', text: expect.stringContaining('Gossip is off in paris') },
+    { kind: 'ok', text: 'Service web.shop keeps 2 passing members in lyon.' },
+  ]);
 });

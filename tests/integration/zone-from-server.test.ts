@@ -288,3 +288,20 @@ test(
   },
   PATIENCE_MS * 2,
 );
+
+test(
+  'a voter that is moved to a zone without gossip is replaced, and leaves instead of dying',
+  async () => {
+    const [moved, peer] = await startRaftZone(['a', 'b', 'c', 'd']);
+    const nodeId = moved?.machine.nodeId ?? '';
+    await server.as(admin).zones.create({ name: 'lyon', note: '', parent: null });
+    await server.as(admin).zones.moveNode({ nodeId, zone: 'lyon' });
+    const stateOfMoved = (): string | undefined => peer?.cluster.membership?.find(nodeId)?.state;
+    await until(() => ['left', 'dead'].includes(stateOfMoved() ?? ''), true);
+    expect(stateOfMoved()).toBe('left');
+    await until(() => votersSeenBy(peer), ['b', 'c', 'd']);
+    await until(() => [moved?.cluster.zone, moved?.cluster.isSealed], ['lyon', false]);
+    expect(moved?.modules?.find('raft')).toBeUndefined();
+  },
+  PATIENCE_MS * 2,
+);

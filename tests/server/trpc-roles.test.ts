@@ -308,6 +308,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'zones.forceKey': 'proven admin',
   'zones.list': 'viewer',
   'zones.moveNode': 'proven admin',
+  'zones.previewMove': 'viewer',
   'zones.remove': 'proven admin',
   'zones.rotateKey': 'proven admin',
   'zones.switchDns': 'proven admin',

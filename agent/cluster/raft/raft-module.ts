@@ -12,6 +12,7 @@ import { describeRaft, NO_CLUSTER } from './describe-raft';
 import { type LockResult, lockRequest, RECOVERY_LOCK } from './lock-table';
 import { RaftClient } from './raft-client';
 import { readRaftFile, type StoredRaft } from './raft-file';
+import { VOTERS_MAX } from './raft-messages';
 import { TICK_MS } from './raft-node';
 import { raftLogPath } from './raft-paths';
 import { RAFT_TOPIC, type RaftCall, raftCall } from './raft-protocol';
@@ -48,6 +49,8 @@ export class RaftModule implements AgentModule {
   #bootstrapError = '';
   /** The leader no longer lists this node, whose log predates its removal. */
   #isRemoved = false;
+  /** Declines invitations, or the leader might add this node again. */
+  #isResigning = false;
   #cancelTick: Cancel | undefined;
 
   /** @throws {AppError} INVALID if the log is damaged */
@@ -136,9 +139,32 @@ export class RaftModule implements AgentModule {
       throw new AppError('CONFLICT', `${name} is ${op === 'add' ? 'already' : 'not'} a voter.`);
     }
     if (op === 'add') await this.#invite(node, { call: 'join', cluster, voters: [] });
-    const result = await this.#client.submit({ op, node }, CHANGE_MS_MAX);
-    if ('reason' in result)
-      throw new AppError('CONFLICT', `Cannot ${op} ${name}: ${result.reason}.`);
+    await this.#submitChange(op, node);
+  }
+
+  /** Gives up this node's vote. In a managed zone, another node takes it if possible. */
+  async resign(): Promise<void> {
+    if (!this.#isVoter) return;
+    const { peers, log } = this.#deps;
+    this.#isResigning = true;
+    try {
+      const status = await this.state();
+      if (!status.voters.some(({ id }) => id === peers.selfId)) return;
+      const spare = this.#isManaged ? await this.#voters.findSpare(status) : undefined;
+      const addSpare = async (): Promise<void> => {
+        if (spare === undefined) return;
+        await this.changeVoter('add', spare).catch((error: unknown) =>
+          log.warn('failed to add a replacement voter', { reason: messageOf(error) }),
+        );
+      };
+      // Adding first keeps the quorum even if another voter is down.
+      const hasRoom = status.voters.length < VOTERS_MAX;
+      if (hasRoom) await addSpare();
+      await this.#submitChange('remove', peers.selfId);
+      if (!hasRoom) await addSpare();
+    } finally {
+      this.#isResigning = false;
+    }
   }
 
   /** Makes this node the only voter, after the majority was lost for good. */
@@ -275,19 +301,32 @@ export class RaftModule implements AgentModule {
       case 'submit':
         return replica?.submit(call.id, call.operation) ?? { is: 'not-leader' };
       case 'join':
-        if (replica === undefined || supersedes(call.cluster, replica.cluster)) {
-          this.#use({ cluster: call.cluster, state: initialState(call.voters) });
-        }
-        return this.#replica?.cluster;
+        return this.#join(call);
       case 'message':
         this.#counters[replica?.cluster === call.cluster ? 'messages' : 'otherCluster'] += 1;
         return replica?.cluster === call.cluster ? replica.node.handle(from, call.request) : null;
     }
   }
 
+  /** @returns the cluster that this node then belongs to */
+  #join({ cluster, voters }: Extract<RaftCall, { call: 'join' }>): string | undefined {
+    if (this.#isResigning) return undefined;
+    if (this.#replica === undefined || supersedes(cluster, this.#replica.cluster)) {
+      this.#use({ cluster, state: initialState(voters) });
+    }
+    return this.#replica?.cluster;
+  }
+
   #describe(): RaftStatus {
     const { peers, clock } = this.#deps;
     return this.#replica ? describeRaft(this.#replica, peers, clock.nowMs()) : NO_CLUSTER;
+  }
+
+  async #submitChange(op: 'add' | 'remove', node: string): Promise<void> {
+    const result = await this.#client.submit({ op, node }, CHANGE_MS_MAX);
+    if (!('reason' in result)) return;
+    const name = this.#deps.peers.nameOf(node);
+    throw new AppError('CONFLICT', `Cannot ${op} ${name}: ${result.reason}.`);
   }
 
   async #invite(id: string, call: Extract<RaftCall, { call: 'join' }>): Promise<void> {

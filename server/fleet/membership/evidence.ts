@@ -29,7 +29,7 @@ const REACHED_MAX = 20;
 
 /** Combines peer reports about a node. */
 export function evidenceOf({ nodeId, own, doubters, reachers }: Found) {
-  const heldBy = doubters.flatMap(witnessOf);
+  const heldBy = doubters.flatMap((row) => witnessOf(row, own?.told.zone));
   const shown = heldBy.slice(0, WITNESSES_MAX);
   const mentioned = shown.flatMap(({ accusations }) =>
     accusations.flatMap(({ accuser, helpers }) => [accuser, ...helpers]),
@@ -45,9 +45,10 @@ export function evidenceOf({ nodeId, own, doubters, reachers }: Found) {
   return { evidence, mentioned };
 }
 
-function witnessOf({ id, name, at, reports, told }: EvidenceRow): Witness[] {
+/** @param zone the node's current zone; an entry from its previous zone is no evidence */
+function witnessOf({ id, name, at, reports, told }: EvidenceRow, zone?: string): Witness[] {
   const read = goneMember.safeParse(told);
-  if (!read.success) return [];
+  if (!read.success || (zone !== undefined && read.data.zone !== zone)) return [];
   const { state, sinceMs, accusations } = read.data;
   return [{ nodeId: id, name, toldMs: at.getTime(), reports, state, sinceMs, accusations }];
 }

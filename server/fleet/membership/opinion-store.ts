@@ -18,6 +18,8 @@ export interface Opinion {
   readonly witness: string;
   readonly zone: string;
   readonly state: MemberState;
+  /** The zone in which the witness last saw the subject; null if it did not report it. */
+  readonly subjectZone: string | null;
 }
 
 export type OpinionStore = ReturnType<typeof createOpinionStore>;
@@ -95,10 +97,14 @@ const SUSPECTED = `WITH list AS MATERIALIZED (${LISTS}), gone AS (
 const OPINIONS = `WITH list AS MATERIALIZED (${LISTS}), gone AS (
     SELECT id AS subject, list."nodeId" AS witness, list.json ->> 'zone' AS zone, state
     FROM list, ${HELD} WHERE id = ANY($2) AND id <> list."nodeId"
+  ), placed AS MATERIALIZED (
+    SELECT one ->> 'id' AS subject, list."nodeId" AS witness, one ->> 'zone' AS "subjectZone"
+    FROM list, jsonb_array_elements(list.json -> 'gone') AS one
   )
-  SELECT * FROM gone
+  SELECT subject, witness, zone, state, "subjectZone" FROM gone
+  LEFT JOIN placed USING (subject, witness)
   UNION ALL
-  SELECT reached.id, list."nodeId", list.json ->> 'zone', 'alive'
+  SELECT reached.id, list."nodeId", list.json ->> 'zone', 'alive', NULL
   FROM list JOIN "NodeDocument" trips
     ON trips."nodeId" = list."nodeId" AND trips.kind = 'round-trips' AND trips.key = '',
     jsonb_object_keys(trips.json -> 'ms') AS reached(id)

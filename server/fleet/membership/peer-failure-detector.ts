@@ -88,9 +88,9 @@ export class PeerFailureDetector {
   }
 
   #evaluate(node: SuspectedNode, opinions: readonly Opinion[], nowMs: number): Change {
-    // A node that changes zone leaves the old one, but is not gone.
-    const isOfMove = ({ state, zone }: Opinion) =>
-      state === 'left' && node.zone !== '' && zone !== node.zone;
+    // A node that changes zone is not gone, even if the old zone missed its leave.
+    const isOfMove = ({ state, zone, subjectZone }: Opinion) =>
+      node.zone !== '' && (state === 'left' ? zone : (subjectZone ?? node.zone)) !== node.zone;
     const held = peerConsensus(
       opinions
         .filter((one) => !isOfMove(one))

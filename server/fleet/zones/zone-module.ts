@@ -6,6 +6,7 @@ import type { Database } from '@/server/db/database';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
+import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { createAgentZones } from './agent-zones';
 import { advanceRaftCreation } from './raft-creation';
@@ -23,6 +24,7 @@ export interface ZoneModuleDeps {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly log: Log;
+  readonly ask: RequestNode;
   /** The server's data directory. */
   readonly directory: string;
 }

@@ -4,6 +4,7 @@ import { zoneEdit } from '@/common/fleet/zone';
 import { provenAdminProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
 const named = z.strictObject({ name: zoneName });
+const move = z.strictObject({ nodeId: memberId, zone: zoneName });
 const switched = named.extend({ isOn: z.boolean() });
 
 export const zoneRouter = router({
@@ -56,8 +57,13 @@ export const zoneRouter = router({
     .input(named)
     .mutation(({ ctx, input }) => ctx.services.zones.forceKey(input.name, ctx.actor)),
 
+  /** Preview the effect of moving a node on its zone's Raft quorum and services. */
+  previewMove: viewerProcedure
+    .input(move)
+    .query(({ ctx, input }) => ctx.services.zones.previewMove(input.nodeId, input.zone)),
+
   /** Move a node to another zone and replace its keys. */
   moveNode: provenAdminProcedure
-    .input(z.strictObject({ nodeId: memberId, zone: zoneName }))
+    .input(move)
     .mutation(({ ctx, input }) => ctx.services.zones.moveNode(input.nodeId, input.zone, ctx.actor)),
 });

@@ -10,6 +10,7 @@ import { differences } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { type MovePreviewDeps, previewMove } from './move-preview';
 import { planRaft } from './raft-creation';
 import { switchStatus } from './switch-status';
 import { listZoneAgents } from './zone-agent-queries';
@@ -32,7 +33,7 @@ import {
   setModule,
 } from './zone-store';
 
-export interface ZoneServiceDeps {
+export interface ZoneServiceDeps extends MovePreviewDeps {
   readonly database: Database;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
@@ -49,6 +50,7 @@ const AWAITED_SHOWN_MAX = 8;
 export function createZoneService(deps: ZoneServiceDeps) {
   return {
     list: () => listRows(deps),
+    previewMove: (nodeId: string, zone: string) => previewMove(deps, nodeId, zone),
     ...treeChanges(deps),
     ...keyChanges(deps),
     ...moduleChanges(deps),

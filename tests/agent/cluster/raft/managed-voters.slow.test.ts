@@ -105,3 +105,31 @@ test('without the switch, voters change only by command', async () => {
   await zone.clock.advance(12_000);
   expect(await zone.voters()).toEqual([1, 2, 3]);
 });
+
+test.each([1, 2, 3])('voter %i resigns in favour of a spare node', async (node) => {
+  const zone = await zoneOf(4);
+  await zone.finish(zone.node(node).resign());
+  zone.stop(node);
+  await zone.clock.advance(3_000);
+  expect(await zone.voters()).toEqual([1, 2, 3, 4].filter((each) => each !== node));
+});
+
+test('a voter that resigns while another is down keeps the quorum by adding a spare first', async () => {
+  const zone = await zoneOf(4);
+  zone.stop(3);
+  await zone.clock.advance(3_000);
+  await zone.finish(zone.node(1).resign());
+  zone.stop(1);
+  await zone.clock.advance(3_000);
+  expect(await zone.voters()).toEqual([2, 3, 4]);
+});
+
+test('two voters of a manual cluster resign at once, and the third keeps the locks', async () => {
+  const zone = await zoneOf(4);
+  zone.isManaged = false;
+  await zone.finish(zone.node(1).lock(LOCK));
+  await zone.finish(Promise.all([1, 2].map((node) => zone.node(node).resign().then(() => zone.stop(node)))));
+  await zone.clock.advance(3_000);
+  expect(await zone.voters()).toEqual([3]);
+  expect((await zone.finish(zone.node(3).state())).locks).toHaveLength(1);
+});

@@ -178,3 +178,12 @@ describe('agents queried for their membership view', () => {
     expect([disagreements, silent]).toEqual([[], [{ id: idOf('db'), name: 'db' }]]);
   });
 });
+
+test("entries from a node's previous zone are not evidence against it", async () => {
+  await addMembers(database, { 'web-1': 1_000, db: 1_000 }, clock.wallMs());
+  await tells(database, 'web-1', membershipOf([goneOf('db')]));
+  await tells(database, 'db', membershipOf());
+  expect((await service().evidence(idOf('db'))).heldByCount).toBe(1);
+  await tells(database, 'db', membershipOf([], { zone: 'lyon' }));
+  expect((await service().evidence(idOf('db'))).heldByCount).toBe(0);
+});

@@ -286,3 +286,11 @@ describe('a stale node that left the zone lan gracefully', () => {
     expect((await states()).db).toBe(state);
   });
 });
+
+test('a node is not down because its previous zone missed its leave', async () => {
+  await addMembers(database, { 'web-1': 1_000, db: 40_000 }, clock.wallMs());
+  await tells(database, 'db', membershipOf([], { zone: 'lyon' }));
+  await tells(database, 'web-1', membershipOf([goneOf('db', 'dead')]));
+  await isLookedAt();
+  expect((await states()).db).toBe('stale');
+});

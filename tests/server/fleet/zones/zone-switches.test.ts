@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ModuleApplied, ModulesApplied } from '@/common/protocol/zone-config';
+import { raftMoveEffect } from '@/server/fleet/zones/move-preview';
 import { planRaft } from '@/server/fleet/zones/raft-creation';
 import { switchStatus } from '@/server/fleet/zones/switch-status';
 import type { ZoneAgent } from '@/server/fleet/zones/zone-agent-queries';
@@ -95,4 +96,26 @@ test('a switch lists the nodes that do not follow it, by reason', () => {
     'elsewhere other-zone',
     'follows pending',
   ]);
+});
+
+const OLD = agent('a', {}, { isTooOld: true, applied: null });
+
+test.each([
+  ['a spare replaces it', agent('a'), [], [agent('d')], ['replaced', 3, 1]],
+  ['the cluster shrinks without a spare', agent('a'), [], THREE, ['removed', 2, 0]],
+  ['a spare saves the quorum', agent('a'), ['b'], [agent('d')], ['replaced', 3, 0]],
+  ['the quorum is lost without one', agent('a'), ['b'], [], ['stays', 3, -1]],
+  ['an old agent does not resign', OLD, [], [], ['stays', 3, 0]],
+  ['an old agent loses the quorum despite a spare', OLD, ['b'], [agent('d')], ['stays', 3, -1]],
+])('moving a voter: %s', (_title, node, down: string[], candidates, expected) => {
+  const voters = THREE.map(({ id, name }) => ({
+    ...{ id, name, lag: 0, roundTripMs: 1 },
+    isResponsive: !down.includes(id),
+  }));
+  const [outcome, votersAfter, failureToleranceAfter] = expected;
+  expect(raftMoveEffect({ voters, leader: { id: 'c', name: 'c' } }, node, candidates)).toEqual({
+    outcome,
+    votersAfter,
+    failureToleranceAfter,
+  });
 });

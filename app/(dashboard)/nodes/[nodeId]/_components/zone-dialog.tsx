@@ -7,6 +7,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import type { NodeDetail } from '@/common/fleet/node';
+import { MoveEffects } from './move-effects';
 
 interface ZoneDialogProps {
   readonly node: NodeDetail;
@@ -21,11 +22,18 @@ export function ZoneDialog({ node, onDone, onClose }: ZoneDialogProps) {
   const [zone, setZone] = useState(now);
   const { data: zones = [], error } = useQuery(trpc.zones.list.queryOptions());
   const move = useMutation(trpc.zones.moveNode.mutationOptions({ onSuccess: onDone }));
+  const preview = useQuery(
+    trpc.zones.previewMove.queryOptions(
+      { nodeId: node.id, zone },
+      { enabled: zone !== now, retry: false, gcTime: 0 },
+    ),
+  );
+  const mayMove = zone !== now && !preview.isPending;
   const names = [...new Set([now, ...zones.map(({ name }) => name)])].sort();
 
   function submit(event: FormEvent) {
     event.preventDefault();
-    if (zone !== now) move.mutate({ nodeId: node.id, zone });
+    if (mayMove) move.mutate({ nodeId: node.id, zone });
   }
 
   return (
@@ -34,7 +42,7 @@ export function ZoneDialog({ node, onDone, onClose }: ZoneDialogProps) {
         onSubmit={submit}
         does="Move node"
         saving={{ isPending: move.isPending, error: move.error ?? error }}
-        disabled={zone === now}
+        disabled={!mayMove}
         onCancel={onClose}
       >
         <p className="text-ink-2">
@@ -47,6 +55,9 @@ export function ZoneDialog({ node, onDone, onClose }: ZoneDialogProps) {
           onChange={setZone}
           options={names.map((name) => ({ value: name, label: name }))}
         />
+        <div aria-live="polite">
+          {zone !== now && <MoveEffects preview={preview.data} error={preview.error?.message} />}
+        </div>
       </DialogForm>
     </Dialog>
   );
