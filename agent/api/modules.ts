@@ -135,7 +135,7 @@ export class Modules {
   /** The effect of a zone's switch on this node. */
   applied(name: ZoneModule): ModuleApplied {
     const isHostSetting = this.#deps.config[name].enabled !== undefined;
-    if (this.#starting.has(name) && !this.#errors.has(name)) {
+    if (this.#isEnabled(name) && !this.#running.has(name) && !this.#errors.has(name)) {
       return { state: 'starting', isHostSetting, error: '' };
     }
     const { state, detail } = this.find(name)?.status() ?? this.#inactive(name);

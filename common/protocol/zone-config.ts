@@ -82,7 +82,7 @@ const moduleApplied = z.strictObject({
 export type ModuleApplied = z.infer<typeof moduleApplied>;
 
 /** What an agent runs of the parts that a zone can switch on. */
-export const modulesApplied = z.strictObject({
+const modulesApplied = z.strictObject({
   /** The zone that it gossips in, which its local configuration may set. */
   zone: zoneName,
   /** `running` only with a zone key. */

@@ -60,7 +60,9 @@ async function readRaft(
   const asked = [node, ...others.filter(hasLog)].filter(({ isLive }) => isLive).slice(0, ASKED_MAX);
   const statuses = await Promise.all(
     asked.map(async ({ id }) => {
-      const response = await ask(id, { ask: 'modules' }, { timeoutMs: ASK_MS_MAX }).catch(() => null);
+      const response = await ask(id, { ask: 'modules' }, { timeoutMs: ASK_MS_MAX }).catch(
+        () => null,
+      );
       return nodeModules.safeParse(response).data?.raft;
     }),
   );
@@ -84,7 +86,11 @@ export function raftMoveEffect(
   const isVoter = ({ id }: ZoneAgent): boolean => voters.some((voter) => voter.id === id);
   if (!isVoter(node)) return null;
   const remaining = voters.filter(({ id, isResponsive }) => isResponsive && id !== node.id).length;
-  const effect = (outcome: RaftMoveEffect['outcome'], votersAfter: number, responsive: number): RaftMoveEffect => ({
+  const effect = (
+    outcome: RaftMoveEffect['outcome'],
+    votersAfter: number,
+    responsive: number,
+  ): RaftMoveEffect => ({
     outcome,
     votersAfter,
     failureToleranceAfter: responsive - Math.floor(votersAfter / 2) - 1,

@@ -16,7 +16,11 @@ export async function findNodeZone(sql: Sql, nodeId: string): Promise<string | u
 /** A node's roles, those with the fewest other passing members in its zone first. */
 export async function listServiceEffects(
   sql: Sql,
-  { nodeId, zone, nowMs }: { readonly nodeId: string; readonly zone: string; readonly nowMs: number },
+  {
+    nodeId,
+    zone,
+    nowMs,
+  }: { readonly nodeId: string; readonly zone: string; readonly nowMs: number },
 ): Promise<readonly ServiceMoveEffect[]> {
   const { rows } = await sql.query<ServiceMoveEffect>(
     `SELECT own.key AS id, own.json ->> 'health' = 'passing' AS "isPassing",

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { resolveConfig, type Settings } from '@/agent/config/config';
 import { ClusterUplink } from '@/agent/uplink/cluster-uplink';
+import type { ServerLink } from '@/agent/uplink/server-link';
 import type { UplinkStatus } from '@/agent/uplink/uplink-status';
-import type { ZoneFollower } from '@/agent/uplink/zone-follower';
+import { followZones, type ZoneFollower } from '@/agent/uplink/zone-follower';
 import type { Clock } from '@/common/base/clock';
 import { systemClock } from '@/common/node/system-clock';
 import { FakeClock } from '../../support/fake-clock';
@@ -38,8 +39,10 @@ function follow(
   {
     clock = systemClock,
     status = () => ({ state: 'off', through: null }),
+    leaveZone = async () => undefined,
   }: {
     readonly clock?: Clock;
+    readonly leaveZone?: () => Promise<void>;
     readonly status?: () => Pick<UplinkStatus, 'state' | 'through'>;
   } = {},
 ) {
@@ -58,6 +61,11 @@ function follow(
   };
   const link = new ClusterUplink({
     ...{ clock, log: new QuietLog(), dataDirectory, choice, cluster, uplink },
+    modules: {
+      applied: () => ({ state: 'off', isHostSetting: false, error: '' }),
+      applyZoneModules: async () => undefined,
+      leaveZone,
+    },
   });
   links.add(link);
   link.start();
@@ -144,4 +152,33 @@ test('metadata advertises server access until it is lost for two minutes or rela
   expect(link.reachesServer).toBe(true);
   await clock.advance(40_000);
   expect(link.reachesServer).toBe(false);
+});
+
+test('a move waits for the modules to leave, then applies the latest zone', async () => {
+  const member = await rig.start('web-1');
+  let finishLeaving = (): void => undefined;
+  const left = new Promise<void>((resolve) => {
+    finishLeaving = resolve;
+  });
+  const follower = follow(member, {}, { leaveZone: () => left });
+  for (const zone of ['paris', 'shop']) follower.take({ zone, zones, rings: [], peers: [] });
+  await member.cluster.idle();
+  expect(member.cluster.zone).toBe('default');
+  finishLeaving();
+  await vi.waitUntil(() => member.cluster.membership?.self.metadata.zone === 'shop', WITHIN);
+});
+
+test.each([
+  [11, ['held', 'self']],
+  [12, ['held', 'modules', 'self']],
+])('a server with protocol %i receives only the fields that it accepts', (protocol, fields) => {
+  const confirmZones = vi.fn(async (_applied: object) => undefined);
+  const link = {
+    confirmZones,
+    ended: Promise.resolve(),
+    zones: (_self: unknown, push: (payload: unknown) => void) =>
+      push({ zone: 'default', zones: [], rings: [], peers: [] }),
+  } as unknown as ServerLink;
+  followZones(link, protocol, { zones: follow(rig.create('web-1')), log: new QuietLog() });
+  expect(Object.keys(confirmZones.mock.calls[0]?.[0] ?? {}).sort()).toEqual(fields);
 });

@@ -92,6 +92,9 @@ test.each([
 test('a module that is switched off while it loads does not stay running', async () => {
   const modules = modulesWithRaft({});
   await modules.start();
-  await Promise.all([modules.applyZoneModules({ dns: false, raft: true }), modules.applyZoneModules()]);
+  await Promise.all([
+    modules.applyZoneModules({ dns: false, raft: true }),
+    modules.applyZoneModules(),
+  ]);
   expect(modules.find('raft')).toBeUndefined();
 });

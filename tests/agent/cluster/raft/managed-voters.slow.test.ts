@@ -128,7 +128,16 @@ test('two voters of a manual cluster resign at once, and the third keeps the loc
   const zone = await zoneOf(4);
   zone.isManaged = false;
   await zone.finish(zone.node(1).lock(LOCK));
-  await zone.finish(Promise.all([1, 2].map((node) => zone.node(node).resign().then(() => zone.stop(node)))));
+  await zone.finish(
+    Promise.all(
+      [1, 2].map((node) =>
+        zone
+          .node(node)
+          .resign()
+          .then(() => zone.stop(node)),
+      ),
+    ),
+  );
   await zone.clock.advance(3_000);
   expect(await zone.voters()).toEqual([3]);
   expect((await zone.finish(zone.node(3).state())).locks).toHaveLength(1);

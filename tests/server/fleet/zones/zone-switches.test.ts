@@ -100,17 +100,20 @@ test('a switch lists the nodes that do not follow it, by reason', () => {
 
 const OLD = agent('a', {}, { isTooOld: true, applied: null });
 
+const SPARE = [agent('d')];
+
 test.each([
-  ['a spare replaces it', agent('a'), [], [agent('d')], ['replaced', 3, 1]],
-  ['the cluster shrinks without a spare', agent('a'), [], THREE, ['removed', 2, 0]],
-  ['a spare saves the quorum', agent('a'), ['b'], [agent('d')], ['replaced', 3, 0]],
-  ['the quorum is lost without one', agent('a'), ['b'], [], ['stays', 3, -1]],
-  ['an old agent does not resign', OLD, [], [], ['stays', 3, 0]],
-  ['an old agent loses the quorum despite a spare', OLD, ['b'], [agent('d')], ['stays', 3, -1]],
-])('moving a voter: %s', (_title, node, down: string[], candidates, expected) => {
+  ['a spare replaces it', { candidates: SPARE }, ['replaced', 3, 1]],
+  ['the cluster shrinks without a spare', { candidates: THREE }, ['removed', 2, 0]],
+  ['a spare saves the quorum', { down: 'b', candidates: SPARE }, ['replaced', 3, 0]],
+  ['the quorum is lost without one', { down: 'b' }, ['stays', 3, -1]],
+  ['an old agent does not resign', { node: OLD }, ['stays', 3, 0]],
+  ['an old agent needs a quorum', { node: OLD, down: 'b', candidates: SPARE }, ['stays', 3, -1]],
+])('moving a voter: %s', (_title, given, expected) => {
+  const { node, down, candidates } = { node: agent('a'), down: '', candidates: [], ...given };
   const voters = THREE.map(({ id, name }) => ({
     ...{ id, name, lag: 0, roundTripMs: 1 },
-    isResponsive: !down.includes(id),
+    isResponsive: id !== down,
   }));
   const [outcome, votersAfter, failureToleranceAfter] = expected;
   expect(raftMoveEffect({ voters, leader: { id: 'c', name: 'c' } }, node, candidates)).toEqual({
