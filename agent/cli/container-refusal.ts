@@ -2,7 +2,7 @@ import { INSTALL_ON_HOST, unavailableInContainer } from '@/agent/platform/contai
 import { HOST_PERMISSIONS, UPGRADE_KEYS } from '@/common/fleet/host-permissions';
 
 /** Commands that change the host or the agent's installation. */
-const HOST_COMMAND = /^(?:agent service-\w+|patch (?:refresh|apply|return)|deploy)$/;
+const HOST_COMMAND = /^(?:agent (?:service|dns)-\w+|patch (?:refresh|apply|return)|deploy)$/;
 
 interface CommandInput {
   readonly options: Readonly<Record<string, unknown>>;

@@ -2,7 +2,8 @@
 # Installs the OpsBro agent on this host and enrols it with the server that sent this script. It
 # downloads only from that server and requires root. The script only defines functions: nothing runs
 # until the last line, opsbro_join '<join string>', which the "Add a node" command appends. Flags
-# after it, such as --allow-logs, grant the permissions of "opsbro agent allow".
+# after it, such as --allow-logs, grant the permissions of "opsbro agent allow". The flag
+# --connect-dns runs "opsbro agent dns-connect".
 #
 # Installed files:
 #   /usr/local/lib/opsbro/<version>   the program; the link "current" points to the active version
@@ -11,6 +12,7 @@
 #   /etc/opsbro/allowlist.yaml        only with --allow-remediation
 #   /var/lib/opsbro                   key, server address, logs and unsent reports
 #   a service, opsbro-agent           for systemd, OpenRC or System V init
+#   a service, opsbro-dns             only with --connect-dns
 # It is safe to run again: it repairs an incomplete installation and keeps the node key.
 # "opsbro agent uninstall" removes everything.
 set -eu
@@ -81,11 +83,16 @@ opsbro_check_join_string() {
   esac
 }
 
-# Sets opsbro_allow from the flags that follow the join string.
+# Sets opsbro_allow and opsbro_connect_dns from the flags that follow the join string.
 opsbro_read_flags() {
   shift
   opsbro_allow=
+  opsbro_connect_dns=
   for opsbro_flag in "$@"; do
+    if [ "$opsbro_flag" = --connect-dns ]; then
+      opsbro_connect_dns=yes
+      continue
+    fi
     if printf '%s\n' "$opsbro_flag" | grep -Eq '^--upgrade-key=[A-Za-z0-9+/]{43}=$'; then
       opsbro_allow="$opsbro_allow $opsbro_flag"
       continue
@@ -95,7 +102,7 @@ opsbro_read_flags() {
       opsbro_allow="$opsbro_allow $opsbro_name"
       continue 2
     done
-    opsbro_fail "unknown flag $opsbro_flag. Valid flags:$(printf ' --allow-%s' $opsbro_permissions) --upgrade-key=<public key>."
+    opsbro_fail "unknown flag $opsbro_flag. Valid flags:$(printf ' --allow-%s' $opsbro_permissions) --upgrade-key=<public key> --connect-dns."
   done
 }
 
@@ -480,5 +487,9 @@ opsbro_join() {
   "$opsbro_bin" agent service-install --data "$opsbro_data" --config "$opsbro_config" --wait 30s </dev/null ||
     opsbro_fail 'the agent is installed but not running correctly. See the error above and "opsbro agent info".'
   opsbro_remove_old
+  if [ -n "$opsbro_connect_dns" ]; then
+    "$opsbro_bin" agent dns-connect --data "$opsbro_data" --config "$opsbro_config" </dev/null ||
+      opsbro_fail 'the agent is installed and running, but its names do not resolve. Fix the error above and run "opsbro agent dns-connect".'
+  fi
   opsbro_say 'done'
 }

@@ -1,5 +1,6 @@
 import type { Machine } from '@/common/node/machine';
 import { systemdService } from '@/common/node/systemd-service';
+import { disconnectResolved } from './resolved';
 import { SERVICE_NAME } from './service-definition';
 import type { ServiceManager } from './service-manager';
 import { systemdUnit } from './systemd-unit';
@@ -11,5 +12,6 @@ export function systemd(machine: Machine): ServiceManager {
     kind: 'systemd',
     name: 'systemd',
     install: (definition) => service.install(systemdUnit(definition)),
+    remove: async () => [...(await disconnectResolved(machine)), ...(await service.remove())],
   };
 }

@@ -114,7 +114,8 @@ function wordsOf(verb: ZoneOperation, zone: ZoneRow): OperationLabels {
         words: (
           <p>
             Each agent answers for the domain opsbro on 127.0.0.1, port 6766, unless its own
-            configuration differs. The host’s resolver is not changed.{gossipNote}
+            configuration differs. To resolve these names through systemd-resolved, run{' '}
+            <code className="font-mono">opsbro agent dns-connect</code> on a host.{gossipNote}
           </p>
         ),
       };

@@ -1,0 +1,105 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { connectResolved } from '@/agent/cli/service/resolved';
+import { resolvedUnit } from '@/agent/cli/service/resolved-unit';
+import { systemd } from '@/agent/cli/service/systemd';
+import type { CommandResult } from '@/common/node/machine';
+import { type RecordedMachine, recordedMachine } from './recorded-machine';
+
+const DNS = { address: '127.0.0.1', port: 6766, domain: 'opsbro' };
+const NAME = 'web-1.node.opsbro';
+const FILE = '/etc/systemd/system/opsbro-dns.service';
+const FAILS = { code: 1, output: 'failed' };
+
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'opsbro-resolved-'));
+  mkdirSync(join(folder, 'etc/systemd/system'), { recursive: true });
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+function host(responses: Record<string, Partial<CommandResult>> = {}): RecordedMachine {
+  const all: typeof responses = {
+    'resolvectl dns': { output: 'Global:\nLink 2 (eth0): 192.0.2.1' },
+    'resolvectl domain': { output: 'Global:\nLink 2 (eth0): example.org ~. notopsbro' },
+    'resolvectl query --type=SOA opsbro': FAILS,
+    ...responses,
+  };
+  return recordedMachine(folder, (command) => all[command] ?? {});
+}
+
+test('the unit gives its own interface the server, after limiting it to the domain', async () => {
+  expect(await connectResolved(host(), DNS, NAME)).toBe(FILE);
+  const calls = readFileSync(join(folder, FILE), 'utf8').match(/(?<=^ExecStart=resolvectl ).*/gm);
+  expect(calls?.[0]).toBe('default-route opsbro-dns no');
+  expect(calls?.slice(-2)).toEqual(['domain opsbro-dns ~opsbro', 'dns opsbro-dns 127.0.0.1:6766']);
+});
+
+test('connecting again interrupts nothing', async () => {
+  await connectResolved(host(), DNS, NAME);
+  const again = host();
+  await connectResolved(again, DNS, NAME);
+  expect(again.commands).toEqual([
+    'systemctl is-active --quiet systemd-resolved.service',
+    `resolvectl query ${NAME}`,
+  ]);
+});
+
+test.each([
+  ['is not running', 'systemctl is-active --quiet systemd-resolved.service', FAILS, 'not running'],
+  [
+    'has only fallback servers',
+    'resolvectl dns',
+    { output: 'Global:\nLink 2 (eth0):' },
+    'fallback',
+  ],
+  [
+    'routes the domain elsewhere',
+    'resolvectl domain',
+    { output: 'Global: ~opsbro' },
+    'already resolves',
+  ],
+  [
+    'searches a subdomain',
+    'resolvectl domain',
+    { output: 'Global: a\n  lab.opsbro' },
+    'already resolves',
+  ],
+  [
+    'finds the domain upstream',
+    'resolvectl query --type=SOA opsbro',
+    { code: 0 },
+    'already resolves',
+  ],
+])('nothing is installed if systemd-resolved %s', async (_title, command, response, error) => {
+  const machine = host({ [command]: response });
+  await expect(connectResolved(machine, DNS, NAME)).rejects.toThrow(error);
+  expect(machine.commands.join()).not.toContain('opsbro-dns');
+  expect(existsSync(join(folder, FILE))).toBe(false);
+});
+
+test.each(['systemctl restart opsbro-dns.service', `resolvectl query ${NAME}`])(
+  'the change is rolled back if "%s" fails',
+  async (command) => {
+    const machine = host({ [command]: FAILS });
+    await expect(connectResolved(machine, DNS, NAME)).rejects.toThrow('rolled back');
+    expect(machine.commands).toContain('systemctl disable --now --quiet opsbro-dns.service');
+    expect(existsSync(join(folder, FILE))).toBe(false);
+  },
+);
+
+test("removing the agent's service disconnects systemd-resolved", async () => {
+  const machine = host();
+  await connectResolved(machine, DNS, NAME);
+  expect(await systemd(machine).remove()).toEqual([FILE]);
+  expect(machine.commands).toContain('systemctl disable --now --quiet opsbro-dns.service');
+});
+
+test('a wildcard address is reached on loopback, and any other is refused', () => {
+  expect(resolvedUnit({ ...DNS, address: '0.0.0.0' })).toContain(' 127.0.0.1:6766\n');
+  expect(resolvedUnit({ ...DNS, address: '::' })).toContain(' [::1]:6766\n');
+  expect(() => resolvedUnit({ ...DNS, address: '192.0.2.7' })).toThrow('Set dns.address');
+});
