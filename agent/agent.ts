@@ -18,7 +18,6 @@ import { CollectorMemory } from './collectors/collector-memory';
 import { CollectorOutages } from './collectors/collector-outages';
 import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
-import { recallService } from './collectors/service/service-memory';
 import { FleetRestrictions } from './compliance/fleet/fleet-restrictions';
 import { knownNodes } from './compliance/generators/cluster-values';
 import { configurationFacts } from './config/configuration-facts';
@@ -125,7 +124,7 @@ export class Agent {
     this.#takeFunctions(packs);
     this.monitoring = this.#createMonitoring();
     this.#reporter = this.#createReporter();
-    this.#evidence = this.#createEvidenceReporter(memory);
+    this.#evidence = this.#createEvidenceReporter();
     this.reactions = new Reactions(deps, {
       name: () => this.name,
       monitoring: this.monitoring,
@@ -380,7 +379,7 @@ export class Agent {
     });
   }
 
-  #createEvidenceReporter(memory: CollectorMemory): EvidenceReporter {
+  #createEvidenceReporter(): EvidenceReporter {
     const evidence = new EvidenceReporter({
       ...this.#deps,
       sink: this.#deps.uplink.sink,
@@ -388,7 +387,6 @@ export class Agent {
         this.monitoring.checks.definitions().find((check) => check.id === id)?.collectors,
       processFacts: () => this.#evaluators.collectors.data('processes')?.facts,
       matchedLines: (id) => this.watches.matchedLines(id),
-      unitsOf: (service) => recallService(memory, service)?.units ?? [],
     });
     for (const name of ['checkChanged', 'itemsChanged'] as const) {
       this.#bus.on(name, (report, events) => void evidence.changed(report, events));

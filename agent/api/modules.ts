@@ -1,5 +1,5 @@
 import type { Cluster } from '@/agent/cluster/cluster';
-import { EXEC_DISABLED, EXEC_TOPIC } from '@/agent/cluster/exec/exec-topic';
+import { EXEC_DISABLED, EXEC_DISABLED_CODE, EXEC_TOPIC } from '@/agent/cluster/exec/exec-topic';
 import type { KeyValues } from '@/agent/cluster/kv/key-values';
 import type { ZonePeers } from '@/agent/cluster/zone-peers';
 import type { CollectorParameters } from '@/agent/collectors/define-collector';
@@ -160,7 +160,10 @@ export class Modules {
     const reason = this.#errors.get('exec') ?? EXEC_DISABLED;
     const module = this.find('exec');
     if (module !== undefined) return module.handle(caller, call);
-    if (execCall.safeParse(call).data?.call !== 'poll') return jobWithoutOutput('refused', reason);
+    if (execCall.safeParse(call).data?.call !== 'poll') {
+      const codes = !this.#errors.has('exec') && { reasonCode: EXEC_DISABLED_CODE };
+      return { ...jobWithoutOutput('refused', reason), ...codes };
+    }
     // The command was started before a restart, so it must not be reported as refused.
     const isRestarting = this.#isEnabled('exec') && !this.#errors.has('exec');
     return isRestarting ? jobWithoutOutput('running') : jobWithoutOutput('lost', reason);

@@ -1,3 +1,4 @@
+import type { PackService } from '@/common/base/pack-service';
 import type { AgentView } from './agent-view';
 import type { CollectorMemory } from './collector-memory';
 import type { Host } from './host';
@@ -43,6 +44,8 @@ export interface CollectorParameters {
   texts(name: string): readonly string[];
   /** An operator has set a password or token, and so expects the collector to work. */
   readonly hasCredentials?: boolean;
+  /** As declared in `pack.yaml`. */
+  readonly service?: PackService | undefined;
 }
 
 export interface CollectContext {

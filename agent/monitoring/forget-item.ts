@@ -2,7 +2,6 @@ import type { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { findService, rememberService, unitOf } from '@/agent/collectors/service/service-memory';
 import { isProblem } from '@/common/base/check-state';
 import { AppError } from '@/common/base/errors';
-import { serviceOfCheck } from '@/common/monitoring/service-checks';
 import type { CheckRunner } from './checks/check-runner';
 
 export interface ForgetDeps {
@@ -47,8 +46,8 @@ function forgetFailingService({ checks, memory }: ForgetDeps, typed: string): st
   if (service === undefined) return [];
   const reports = checks.reports();
   const failing = reports.filter(
-    ({ id, state, soft }) =>
-      serviceOfCheck(id) === service.pack && (isProblem(state) || soft !== null),
+    ({ traits, state, soft }) =>
+      traits?.service === service.pack && (isProblem(state) || soft !== null),
   );
   if (failing.length === 0) return [];
   const units = reports

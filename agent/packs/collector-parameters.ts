@@ -8,7 +8,8 @@ import type { Pack } from './pack-tree';
 export function collectorParameters({
   name: pack,
   parameters,
-}: Pick<Pack, 'name' | 'parameters'>): CollectorParameters {
+  manifest,
+}: Pick<Pack, 'name' | 'parameters'> & Partial<Pick<Pack, 'manifest'>>): CollectorParameters {
   const read = (name: string, types: readonly ParameterType[]): ParameterValue => {
     const parameter = parameters.find((each) => each.name === name);
     if (parameter === undefined) {
@@ -32,6 +33,7 @@ export function collectorParameters({
     number: (name) => Number(read(name, ['int', 'float'])),
     flag: (name) => read(name, ['bool']) === true,
     texts: (name) => [read(name, ['strings'])].flat().map(String),
+    service: manifest?.service,
     hasCredentials: parameters.some(
       ({ definition, level, value }) => definition.secret && level !== 'core' && value !== '',
     ),

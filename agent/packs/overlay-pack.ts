@@ -4,6 +4,7 @@ import { roleOf } from '@/common/packs/pack-file-role';
 import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
 import { overlayParameters } from './overlay-parameters';
+import { layService } from './overlay-service';
 import type { PackPart } from './pack-part';
 import type { PackEntry } from './pack-source';
 import type {
@@ -66,13 +67,15 @@ export function overlayPack(
   faults.push(...parameters.faults);
   laying.warnings.push(...parameters.warnings);
   const definitions = PACK_FILE_KINDS.map((kind) => [kind, layKind(kind, name, files, laying)]);
+  const laid = Object.fromEntries(definitions) as Pack['files'];
+  const { service, checks } = layService(parts, laid.checks, faults);
   return {
     name,
-    manifest: main.manifest,
+    manifest: { ...main.manifest, ...(service && { service }) },
     level: strongest.level,
     directories: parts.map(({ level, directory }) => ({ level, path: directory.path })).reverse(),
     parameters: parameters.parameters,
-    files: Object.fromEntries(definitions) as Pack['files'],
+    files: { ...laid, checks },
     collectors: layCode('collector', files),
     handlers: layCode('handler', files),
     templates: layTemplates(files),
@@ -211,8 +214,10 @@ function effectiveFile(versions: readonly PackFileVersion[]): PackFile | undefin
   const whole = versions.find(({ isSwitch }) => !isSwitch);
   if (strongest === undefined || whole === undefined) return undefined;
   const { isSwitch: _, ...file } = whole;
+  const lowest = versions.findLast(({ isSwitch, root }) => !isSwitch && root === undefined);
   return {
     ...file,
+    ...(lowest !== undefined && lowest !== whole && { overridden: lowest.document }),
     enabled: strongest.enabled,
     level: strongest.level,
     hides: versions.slice(1).map(placeOf),

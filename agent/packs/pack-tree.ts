@@ -1,4 +1,5 @@
 import type { PackFileKind, PackLevel, PackManifest } from '@/common/base/pack';
+import type { PackService } from '@/common/base/pack-service';
 import type { ParameterDefinition, ParameterValue } from '@/common/base/parameter';
 
 /** All packs of this host, with the four levels merged. */
@@ -62,6 +63,15 @@ export interface PackFile {
   at(keys: readonly PropertyKey[]): string;
   /** The files that it overrides, highest level first. */
   readonly hides: readonly PackFileLocation[];
+  /** The document of the lowest file that it overrides. */
+  readonly overridden?: unknown;
+  /** Set for the availability check of its pack's service. */
+  readonly service?: DeclaredService;
+}
+
+export interface DeclaredService extends PackService {
+  /** The pack's built-in collector remembers the service. */
+  readonly isBuiltIn: boolean;
 }
 
 /** The parts of a file needed to compile a definition. */
@@ -69,7 +79,7 @@ export type DefinitionFile = Pick<
   PackFile,
   'name' | 'pack' | 'path' | 'level' | 'root' | 'document' | 'at'
 > &
-  Partial<Pick<PackFile, 'hides'>>;
+  Partial<Pick<PackFile, 'hides' | 'overridden' | 'service'>>;
 
 export interface PackFileLocation {
   readonly level: PackLevel;

@@ -4,7 +4,7 @@ import type { PackEntry } from './pack-source';
 import type { PackError } from './pack-tree';
 
 // Custom packs may already use a name that became built in after release 1, so their definition
-// takes precedence. The upgrade tests fail for a new built-in name that is not listed here.
+// takes precedence. The upgrade tests fail for a new built-in function that is not listed here.
 
 export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set([
   'agent_get_problems',
@@ -21,36 +21,51 @@ export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set([
   'lsdir',
 ]);
 
-export const REPLACEABLE_COLLECTORS: ReadonlySet<string> = new Set([
-  'azure',
-  'clock_sync',
-  'cron_jobs',
-  'disk_health',
-  'frozen_services',
-  'host_throughput',
-  'ipmi',
-  'kernel_limits',
-  'log_alerts',
-  'mdraid',
-  'mongodb',
-  'must_run',
-  'mysql_tables',
-  'nut',
-  'package_state',
-  'postfix',
-  'postgresql_clusters',
-  'postgresql_sequences',
-  'privileges',
-  'proxmox',
-  'reboot',
-  'resolver',
-  'smart',
-  'stale_programs',
-  'webserver_certificates',
-  'webserver_errors',
-  'webserver_reloads',
-  'windows_services',
-  'zfs',
+/** The collectors of release 1. Every later one is replaceable. */
+export const RESERVED_COLLECTORS: ReadonlySet<string> = new Set([
+  'apache',
+  'blockdevice',
+  'cgroup',
+  'configuration_files',
+  'cpustats',
+  'diskusage',
+  'dmidecode',
+  'dns',
+  'docker',
+  'grafana',
+  'graphite',
+  'haproxy',
+  'http',
+  'hypervisor',
+  'interfaces',
+  'iostats',
+  'kernelstats',
+  'loadaverage',
+  'memcached',
+  'memory',
+  'mysql',
+  'networktraffic',
+  'nginx',
+  'openports',
+  'package_updates',
+  'packages',
+  'postgresql',
+  'postgresql_databases',
+  'pressure',
+  'processes',
+  'programs',
+  'prometheus',
+  'rabbitmq',
+  'redis',
+  'selinux',
+  'sshd',
+  'statsd',
+  'system',
+  'systemd_units',
+  'tcp',
+  'temperatures',
+  'timezone',
+  'tls',
 ]);
 
 /** Removes each replaced collector, and the built-in definitions that expect its fields. */
@@ -81,7 +96,7 @@ export function withoutReplacedCollectors(
 function replaceableIn(part: PackPart): { name: string; path: string; part: PackPart }[] {
   return part.directory.files.flatMap(({ name, path }) => {
     const role = roleOf(name);
-    return role.is === 'collector' && REPLACEABLE_COLLECTORS.has(role.name)
+    return role.is === 'collector' && !RESERVED_COLLECTORS.has(role.name)
       ? [{ name: role.name, path, part }]
       : [];
   });

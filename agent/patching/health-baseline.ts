@@ -7,7 +7,6 @@ import {
   baselineOf as baselineOfSignals,
   checkSignals,
   type HealthSignal,
-  UPDATE_CHECKS,
   worseSignals,
 } from '@/common/monitoring/health-signals';
 import type { RoleDescriptor } from '@/common/monitoring/role';
@@ -21,9 +20,6 @@ interface Signal extends HealthSignal {
   /** The check or role. */
   readonly name: string;
 }
-
-/** These apply only while there is traffic or a problem. */
-const MAY_END = ['webserver.errors', 'system.collectors'];
 
 const ROLE_STATES = { passing: 'ok', failing: 'critical', unknown: 'unknown' } as const;
 
@@ -41,11 +37,12 @@ export function regressions(
   now: HealthNow,
   { ignore, freshMs }: { readonly ignore: readonly string[]; readonly freshMs: number },
 ): string[] {
-  const isWatched = (name: string) => !isIgnored(name, [...UPDATE_CHECKS, ...ignore]);
+  const exempt = now.checks.flatMap(({ id, traits }) => (traits?.gatesChanges === false ? id : []));
+  const isWatched = (name: string) => !isIgnored(name, [...exempt, ...ignore]);
   const wasOk = (key: string) => baseline[key] === rankOf('ok');
   const ended = [
     ...now.checks.filter(
-      ({ id, applies }) => !applies && !MAY_END.includes(id) && wasOk(`check:${id}`),
+      ({ id, applies, traits }) => !applies && !traits?.isIntermittent && wasOk(`check:${id}`),
     ),
     ...Object.keys(baseline)
       .filter((key) => key.startsWith('role:') && wasOk(key))

@@ -42,7 +42,6 @@ type JobStep = Extract<PatchStep, { job: string }>;
 const START_MS_MAX = 60_000;
 /** Lets the response reach the server. */
 const REBOOT = ['sh', '-c', 'sleep 2; exec reboot'];
-const REBOOT_CHECK = 'linux.reboot-required';
 const INTERRUPTED = 'Check the host, then retry. An agent upgrade rolls back by itself.';
 
 /** The output of `opsbro agent upgrade --json`. */
@@ -136,8 +135,10 @@ export class HostTurn {
 
   /** The verification has just run this check. A host may have booted its old kernel. */
   #needsReboot(): boolean {
-    const check = this.#deps.monitoring.checks.reports().find(({ id }) => id === REBOOT_CHECK);
-    return check?.applies === true && (check.soft ?? check).state === 'warning';
+    return this.#deps.monitoring.checks
+      .reports()
+      .filter(({ applies, traits }) => applies && traits?.resolvedBy === 'reboot')
+      .some((check) => (check.soft ?? check).state === 'warning');
   }
 
   #rejoin(): void {

@@ -38,7 +38,7 @@ export class ReplayAlerts {
   /** Evaluates the node's current check results. */
   look(reports: readonly CheckReport[], groups: readonly string[], wallMs: number): void {
     const node = { nodeId: this.#node, nodeName: this.#node, zone: '', groups };
-    const conditions = reports.map(({ id, state, applies, sinceMs, isFlapping }) => {
+    const conditions = reports.map(({ id, state, applies, sinceMs, isFlapping, traits }) => {
       const severity = applies ? severityOfCheck(state) : 'ok';
       const key = `check:${this.#node}:${id}`;
       return {
@@ -51,6 +51,7 @@ export class ReplayAlerts {
         text: '',
         neverWorked: severity === 'unknown',
         isFlapping,
+        ...(traits && { traits }),
       } as const;
     });
     this.#engine.observe(conditions, wallMs);

@@ -26,5 +26,6 @@ export function checkDescriptorOf(check: CompiledCheck): CheckDescriptor {
     forMs,
     delay,
     expectEveryMs: source.kind === 'passive' ? source.expectEveryMs : null,
+    traits: check.traits,
   };
 }

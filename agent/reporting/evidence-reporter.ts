@@ -11,7 +11,6 @@ import {
   topProcesses,
 } from '@/common/monitoring/check-evidence';
 import type { CheckHistoryEntry, CheckReport } from '@/common/monitoring/check-report';
-import { serviceOfCheck } from '@/common/monitoring/service-checks';
 
 interface Lines {
   readonly source: string;
@@ -28,8 +27,6 @@ export interface EvidenceReporterDeps {
   readonly processFacts: () => unknown;
   /** The lines behind a log alert. */
   readonly matchedLines: (check: string) => Lines | undefined;
-  /** The possible systemd units of a detected service. */
-  readonly unitsOf: (service: string) => readonly string[];
 }
 
 /** Top processes explain the checks that read one of these. */
@@ -51,7 +48,7 @@ export class EvidenceReporter {
   }
 
   async changed(
-    { items = [] }: Pick<CheckReport, 'items'>,
+    { items = [], traits }: Pick<CheckReport, 'items' | 'traits'>,
     events: readonly CheckHistoryEntry[],
   ): Promise<void> {
     const failures = events
@@ -61,19 +58,24 @@ export class EvidenceReporter {
           (event.to === 'critical' || (event.to === 'warning' && event.from !== 'critical')),
       )
       .filter(({ item }) => item !== undefined || items.length === 0);
-    await Promise.all(failures.map((event) => this.#capture(event)));
+    const ofService = traits?.service === undefined ? undefined : traits.units;
+    await Promise.all(failures.map((event) => this.#capture(event, ofService)));
   }
 
   stop(): void {
     this.#stop.abort();
   }
 
-  async #capture({ atMs, check, item }: CheckHistoryEntry): Promise<void> {
+  /** @param ofService the units of the service whose availability the check reports */
+  async #capture(
+    { atMs, check, item }: CheckHistoryEntry,
+    ofService?: readonly string[],
+  ): Promise<void> {
     const { collectorsOf, processFacts, sink } = this.#deps;
     const collectors = collectorsOf(check);
     const isAboutLoad = LOAD_COLLECTORS.some((name) => collectors?.has(name));
     const processes = isAboutLoad ? (topProcesses.safeParse(processFacts()).data ?? null) : null;
-    const readLines = this.#logReader(check, item);
+    const readLines = this.#logReader(check, ofService ?? [item ?? ''].filter(isUnit));
     if ((processes === null && readLines === undefined) || !this.#takeTurn()) return;
     const log = bounded(await readLines?.());
     if (this.#stop.signal.aborted || (processes === null && log === null)) return;
@@ -81,17 +83,14 @@ export class EvidenceReporter {
   }
 
   /** @returns undefined unless the server could also read this log on demand */
-  #logReader(check: string, item = ''): (() => Promise<Lines>) | undefined {
-    const { config, matchedLines, unitsOf } = this.#deps;
+  #logReader(check: string, candidates: readonly string[]): (() => Promise<Lines>) | undefined {
+    const { config, matchedLines } = this.#deps;
     if (config.answers !== 'all') return undefined;
     const matched = matchedLines(check);
     if (matched !== undefined) return async () => matched;
-    const service = serviceOfCheck(check);
-    const candidates =
-      service === undefined
-        ? [item].filter((name) => UNIT.test(name) && !name.startsWith('/'))
-        : unitsOf(service);
-    const units = candidates.filter((unit) => isLogAllowed(unit, config.logs));
+    const units = candidates.filter(
+      (unit) => !unit.endsWith('@') && isLogAllowed(unit, config.logs),
+    );
     return units.length === 0
       ? undefined
       : () => this.#journalReads.run(() => this.#readJournal(units));
@@ -131,4 +130,8 @@ function bounded(log: Lines | undefined): EvidenceLog | null {
     source: clipped(log.source, sourceLength),
     lines: log.lines.slice(-lines).map((line) => clipped(line, lineLength)),
   };
+}
+
+function isUnit(item: string): boolean {
+  return UNIT.test(item) && !item.startsWith('/');
 }

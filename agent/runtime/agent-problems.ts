@@ -43,8 +43,8 @@ export function agentProblems(sources: AgentProblemSources): AgentProblem[] {
 }
 
 function openProblems({ monitoring }: AgentProblemSources): AgentProblem[] {
-  const { items = [] } = monitoring.checks.reports().find(({ id }) => id === 'system.agent') ?? {};
-  return items
+  return monitoring.checks
+    .itemsOfKind('agent-problem')
     .filter(({ state }) => state === 'warning')
     .map(({ name, output }) => ({
       name,

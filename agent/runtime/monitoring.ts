@@ -178,8 +178,8 @@ export class Monitoring {
   /** The names of the drifted items of `system.rules` whose rule file no longer loads. */
   unloadedRules(): readonly string[] {
     if (this.#rulesFailureOf === NO_LOAD_FAILURE) return [];
-    const { items = [] } = this.checks.reports().find(({ id }) => id === 'system.rules') ?? {};
-    return items
+    return this.checks
+      .itemsOfKind('rule')
       .filter(
         ({ name, state }) => state !== 'ok' && this.#rulesFailureOf(name.split(': ', 1).join()),
       )

@@ -1,3 +1,4 @@
+import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import type { Log } from '@/common/base/log';
 import { documentForProtocol } from '@/common/protocol/node-document';
 import { REPORT_LIMITS, type Report, type SampleFrame } from '@/common/protocol/report';
@@ -7,7 +8,7 @@ import {
   SECTIONS,
 } from '@/common/protocol/report-sections';
 import { eachSample, frameLength, packFrame } from '@/common/protocol/sample-frame';
-import { ITEMS_PROTOCOL } from '@/common/protocol/version';
+import { SERVICES_PROTOCOL, ITEMS_PROTOCOL } from '@/common/protocol/version';
 import type { EpochState } from './epoch-state';
 import { addLoss, type Loss } from './outbox/loss';
 import type { Outbox } from './outbox/outbox';
@@ -120,15 +121,23 @@ function understoodBy(protocol: number, report: Report): Report {
   const facts = report.facts.filter(
     ({ json }) => protocol >= ITEMS_PROTOCOL || json.length <= FORMER_FACTS_LENGTH_MAX,
   );
+  const checks = protocol < SERVICES_PROTOCOL ? report.checks.map(withoutCodes) : report.checks;
   const documents = report.documents.map((each) => documentForProtocol(protocol, each));
   return Object.fromEntries(
     Object.entries({
       ...report,
-      ...(protocol < ITEMS_PROTOCOL && withoutItems(report)),
+      checks,
+      ...(protocol < ITEMS_PROTOCOL && withoutItems({ ...report, checks })),
       facts,
       documents,
     }).filter(([key]) => !newer.includes(key)),
   ) as Report;
+}
+
+function withoutCodes(status: ReportedCheckStatus): ReportedCheckStatus {
+  const { reasonCode: _reasonCode, failedCollector: _failedCollector, ...older } = status;
+  const items = older.items?.map(({ reasonCode: _code, failedCollector: _name, ...item }) => item);
+  return { ...older, ...(items && { items }) };
 }
 
 /** An older server gets each check as the worst of its items. */

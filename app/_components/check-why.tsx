@@ -4,8 +4,8 @@ import { Play } from 'lucide-react';
 import { logsPath } from '@/app/_lib/logs-path';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
+import { forgettableService } from '@/common/monitoring/check-traits';
 import type { CheckWhy as Why } from '@/common/monitoring/check-view';
-import { serviceOfCheck } from '@/common/monitoring/service-checks';
 import { CheckExplanationView } from './explain/check-explanation';
 import { ForgetItemButton } from './forget-item-button';
 import { CheckItems } from './items/check-items';
@@ -48,7 +48,7 @@ export function CheckDiagnosis({ nodeId, check, item, mayRun }: CheckWhyProps) {
   }
   if (data === undefined) return <Skeleton className="h-24 max-sm:h-96" />;
   if (data.isDevice) return <CheckItems nodeId={nodeId} check={check} />;
-  const service = serviceOfCheck(check);
+  const service = forgettableService(data.traits);
   return (
     <div className="flex min-w-0 flex-col gap-3">
       <div className="flex flex-wrap items-start gap-x-3 gap-y-2">
@@ -57,7 +57,9 @@ export function CheckDiagnosis({ nodeId, check, item, mayRun }: CheckWhyProps) {
           <span className="whitespace-pre-line [overflow-wrap:anywhere]">{data.output}</span>
         </p>
         {['warning', 'critical', 'unknown'].includes(data.state) && (
-          <ButtonLink href={logsPath(nodeId, check, item ?? data.output)}>View logs</ButtonLink>
+          <ButtonLink href={logsPath(nodeId, check, item ?? data.worstItem, data.traits)}>
+            View logs
+          </ButtonLink>
         )}
         {mayRun && service !== undefined && data.state === 'critical' && (
           <ForgetItemButton nodeId={nodeId} item={service} />

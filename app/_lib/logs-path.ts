@@ -1,14 +1,10 @@
 import { containerSource } from '@/common/fleet/log-source';
+import type { CheckTraits } from '@/common/monitoring/check-traits';
 
-const CONTAINER_CHECKS = ['docker.containers', 'docker.memory'];
-
-/**
- * The Logs page for a problem. A container's problem opens that container's log.
- * @param subject the item, or the check's output, which starts with its worst item
- */
-export function logsPath(nodeId: string, check: string, subject = ''): string {
-  const isName = CONTAINER_CHECKS.includes(check) && !subject.includes(' ');
-  const name = isName ? subject : /^container (\S+)/.exec(subject)?.[1];
-  const query = new URLSearchParams({ check, ...(name && { source: containerSource(name) }) });
-  return `/nodes/${nodeId}/logs?${query}`;
+/** The Logs page for a problem. A container's problem opens that container's log. */
+export function logsPath(nodeId: string, check: string, item = '', traits?: CheckTraits): string {
+  // A "must be running" check names such an item `container web`.
+  const name = traits?.itemKind === 'container' ? item : /^container (\S+)$/.exec(item)?.[1];
+  const source = name && !name.includes(' ') && { source: containerSource(name) };
+  return `/nodes/${nodeId}/logs?${new URLSearchParams({ check, ...source })}`;
 }

@@ -1,6 +1,7 @@
 import { rankOf } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
 import type { NodeState } from '@/common/fleet/node';
+import type { CheckTraits, ResultCodes } from '@/common/monitoring/check-traits';
 import type { MonitorLabel } from '@/common/monitoring/monitor-label';
 import { labelOfCheck } from './problem-sources';
 
@@ -34,7 +35,7 @@ export interface AlertSubject {
 }
 
 /** The current state of an alert subject, independent of notifications. */
-export interface Condition extends AlertSubject {
+export interface Condition extends AlertSubject, ResultCodes {
   readonly severity: Severity | 'ok';
   /** When the state began, by the observer's clock. */
   readonly sinceMs: number;
@@ -44,6 +45,8 @@ export interface Condition extends AlertSubject {
   readonly title?: string;
   /** What a check measures, such as `CPU usage`. */
   readonly summary?: string;
+  /** What the check declares. Read it and the result's codes through `condition-meaning.ts`. */
+  readonly traits?: CheckTraits;
   readonly isFlapping: boolean;
   /** Unknown without ever having had a measured result: a set-up task rather than a failure. */
   readonly neverWorked?: boolean;

@@ -1,16 +1,19 @@
 import type { CheckStatus } from '@/common/monitoring/check-status';
+import { pickResultCodes, type ResultCodes } from '@/common/monitoring/check-traits';
 import { byWorst, type Condition, isWorse, severityOfCheck } from './alert';
 
 /** What can alert within a check: the check itself or one item. */
 export type CheckSubject = Pick<
   Condition,
   'item' | 'severity' | 'sinceMs' | 'text' | 'isFlapping' | 'neverWorked' | 'isMissing'
->;
+> &
+  ResultCodes;
 
 type Status = Pick<
   CheckStatus,
   'state' | 'sinceMs' | 'output' | 'isFlapping' | 'neverWorked' | 'items'
->;
+> &
+  ResultCodes;
 
 export function checkKey(nodeId: string, check: string, item?: string): string {
   return `check:${nodeId}:${check}${item === undefined ? '' : `:${item}`}`;
@@ -37,9 +40,11 @@ export function checkSubjects(status: Status): CheckSubject[] {
   return [{ severity: 'ok', sinceMs, text, isFlapping: false }, ...ofItems];
 }
 
-function subjectOf({ state, sinceMs, output, isFlapping, neverWorked }: Status): CheckSubject {
+function subjectOf(status: Status): CheckSubject {
+  const { state, sinceMs, output, isFlapping, neverWorked } = status;
   const severity = severityOfCheck(state);
-  return { severity, sinceMs, text: output, isFlapping, ...(neverWorked && { neverWorked }) };
+  const facts = { ...(neverWorked && { neverWorked }), ...pickResultCodes(status) };
+  return { severity, sinceMs, text: output, isFlapping, ...facts };
 }
 
 /**

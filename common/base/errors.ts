@@ -10,6 +10,9 @@ export type ErrorCode =
   /** A limit per address, user or token. `BUSY` is for global limits. */
   | 'TOO_MANY';
 
+/** The reason code of a conflict with something that has the same ID. */
+export const ALREADY_EXISTS = 'already-exists';
+
 const brand = Symbol.for('opsbro.app-error');
 
 interface AppErrorOptions extends ErrorOptions {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { packService } from './pack-service';
 
 /** Pack levels in ascending precedence. */
 export const PACK_LEVELS = ['core', 'global', 'zone', 'local'] as const;
@@ -29,6 +30,7 @@ export const packManifest = z.strictObject({
   summary: z.string().min(1).max(512),
   topics: z.array(z.string()).default([]),
   keywords: z.array(z.string()).default([]),
+  service: packService.exactOptional(),
 });
 
 export type PackManifest = z.output<typeof packManifest>;

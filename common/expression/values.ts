@@ -59,9 +59,12 @@ export class ValueSet {
 export class Missing {
   /** A phrase: `collector redis has not run yet`. */
   readonly reason: string;
+  /** The collector that has no current data, if that is the reason. */
+  readonly collector: string | undefined;
 
-  constructor(reason: string) {
+  constructor(reason: string, collector?: string) {
     this.reason = reason;
+    this.collector = collector;
   }
 }
 

@@ -106,6 +106,8 @@ export const jobStatus = z.object({
   exitCode: z.int().nullable(),
   /** Why it was refused, or how it ended without an exit code. */
   reason: machineText(1_024),
+  /** `exec-disabled` or `exec-disabled-in-container`, if the host allows neither commands nor logs. */
+  reasonCode: machineText(64, 1).exactOptional(),
   stdout: machineText(EXEC_LIMITS.chunkLength),
   stderr: machineText(EXEC_LIMITS.chunkLength),
   isTruncated: z.boolean(),

@@ -1,4 +1,5 @@
 import type { CheckDelay } from './check-delay';
+import type { CheckTraits } from './check-traits';
 
 /** A parsed check with uncompiled expressions. */
 export interface CheckDefinition {
@@ -18,6 +19,9 @@ export interface CheckDefinition {
   readonly attempts: number;
   readonly forMs: number;
   readonly delay: CheckDelay | null;
+  readonly traits: CheckTraits;
+  /** A template for the reason code of a result that is not OK. */
+  readonly reasonCode: string | null;
 }
 
 export const WHEN_MISSING = ['forget', 'ok', 'keep', 'warning', 'critical'] as const;

@@ -7,7 +7,7 @@ import type { CheckDescriptor, CheckStatus } from './check-status';
 export interface CheckReport
   extends CheckStatus,
     Readonly<Pick<CheckDescriptor, 'id' | 'name' | 'pack' | 'level' | 'path' | 'summary' | 'way'>>,
-    Readonly<Pick<CheckDescriptor, 'attempts' | 'forMs' | 'intervalMs'>> {
+    Readonly<Pick<CheckDescriptor, 'attempts' | 'forMs' | 'intervalMs' | 'traits'>> {
   readonly perfdata: CheckResult['perfdata'];
   /** Since the start of the agent. */
   readonly runs: number;

@@ -3,6 +3,7 @@ import { duration, expression, itemList, line, summary } from '@/common/base/def
 import { coerceBoolean } from '@/common/base/typed-values';
 import { WHEN_MISSING } from './check-definition';
 import { readDelay } from './check-delay';
+import { meaningKeys } from './read-traits';
 
 const INTERVAL_MS = 10_000;
 export const PLUGIN_TIMEOUT_MS = 30_000;
@@ -24,6 +25,7 @@ const common = {
 /** The native check file format. */
 export const nativeCheck = z.strictObject({
   ...common,
+  ...meaningKeys.shape,
   summary,
   if: expression.optional(),
   for_each: itemList.optional(),

@@ -4,6 +4,7 @@ import { moment } from '@/common/base/moment';
 import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import { checkResult, ITEM_LIMITS, itemName } from './check';
+import { checkTraits, resultCodes } from './check-traits';
 
 const expression = machineText(16_000);
 
@@ -44,6 +45,8 @@ export const checkDescriptor = z.strictObject({
     .default(null),
   /** Expected interval of a passive check; null if it never becomes stale. */
   expectEveryMs: z.number().min(0).nullable(),
+  /** Absent for agents before version 0.4.0. */
+  traits: checkTraits.exactOptional(),
 });
 
 export type CheckDescriptor = z.infer<typeof checkDescriptor>;
@@ -71,6 +74,7 @@ const itemStatus = z.strictObject({
   canForget: z.boolean(),
   /** The check cannot list its items, so this is the last known status. */
   isOutdated: z.boolean(),
+  ...resultCodes.shape,
 });
 
 export type ItemStatus = Readonly<z.infer<typeof itemStatus>>;
@@ -94,6 +98,7 @@ const checkStatus = z.strictObject({
   durationMs: checkResult.shape.durationMs.nullable(),
   /** True if it is unknown or stale and has never had a measured result. */
   neverWorked: z.boolean().exactOptional(),
+  ...resultCodes.shape,
   /** Worst first; only for a check with `for_each`. One extra item reports an exceeded limit. */
   items: z
     .array(itemStatus)

@@ -6,6 +6,7 @@ import type { NodeSigns } from '@/common/fleet/node';
 import type { CheckExplanationPart } from './check-report';
 import type { CheckSpan } from './check-span';
 import type { CheckDescriptor, CheckStatus, SoftStatus } from './check-status';
+import type { CheckTraits } from './check-traits';
 
 /** The last reported status of a check on a node. */
 export interface CheckRow extends NodeSigns, CheckStatus {
@@ -20,6 +21,8 @@ export interface CheckRow extends NodeSigns, CheckStatus {
   readonly handling: Handling | null;
   /** Why notifications are inhibited; otherwise empty. */
   readonly held: string;
+  /** What its results mean; only for a problem. */
+  readonly traits?: CheckTraits;
 }
 
 /** A soft state and the conditions for confirming it. */
@@ -100,6 +103,10 @@ export interface CheckHistoryRow {
 export interface CheckWhy {
   /** The check belongs to an SNMP device, and so has no explanation. */
   readonly isDevice?: boolean;
+  /** What its results mean; only for a reported problem. */
+  readonly traits?: CheckTraits;
+  /** The worst item of a reported problem. */
+  readonly worstItem?: string;
   readonly state: CheckState;
   readonly output: string;
   readonly parts: readonly CheckExplanationPart[];

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { CHECK_STATES, RESULT_STATES } from '@/common/base/check-state';
 import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
+import type { ResultCodes } from './check-traits';
 import { perfValue } from './perfdata';
 
 /** Maximum stored output length. */
@@ -22,7 +23,7 @@ export const checkResult = z.strictObject({
 });
 
 /** The result of one run. */
-export type CheckResult = z.infer<typeof checkResult>;
+export type CheckResult = z.infer<typeof checkResult> & ResultCodes;
 
 const changed = z.strictObject({
   kind: z.literal('state'),

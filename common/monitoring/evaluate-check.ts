@@ -9,6 +9,7 @@ import { reprOf } from '@/common/expression/show';
 import { isTrue, Missing, type Value, WholeFloat } from '@/common/expression/values';
 import type { CheckResult } from './check';
 import type { CheckDefinition } from './check-definition';
+import { REASON_CODE_FORM, type ResultCodes } from './check-traits';
 
 /** A check's compiled expressions. */
 export interface CheckPrograms {
@@ -19,6 +20,7 @@ export interface CheckPrograms {
   readonly unknownIf: Program | null;
   readonly recoverIf: Program | null;
   readonly outputs: Readonly<Record<CheckResult['state'], CheckOutput | null>>;
+  readonly reasonCode?: CheckOutput | null;
 }
 
 /** A check's output template. */
@@ -28,7 +30,8 @@ export interface CheckOutput {
 }
 
 /** An evaluation outcome, before its duration is added. */
-export type CheckEvaluation = Readonly<Pick<CheckResult, 'state' | 'output' | 'holds'>>;
+export type CheckEvaluation = Readonly<Pick<CheckResult, 'state' | 'output' | 'holds'>> &
+  ResultCodes;
 
 /** Builds a check's evaluation context from its variables. */
 export type ContextOf = (variables: RootScope) => EvaluationContext;
@@ -142,7 +145,9 @@ function evaluateConditions(
   const holds = recover !== null && !(recover instanceof Missing) && !isTrue(recover);
   const conclude = (state: CheckResult['state'], program: Program | null): CheckEvaluation => {
     const otherwise = program === null ? check.definition.summary : trueText(program, around);
-    return { state, holds, output: check.outputs[state]?.fill(around) ?? otherwise };
+    const output = check.outputs[state]?.fill(around) ?? otherwise;
+    const reasonCode = state === 'ok' ? '' : (check.reasonCode?.fill(around) ?? '');
+    return { state, holds, output, ...(REASON_CODE_FORM.test(reasonCode) && { reasonCode }) };
   };
   if (isMet(critical)) return conclude('critical', check.criticalIf);
   if (isMet(warning)) return conclude('warning', check.warningIf);
@@ -150,9 +155,15 @@ function evaluateConditions(
   const { source } = check.definition;
   const missing = [critical, warning, unknown, recover].find((value) => value instanceof Missing);
   if (missing !== undefined && source.kind === 'evaluated' && source.unknownIfMissing) {
-    return { state: 'unknown', output: missing.reason, holds: false };
+    return lackingValue(missing);
   }
   return conclude('ok', null);
+}
+
+/** The outcome of a check that needs a missing value. */
+export function lackingValue({ reason, collector }: Missing): CheckEvaluation {
+  const codes = collector === undefined ? {} : { failedCollector: collector };
+  return { state: 'unknown', output: reason, holds: false, ...codes };
 }
 
 function isMet(value: Value | null): boolean {

@@ -1,6 +1,8 @@
 import { rankOf } from '@/common/base/check-counts';
 import { type CheckState, isPostponed, isProblem } from '@/common/base/check-state';
 import type { CheckStatus } from './check-status';
+import type { CheckTraits } from './check-traits';
+import { resolveTraits } from './legacy-meaning';
 
 /** The state of one check, item, rule or role, by which rollouts and patch runs judge a change. */
 export interface HealthSignal {
@@ -27,25 +29,15 @@ type Result = Pick<CheckStatus, 'state' | 'output'> & {
 
 export interface CheckHealth extends Result {
   readonly id: string;
+  readonly traits?: CheckTraits | null;
   readonly items?: readonly (Result & { readonly name: string })[] | null | undefined;
 }
 
 const OUTPUT_LENGTH = 200;
 
-/** These follow the host's updates, so they say nothing about whether a change broke it. */
-export const UPDATE_CHECKS: readonly string[] = [
-  'linux.updates',
-  'linux.package-lists',
-  'linux.restart-required',
-  'linux.reboot-required',
-];
-
-/** A change that grants access on purpose has not broken the host. */
-const GRANTS_CHECK = 'linux.privileges';
-
 /** The signals of a check and its items. An unconfirmed failure adds one. */
 export function checkSignals(check: CheckHealth): HealthSignal[] {
-  if (UPDATE_CHECKS.includes(check.id) || check.id === GRANTS_CHECK) return [];
+  if (resolveTraits(check.id, check.traits).gatesChanges === false) return [];
   const parent = `check:${check.id}`;
   const signalsOf = (
     keys: Pick<HealthSignal, 'key' | 'parent'>,

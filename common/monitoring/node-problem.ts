@@ -1,5 +1,6 @@
 import type { Health } from '@/common/base/health';
 import type { AlertOfProblem } from '@/common/fleet/node';
+import type { CheckTraits } from './check-traits';
 
 /** One thing that is wrong with a node. */
 export interface NodeProblemRow extends Health {
@@ -15,6 +16,8 @@ export interface NodeProblemRow extends Health {
   readonly check: string | null;
   /** The mount, unit or other item of the check. */
   readonly item?: string;
+  /** What the check's results mean. */
+  readonly traits?: CheckTraits;
   /** Forgetting the item ends the problem. */
   readonly canForget?: boolean;
   /** The node is not reporting, so this is the last known state. */

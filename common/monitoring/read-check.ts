@@ -8,6 +8,7 @@ import {
   PLUGIN_TIMEOUT_MS,
 } from './check-schema';
 import { splitArguments } from './plugin-arguments';
+import { meaningKeys, readTraits } from './read-traits';
 import { isWatch, watch } from './watch';
 import { watchCheck } from './watch-check';
 
@@ -22,10 +23,12 @@ export interface CheckDocument {
   readonly pack?: string;
   /** Default name. */
   readonly name: string;
+  /** The content of the lowest file that it overrides. */
+  readonly overridden?: unknown;
 }
 
 /** Parses a check file in the current or original format. */
-export function readCheck({ document, root, name, pack }: CheckDocument): ReadCheck {
+export function readCheck({ document, root, name, pack, overridden }: CheckDocument): ReadCheck {
   if (root === undefined && isWatch(document)) {
     const read = watch.safeParse(document);
     return read.success
@@ -35,12 +38,12 @@ export function readCheck({ document, root, name, pack }: CheckDocument): ReadCh
   if (root === undefined) {
     const read = nativeCheck.safeParse(document);
     return read.success
-      ? fromOwn(read.data)
+      ? fromOwn(read.data, overridden)
       : { problem: definitionProblem(read.error, 'a check') };
   }
   const read = originalCheck.safeParse(withinService(document));
   return read.success
-    ? fromOriginal(read.data, name)
+    ? fromOriginal(read.data, name, overridden)
     : { problem: definitionProblem(read.error, 'a check') };
 }
 
@@ -51,9 +54,12 @@ function withinService(document: unknown): unknown {
   return typeof check === 'object' ? { ...rest, ...check } : document;
 }
 
-function fromOwn(read: NativeCheck): ReadCheck {
+function fromOwn(read: NativeCheck, overridden?: unknown): ReadCheck {
   const problem = contradiction(read);
   if (problem !== undefined) return { problem };
+  const inherited = meaningKeys.safeParse(overridden).data ?? {};
+  // The inherited template may read `{{item.…}}`.
+  const canInherit = read.for_each !== undefined || !('for_each' in Object(overridden));
   return {
     summary: read.summary,
     group: groupOf(read.if_group),
@@ -66,6 +72,8 @@ function fromOwn(read: NativeCheck): ReadCheck {
     attempts: read.attempts,
     forMs: read.for ?? 0,
     delay: read.delay ?? null,
+    traits: readTraits(read, inherited),
+    reasonCode: read.reason_code ?? ((canInherit && inherited.reason_code) || null),
   };
 }
 
@@ -84,7 +92,9 @@ function contradiction(read: NativeCheck): DefinitionProblem | undefined {
   }
   if (read.unknown_output !== undefined && read.unknown_if === undefined)
     return { path: ['unknown_output'], message: 'unknown_output requires unknown_if' };
-  const extra = (['recover_if', 'unknown_if'] as const).find((key) => read[key] !== undefined);
+  const extra = (['recover_if', 'unknown_if', 'reason_code'] as const).find(
+    (key) => read[key] !== undefined,
+  );
   if (extra !== undefined && !isEvaluated) {
     return {
       path: [extra],
@@ -105,6 +115,8 @@ const ITEM_KEYS = [
 
 function wrongItems(read: NativeCheck): DefinitionProblem | undefined {
   if (read.for_each === undefined) {
+    if (read.traits?.item_kind !== undefined)
+      return { path: ['traits', 'item_kind'], message: 'item_kind requires for_each' };
     const key = ITEM_KEYS.find((one) => read[one] !== undefined);
     return key && { path: [key], message: `${key} requires for_each` };
   }
@@ -171,7 +183,7 @@ function sourceOf(read: NativeCheck): CheckType {
   };
 }
 
-function fromOriginal(read: OriginalCheck, name: string): ReadCheck {
+function fromOriginal(read: OriginalCheck, name: string, overridden: unknown): ReadCheck {
   const words = read.script === undefined ? [] : splitArguments(read.script);
   if (typeof words === 'string') {
     return { problem: { path: ['script'], message: `script: ${words}` } };
@@ -199,6 +211,8 @@ function fromOriginal(read: OriginalCheck, name: string): ReadCheck {
     attempts: 1,
     forMs: 0,
     delay: null,
+    traits: readTraits({}, meaningKeys.safeParse(overridden).data ?? {}),
+    reasonCode: null,
   };
 }
 

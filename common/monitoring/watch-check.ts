@@ -23,6 +23,7 @@ export function watchCheck(check: string, { summary, severity, if_group, running
       ok_output: '{{item.name}} is running',
       [`${severity}_output`]: '{{item.name}} is not running{{item.detail}}',
       unknown_output: 'cannot check {{item.name}}{{item.detail}}',
+      reason_code: '{{item.reason_code}}',
       for: running.for,
     };
   }
@@ -37,5 +38,6 @@ export function watchCheck(check: string, { summary, severity, if_group, running
     ok_output: output,
     [`${severity}_output`]: output,
     unknown_output: value('problem'),
+    reason_code: value('reason_code'),
   };
 }

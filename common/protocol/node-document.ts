@@ -8,6 +8,7 @@ import { dashboardDescriptor } from '@/common/metrics/dashboard';
 import { checkDescriptor } from '@/common/monitoring/check-status';
 import { detectorDescriptor, nodeGroups } from '@/common/monitoring/detection';
 import { roleDescriptor } from '@/common/monitoring/role';
+import { SERVICES_PROTOCOL } from './version';
 
 /**
  * A node's configuration documents, each reported in full on change. `check`, `detector`, `role`,
@@ -84,6 +85,8 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     const faults = readDocument('pack-faults', document.json)?.faults;
     return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
   }
+  if (protocol >= SERVICES_PROTOCOL) return document;
+  if (document.kind === 'check') return withoutTraits(document);
   if (protocol >= AUTOMATION_PROTOCOL) return document;
   if (document.kind === 'pack') return olderPack(protocol, document);
   const content = document.kind === 'rules' ? readDocument('rules', document.json) : undefined;
@@ -95,6 +98,11 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     hasTitles ? { ...rule, title } : rule,
   );
   return { ...document, json: JSON.stringify({ ...content, rules }) };
+}
+
+function withoutTraits(document: NodeDocument): NodeDocument {
+  const { traits, ...check } = readDocument('check', document.json) ?? {};
+  return traits === undefined ? document : { ...document, json: JSON.stringify(check) };
 }
 
 function olderPack(protocol: number, document: NodeDocument): NodeDocument {

@@ -4,6 +4,7 @@ import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import { acknowledgement } from '@/common/alerting/silence';
 import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
+import { checkTraits, resultCodes } from '@/common/monitoring/check-traits';
 
 const INCIDENTS_MAX = 2_000;
 const SUBJECTS_MAX = 20_000;
@@ -29,6 +30,8 @@ const condition = z.object({
   neverWorked: z.boolean().exactOptional(),
   isMissing: z.boolean().exactOptional(),
   isAgentStopped: z.boolean().exactOptional(),
+  traits: checkTraits.exactOptional(),
+  ...resultCodes.shape,
   severity: severityOrOk,
   sinceMs: moment,
   text: machineText(16_384),

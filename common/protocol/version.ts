@@ -13,8 +13,9 @@
  * - 11: larger facts; check items.
  * - 12: convergence in the pack status; the secrets that rules need; mapping parameters;
  *   the paths that generators write.
+ * - 13: check traits and reason codes; detected services and their endpoints.
  */
-export const PROTOCOL = 12;
+export const PROTOCOL = 13;
 export const PROTOCOL_MIN = 2;
 /**
  * The version in an agent's challenge request. A server rejects versions above its own, so this is
@@ -31,3 +32,6 @@ export const ITEMS_PROTOCOL = 11;
 
 /** The first version with outstanding steps in the pack status. */
 export const CONVERGENCE_PROTOCOL = 12;
+
+/** The first version with check traits, reason codes and detected services. */
+export const SERVICES_PROTOCOL = 13;

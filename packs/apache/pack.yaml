@@ -3,3 +3,6 @@ version: 1.0.0
 summary: Apache availability, requests and worker usage.
 topics: [monitoring, metrology]
 keywords: [apache, httpd, web, http, server status]
+service:
+  check: answers
+  units: [apache2, httpd]

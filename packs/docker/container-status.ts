@@ -12,10 +12,14 @@ export interface ContainerStatus {
   readonly isHeld?: boolean;
   /** Facts are missing, so an earlier problem stands. */
   readonly isPostponed?: boolean;
+  /** The problem is an exit for lack of memory. */
+  readonly isOom?: boolean;
 }
 
 type Verdict = (facts: ContainerFacts) => ContainerStatus | undefined;
-type Text = string | ((facts: ContainerFacts) => string);
+/** A text, or the sentence around the description of the last exit. */
+type Text = string | ((facts: ContainerFacts) => string) | { readonly aroundExit: AroundExit };
+type AroundExit = (exit: string, facts: ContainerFacts) => string;
 
 export const SKIPPED: ContainerStatus = { state: 'skipped', text: 'cannot be assessed now' };
 
@@ -39,15 +43,15 @@ const unmonitored: Verdict = () => undefined;
 // biome-ignore format: one row per line
 const DECISIONS: readonly (readonly [Partial<ContainerFacts>, Verdict])[] = [
   // Current problems
-  [{ phase: 'restarting' }, warning(loopText)],
-  [{ phase: 'running', crashes: 'loop' }, warning(loopText)],
+  [{ phase: 'restarting' }, warning({ aroundExit: loopText })],
+  [{ phase: 'running', crashes: 'loop' }, warning({ aroundExit: loopText })],
   [{ phase: 'running', health: 'unhealthy' }, critical(withCause('is unhealthy'))],
   [{ phase: 'running', health: 'unrecovered' }, critical(withCause('is unhealthy despite restarts'))],
   [{ phase: 'running', health: 'relapsing' }, warning('is in a restart loop; it keeps becoming unhealthy')],
   [{ phase: 'dead' }, critical(withCause('is dead'), DOWN)],
   [{ phase: 'start-failed' }, critical(withCause('failed to start'), DOWN)],
-  [{ phase: 'crashed', isExhausted: true }, critical(exhaustedText, DOWN)],
-  [{ phase: 'crashed' }, critical(({ exit }) => exitText(exit), DOWN)],
+  [{ phase: 'crashed', isExhausted: true }, critical({ aroundExit: exhaustedText }, DOWN)],
+  [{ phase: 'crashed' }, critical({ aroundExit: (exit) => exit }, DOWN)],
   [{ phase: 'not-resumed' }, critical(afterExit('did not start again'), DOWN)],
   [{ phase: 'paused', isOverdue: true }, warning('has been paused for over 10 minutes', DOWN)],
   [{ phase: 'stopped', isOverdue: true, isExpected: true }, warning('was stopped over 10 minutes ago', DOWN)],
@@ -82,7 +86,12 @@ export function statusOf(facts: ContainerFacts): ContainerStatus | undefined {
 
 function verdictOf(state: ContainerStatus['state']) {
   return (text: Text, flags?: Partial<ContainerStatus>): Verdict =>
-    (facts) => ({ state, text: typeof text === 'string' ? text : text(facts), ...flags });
+    (facts) => {
+      if (typeof text === 'string') return { state, text, ...flags };
+      if (typeof text === 'function') return { state, text: text(facts), ...flags };
+      const cause = facts.exit?.isOom && { isOom: true };
+      return { state, text: text.aroundExit(exitText(facts.exit), facts), ...flags, ...cause };
+    };
 }
 
 function exitText(exit: Exit | undefined): string {
@@ -92,17 +101,17 @@ function exitText(exit: Exit | undefined): string {
 }
 
 function afterExit(sequel: string): Text {
-  return ({ exit }) => `${exitText(exit)} and ${sequel}`;
+  return { aroundExit: (exit) => `${exit} and ${sequel}` };
 }
 
 function withCause(text: string): Text {
   return ({ cause }) => (cause ? `${text}: ${cause}` : text);
 }
 
-function loopText({ exit }: ContainerFacts): string {
-  return `is in a restart loop; it last ${exitText(exit)}`;
+function loopText(exit: string): string {
+  return `is in a restart loop; it last ${exit}`;
 }
 
-function exhaustedText({ exit, restarts }: ContainerFacts): string {
-  return `${exitText(exit)} and has used up its ${restarts} restart${restarts === 1 ? '' : 's'}`;
+function exhaustedText(exit: string, { restarts }: ContainerFacts): string {
+  return `${exit} and has used up its ${restarts} restart${restarts === 1 ? '' : 's'}`;
 }

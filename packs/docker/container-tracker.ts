@@ -50,6 +50,7 @@ export type MonitoredContainer = {
   readonly name: string;
   readonly state: ContainerStatus['state'];
   readonly text: string;
+  readonly reason_code?: 'oom';
   /** It has been down for some time, so it alerts only if the check still remembers it. */
   readonly is_forgettable: boolean;
 };
@@ -110,7 +111,13 @@ export function trackContainers(history: EngineHistory, seen: Observation): Moni
 function itemOf(record: ContainerRecord, status: ContainerStatus): MonitoredContainer {
   const isKnown = record.isOld === true || record.problemRuns >= NOTIFIED_RUNS;
   const { state, text, isDown = false } = status;
-  return { name: record.name, state, text, is_forgettable: isDown && isKnown };
+  return {
+    name: record.name,
+    state,
+    text,
+    is_forgettable: isDown && isKnown,
+    ...(status.isOom && { reason_code: 'oom' }),
+  };
 }
 
 function updateRecords(history: EngineHistory, now: Run): void {

@@ -3,3 +3,6 @@ version: 1.0.0
 summary: Docker and Podman container status and resource usage.
 topics: [monitoring, metrology]
 keywords: [docker, container, podman, compose, image, health]
+service:
+  check: answers
+  units: [docker]

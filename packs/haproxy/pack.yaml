@@ -3,3 +3,6 @@ version: 1.0.0
 summary: HAProxy availability, backend server status and traffic.
 topics: [monitoring, metrology]
 keywords: [haproxy, proxy, load balancer, http, tcp]
+service:
+  check: answers
+  units: [haproxy]

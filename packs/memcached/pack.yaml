@@ -3,3 +3,6 @@ version: 1.0.0
 summary: Memcached memory, connections, hits and evictions.
 topics: [automatic detection, monitoring, metrology]
 keywords: [memcached, cache, key-value]
+service:
+  check: answers
+  units: [memcached]

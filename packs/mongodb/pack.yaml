@@ -3,3 +3,6 @@ version: 1.0.0
 summary: MongoDB connections, operations, database sizes and replication.
 topics: [automatic detection, monitoring, metrology]
 keywords: [mongodb, database, replica set]
+service:
+  check: availability
+  units: [mongod, mongodb]

@@ -3,3 +3,6 @@ version: 1.0.0
 summary: MariaDB and MySQL connections, queries, InnoDB and replication.
 topics: [automatic detection, monitoring, metrology]
 keywords: [mysql, mariadb, galera, database, sql]
+service:
+  check: answers
+  units: [mariadb, mysql, mysqld]

@@ -53,7 +53,6 @@ export const watch = new ServiceWatch({
   pack: 'mysql',
   name: 'MariaDB or MySQL',
   programs: ['mariadbd', 'mysqld'],
-  services: ['mariadb', 'mysql', 'mysqld'],
 });
 
 export function addressOf(host: Host, parameters: CollectorParameters): ServiceAddress {

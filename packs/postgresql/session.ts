@@ -27,7 +27,6 @@ export const watch = new ServiceWatch({
       .filter((name) => name.startsWith('pgsql-'))
       .map((name) => `/usr/${name}/bin`),
   ],
-  services: ['postgresql'],
 });
 
 export function addressOf(host: Host, parameters: CollectorParameters): ServiceAddress {

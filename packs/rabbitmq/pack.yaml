@@ -3,3 +3,6 @@ version: 1.0.0
 summary: RabbitMQ queues, messages, memory, disk and cluster status from the management plugin.
 topics: [automatic detection, monitoring, metrology]
 keywords: [rabbitmq, amqp, queue, messages]
+service:
+  check: answers
+  units: [rabbitmq-server]

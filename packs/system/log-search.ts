@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { engineFailureCode } from '@/agent/collectors/containers/engine-api';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { fileCursor, hasFile } from '@/agent/collectors/logs/file-cursor';
 import { containerCursor, followContainer } from '@/agent/collectors/logs/follow-container';
@@ -97,7 +98,10 @@ export async function searchLog(context: CollectContext, task: SearchTask) {
     } else if (filter.isTooLong(line)) addLongLine(reading, watch.source);
     return host.nowMs() < deadlineMs;
   };
-  const failure = await read(context, task, { onLine, reading }).then(() => '', problemText);
+  const { failure, ...codes } = await read(context, task, { onLine, reading }).then(
+    () => ({ failure: '' }),
+    (error: unknown) => ({ failure: problemText(error), ...engineFailureCode(error) }),
+  );
   const windowMs = parseConfiguredDuration(watch.window) ?? 0;
   // A failed read keeps its cursor, so its lines are counted by a later run.
   countMatches(search, { count: failure === '' ? count : 0, wallMs: host.wallMs(), windowMs });
@@ -118,6 +122,7 @@ export async function searchLog(context: CollectContext, task: SearchTask) {
     matches: search.matches.reduce((sum, each) => sum + each.count, 0),
     behind: Number(reading.isBehind),
     problem: failure || reading.problem || gap || deadText(watch),
+    ...codes,
     ...search.totals,
   };
 }

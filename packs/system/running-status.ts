@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import {
   containerList,
   containerName,
+  engineFailureCode,
   type ListedContainer,
 } from '@/agent/collectors/containers/engine-api';
 import { locateContainer } from '@/agent/collectors/containers/find-engines';
@@ -19,6 +20,7 @@ export type RunningStatus = {
   readonly state: 'up' | 'down' | 'unknown';
   /** Empty, or the cause after a colon. */
   readonly detail: string;
+  readonly reason_code?: string;
 };
 
 export const UNIT_NOT_FOUND = ': unit not found';
@@ -128,7 +130,8 @@ export async function containerStatuses(
         return state === 'running' ? up(name) : down(name, `: ${state}`);
       } catch (error) {
         const isStopped = error instanceof ServiceError && error.kind === 'absent';
-        return isStopped ? down(name, ': the engine is not running') : unknown(name, error);
+        if (isStopped) return down(name, ': the engine is not running');
+        return { ...unknown(name, error), ...engineFailureCode(error) };
       }
     }),
   );

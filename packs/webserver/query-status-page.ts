@@ -19,15 +19,16 @@ import { listeningPorts } from '../linux/sockets/listening';
 import { configOf, type WebServer } from './servers';
 
 /** Queries a status page, whose port the web server may not use or another program may hold. */
-export function queryStatusPage<Data>(
+export async function queryStatusPage<Data>(
   context: CollectContext,
   server: WebServer,
   { address, ask }: Pick<ServiceQuery<Data>, 'address' | 'ask'>,
-): Promise<Outcome<Data | Unavailable>> {
+): Promise<Outcome<Data | (Unavailable & { readonly reason_code?: string })>> {
   const { watch, name, pack } = server;
   const isLocal = context.host.platform === 'linux' && !isRemote(address);
   const where = addressText(address);
-  return queryService(context, {
+  let hasTimedOut = false;
+  const found = await queryService(context, {
     watch,
     address,
     permissionFix: 'Allow the agent to connect.',
@@ -40,6 +41,7 @@ export function queryStatusPage<Data>(
             `${name} responds on ${where}, but its status URL does not`,
             fix,
           );
+        hasTimedOut = kind === 'silent';
         if (!isLocal || kind !== 'absent' || !(await listensElsewhere(context, server, where)))
           throw error;
         return missingConfiguration(`${name} does not listen on ${where}`, fix);
@@ -51,6 +53,8 @@ export function queryStatusPage<Data>(
       );
     },
   });
+  if (!hasTimedOut || found.kind !== 'data') return found;
+  return { ...found, data: { ...found.data, reason_code: 'timeout' } };
 }
 
 /** Whether the default address is unused by design, as on a server for HTTPS only. */

@@ -1,20 +1,30 @@
 import type { Condition } from '@/common/alerting/alert';
 import { checkKey, checkSubjects, withOpenChecks } from '@/common/alerting/check-subjects';
+import type { CheckTraits, ResultCodes } from '@/common/monitoring/check-traits';
 import type { Sql } from '@/server/db/database';
-import { DOCUMENTS } from '@/server/db/document-sql';
-import { checkState, type StatusColumns } from '@/server/monitoring/checks/check-columns';
+import { checkDefinitionSql } from '@/server/db/document-sql';
+import {
+  checkState,
+  codesFromColumns,
+  type StatusColumns,
+} from '@/server/monitoring/checks/check-columns';
 import { LAST_PROBLEM } from '@/server/monitoring/checks/check-row';
 import { placeOf, type WatchedNode } from '@/server/monitoring/watched-node-queries';
 
 interface StoredState
   extends Pick<
     StatusColumns,
-    'state' | 'since' | 'output' | 'isFlapping' | 'neverWorked' | 'items'
+    'state' | 'since' | 'output' | 'isFlapping' | 'neverWorked' | 'items' | keyof ResultCodes
   > {
   readonly nodeId: string;
   readonly check: string;
-  readonly summary: string | null;
+  readonly definition: { readonly summary: string; readonly traits: CheckTraits | null } | null;
 }
+
+const DEFINITION = checkDefinitionSql(
+  `jsonb_build_object('summary', left(json->>'summary', 120), 'traits', json->'traits')`,
+  '"NodeCheck"',
+);
 
 /** Older agents do not report whether a check has ever worked, so its history decides. */
 const NEVER_WORKED = `("neverWorked" OR state IN ('unknown', 'stale')
@@ -43,11 +53,8 @@ export async function findCheckConditions(
   before: readonly Condition[],
 ): Promise<readonly Condition[]> {
   const { rows } = await sql.query<StoredState>(
-    `SELECT "nodeId", "check", state, since, output, "isFlapping", items,
-       ${NEVER_WORKED} AS "neverWorked",
-       (SELECT left(json->>'summary', 120) FROM ${DOCUMENTS} doc
-         WHERE doc."nodeId" = "NodeCheck"."nodeId" AND doc.kind = 'check'
-           AND doc.key = "NodeCheck"."check" LIMIT 1) AS summary
+    `SELECT "nodeId", "check", state, since, output, "isFlapping", items, "reasonCode",
+       "failedCollector", ${NEVER_WORKED} AS "neverWorked", ${DEFINITION} AS definition
      FROM "NodeCheck"
      WHERE "nodeId" = ANY($1::text[]) AND applies AND (rank <= ${LAST_PROBLEM} OR "isFlapping"
        OR (state <> 'pending' OR items IS NOT NULL)
@@ -68,9 +75,15 @@ export async function findCheckConditions(
   return withOpenChecks(conditions, before);
 }
 
-function checkConditions({ check, summary, ...row }: StoredState, node: WatchedNode): Condition[] {
-  const state = checkState(row.state) ?? 'unknown';
-  const status = { ...row, state, sinceMs: row.since.getTime(), items: row.items ?? [] };
+function checkConditions(row: StoredState, node: WatchedNode): Condition[] {
+  const { check, output, isFlapping, neverWorked } = row;
+  const { summary, traits } = row.definition ?? {};
+  const status = {
+    ...{ output, isFlapping, neverWorked, ...codesFromColumns(row) },
+    state: checkState(row.state) ?? 'unknown',
+    sinceMs: row.since.getTime(),
+    items: row.items ?? [],
+  };
   return checkSubjects(status).map((subject) => ({
     key: checkKey(node.id, check, subject.item),
     kind: 'check',
@@ -78,6 +91,7 @@ function checkConditions({ check, summary, ...row }: StoredState, node: WatchedN
     check,
     // The summary of an imported check defaults to its name.
     ...(summary && !check.endsWith(`.${summary}`) && { summary }),
+    ...(traits && { traits }),
     ...subject,
   }));
 }

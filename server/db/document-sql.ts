@@ -30,3 +30,9 @@ export function documentKeysSql(kind: string): string {
         WHERE used.hash = sets.hash AND shared.key <> ALL(used.replaced) LIMIT 1) used
     WHERE sets.kind = ${kind}`;
 }
+
+/** SQL for an expression over the `json` of the definition of a row of "NodeCheck". */
+export function checkDefinitionSql(expression: string, row: string): string {
+  return `(SELECT ${expression} FROM ${DOCUMENTS} doc
+    WHERE doc."nodeId" = ${row}."nodeId" AND doc.kind = 'check' AND doc.key = ${row}."check" LIMIT 1)`;
+}

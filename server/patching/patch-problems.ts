@@ -1,4 +1,5 @@
 import type { Condition } from '@/common/alerting/alert';
+import { declaredTraits } from '@/common/alerting/condition-meaning';
 import { checkOf, externalSubject, nameInCheck } from '@/common/alerting/problem-sources';
 import { clipped } from '@/common/base/text';
 import { hashOfText } from '@/common/node/text-hash';
@@ -8,7 +9,6 @@ import type { ProblemSource } from '@/server/platform/problem-source';
 import { type PatchData, patchData } from './patch-data';
 import type { HostOfRun } from './patch-store';
 
-const RESTART_CHECKS: readonly unknown[] = ['linux.reboot-required', 'linux.restart-required'];
 const RECENT_RUNS = 150;
 const OUTPUT_LINES = 6;
 const LINE_LENGTH_MAX = 160;
@@ -87,9 +87,12 @@ async function findExpectedWarnings(
   sql: Sql,
   nowMs: number,
 ): Promise<Condition[]> {
-  const warnings = conditions.filter(
-    ({ check, severity }) => severity === 'warning' && RESTART_CHECKS.includes(check),
-  );
+  const warnings = conditions.filter((condition) => {
+    const { resolvedBy } = declaredTraits(condition);
+    return (
+      condition.severity === 'warning' && (resolvedBy === 'restart' || resolvedBy === 'reboot')
+    );
+  });
   if (warnings.length === 0) return [];
   const running = (await patchData.findOpenRuns(sql)).filter(({ state }) => state === 'running');
   if (running.length === 0 || (await patchData.findHold(sql, nowMs)) !== undefined) return [];

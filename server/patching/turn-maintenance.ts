@@ -1,6 +1,6 @@
 import { type SilenceEdit, silenceEdit } from '@/common/alerting/silence';
 import type { Clock } from '@/common/base/clock';
-import { AppError } from '@/common/base/errors';
+import { ALREADY_EXISTS, AppError } from '@/common/base/errors';
 import type { PatchRun, StoredHost } from '@/common/patching/patch-run';
 
 export interface Silences {
@@ -33,7 +33,7 @@ export function turnMaintenance(silences: Silences, clock: Clock): TurnMaintenan
         durationMs: Math.max(60_000, drainMs + holdMs + installTimeoutMs + WAITS * timeoutMs),
       });
       await silences.create(edit, 'server', idOf(run, host)).catch((error: unknown) => {
-        if (!AppError.is(error) || !error.message.endsWith('already exists.')) throw error;
+        if (!AppError.is(error) || error.reasonCode !== ALREADY_EXISTS) throw error;
       });
     },
     end: (run, host) =>

@@ -25,11 +25,12 @@ export function packParameters(
   name: string,
   values: Readonly<Record<string, ParameterValue>> = {},
 ): CollectorParameters {
-  const { parameters } = shippedPack(name);
+  const { parameters, manifest } = shippedPack(name);
   const unknown = Object.keys(values).find((key) => parameters.every((each) => each.name !== key));
   if (unknown !== undefined) throw new Error(`the pack ${name} has no parameter ${unknown}`);
   return collectorParameters({
     name,
+    manifest,
     parameters: parameters.map((each) => ({ ...each, value: values[each.name] ?? each.value })),
   });
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { REPLACEABLE_COLLECTORS, REPLACEABLE_FUNCTIONS } from '@/agent/packs/replaceable-built-ins';
+import { REPLACEABLE_FUNCTIONS, RESERVED_COLLECTORS } from '@/agent/packs/replaceable-built-ins';
 import { FUNCTIONS } from '@/common/expression/function-table';
 import { CURRENT, FIXTURE_PACKS, RELEASE_1, RELEASES } from './support/paths';
 import { cliJson, cliPath } from './support/processes';
@@ -41,9 +41,7 @@ test('custom packs can keep every name that became built in after release 1', ()
   const added = (now: string[], before: string[]) =>
     new Set(now.filter((name) => !before.includes(name)));
   const [functions = ''] = fixtureTexts('surface/functions.txt');
-  expect(added(collectors(CURRENT), collectors(RELEASE_1.installation))).toEqual(
-    REPLACEABLE_COLLECTORS,
-  );
+  expect(new Set(collectors(RELEASE_1.installation))).toEqual(RESERVED_COLLECTORS);
   expect(
     added(
       FUNCTIONS.map(({ name }) => name),

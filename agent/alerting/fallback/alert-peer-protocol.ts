@@ -4,6 +4,7 @@ import { incidentId } from '@/common/alerting/alert-query';
 import { acknowledgement } from '@/common/alerting/silence';
 import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
+import { checkTraits, resultCodes } from '@/common/monitoring/check-traits';
 import { savedAlerts } from '@/common/protocol/saved-alerts';
 import { LOCAL_SILENCES_MAX, localSilence } from './local-silence';
 
@@ -25,6 +26,8 @@ const problem = z.object({
   item: machineText(200, 1).exactOptional(),
   neverWorked: z.boolean().exactOptional(),
   isMissing: z.boolean().exactOptional(),
+  traits: checkTraits.exactOptional(),
+  ...resultCodes.shape,
 });
 
 export type Problem = z.infer<typeof problem>;

@@ -120,6 +120,7 @@ export function problemReportOf(
 function subjectsOf(report: CheckReport): Problem[] {
   return checkSubjects(report).map((subject) => ({
     ...subject,
+    ...(report.traits && { traits: report.traits }),
     check: report.id,
     text: subject.text.slice(0, PROBLEM_TEXT_MAX),
   }));

@@ -6,3 +6,7 @@ export const EXEC_TOPIC = 'exec';
 export const EXEC_DISABLED: string = isContainerAgent
   ? `${unavailableInContainer('Remote execution')} To read logs, run "opsbro agent allow logs" in its container and restart it.`
   : 'Remote execution and logs are not enabled on this node. Run "opsbro agent allow logs" or "opsbro agent allow commands" on the host.';
+
+export const EXEC_DISABLED_CODE: string = isContainerAgent
+  ? 'exec-disabled-in-container'
+  : 'exec-disabled';

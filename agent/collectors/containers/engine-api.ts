@@ -103,6 +103,13 @@ export class EngineAccessError extends Error {}
 /** The container does not exist. */
 export class NotFoundError extends ServiceError {}
 
+/** The reason code of a request that failed because of the engine, not of one container. */
+export function engineFailureCode(error: unknown): { readonly reason_code?: 'engine-down' } {
+  const cause = error instanceof Error && !(error instanceof ServiceError) ? error.cause : error;
+  const isDown = cause instanceof ServiceError && !(cause instanceof NotFoundError);
+  return isDown ? { reason_code: 'engine-down' } : {};
+}
+
 /** A configured socket or URL, or a socket that was found and must belong to `uid`. */
 export type EngineEndpoint =
   | { readonly socket: string; readonly url: string; readonly isAsleep: () => boolean }

@@ -25,8 +25,8 @@ export interface ServicePresence {
   readonly executables?: readonly string[];
   /** Where they are, besides the standard directories. */
   readonly directories?: (host: Host) => readonly string[];
-  /** The names of its systemd units or init scripts. */
-  readonly services: readonly string[];
+  /** The names of its systemd units or init scripts. Default: the units in `pack.yaml`. */
+  readonly services?: readonly string[];
 }
 
 /** How long a service stays expected if it is not on the host itself, such as in a container. */
@@ -53,14 +53,14 @@ export class ServiceWatch {
   /** @returns the reason to skip the query; otherwise `undefined` */
   absence(context: ServiceContext, address: ServiceAddress): NotEligible | undefined {
     const { host, memory } = context;
-    const { pack, name, programs, services } = this.#signs;
+    const { pack, name, programs } = this.#signs;
     if (isRemote(address) || host.platform !== 'linux') return undefined;
     if (this.isExpected(context) || this.runs(host)) return undefined;
     if ('path' in address && host.exists(address.path)) return undefined;
     if (recallService(memory, pack)?.state === 'forgotten')
       return notEligible(`${name} is not running, and was forgotten`);
     return notEligible(
-      `${name} not found: no process ${programs.join(' or ')} is running, and no service ${services.join(' or ')} is enabled`,
+      `${name} not found: no process ${programs.join(' or ')} is running, and no service ${this.#units(context).join(' or ')} is enabled`,
     );
   }
 
@@ -76,7 +76,7 @@ export class ServiceWatch {
     if (known?.wasInstalled && !this.#isInstalled(host)) return false;
     if (known?.state === 'seen' && host.wallMs() < (known.untilMs ?? Number.POSITIVE_INFINITY))
       return true;
-    if (!this.#signs.services.some((service) => isEnabled(host, service))) return false;
+    if (!this.#units(context).some((service) => isEnabled(host, service))) return false;
     if (known === undefined) this.#remember(context, { state: 'enabled', hadMetrics: false });
     return true;
   }
@@ -136,6 +136,11 @@ export class ServiceWatch {
     );
   }
 
+  #units({ parameters }: ServiceContext): string[] {
+    const units = this.#signs.services ?? parameters.service?.units ?? [];
+    return units.filter((unit) => !unit.endsWith('@'));
+  }
+
   #pids(host: Host): string[] {
     const { programs, commandWord } = this.#signs;
     const pids = processesOf(host, programs);
@@ -160,15 +165,16 @@ export class ServiceWatch {
   }
 
   #remember(
-    { host, memory }: ServiceContext,
+    context: ServiceContext,
     status: Omit<KnownService, 'pack' | 'units' | 'wasInstalled'>,
   ): void {
-    const { pack, services } = this.#signs;
+    const { host, memory } = context;
+    const { pack } = this.#signs;
     // A package can be removed shortly before its process exits.
     const wasInstalled =
       this.#isInstalled(host) ||
       (recallService(memory, pack)?.wasInstalled === true && this.#isDeleted(host));
-    rememberService(memory, { pack, units: [...services], wasInstalled, ...status });
+    rememberService(memory, { pack, units: this.#units(context), wasInstalled, ...status });
   }
 
   #isDeleted(host: Host): boolean {

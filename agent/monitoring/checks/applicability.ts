@@ -11,7 +11,7 @@ export type Applicability =
   | {
       readonly applies: true;
       /** Set if the condition reads a failing collector. The check is then unknown and does not run. */
-      readonly failure?: string;
+      readonly failure?: Missing;
     }
   | {
       readonly applies: false;
@@ -38,7 +38,7 @@ export async function applicability(
     if (value instanceof Missing) {
       const { reason } = value;
       return value instanceof CollectorFailure
-        ? { applies: true, failure: reason }
+        ? { applies: true, failure: value }
         : { applies: false, reason, isAbsent: value instanceof CollectorAbsence };
     }
     if (isTrue(value)) return { applies: true };
@@ -46,14 +46,14 @@ export async function applicability(
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
     const reason = `if: ${error.sentence}`;
-    return hasResult ? { applies: true, failure: reason } : { applies: false, reason };
+    return hasResult ? { applies: true, failure: new Missing(reason) } : { applies: false, reason };
   }
 }
 
 /** Why a check's values are temporarily absent. */
 export type Interruption =
   | { readonly is: 'outage' }
-  | { readonly is: 'failure'; readonly reason: string }
+  | { readonly is: 'failure'; readonly failure: Missing }
   /** One collector has lost the service, and the one that reports its outage may not have run yet. */
   | { readonly is: 'unconfirmed' };
 
@@ -69,7 +69,7 @@ export function findInterruption(
   const all = isOfService ? [...read, availabilityOf(file.pack)] : read;
   if (all.includes(0)) return { is: 'outage' };
   const failure = all.find((value) => value instanceof CollectorFailure);
-  if (failure !== undefined) return { is: 'failure', reason: failure.reason };
+  if (failure !== undefined) return { is: 'failure', failure };
   const isLost = read.some((value) => value instanceof CollectorAbsence);
   return isLost && (isOfService || items?.usesMemory) ? { is: 'unconfirmed' } : undefined;
 }

@@ -1,6 +1,7 @@
 import type { FingerprintOf } from '@/agent/packs/definition-fingerprint';
 import type { RunJob } from '@/agent/platform/run-schedule';
 import { formatDuration } from '@/common/base/duration';
+import { isOneOfUnits } from '@/common/base/pack-service';
 import type { RootScope } from '@/common/expression/scope';
 import { CHECK_OUTPUT_LENGTH, type CheckEvent, type CheckResult } from '@/common/monitoring/check';
 import { changePercent } from '@/common/monitoring/check-flapping';
@@ -15,6 +16,7 @@ import {
 } from '@/common/monitoring/check-lifecycle';
 import type { CheckOverride } from '@/common/monitoring/check-override';
 import type { CheckReport } from '@/common/monitoring/check-report';
+import { pickResultCodes } from '@/common/monitoring/check-traits';
 import { isNever } from '../expression/inputs';
 import type { Applicability } from './applicability';
 import type { CheckVariant } from './check-variants';
@@ -111,6 +113,13 @@ export class CheckEntry {
   misses(name: string): boolean {
     const item = this.items.find(name);
     return this.#alertsOnAbsence && item?.isRemembered === true && item.isMissing;
+  }
+
+  /** Whether this is the availability check of the unit's service, and it has seen the outage. */
+  reportsOutageOf(unit: string): boolean {
+    const { service, units = [] } = this.check.traits;
+    const isDown = service !== undefined && this.applies && this.life.last?.state === 'critical';
+    return isDown && isOneOfUnits(unit, units);
   }
 
   get #alertsOnAbsence(): boolean {
@@ -220,6 +229,8 @@ export class CheckEntry {
       lastResultMs: last?.atMs ?? null,
       durationMs: last?.durationMs ?? null,
       runs: this.#runs,
+      traits: this.check.traits,
+      ...pickResultCodes(last),
       ...(neverWorked(this.life) && { neverWorked: true }),
       ...(items && { items }),
     };

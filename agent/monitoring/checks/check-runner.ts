@@ -1,3 +1,5 @@
+import type { ItemStatus } from '@/common/monitoring/check-status';
+import type { CheckTraits } from '@/common/monitoring/check-traits';
 import type { ReportSink } from '@/agent/collectors/report-sink';
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
@@ -31,7 +33,7 @@ import type { CompiledCheck } from './compiled-check';
 import { explainCheck } from './explain-check';
 import type { ItemRegistry } from './item-registry';
 import { type CheckPack, loadChecks } from './load-checks';
-import { createCheckRun, plainResult, type RunCheck } from './run-check';
+import { createCheckRun, missingValueResult, plainResult, type RunCheck } from './run-check';
 import { type ItemRun, runItems } from './run-items';
 import { StalenessWatch } from './staleness-watch';
 import { type CollectorStateOf, WarmUp } from './warm-up';
@@ -170,6 +172,14 @@ export class CheckRunner {
     return [...this.#entries.values()].map(({ report }) => report);
   }
 
+  /** The items of every check that declares this kind. */
+  itemsOfKind(kind: CheckTraits['itemKind']): ItemStatus[] {
+    const entries = [...this.#entries.values()];
+    return entries.flatMap((entry) =>
+      entry.check.traits.itemKind === kind ? (entry.report.items ?? []) : [],
+    );
+  }
+
   states(): Pick<CheckReport, 'applies' | 'state'>[] {
     return [...this.#entries.values()].map(({ applies, life }) => ({ applies, state: life.state }));
   }
@@ -290,13 +300,16 @@ export class CheckRunner {
   async #found(entry: CheckEntry): Promise<CheckResult | ItemRun | undefined> {
     const selection = await this.#look(entry);
     if (!selection.applies) return undefined;
-    const failure = entry.loadError ?? selection.failure;
-    if (failure !== undefined) return plainResult('unknown', failure);
+    if (entry.loadError !== undefined) return plainResult('unknown', entry.loadError);
+    if (selection.failure !== undefined) return missingValueResult(selection.failure);
     const contexts = this.#contexts;
     if (entry.check.items !== null) {
       const isMissing = (name: string) =>
         [...this.#entries.values()].some((one) => one.misses(name));
-      return runItems(entry, entry.check.items, { contexts, run: this.#runCheck, isMissing });
+      const isCoveredUnit = (unit: string): boolean =>
+        [...this.#entries.values()].some((one) => one.reportsOutageOf(unit));
+      const run = this.#runCheck;
+      return runItems(entry, entry.check.items, { contexts, run, isMissing, isCoveredUnit });
     }
     if (entry.overrides.length === 0) {
       contexts.beginRun(entry);
@@ -330,7 +343,7 @@ export class CheckRunner {
       found = await applicability(check, around, groups, entry.life.state !== 'pending');
       if (!found.applies && found.isAbsent && entry.expectsItems) found = { applies: true };
       const interruption = this.#interruptionOf(entry, found);
-      if (interruption?.is === 'failure') found = { applies: true, failure: interruption.reason };
+      if (interruption?.is === 'failure') found = { applies: true, failure: interruption.failure };
       if (this.#waitsFor(interruption, entry)) return found;
     }
     const events = entry.applyIf(found, this.#at(), isUnchanged);

@@ -13,6 +13,7 @@ import { checkResult, itemName } from '@/common/monitoring/check';
 import { FLAP_RESULTS } from '@/common/monitoring/check-flapping';
 import type { CheckLifecycle } from '@/common/monitoring/check-lifecycle';
 import { type CheckHistoryEntry, checkHistoryEntry } from '@/common/monitoring/check-report';
+import { pickResultCodes, resultCodes } from '@/common/monitoring/check-traits';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
 import { ItemRegistry } from './item-registry';
 
@@ -36,8 +37,12 @@ const storedLife = z.object({
   isFlapping: z.boolean(),
   recent: z.array(z.enum(RESULT_STATES)).max(FLAP_RESULTS),
   last: checkResult.extend({ atMs: moment }).nullable(),
+  /** Those of `last`, where an agent of version 0.3.0 would reject them after a rollback. */
+  ...resultCodes.shape,
   hasWorked: z.boolean().optional(),
 });
+
+type StoredLife = z.output<typeof storedLife>;
 
 const storedItem = z.object({
   name: itemName,
@@ -215,6 +220,8 @@ function savedValue(value: Value): Json {
 function saved({ soft, turn, ...life }: CheckLifecycle, nowMs: number): z.input<typeof storedLife> {
   return {
     ...life,
+    ...pickResultCodes(life.last),
+    last: life.last && withoutCodes(life.last),
     recent: [...life.recent],
     soft: soft && {
       state: soft.state,
@@ -230,12 +237,16 @@ function saved({ soft, turn, ...life }: CheckLifecycle, nowMs: number): z.input<
   };
 }
 
-function revived(
-  { soft, turn, ...life }: z.output<typeof storedLife>,
-  nowMs: number,
-): CheckLifecycle {
+function withoutCodes(result: NonNullable<CheckLifecycle['last']>): StoredLife['last'] {
+  const { reasonCode: _reasonCode, failedCollector: _failedCollector, ...rest } = result;
+  return rest;
+}
+
+function revived(stored: StoredLife, nowMs: number): CheckLifecycle {
+  const { soft, turn, reasonCode: _reasonCode, failedCollector: _collector, ...life } = stored;
   return {
     ...life,
+    last: life.last && { ...life.last, ...pickResultCodes(stored) },
     hasWorked:
       life.hasWorked ?? (life.problem !== null || life.recent.some((state) => state !== 'unknown')),
     soft: soft && { state: soft.state, attempt: soft.attempt, sinceNowMs: nowMs - soft.lastedMs },

@@ -18,6 +18,7 @@ import type {
 } from '@/common/monitoring/check-definition';
 import { FLAP_BOUNDS } from '@/common/monitoring/check-flapping';
 import type { CheckPolicy } from '@/common/monitoring/check-lifecycle';
+import type { CheckTraits } from '@/common/monitoring/check-traits';
 import type { CheckOutput, CheckPrograms } from '@/common/monitoring/evaluate-check';
 import { withItemRoot } from '@/common/monitoring/listed-items';
 import { readCheck } from '@/common/monitoring/read-check';
@@ -30,6 +31,8 @@ export interface CompiledCheck extends CheckPrograms {
   readonly id: string;
   readonly file: DefinitionFile;
   readonly definition: CheckDefinition;
+  /** Those of its definition and of its pack's service. */
+  readonly traits: CheckTraits;
   readonly policy: CheckPolicy;
   /** Whether it applies to a node in these groups; null for all nodes. */
   readonly isFor: ((groups: ReadonlySet<string>) => boolean) | null;
@@ -115,10 +118,17 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
   const items = definition.items && compileItems(file, definition.items, plain, present);
   const reading = items === null ? present : [items.list, ...present];
   const outputs = outputsOf(file, isEvaluated ? source.outputs : null, language);
+  const codeText = definition.reasonCode;
+  const reasonCode =
+    codeText === null
+      ? null
+      : withLocation(file, ['reason_code'], () => createOutput(codeText, false, language));
   return {
     id: `${file.pack}.${file.name}`,
     file,
     definition,
+    traits: withService(definition.traits, file),
+    reasonCode,
     policy: policyOf(definition),
     isFor: membersOf(file, definition.group),
     condition,
@@ -135,9 +145,15 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
         : [],
     collectors: new Set(reading.flatMap(({ tree }) => collectorsOf(tree))),
     conditionInputs: inputsOf([condition]),
-    resultInputs: resultInputsOf(definition, programs, items, outputs),
+    resultInputs: resultInputsOf(definition, programs, items, { ...outputs, reasonCode }),
     needsHost: present.some(({ needsHost }) => needsHost),
   };
+}
+
+function withService(traits: CheckTraits, { pack, service }: DefinitionFile): CheckTraits {
+  if (service === undefined) return traits;
+  const { units, isBuiltIn } = service;
+  return { ...traits, service: pack, units, ...(isBuiltIn && { canForget: true }) };
 }
 
 function resultInputsOf(

@@ -12,6 +12,7 @@ import {
   newCheckLifecycle,
 } from '@/common/monitoring/check-lifecycle';
 import type { ItemStatus } from '@/common/monitoring/check-status';
+import { pickResultCodes } from '@/common/monitoring/check-traits';
 import {
   type ItemMemory,
   itemOutput,
@@ -160,6 +161,7 @@ export class ItemRegistry {
         (parentOf({ name, value }) !== undefined && isProblem(life.state)) ||
         (items?.usesMemory === true && isRemembered && isProblem(life.state)),
       isOutdated,
+      ...pickResultCodes(life.last),
     }));
   }
 

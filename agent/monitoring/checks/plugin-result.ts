@@ -8,6 +8,7 @@ import { Meter } from '@/common/expression/limits';
 import { createPath } from '@/common/expression/path';
 import { textOf } from '@/common/expression/show';
 import { Missing } from '@/common/expression/values';
+import { lackingValue } from '@/common/monitoring/evaluate-check';
 import { type PerfValue, parsePerfdata } from '@/common/monitoring/perfdata';
 import { fillMacros } from '@/common/monitoring/plugin-arguments';
 import type { CompiledCheck } from './compiled-check';
@@ -34,7 +35,7 @@ export async function runPluginCheck(
   deps: PluginDeps,
 ): Promise<PluginResult> {
   const words = filledWords(check, around);
-  if (typeof words === 'string') return unknown(words);
+  if (words instanceof Missing) return { ...lackingValue(words), perfdata: [] };
   const { source } = check.definition;
   const timeoutMs = source.kind === 'plugin' ? source.timeoutMs : 0;
   const { clock, searchPath, privileged, signal } = deps;
@@ -84,7 +85,7 @@ function parted(text: string): [before: string, behind: string] {
 }
 
 /** @returns the command line, or the reason why it cannot run */
-function filledWords(check: CompiledCheck, around: EvaluationContext): string[] | string {
+function filledWords(check: CompiledCheck, around: EvaluationContext): string[] | Missing {
   const { source } = check.definition;
   const written = source.kind === 'plugin' ? source.words : [];
   const found =
@@ -93,21 +94,21 @@ function filledWords(check: CompiledCheck, around: EvaluationContext): string[] 
       : written.map((word) => macroText(word, check, around));
   const words: string[] = [];
   for (const word of found) {
-    if ('reason' in word) return word.reason;
-    if (word.text.includes('\0')) return 'an argument contains a NUL byte';
+    if (word instanceof Missing) return word;
+    if (word.text.includes('\0')) return new Missing('an argument contains a NUL byte');
     words.push(word.text);
   }
   return words;
 }
 
-type Word = { readonly text: string } | { readonly reason: string };
+type Word = { readonly text: string } | Missing;
 
 function templateText(fill: () => string | Missing): Word {
   try {
     const text = fill();
-    return text instanceof Missing ? { reason: text.reason } : { text };
+    return text instanceof Missing ? text : { text };
   } catch (error) {
-    if (error instanceof ExpressionError) return { reason: error.sentence };
+    if (error instanceof ExpressionError) return new Missing(error.sentence);
     throw error;
   }
 }
@@ -128,7 +129,7 @@ function macroText(
     return undefined;
   });
   if ('text' in filled) return filled;
-  return { reason: `the macro $${filled.missing}$ has no value and no default` };
+  return new Missing(`the macro $${filled.missing}$ has no value and no default`);
 }
 
 function unknown(output: string): PluginResult {

@@ -1,8 +1,9 @@
 import type { Clock } from '@/common/base/clock';
 import type { EvaluationContext } from '@/common/expression/frame';
 import type { RootScope } from '@/common/expression/scope';
+import type { Missing } from '@/common/expression/values';
 import type { CheckResult } from '@/common/monitoring/check';
-import { evaluateCheck, resolveCheck } from '@/common/monitoring/evaluate-check';
+import { evaluateCheck, lackingValue, resolveCheck } from '@/common/monitoring/evaluate-check';
 import type { CompiledCheck } from './compiled-check';
 import { type PluginDeps, runPluginCheck } from './plugin-result';
 import { RunSlots } from './run-slots';
@@ -18,6 +19,10 @@ export const PARALLEL_MAX = 4;
 /** A result that no evaluation or program produced. */
 export function plainResult(state: CheckResult['state'], output: string): CheckResult {
   return { state, output, perfdata: [], holds: false, durationMs: 0 };
+}
+
+export function missingValueResult(missing: Missing): CheckResult {
+  return { ...lackingValue(missing), perfdata: [], durationMs: 0 };
 }
 
 /** Creates the function that evaluates a check or runs its program, and returns the result. */

@@ -7,7 +7,6 @@ import type { Program } from '@/common/expression/program';
 import { isTrue, Missing, type Value } from '@/common/expression/values';
 import { type CheckResult, ITEM_LIMITS } from '@/common/monitoring/check';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
-import { UPDATE_CHECKS } from '@/common/monitoring/health-signals';
 import {
   type ListedItem,
   listedItems,
@@ -21,13 +20,21 @@ import type { CheckEntry } from './check-entry';
 import { isMonitored, whenChildMissing, withAccepted } from './child-items';
 import type { CompiledCheck, CompiledItems } from './compiled-check';
 import type { ItemOutcome, PresentItem, TrackedItem } from './item-registry';
-import { type CheckContext, PARALLEL_MAX, plainResult, type RunCheck } from './run-check';
+import {
+  type CheckContext,
+  missingValueResult,
+  PARALLEL_MAX,
+  plainResult,
+  type RunCheck,
+} from './run-check';
 
 export interface ItemRunDeps {
   readonly contexts: CheckContexts;
   readonly run: RunCheck;
   /** Whether a check on this node expects an item of this name and does not find it. */
   readonly isMissing: (name: string) => boolean;
+  /** Whether the availability check of a systemd unit's service reports that it is down. */
+  readonly isCoveredUnit: (unit: string) => boolean;
 }
 
 /** One run of a check with `for_each`. */
@@ -59,7 +66,7 @@ export async function runItems(
   const found = await listItems(rules.list, around);
   // When the last disk or array disappears, so does its collector.
   const listed = found instanceof CollectorAbsence && entry.expectsItems ? [] : found;
-  if (listed instanceof Missing) return plainResult('unknown', listed.reason);
+  if (listed instanceof Missing) return missingValueResult(listed);
   const known = entry.items.all();
   const enabled = listed.filter(
     (item) => deps.contexts.isItemEnabled(entry, item.name) && isMonitored(item, entry.items),
@@ -231,7 +238,7 @@ async function measure(
   );
   if (!(value instanceof Missing)) return { ...outcome, isRemembered: isTrue(value) };
   // Otherwise a typo would leave the item unwatched.
-  const doubt = plainResult('unknown', value.reason);
+  const doubt = missingValueResult(value);
   return { ...outcome, isRemembered: false, result: result.state === 'ok' ? doubt : result };
 }
 
@@ -239,7 +246,7 @@ async function absence(
   entry: CheckEntry,
   { whenMissing, forgetIf, missingWarningIf, missingOutput }: CompiledItems,
   item: TrackedItem,
-  { contexts, isMissing: isMissingElsewhere }: ItemRunDeps,
+  { contexts, isMissing: isMissingElsewhere, isCoveredUnit }: ItemRunDeps,
 ): Promise<ItemOutcome> {
   const isMissing = holdingTest(entry, isMissingElsewhere);
   const { name } = item;
@@ -252,6 +259,7 @@ async function absence(
   const mode = item.isRemembered ? whenMissing : 'forget';
   const output = missingOutput?.fill(around);
   if (mode === 'warning' || mode === 'critical') {
+    if (entry.check.traits.itemKind === 'unit' && isCoveredUnit(name)) return ended;
     const state = await severityOf(mode, missingWarningIf, around);
     return { is: 'absent', name, result: plainResult(state, output ?? `${name} is missing`) };
   }
@@ -265,7 +273,7 @@ function holdingTest(
   { check }: CheckEntry,
   isMissing: ItemRunDeps['isMissing'],
 ): ItemRunDeps['isMissing'] {
-  return UPDATE_CHECKS.includes(check.id) ? () => false : isMissing;
+  return check.traits.resolvedBy === 'restart' ? () => false : isMissing;
 }
 
 async function severityOf(

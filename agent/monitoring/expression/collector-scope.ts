@@ -42,8 +42,9 @@ export function collectorScope(
     const report = collectors.report(name);
     if (report === undefined) return unknown(name, collectors.names());
     const missing = (reason: string): Missing =>
-      report.state === 'error' ? new CollectorFailure(reason) : new Missing(reason);
-    if (data === undefined && isAbsent(report)) return new CollectorAbsence(reasonOf(name, report));
+      report.state === 'error' ? new CollectorFailure(reason, name) : new Missing(reason, name);
+    if (data === undefined && isAbsent(report))
+      return new CollectorAbsence(reasonOf(name, report), name);
     if (data === undefined) return missing(reasonOf(name, report));
     if (isStale(data, report, clock)) {
       // An age would change the reason on every run, so the text uses a fixed value.
@@ -129,7 +130,7 @@ function hasSameValues(left: CollectedData | undefined, right: CollectedData | u
   );
 }
 
-/** Alerting finds the collector's name in this form. */
+/** Servers up to version 0.3.0 find the collector's name in this form. */
 function reasonOf(name: string, { state, reason }: CollectorCondition): string {
   return `collector ${name}: ${reason || state}`;
 }
@@ -146,7 +147,9 @@ function unconfigured(
 ): Missing | undefined {
   if (report?.state !== 'missing-configuration') return undefined;
   const reason = reasonOf(name, report);
-  return 'problem' in Object(facts) ? new CollectorFailure(reason) : new Missing(reason);
+  return 'problem' in Object(facts)
+    ? new CollectorFailure(reason, name)
+    : new Missing(reason, name);
 }
 
 function unknown(name: string, names: readonly string[]): Missing {

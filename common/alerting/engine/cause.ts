@@ -1,6 +1,6 @@
 import { digestOf } from '@/common/base/digest';
 import type { Condition } from '../alert';
-import { failedCollectorOf } from './lost-results';
+import { failedCollectorOf } from '../condition-meaning';
 
 /**
  * Grouping keys, most specific first: a failing dependency (`needs:db.main`), the condition's own

@@ -8,7 +8,7 @@ import {
   splitCauses,
 } from './cause';
 import { OpenIncident, type Subject } from './open-incident';
-import { covers, mayBeSymptom } from './symptoms';
+import { covers } from './symptoms';
 
 /** A problem with the same cause joins an incident within this time of the last addition. */
 const JOIN_MS = 300_000;
@@ -70,11 +70,13 @@ export class IncidentRegistry {
   /** Adds a further symptom of a service that has just failed to the incident of that failure. */
   #joinFault(subject: Subject, nowMs: number): boolean {
     const { condition } = subject;
-    if (!mayBeSymptom(condition)) return false;
+    if (condition.kind !== 'check') return false;
     for (const incident of this.#incidents.values()) {
-      const recent = incident
-        .symptomsLike(condition)
-        .filter((one) => one.condition.severity !== 'ok' && nowMs - one.changedMs < JOIN_MS);
+      const symptoms = incident.symptomsLike(condition);
+      if (symptoms.length === 0) continue;
+      const recent = symptoms.filter(
+        (one) => one.condition.severity !== 'ok' && nowMs - one.changedMs < JOIN_MS,
+      );
       const isCovered = recent.some((one) => covers(one.condition, condition));
       if (recent.length === 0 || (incident.ack?.isSticky && !isCovered)) continue;
       subject.incident = incident;

@@ -12,10 +12,3 @@ export function hasLostResults(condition: Condition): boolean {
   if (condition.severity !== 'unknown' || condition.neverWorked) return false;
   return ['check', 'monitor'].includes(sourceOf(condition));
 }
-
-/** The collector whose failure this problem reports. Agents of all versions name it in the output. */
-export function failedCollectorOf(condition: Condition): string | undefined {
-  if (condition.check === 'system.collectors') return condition.item;
-  if (condition.kind !== 'check' || condition.severity !== 'unknown') return undefined;
-  return /\bcollector ([\w.-]{1,128})(?::| has had no data)/.exec(condition.text)?.[1];
-}

@@ -3,7 +3,7 @@ import type { Acknowledgement } from '../silence';
 import type { Incident, IncidentSubject } from './incident';
 import { NotificationLog } from './notification-log';
 import type { NotifiedIncident } from './notified';
-import { CATCH_UP_MS, isSameFault, mayBeSymptom } from './symptoms';
+import { CATCH_UP_MS, declaresRelations, isSameFault } from './symptoms';
 import { type Named, titleOf } from './title';
 
 /** A subject that is firing, or has fired in an incident that is not final. */
@@ -18,6 +18,8 @@ export interface Subject {
   incident: OpenIncident | null;
 }
 
+const NO_SUBJECTS: readonly Subject[] = [];
+
 /** An incident that may still cause notifications, with each channel's log. */
 export class OpenIncident {
   readonly id: string;
@@ -30,6 +32,8 @@ export class OpenIncident {
   readonly subjects = new Map<string, Subject>();
   /** The keys that were ever added, by node. */
   readonly #keys = new Map<string | null, Set<string>>();
+  /** Those whose checks declare a relation to others. */
+  readonly #relatedKeys = new Map<string | null, Set<string>>();
   readonly ledgers = new Map<string, NotificationLog>();
   /** Since when each channel has had a pending notification. */
   readonly pendingMs = new Map<string, number>();
@@ -84,13 +88,17 @@ export class OpenIncident {
   #add(subject: Subject): void {
     const { key, nodeId, kind } = subject.condition;
     this.subjects.set(key, subject);
-    if (kind === 'check') this.#keys.set(nodeId, (this.#keys.get(nodeId) ?? new Set()).add(key));
+    if (kind !== 'check') return;
+    this.#keys.set(nodeId, (this.#keys.get(nodeId) ?? new Set()).add(key));
+    if (declaresRelations(subject.condition))
+      this.#relatedKeys.set(nodeId, (this.#relatedKeys.get(nodeId) ?? new Set()).add(key));
   }
 
   /** The subjects, failing or ended, that are other symptoms of the same fault. */
   symptomsLike(condition: Condition): readonly Subject[] {
-    if (!mayBeSymptom(condition)) return [];
-    return [...(this.#keys.get(condition.nodeId) ?? [])]
+    if (condition.kind !== 'check' || !this.#keys.has(condition.nodeId)) return NO_SUBJECTS;
+    const keys = declaresRelations(condition) ? this.#keys : this.#relatedKeys;
+    return [...(keys.get(condition.nodeId) ?? [])]
       .flatMap((key) => this.subjects.get(key) ?? [])
       .filter((other) => isSameFault(other.condition, condition));
   }

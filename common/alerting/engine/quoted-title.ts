@@ -1,6 +1,6 @@
 import { clipped, firstSentence } from '@/common/base/text';
-import { isBuiltInCheck } from '@/common/monitoring/built-in-checks';
 import { type Condition, subjectName } from '../alert';
+import { declaredTraits } from '../condition-meaning';
 import { sourceOf, traitsOf } from '../problem-sources';
 import type { Named, Tense } from './title';
 
@@ -56,6 +56,6 @@ export function quoted(
   if (kind === 'external') return [place, output].filter(Boolean).join(': ');
   if (severity === 'unknown') return `${place}: ${unknown}`;
   // The output of a plugin or of a user's own check may not say what it is about.
-  const isClear = item !== undefined || isBuiltInCheck(check ?? '');
+  const isClear = item !== undefined || declaredTraits(condition).namesSubject;
   return `${place}: ${output}${isClear ? '' : ` (${check})`}`;
 }

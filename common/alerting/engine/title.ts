@@ -1,5 +1,5 @@
-import { isBuiltInCheck } from '@/common/monitoring/built-in-checks';
 import { type Condition, SEVERITIES, type Severity, subjectName } from '../alert';
+import { declaredTraits } from '../condition-meaning';
 import { sourceOf, traitsOf } from '../problem-sources';
 import { headlineOf, quoted } from './quoted-title';
 import { withoutSymptoms } from './symptoms';
@@ -167,17 +167,13 @@ function checkTitle(what: string, subjects: readonly Named[], tense: Tense): str
 const LEAD: Readonly<Partial<Record<Tense, string>>> = { still: 'still ', was: 'was ' };
 
 /** A summary may be plural or a whole phrase, so it takes no verb. */
-function summaryTitle(
-  { summary, check }: Condition,
-  subjects: readonly Named[],
-  tense: Tense,
-): string {
+function summaryTitle(condition: Condition, subjects: readonly Named[], tense: Tense): string {
   const states = groupsOf(subjects, tense).map((group) => {
     const isFlapping = group[0]?.isFlapping && tense !== 'over' && tense !== 'gone';
     return `${isFlapping ? 'flapping' : stateOf(group, tense)}${placeOf(group)}`;
   });
-  const id = isBuiltInCheck(check ?? '') ? '' : ` (${check})`;
-  return `${summary}: ${LEAD[tense] ?? ''}${listed(states)}${id}`;
+  const id = declaredTraits(condition).namesSubject ? '' : ` (${condition.check})`;
+  return `${condition.summary}: ${LEAD[tense] ?? ''}${listed(states)}${id}`;
 }
 
 /** `7 checks are critical or warning on web-1` */

@@ -1,7 +1,8 @@
 import type { Condition } from '../alert';
 import type { AlertRoute } from '../alert-route';
+import { failedCollectorOf } from '../condition-meaning';
 import { isCollectorCause } from './cause';
-import { failedCollectorOf, LOST_RESULTS_MS } from './lost-results';
+import { LOST_RESULTS_MS } from './lost-results';
 import type { Subject } from './open-incident';
 import { dueMsOf, type Recipient } from './routing';
 import { CATCH_UP_MS, covers } from './symptoms';

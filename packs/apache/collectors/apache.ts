@@ -23,6 +23,7 @@ export default defineCollector({
       'Set to 1 if the service responds, 0 if it is expected to but does not.',
     ),
     problem: optional(fact('Reason the service is unavailable.')),
+    reason_code: optional(fact('Set to timeout if the status page did not respond in time.')),
     limited: LIMITED,
     version: optional(fact('Server version.')),
     mpm: optional(fact('Multi-processing module: event, worker or prefork.')),

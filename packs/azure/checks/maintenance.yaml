@@ -9,3 +9,5 @@ warning_if: "len({{collector.azure.events}}) > 0"
 ok_output: "no Azure maintenance is scheduled"
 warning_output: "Azure maintenance: {{variables.events}}"
 critical_output: "Azure maintenance: {{variables.events}}"
+traits:
+  names_subject: true

@@ -13,3 +13,6 @@ critical_if: "is_missing({{collector.docker.limited}}) and {{collector.docker.av
 ok_output: "the {{variables.engine}} engine {{variables.status}}"
 critical_output: "the {{variables.engine}} engine is not responding: {{collector.docker.problem}}"
 attempts: 2
+traits:
+  names_subject: true
+  explains_unknown: [engine-down]

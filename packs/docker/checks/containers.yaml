@@ -12,3 +12,8 @@ warning_output: "container {{item.name}} {{item.text}}"
 critical_output: "container {{item.name}} {{item.text}}"
 remember_if: "not {{item.is_forgettable}}"
 attempts: 3
+traits:
+  item_kind: container
+reason_code: "{{item.reason_code}}"
+explained_by:
+  - check: docker.answers

@@ -11,3 +11,5 @@ warning_if: "{{variables.used}} >= {{parameters.memory_warning}}"
 ok_output: "container {{item.name}} is not near a memory limit"
 warning_output: "container {{item.name}} uses {{variables.shown}} % of its memory limit; at 100 % it is OOM-killed"
 attempts: 4
+traits:
+  item_kind: container

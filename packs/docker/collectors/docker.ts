@@ -31,7 +31,6 @@ const watch = new ServiceWatch({
   pack: 'docker',
   name: 'Docker',
   programs: ['dockerd'],
-  services: ['docker'],
 });
 
 const ENGINES_MAX = 64;

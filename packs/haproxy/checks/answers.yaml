@@ -11,3 +11,5 @@ ok_output: "{{variables.status}}"
 critical_output: "HAProxy is not responding: {{collector.haproxy.problem}}"
 # A restart must not alert.
 attempts: 3
+traits:
+  names_subject: true

@@ -12,3 +12,5 @@ ok_output: "{{variables.shown}} % of HAProxy connections are in use"
 warning_output: "{{variables.shown}} % of HAProxy connections are in use (threshold {{parameters.connections_warning}} %): raise maxconn in /etc/haproxy/haproxy.cfg"
 critical_output: "{{variables.shown}} % of HAProxy connections are in use (threshold {{parameters.connections_critical}} %): raise maxconn in /etc/haproxy/haproxy.cfg"
 attempts: 3
+traits:
+  names_subject: true

@@ -10,3 +10,5 @@ ok_output: "HAProxy: {{item.text}}"
 warning_output: "HAProxy: {{item.text}}"
 critical_output: "HAProxy: {{item.text}}"
 attempts: 2
+explained_by:
+  - { check: linux.frozen, critical: true }

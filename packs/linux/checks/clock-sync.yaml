@@ -6,3 +6,5 @@ ok_output: "the clock is synchronized"
 warning_output: "the clock is not synchronized; check the NTP client"
 # Allow time to synchronize after boot.
 for: 30m
+traits:
+  names_subject: true

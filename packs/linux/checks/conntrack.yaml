@@ -11,3 +11,5 @@ ok_output: "{{variables.shown}} % of the conntrack table is used"
 warning_output: "{{variables.shown}} % of the conntrack table is used (threshold {{parameters.conntrack_warning}} %); raise net.netfilter.nf_conntrack_max"
 critical_output: "{{variables.shown}} % of the conntrack table is used (threshold {{parameters.conntrack_critical}} %); raise net.netfilter.nf_conntrack_max"
 attempts: 2
+traits:
+  names_subject: true

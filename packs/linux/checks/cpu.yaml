@@ -11,3 +11,5 @@ warning_output: "CPU usage is {{variables.shown}} % (threshold {{parameters.cpu_
 critical_output: "CPU usage is {{variables.shown}} % (threshold {{parameters.cpu_critical}} %)"
 # A build or backup can legitimately use all CPUs for a while.
 for: 5m
+traits:
+  names_subject: true

@@ -8,3 +8,5 @@ critical_output: "{{item.name}} is restarting repeatedly: {{item.cause}}"
 when_missing: ok
 missing_output: "{{item.name}} is running, with no further automatic restart so far"
 forget_if: "{{item.name}} in {{parameters.units_ignored}} or {{item.name}} not in {{collector.systemd_units.running_services}}"
+traits:
+  item_kind: unit

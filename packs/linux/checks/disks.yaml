@@ -13,3 +13,5 @@ ok_output: "{{item.name}} is {{variables.shown}} % full"
 warning_output: "{{item.name}} is {{variables.shown}} % full (threshold {{parameters.disk_warning}} %)"
 critical_output: "{{item.name}} is {{variables.shown}} % full (threshold {{parameters.disk_critical}} %)"
 attempts: 2
+traits:
+  names_subject: true

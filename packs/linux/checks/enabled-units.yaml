@@ -12,3 +12,5 @@ ok_output: "{{item.name}} is active"
 warning_output: "{{item.name}} is enabled but stopped; {{variables.advice}} or disable it"
 # A package upgrade stops its units for a moment.
 for: 90s
+traits:
+  item_kind: unit

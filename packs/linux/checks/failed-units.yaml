@@ -13,3 +13,5 @@ forget_if: >-
   or (({{item.boot}} != {{collector.systemd_units.boot}} or not is_missing({{item.daemon}}))
   and {{item.name}} not in {{collector.systemd_units.running_services}})
 attempts: 2
+traits:
+  item_kind: unit

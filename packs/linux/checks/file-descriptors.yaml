@@ -11,3 +11,5 @@ ok_output: "{{variables.shown}} % of file descriptors are used"
 warning_output: "{{variables.shown}} % of file descriptors are used (threshold {{parameters.files_warning}} %); see sysctl fs.file-nr"
 critical_output: "{{variables.shown}} % of file descriptors are used (threshold {{parameters.files_critical}} %); see sysctl fs.file-nr"
 attempts: 2
+traits:
+  names_subject: true

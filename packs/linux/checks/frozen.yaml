@@ -13,3 +13,5 @@ forget_if: >-
   or ({{item.name}}[-8:] == '.service' and {{item.name}} not in {{collector.systemd_units.running_services}})
 # A backup may suspend a service for a moment.
 attempts: 2
+traits:
+  item_kind: unit

@@ -10,3 +10,5 @@ ok_output: "5-minute load is {{variables.shown}} per CPU"
 warning_output: "5-minute load is {{variables.shown}} per CPU (threshold {{parameters.load_warning}})"
 critical_output: "5-minute load is {{variables.shown}} per CPU (threshold {{parameters.load_critical}})"
 for: 5m
+traits:
+  names_subject: true

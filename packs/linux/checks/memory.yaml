@@ -12,3 +12,5 @@ ok_output: "{{variables.shown}} % of memory is used"
 warning_output: "{{variables.shown}} % of memory is used (threshold {{parameters.memory_warning}} %)"
 critical_output: "{{variables.shown}} % of memory is used (threshold {{parameters.memory_critical}} %)"
 attempts: 3
+traits:
+  names_subject: true

@@ -5,3 +5,6 @@ interval: 60s
 warning_if: "False"
 unknown_if: "True"
 unknown_output: "{{collector.package_updates.uncertainty}}"
+traits:
+  names_subject: true
+  gates_changes: false

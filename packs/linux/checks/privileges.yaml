@@ -7,3 +7,6 @@ ok_output: "new grants of root access are monitored"
 warning_output: "new privilege: {{item.text}}.\nIf it is intended, select Forget, or run on the host: opsbro monitoring forget {{item.name}}"
 missing_output: "the new privilege {{item.name}} was revoked"
 attempts: 2
+traits:
+  # A change that grants access on purpose has not broken the host.
+  gates_changes: false

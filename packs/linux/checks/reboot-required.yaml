@@ -6,3 +6,7 @@ variables:
 warning_if: "len({{collector.reboot.reasons}}) > 0"
 ok_output: "no reboot flag or new kernel found"
 warning_output: "reboot required: {{variables.names}}"
+traits:
+  names_subject: true
+  gates_changes: false
+  resolved_by: reboot

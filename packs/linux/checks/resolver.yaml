@@ -12,3 +12,5 @@ warning_output: "{{item.text}}"
 critical_output: "{{item.text}}"
 # A lost packet or a restart must not alert.
 attempts: 3
+traits:
+  units: [systemd-resolved, unbound, dnsmasq, named, bind9, pdns-recursor, kresd, dnscrypt-proxy]

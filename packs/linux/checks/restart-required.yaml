@@ -16,3 +16,6 @@ when_missing: ok
 missing_output: "{{item.name}} uses no replaced files"
 # Allow time for the update to finish and restart its services.
 for: 10m
+traits:
+  gates_changes: false
+  resolved_by: restart

@@ -22,24 +22,12 @@ remember_if: >-
   or ({{item.seen_seconds}} >= 20 and ({{item.kind}} == 'enabled' or {{item.initial}}))
   or {{item.seen_seconds}} >= 60 * {{parameters.service_learn_minutes}}
 # It is ignored, was uninstalled, was stopped and disabled, or was not meant to outlast a reboot.
-# Or its own pack already reports the outage.
 forget_if: >-
   {{item.name}} in {{parameters.units_ignored}}
   or (not {{variables.is_declared}} and (
   not file_exists({{item.path}})
   or ({{item.kind}} != 'manual' and is_missing({{item.generated}}) and {{item.boot}} == {{collector.systemd_units.boot}})
   or (not is_missing({{item.until_reboot}}) and {{item.boot}} != {{collector.systemd_units.boot}})))
-  or ({{collector.nginx.available}} == 0 and {{item.name}} in ['nginx.service'])
-  or ({{collector.apache.available}} == 0 and {{item.name}} in ['apache2.service', 'httpd.service'])
-  or ({{collector.redis.available}} == 0 and {{item.name}} in ['redis-server.service', 'redis.service', 'valkey-server.service'])
-  or ({{collector.mysql.available}} == 0 and {{item.name}} in ['mysql.service', 'mysqld.service', 'mariadb.service'])
-  or ({{collector.memcached.available}} == 0 and {{item.name}} in ['memcached.service'])
-  or ({{collector.mongodb.available}} == 0 and {{item.name}} in ['mongod.service'])
-  or ({{collector.nut.available}} == 0 and {{item.name}} in ['nut-server.service'])
-  or ({{collector.proxmox.available}} == 0 and {{item.name}} in ['pveproxy.service'])
-  or ({{collector.rabbitmq.available}} == 0 and {{item.name}} in ['rabbitmq-server.service'])
-  or ({{collector.haproxy.available}} == 0 and {{item.name}} in ['haproxy.service'])
-  or ({{collector.sshd.available}} == 0 and {{item.name}} in ['ssh.service', 'sshd.service'])
-  or ({{collector.postfix.available}} == 0 and {{item.name}} in ['postfix.service', 'postfix@-.service'])
-  or ({{collector.postgresql.available}} == 0 and {{item.name}}[:10] == 'postgresql')
 attempts: 2
+traits:
+  item_kind: unit

@@ -19,3 +19,7 @@ warning_output: "{{variables.due}} of {{collector.package_updates.pending}} pend
 unknown_output: "{{collector.package_updates.uncertainty}}"
 # Allow time for automatic updates.
 for: 24h
+traits:
+  names_subject: true
+  gates_changes: false
+  resolved_by: update

@@ -11,3 +11,5 @@ ok_output: "{{variables.status}}"
 critical_output: "memcached is not responding: {{collector.memcached.problem}}"
 # A restart must not alert.
 attempts: 3
+traits:
+  names_subject: true

@@ -11,3 +11,5 @@ ok_output: "{{variables.shown}} are open"
 warning_output: "{{variables.shown}} are open (threshold {{parameters.connections_warning}} %); at 100 % new connections must wait"
 critical_output: "{{variables.shown}} are open (threshold {{parameters.connections_critical}} %); at 100 % new connections must wait"
 attempts: 2
+traits:
+  names_subject: true

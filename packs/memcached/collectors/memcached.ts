@@ -95,7 +95,6 @@ const watch = new ServiceWatch({
   pack: 'memcached',
   name: 'memcached',
   programs: ['memcached'],
-  services: ['memcached'],
 });
 
 const REFUSAL = /^(?:ERROR|CLIENT_ERROR|SERVER_ERROR).*$/m;

@@ -10,3 +10,5 @@ critical_if: "is_missing({{collector.mongodb.limited}}) and {{collector.mongodb.
 ok_output: "{{variables.status}}"
 critical_output: "MongoDB is not responding: {{collector.mongodb.problem}}"
 attempts: 2
+traits:
+  names_subject: true

@@ -10,3 +10,5 @@ ok_output: "{{variables.shown}}"
 warning_output: "{{variables.shown}} (threshold {{parameters.connections_warning}} %)"
 critical_output: "{{variables.shown}} (threshold {{parameters.connections_critical}} %)"
 attempts: 2
+traits:
+  names_subject: true

@@ -8,3 +8,5 @@ ok_output: "the MongoDB replica is {{collector.mongodb.replica_lag}} s behind"
 warning_output: "the MongoDB replica is {{collector.mongodb.replica_lag}} s behind (threshold {{parameters.replica_lag_warning}} s)"
 critical_output: "the MongoDB replica is {{collector.mongodb.replica_lag}} s behind (threshold {{parameters.replica_lag_critical}} s)"
 for: 1m
+traits:
+  names_subject: true

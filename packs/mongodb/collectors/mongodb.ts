@@ -69,5 +69,4 @@ const watch = new ServiceWatch({
   pack: 'mongodb',
   name: 'MongoDB',
   programs: ['mongod', 'mongos'],
-  services: ['mongod', 'mongodb'],
 });

@@ -11,3 +11,5 @@ ok_output: "{{collector.mysql.product}} has no sustained lock waits"
 warning_output: "{{collector.mysql.product}}: {{collector.mysql.lock_wait}}"
 critical_output: "{{collector.mysql.product}}: {{collector.mysql.lock_wait}}"
 unknown_output: "{{collector.mysql.product}}: {{collector.mysql.lock_problem}}"
+traits:
+  names_subject: true

@@ -6,3 +6,5 @@ warning_if: "not is_missing({{collector.mysql.missing_permission}})"
 ok_output: "the MySQL account can read all monitored data"
 warning_output: "MySQL: {{collector.mysql.missing_permission}}"
 attempts: 3
+traits:
+  names_subject: true

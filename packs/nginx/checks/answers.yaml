@@ -11,3 +11,9 @@ ok_output: "{{variables.status}}"
 critical_output: "nginx is not responding: {{collector.nginx.problem}}"
 # A restart must not alert.
 attempts: 3
+traits:
+  names_subject: true
+reason_code: "{{collector.nginx.reason_code}}"
+explained_by:
+  # A status page that is proxied to a frozen backend times out, whereas a stopped server refuses.
+  - { check: linux.frozen, critical: true, reason: timeout }

@@ -10,3 +10,5 @@ warning_if: "{{collector.nginx.dropped_per_second}} > 0"
 ok_output: "nginx is not dropping connections"
 warning_output: "nginx is dropping {{variables.shown}} connections per second: raise worker_connections in /etc/nginx/nginx.conf"
 for: 1m
+traits:
+  names_subject: true

@@ -9,3 +9,5 @@ warning_output: "upsd has no UPS; add one to ups.conf"
 critical_output: "upsd is not responding: {{collector.nut.problem}}"
 # A restart must not alert.
 attempts: 3
+traits:
+  names_subject: true

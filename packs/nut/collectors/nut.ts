@@ -95,5 +95,4 @@ const watch = new ServiceWatch({
   pack: 'nut',
   name: 'upsd',
   programs: ['upsd'],
-  services: ['nut-server'],
 });

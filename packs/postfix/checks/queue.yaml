@@ -10,3 +10,5 @@ ok_output: "{{variables.shown}}"
 warning_output: "{{variables.shown}}; see postqueue -p"
 critical_output: "{{variables.shown}}; see postqueue -p"
 for: 5m
+traits:
+  names_subject: true

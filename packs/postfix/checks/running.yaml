@@ -6,3 +6,5 @@ critical_if: "{{collector.postfix.available}} == 0"
 ok_output: "the Postfix master process is running"
 critical_output: "the Postfix master process is not running; see postfix status"
 attempts: 2
+traits:
+  names_subject: true

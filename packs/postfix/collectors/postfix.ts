@@ -52,7 +52,6 @@ const watch = new ServiceWatch({
   name: 'Postfix',
   programs: ['master'],
   executables: ['postfix'],
-  services: ['postfix'],
 });
 
 const pidFile = (directory: string) => `${directory}/pid/master.pid`;

@@ -11,3 +11,5 @@ ok_output: "{{variables.status}}"
 critical_output: "PostgreSQL is not responding: {{collector.postgresql.problem}}"
 # A restart must not alert.
 attempts: 3
+traits:
+  names_subject: true

@@ -14,3 +14,5 @@ critical_output: "{{variables.problem}}: point-in-time recovery is unavailable a
 # Allow the archive's host to reboot.
 for: 4m
 unknown_if_missing: false
+traits:
+  names_subject: true

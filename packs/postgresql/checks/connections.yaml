@@ -11,3 +11,5 @@ ok_output: "{{variables.shown}} are in use"
 warning_output: "{{variables.shown}} are in use (threshold {{parameters.connections_warning}} %); at 100 % clients are rejected"
 critical_output: "{{variables.shown}} are in use (threshold {{parameters.connections_critical}} %); at 100 % clients are rejected"
 attempts: 2
+traits:
+  names_subject: true

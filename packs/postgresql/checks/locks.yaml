@@ -18,3 +18,5 @@ warning_if: "{{variables.seconds}} > {{parameters.lock_wait_warning}}"
 ok_output: "PostgreSQL has no sustained lock waits"
 warning_output: "{{variables.waits}}"
 critical_output: "{{variables.waits}}"
+traits:
+  names_subject: true

@@ -6,3 +6,5 @@ warning_if: "not is_missing({{collector.postgresql.missing_permission}})"
 ok_output: "the PostgreSQL account can read all monitored data"
 warning_output: "PostgreSQL: {{collector.postgresql.missing_permission}}"
 attempts: 3
+traits:
+  names_subject: true

@@ -21,3 +21,5 @@ critical_output: "the PostgreSQL standby is {{variables.lag}} s behind (threshol
 # Allow a minute for the primary to restart.
 for: 2m
 unknown_if_missing: false
+traits:
+  names_subject: true

@@ -9,3 +9,5 @@ warning_if: "{{collector.postgresql.xid_age}} >= {{parameters.xid_age_warning}}"
 ok_output: "{{variables.shown}} of PostgreSQL transaction IDs are used"
 warning_output: "{{variables.shown}} of PostgreSQL transaction IDs are used: check what is blocking vacuum"
 critical_output: "{{variables.shown}} of PostgreSQL transaction IDs are used; the server stops near 100 %: VACUUM FREEZE the oldest tables"
+traits:
+  names_subject: true

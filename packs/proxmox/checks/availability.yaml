@@ -11,3 +11,5 @@ ok_output: "{{variables.status}}"
 critical_output: "Proxmox VE is not responding: {{collector.proxmox.problem}}"
 # An upgrade restarts the API.
 attempts: 4
+traits:
+  names_subject: true

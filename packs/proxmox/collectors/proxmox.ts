@@ -102,7 +102,6 @@ const watch = new ServiceWatch({
   pack: 'proxmox',
   name: 'Proxmox VE',
   programs: ['pveproxy'],
-  services: ['pveproxy'],
 });
 
 /** A change of parameters discards what was cached. */

@@ -9,3 +9,5 @@ variables:
 critical_if: "{{collector.rabbitmq.memory_alarm}} == 1 or {{collector.rabbitmq.disk_alarm}} == 1"
 ok_output: "{{collector.rabbitmq.memory_percent}} % of RabbitMQ's memory limit is used"
 critical_output: "RabbitMQ blocks publishers because it is low on {{variables.resource}}"
+traits:
+  names_subject: true

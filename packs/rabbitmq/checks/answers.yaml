@@ -11,3 +11,5 @@ ok_output: "{{variables.status}}"
 critical_output: "RabbitMQ is not responding: {{collector.rabbitmq.problem}}"
 # A restart must not alert.
 attempts: 2
+traits:
+  names_subject: true

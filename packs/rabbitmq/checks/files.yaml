@@ -8,3 +8,5 @@ warning_if: "{{collector.rabbitmq.files_percent}} >= {{parameters.files_warning}
 ok_output: "{{variables.shown}} % of RabbitMQ's file descriptors are in use"
 warning_output: "{{variables.shown}} % of RabbitMQ's file descriptors are in use (threshold {{parameters.files_warning}} %); at 100 % connections are rejected"
 attempts: 2
+traits:
+  names_subject: true

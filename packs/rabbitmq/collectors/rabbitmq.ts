@@ -119,7 +119,6 @@ const watch = new ServiceWatch({
   programs: ['beam.smp'],
   executables: ['rabbitmq-server'],
   commandWord: 'rabbit',
-  services: ['rabbitmq-server'],
 });
 
 function apiOf(host: Host, parameters: CollectorParameters, signal: AbortSignal): ManagementApi {

@@ -12,3 +12,5 @@ ok_output: "{{variables.product}} {{variables.status}}"
 critical_output: "{{variables.product}} is not responding: {{collector.redis.problem}}"
 # A restart must not alert.
 attempts: 3
+traits:
+  names_subject: true

@@ -12,3 +12,5 @@ ok_output: "{{variables.shown}} {{variables.product}} clients are connected"
 warning_output: "{{variables.shown}} {{variables.product}} clients are connected (threshold {{parameters.clients_warning}} %)"
 critical_output: "{{variables.shown}} {{variables.product}} clients are connected (threshold {{parameters.clients_critical}} %)"
 attempts: 2
+traits:
+  names_subject: true

@@ -14,3 +14,5 @@ ok_output: "{{variables.shown}} % of {{variables.product}}'s maxmemory is used"
 warning_output: "{{variables.shown}} % of {{variables.product}}'s maxmemory is used (threshold {{parameters.memory_warning}} %); at 100 % writes are rejected"
 critical_output: "{{variables.shown}} % of {{variables.product}}'s maxmemory is used (threshold {{parameters.memory_critical}} %); at 100 % writes are rejected"
 attempts: 2
+traits:
+  names_subject: true

@@ -9,3 +9,5 @@ critical_if: "{{collector.redis.persistence_ok}} == 0"
 ok_output: "the last {{variables.product}} save succeeded"
 critical_output: "the last {{variables.product}} save failed{{variables.target}}: see the {{variables.product}} log; by default {{variables.product}} rejects writes until a save succeeds"
 attempts: 2
+traits:
+  names_subject: true

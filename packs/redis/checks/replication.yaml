@@ -12,3 +12,5 @@ critical_output: "the {{variables.product}} replica's connection to {{collector.
 # Allow a minute for the primary to restart.
 for: 1m
 unknown_if_missing: false
+traits:
+  names_subject: true

@@ -9,3 +9,5 @@ ok_output: "{{variables.product}} is not rejecting writes"
 critical_output: "{{variables.product}} rejects writes: {{collector.redis.write_problem}}"
 # Allow a minute for a replica to restart.
 for: 1m
+traits:
+  names_subject: true

@@ -155,7 +155,6 @@ const watch = new ServiceWatch({
   pack: 'redis',
   name: 'Redis',
   programs: PROGRAMS,
-  services: ['redis-server', 'redis', 'valkey-server', 'valkey'],
 });
 
 function addressOf(host: Host, parameters: CollectorParameters): ServiceAddress {

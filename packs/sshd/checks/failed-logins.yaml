@@ -8,3 +8,5 @@ warning_if: "{{collector.sshd.failed_logins_per_minute}} >= {{parameters.failed_
 ok_output: "{{variables.shown}} failed SSH logins per minute"
 warning_output: "{{variables.shown}} failed SSH logins per minute (threshold {{parameters.failed_logins_warning}} for ten minutes): see journalctl -t sshd -t sshd-session, or lastb"
 for: 10m
+traits:
+  names_subject: true

@@ -7,3 +7,5 @@ critical_if: "{{collector.sshd.available}} == 0"
 ok_output: "sshd is listening on port {{collector.sshd.ports}}"
 critical_output: "sshd is not listening on port {{collector.sshd.ports}}: see systemctl status ssh"
 attempts: 2
+traits:
+  names_subject: true

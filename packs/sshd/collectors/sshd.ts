@@ -74,7 +74,6 @@ const watch = new ServiceWatch({
   pack: 'sshd',
   name: 'sshd',
   programs: ['sshd'],
-  services: ['ssh', 'sshd'],
 });
 
 /** A server that is installed but intentionally stopped is neither up nor down. */

@@ -7,3 +7,5 @@ warning_output: "{{item.problem}}"
 missing_output: "{{item.resolved}}"
 # Outlasts an edit, an election and the restart of a zone's agents.
 for: 2m
+traits:
+  item_kind: agent-problem

@@ -7,3 +7,6 @@ ok_output: "collector {{item.name}} is working"
 warning_output: "collector {{item.name}} is failing: {{item.problem}}"
 # Shorter than the wait for unknown checks, so that one message names the cause.
 for: 135s
+traits:
+  item_kind: collector
+  intermittent: true

@@ -9,3 +9,5 @@ ok_output: "{{item.name}}: {{item.state}}"
 warning_output: "{{item.name}}: {{item.detail}}"
 # Remediation is staggered across nodes and takes up to five minutes.
 for: 10m
+traits:
+  item_kind: rule

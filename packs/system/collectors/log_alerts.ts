@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { defineOpenCollector, notEligible } from '@/agent/collectors/define-collector';
 import { LastOutput } from '@/agent/collectors/logs/last-output';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
-import { counter, each, fact, gauge, group } from '@/agent/collectors/shape';
+import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { watchKey } from '@/common/monitoring/watch-check';
 import { type LogSearch, logSearch, resumeSearch, searchLog } from '../log-search';
 
@@ -30,6 +30,7 @@ export default defineOpenCollector({
       window: fact('Period in which matches are counted.'),
       threshold: fact<number>('Matches that raise the alert.'),
       problem: fact('Reason that the log was not fully searched; otherwise empty.'),
+      reason_code: optional(fact('Set to engine-down if the container engine does not respond.')),
       matches: gauge('count', 'Matching lines in the window.'),
       behind: gauge('count', 'Set to 1 if lines remain for the next run.'),
       gaps: counter('count', 'Times that lines were or may have been missed.'),

@@ -26,3 +26,9 @@ critical_output: "{{item.server}} {{variables.status}} in {{item.name}}"
 unknown_output: "{{item.problem}}"
 # The restart of a backend must not alert.
 attempts: 3
+traits:
+  intermittent: true
+explained_by:
+  - { check: linux.frozen, critical: true }
+  - check: nginx.answers
+  - check: apache.answers

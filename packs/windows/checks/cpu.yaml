@@ -10,3 +10,5 @@ ok_output: "CPU usage is {{variables.shown}} %"
 warning_output: "CPU usage is {{variables.shown}} % (threshold {{parameters.cpu_warning}} %)"
 critical_output: "CPU usage is {{variables.shown}} % (threshold {{parameters.cpu_critical}} %)"
 for: 5m
+traits:
+  names_subject: true

@@ -10,3 +10,5 @@ ok_output: "memory usage is {{variables.shown}} %"
 warning_output: "memory usage is {{variables.shown}} % (threshold {{parameters.memory_warning}} %)"
 critical_output: "memory usage is {{variables.shown}} % (threshold {{parameters.memory_critical}} %)"
 attempts: 3
+traits:
+  names_subject: true

@@ -3,7 +3,7 @@ import { readCalendar, type SilenceSpan } from '@/common/alerting/engine/silence
 import type { FormerDuration, SilenceEdit } from '@/common/alerting/silence';
 import type { SilencePreview, SilenceRow } from '@/common/alerting/silence-view';
 import type { Clock } from '@/common/base/clock';
-import { AppError } from '@/common/base/errors';
+import { ALREADY_EXISTS, AppError } from '@/common/base/errors';
 import type { Sql, Transactional } from '@/server/db/database';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import type { Actor } from '@/server/platform/actor';
@@ -148,7 +148,9 @@ function silenceChanges(deps: SilenceServiceDeps) {
       const id = await changed(by, 'create', async (sql) => {
         if ((await countSilences(sql, nowMs)) >= SILENCES_MAX) throw tooMany();
         if (await addSilence(sql, silence, overMs(silence))) return silence;
-        throw new AppError('CONFLICT', `Silence ${newId} already exists.`);
+        throw new AppError('CONFLICT', `Silence ${newId} already exists.`, {
+          reasonCode: ALREADY_EXISTS,
+        });
       });
       return { id, warnings };
     },

@@ -102,6 +102,7 @@ function ofCheck(row: CheckRow, alerted: readonly Alerted[]): NodeProblemRow[] {
       path: `/checks/${encodeURIComponent(check)}?node=${nodeId}`,
       ...(name !== undefined && { item: name }),
       ...(canForget && { canForget }),
+      ...(row.traits && { traits: row.traits }),
       ...(problem && { alert: problem.alert }),
     };
   });

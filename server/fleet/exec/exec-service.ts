@@ -17,6 +17,7 @@ import {
   type TargetAllowlist,
 } from '@/common/fleet/exec-view';
 import type { EvidenceLog } from '@/common/monitoring/check-evidence';
+import { legacyRefusalCode } from '@/common/monitoring/legacy-meaning';
 import { ExecRun } from '@/common/node/exec-run';
 import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { Database } from '@/server/db/database';
@@ -177,6 +178,7 @@ export function createExecService({ database, ask, audit, identity, clock, log }
       throw new AppError(
         'CONFLICT',
         result?.reason || result?.stderr || 'Reading the log timed out.',
+        { reasonCode: result?.reasonCode ?? legacyRefusalCode(result?.reason ?? '') },
       );
     },
 

@@ -1,5 +1,6 @@
 import { CHECK_STATES, type CheckState, RESULT_STATES } from '@/common/base/check-state';
 import type { CheckStatus, ItemStatus } from '@/common/monitoring/check-status';
+import type { ResultCodes } from '@/common/monitoring/check-traits';
 import type { NodeCheck } from '@/server/db/generated/client';
 
 /** The columns of "NodeCheck" that hold a check's status, with their SQL types. */
@@ -16,6 +17,8 @@ export const STATUS_COLUMNS = {
   lastResultAt: 'timestamptz',
   durationMs: 'float4',
   neverWorked: 'boolean',
+  reasonCode: 'text',
+  failedCollector: 'text',
   items: 'jsonb',
 } as const;
 
@@ -30,6 +33,8 @@ export function toColumns({ sinceMs, soft, lastResultMs, ...status }: CheckStatu
   return {
     ...status,
     neverWorked: status.neverWorked ?? false,
+    reasonCode: status.reasonCode ?? null,
+    failedCollector: status.failedCollector ?? null,
     items: status.items ?? null,
     since: new Date(sinceMs),
     changePercent: rounded(status.changePercent),
@@ -54,8 +59,14 @@ export function fromColumns(row: StatusColumns): CheckStatus {
     lastResultMs: row.lastResultAt?.getTime() ?? null,
     durationMs: row.durationMs,
     ...(row.neverWorked && { neverWorked: true }),
+    ...codesFromColumns(row),
     ...(row.items && { items: row.items }),
   };
+}
+
+export function codesFromColumns(row: Pick<StatusColumns, keyof ResultCodes>): ResultCodes {
+  const { reasonCode, failedCollector } = row;
+  return { ...(reasonCode && { reasonCode }), ...(failedCollector && { failedCollector }) };
 }
 
 export function checkState(text: string): CheckState | null {

@@ -48,7 +48,8 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
         const parts = readExplanationParts(answer.data?.parts);
         if (answer.success && parts !== undefined) {
           const { state, output } = answer.data.report;
-          return { state, output, parts, atMs: clock.wallMs(), isLive: true, note: '' };
+          const live = { state, output, parts, atMs: clock.wallMs(), isLive: true, note: '' };
+          return { ...live, ...meaningOf(found) };
         }
         return storedExplanationOf(found, 'The agent returned an invalid response.');
       } catch (error) {
@@ -94,7 +95,13 @@ export function checkRequests({ checks, clock, ask }: CheckRequestDeps) {
   }
 }
 
-function storedExplanationOf({ row, explanation }: StoredCheckDetail, note: string): CheckWhy {
+function meaningOf({ row }: StoredCheckDetail): Pick<CheckWhy, 'traits' | 'worstItem'> {
+  const { traits, items: [worst] = [] } = row;
+  return traits === undefined ? {} : { traits, ...(worst && { worstItem: worst.name }) };
+}
+
+function storedExplanationOf(found: StoredCheckDetail, note: string): CheckWhy {
+  const { row, explanation } = found;
   const parts = readExplanationParts(explanation) ?? [];
   return {
     state: row.state,
@@ -103,6 +110,7 @@ function storedExplanationOf({ row, explanation }: StoredCheckDetail, note: stri
     atMs: row.sinceMs,
     isLive: false,
     ...(row.deviceState !== undefined && { isDevice: true }),
+    ...meaningOf(found),
     note,
   };
 }

@@ -6,8 +6,10 @@ import {
 } from '@/common/alerting/engine/suppression';
 import { PROBLEM_STATES, rankOf } from '@/common/base/check-counts';
 import type { SoftStatus } from '@/common/monitoring/check-status';
+import type { CheckTraits } from '@/common/monitoring/check-traits';
 import type { CheckRow, SoftResult } from '@/common/monitoring/check-view';
-import { DOCUMENTS } from '@/server/db/document-sql';
+import { resolveTraits } from '@/common/monitoring/legacy-meaning';
+import { checkDefinitionSql } from '@/server/db/document-sql';
 import { HANDLED_CHECKS } from '@/server/fleet/nodes/handling-queries';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { statusColumns } from '@/server/fleet/nodes/status-sql';
@@ -20,13 +22,15 @@ export const LAST_PROBLEM = Math.max(...PROBLEM_STATES.map(rankOf));
 
 const STATUS_NAMES = Object.keys(STATUS_COLUMNS).map((name) => `c."${name}"`);
 
+const DEFINITION = checkDefinitionSql(
+  `jsonb_build_object('attempts', json->'attempts', 'forMs', json->'forMs', 'traits', json->'traits')`,
+  'c',
+);
+
 /** The columns of "NodeCheck" c and the displayed columns of its node n. */
 export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${statusColumns('n')},
   c."check", c.pack, c.rank, c."softSince", ${STATUS_NAMES.join(', ')},
-  CASE WHEN c."softState" IS NOT NULL THEN (
-    SELECT json FROM ${DOCUMENTS} doc
-    WHERE doc."nodeId" = c."nodeId" AND doc.kind = 'check' AND doc.key = c."check" LIMIT 1
-  ) END AS definition,
+  CASE WHEN c."softState" IS NOT NULL OR c.rank <= ${LAST_PROBLEM} THEN ${DEFINITION} END AS definition,
   CASE WHEN c.rank <= ${LAST_PROBLEM} THEN (
     SELECT member.hold
     FROM "AlertMember" member JOIN "AlertIncident" incident ON incident.id = member."incidentId"
@@ -42,8 +46,8 @@ export const CHECK_COLUMNS = `c."nodeId", n.name AS "nodeName", ${statusColumns(
 export interface StoredCheck extends SortedRow, StoredStatusFields, StatusColumns {
   readonly pack: string;
   readonly softSince: Date | null;
-  /** Loaded only for unconfirmed results, to show the required number of attempts. */
-  readonly definition: unknown;
+  /** Loaded only for problems and unconfirmed results. */
+  readonly definition: { readonly traits: CheckTraits | null } | null;
   /** A problem's suppression at the last alert evaluation. */
   readonly hold: Suppression | null;
   readonly handling: CheckRow['handling'];
@@ -59,6 +63,9 @@ export function checkRow(stored: StoredCheck): CheckRow {
     pack: stored.pack,
     ...status,
     soft: status.soft && softOf(stored, status.soft),
+    ...(stored.rank <= LAST_PROBLEM && {
+      traits: resolveTraits(stored.check, stored.definition?.traits),
+    }),
     handling: stored.handling,
     held:
       stored.hold !== null && isIntentional(stored.hold)

@@ -1,3 +1,4 @@
+import { checkDefinitionSql } from '@/server/db/document-sql';
 import {
   FLEET_IS_PAUSED,
   IS_WAIVED,
@@ -88,6 +89,7 @@ async function findCheckSignals(
 ): Promise<NodeSignal[]> {
   const { rows } = await sql.query<CheckHealth & { nodeId: string }>(
     `SELECT "nodeId", "check" AS id, state, output, items,
+       ${checkDefinitionSql("json->'traits'", '"NodeCheck"')} AS traits,
        CASE WHEN "softState" IS NOT NULL THEN jsonb_build_object('state', "softState") END AS soft
      FROM "NodeCheck" WHERE applies AND (rank <= ${RANK_OF_NO_RESULT} OR "softState" IS NOT NULL)
        AND ($1::text[] IS NULL OR "nodeId" = ANY($1::text[]))`,

@@ -16,6 +16,12 @@ import { ifValid } from './unsupported-setting-queries';
 
 type Mapping = Readonly<Record<string, unknown>>;
 
+const ADDED_KEYS: Readonly<Record<string, readonly string[]>> = {
+  manifest: ['service', 'discovered_services'],
+  checks: ['traits', 'explained_by', 'reason_code'],
+  roles: ['name', 'port'],
+};
+
 /**
  * Names what a file uses that agents up to version 0.3.0 do not support.
  * @param secrets the secret parameters of its pack
@@ -28,8 +34,10 @@ export function newerSyntax({ path, text }: PackFileText, secrets: readonly stri
       .map((name) => `the secret ${name}`);
   if (role.is === 'template') return path.includes('/generators/') ? secretsIn(text) : [];
   const kind = role.is === 'definition' ? role.kind : role.is;
-  if (!['parameters', 'generators', 'compliance'].includes(kind)) return [];
+  const added = ADDED_KEYS[path.endsWith('/pack.yaml') ? 'manifest' : kind];
+  if (added === undefined && !['parameters', 'generators', 'compliance'].includes(kind)) return [];
   const content: Mapping = Object(ifValid(() => parseYamlValue(path, text)));
+  if (added !== undefined) return added.filter((key) => key in content);
   if (kind === 'parameters') return [...new Set(Object.values(content).flatMap(inParameter))];
   const keys = kind === 'generators' ? inGenerator(content) : inRuleFile(content);
   return [...new Set(keys), ...secretsIn(ifValid(() => JSON.stringify(content)) ?? '')];

@@ -25,7 +25,9 @@ const trpc = initTRPC
       const { stack: _stack, ...data } = shape.data;
       const isExposed = AppError.is(error.cause) || error.code !== 'INTERNAL_SERVER_ERROR';
       const message = isExposed ? messageFor(error.cause, shape.message) : 'Internal error';
-      return { ...shape, message, data: { ...data, reason: reasonOf(error.cause) } };
+      const reasonCode = AppError.is(error.cause) ? error.cause.reasonCode : undefined;
+      const reasons = { reason: reasonOf(error.cause), ...(reasonCode && { reasonCode }) };
+      return { ...shape, message, data: { ...data, ...reasons } };
     },
   });
 

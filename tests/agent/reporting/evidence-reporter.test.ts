@@ -3,6 +3,7 @@ import { EvidenceReporter } from '@/agent/reporting/evidence-reporter';
 import { type CheckEvidence, checkEvidence } from '@/common/monitoring/check-evidence';
 import { FakeClock } from '@/tests/support/fake-clock';
 
+const REDIS = { service: 'redis', units: ['redis-server', 'valkey'] };
 const java = { pid: 7, name: 'java', user: 'app', cpu_percent: 99, rss_bytes: 1 };
 
 function reporting(answers: 'all' | 'checks' = 'all') {
@@ -24,10 +25,9 @@ function reporting(answers: 'all' | 'checks' = 'all') {
     processFacts: () => ({ by_cpu: [java], by_memory: [] }),
     matchedLines: (check) =>
       check === 'custom.errors' ? { source: '/srv/app.log', lines: ['ERROR'] } : undefined,
-    unitsOf: () => ['redis-server', 'valkey'],
   });
   const change = (check: string, item?: string, to: 'critical' | 'ok' = 'critical') =>
-    reporter.changed({}, [
+    reporter.changed(check === 'redis.answers' ? { traits: REDIS } : {}, [
       { kind: 'state', from: 'warning', to, atMs: 1, output: '', check, item },
     ]);
   return { captured, change, clock };

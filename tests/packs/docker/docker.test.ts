@@ -165,12 +165,13 @@ test('containers are grouped by project and engine, and sorted by service', () =
 });
 
 test.each([
-  ['docker.containers', 'web@alice', 'container:web@alice'],
-  ['shop.backend', 'container web', 'container:web'],
-  ['docker.containers', 'container web exited with code 1', 'container:web'],
-  ['linux.services', 'cron.service', null],
-])('"View logs" of %s, item %s, opens %s', (check, item, source) => {
-  expect(new URL(logsPath('n', check, item), 'http://a').searchParams.get('source')).toBe(source);
+  ['container', 'web@alice', 'container:web@alice'],
+  [undefined, 'container web', 'container:web'],
+  ['container', 'item limit', null],
+  ['unit', 'cron.service', null],
+])('"View logs" of the %s item %s opens %s', (itemKind, item, source) => {
+  const path = logsPath('n', 'shop.backend', item, { itemKind });
+  expect(new URL(path, 'http://a').searchParams.get('source')).toBe(source);
 });
 
 test.each([

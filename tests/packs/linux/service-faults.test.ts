@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import systemdUnits from '@/packs/linux/collectors/systemd_units';
+import { shippedPack } from '../../support/pack-parameters';
 import { hostWith } from '../../support/recorded-host';
 import { watchedHost } from './watched-host';
 
@@ -86,6 +87,7 @@ test.each([
 
 test('jobs, on-demand services, an uninstalled package and a restart cause no alert', async () => {
   const { agent, see } = start();
+  agent.runner.load([agent.pack, shippedPack('nginx')]);
   const temporary = {
     backup: JOB,
     cups: { TriggeredBy: 'cups.socket' },
@@ -102,7 +104,7 @@ test('jobs, on-demand services, an uninstalled package and a restart cause no al
     await see(systemd({ ...temporary, trial: { UnitFileState: 'disabled' }, cron: {} }), 10),
   ).toEqual([]);
   agent.deleted.add('/lib/systemd/system/atd.service');
-  agent.data.nginx = { available: 0 };
+  agent.data.nginx = { available: 0, problem: 'connection refused' };
   expect([
     ...(await see(systemd({ cron: STOPPED, nginx: STOPPED }), 1)),
     ...(await see(systemd({ cron: {} }))),

@@ -26,6 +26,8 @@ test.each([
   [RULES, '{', ''],
   ['generators/a.yaml', '{ path: /a, check: b, enabled: true }', ''],
   ['checks/a.yaml', 'for_each: a', ''],
+  ['checks/a.yaml', '{ traits: {}, explained_by: [] }', 'traits, explained_by'],
+  ['pack.yaml', '{ name: site, service: { check: a } }', 'service'],
   ['parameters.yaml', 'a: { type: string, default: "", secret: true, help: A. }\nb: 1', ''],
 ])('%s with %j needs a newer agent for %j', (file, text, expected) => {
   expect(newerSyntax({ path: `site/${file}`, text }, ['key']).join(', ')).toBe(expected);

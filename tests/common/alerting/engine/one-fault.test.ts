@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { channelTerms, routesOrDefault } from '@/common/alerting/alert-route';
+import { language } from '@/tests/agent/monitoring/checks/check-file';
+import { shippedPack } from '@/tests/support/pack-parameters';
 import { checkOf, HOUR, MINUTE, nodeOf, SECOND, settingsOf, silenceOf, Watchroom } from './fleet';
 
 const settings = (edit = {}) => settingsOf({ routes: routesOrDefault([], ['mail']), ...edit });
@@ -231,4 +234,49 @@ test.each([
   const lost = { ...on('custom.errors', 'unknown'), text };
   const sent = [...play(room, MINUTE, lost), ...play(room, HOUR)];
   expect(sent).toHaveLength(count);
+});
+
+/** As a current agent reports it, with a text that has every phrase that older agents are read by. */
+function reworded(condition, codes = {}) {
+  const [pack, name] = condition.check.split('.');
+  const file =
+    pack === 'custom' ? undefined : shippedPack(pack).files.checks.find((one) => one.name === name);
+  const traits = file === undefined ? {} : compileCheck(file, language).traits;
+  const text = 'collector other: OOM-killed, timed out, dockerd is not running';
+  return { ...condition, traits, text, ...codes };
+}
+
+const FROZEN = on('linux.frozen', 'critical', 'shop.service');
+const CRASHED = on('docker.containers', 'critical', 'db');
+const UNKNOWN = on('custom.errors', 'unknown');
+
+test.each(FAULTS.slice(0, -1))('%s is one alert whatever the outputs say', (_, ...all) => {
+  const conditions = all.map((one) => reworded(one));
+  expect(play(new Watchroom(settings()), 26 * SECOND, ...conditions)).toEqual(['problem 1']);
+});
+
+test.each([
+  [
+    { reasonCode: 'timeout' },
+    (codes) => [reworded(FROZEN), reworded(down('nginx.answers'), codes)],
+  ],
+  [
+    { reasonCode: 'oom' },
+    (codes) => [reworded(CRASHED, codes), reworded(on('linux.oom-kills', 'warning'))],
+  ],
+  [
+    { reasonCode: 'engine-down' },
+    (codes) => [reworded(down('docker.answers')), reworded(UNKNOWN, codes)],
+  ],
+  [
+    { failedCollector: 'redis' },
+    (codes) => [reworded(on('system.collectors', 'warning', 'redis')), reworded(UNKNOWN, codes)],
+  ],
+])('%j groups two problems, and their outputs do not', (codes, pairOf) => {
+  const alertsOf = (pair) => {
+    const room = new Watchroom(settings());
+    return [...play(room, 26 * SECOND, ...pair), ...play(room, HOUR)];
+  };
+  expect(alertsOf(pairOf(codes))).toEqual(['problem 1']);
+  expect(alertsOf(pairOf({}))).toEqual(['problem 1', 'problem 2']);
 });

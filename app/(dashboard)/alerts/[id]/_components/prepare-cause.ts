@@ -1,4 +1,5 @@
 import type { IncidentDetail, IncidentMember, RelatedChange } from '@/common/alerting/incident';
+import { sourcesMatching } from '@/common/alerting/problem-sources';
 import { formatAge } from '@/common/base/format';
 import { grouped } from '@/common/base/grouped';
 import type { HostChange, HostPart } from '@/common/fleet/host-difference';
@@ -59,7 +60,7 @@ export function causesOf(
   // A monitor's creation names it too, but is older than what broke its target.
   const isNamed = (cause: Cause): number =>
     Number(
-      !problem.check?.startsWith('monitors.') &&
+      !sourcesMatching(problem.check ?? '').includes('monitor') &&
         names(cause.is === 'event' ? cause.event.text : (cause.changes[0]?.key ?? '')),
     );
   return {

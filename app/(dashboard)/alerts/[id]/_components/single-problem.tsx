@@ -9,7 +9,7 @@ import { logsPath } from '@/app/_lib/logs-path';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentMember } from '@/common/alerting/incident';
-import { serviceOfCheck } from '@/common/monitoring/service-checks';
+import { forgettableService } from '@/common/monitoring/check-traits';
 import { CheckName } from './check-name';
 import { beyondTitle, type CheckMember, isCheck } from './prepare-incident';
 
@@ -56,11 +56,12 @@ export function CheckActions({ member }: { readonly member: CheckMember }): Reac
   const row = data?.rows[0];
   if (row === undefined) return null;
   const learned = row.items?.find(({ name, canForget }) => name === item && canForget)?.name;
-  const forgettable = learned ?? (severity === 'critical' ? serviceOfCheck(check) : undefined);
+  const forgettable =
+    learned ?? (severity === 'critical' ? forgettableService(row.traits) : undefined);
   return (
     <div className="flex flex-wrap gap-2">
       {row.deviceState === undefined && (
-        <ButtonLink href={logsPath(nodeId, check, item)} prefetch={false}>
+        <ButtonLink href={logsPath(nodeId, check, item, row.traits)} prefetch={false}>
           View logs
         </ButtonLink>
       )}

@@ -29,9 +29,9 @@ const SilenceDialog = dynamic(
 
 /** A patch run installs updates, restarts services and reboots. */
 const PATCH_LABELS: Readonly<Record<string, string>> = {
-  'linux.updates': 'Patch',
-  'linux.restart-required': 'Patch and restart',
-  'linux.reboot-required': 'Patch and reboot',
+  update: 'Patch',
+  restart: 'Patch and restart',
+  reboot: 'Patch and reboot',
 };
 
 interface ProblemActionsProps {
@@ -106,8 +106,8 @@ function stepOf({ node, row }: ProblemActionsProps): { label: string; href: stri
   if (kind === 'collector')
     return { label: state === 'needs-setup' ? 'Set up' : 'Details', href: path };
   if (check === null || row.isOutdated || node.deviceState !== undefined) return undefined;
-  const label = PATCH_LABELS[check];
+  const label = PATCH_LABELS[row.traits?.resolvedBy ?? ''];
   if (label !== undefined && state === 'warning')
     return { label, href: patchPath(node.id, node.name) };
-  return { label: 'View logs', href: logsPath(node.id, check, row.item) };
+  return { label: 'View logs', href: logsPath(node.id, check, row.item, row.traits) };
 }

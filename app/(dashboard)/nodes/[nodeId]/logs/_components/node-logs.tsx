@@ -21,9 +21,8 @@ interface NodeLogsProps {
 /** Each read is audited, so nothing is fetched in the background. */
 const ON_DEMAND = { retry: false, gcTime: 0, refetchOnWindowFocus: false } as const;
 
-/** The agent's refusal says whether it runs in a container. */
-function allowCommand(refusal = ''): string {
-  return refusal.includes('in its container')
+function allowCommand(reasonCode: string | undefined): string {
+  return reasonCode === 'exec-disabled-in-container'
     ? 'docker compose exec agent opsbro agent allow logs && docker compose restart agent'
     : 'sudo opsbro agent allow logs';
 }
@@ -66,10 +65,8 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
     else router.replace(`/nodes/${nodeId}/logs?${new URLSearchParams(next)}`, { scroll: false });
   }
 
-  if (
-    listing.error?.message.includes('agent allow logs') ||
-    (listing.isSuccess && sources.length === 0)
-  ) {
+  const reasonCode = listing.error?.data?.reasonCode;
+  if (reasonCode?.startsWith('exec-disabled') || (listing.isSuccess && sources.length === 0)) {
     return (
       <Card title="Logs">
         <div className="flex max-w-xl flex-col items-start gap-3">
@@ -77,7 +74,7 @@ export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProp
             This node allows no logs. Only its owner can change that, with this command on the host:
           </p>
           <CodeLine
-            text={allowCommand(listing.error?.message)}
+            text={allowCommand(reasonCode)}
             copyLabel="Copy the command"
             className="w-full"
           />

@@ -1,0 +1,2 @@
+ALTER TABLE "NodeCheck" ADD COLUMN "reasonCode" TEXT,
+ADD COLUMN "failedCollector" TEXT;
