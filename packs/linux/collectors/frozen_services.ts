@@ -7,7 +7,7 @@ import { grouped } from '@/common/base/grouped';
 import { perHost } from '../per-host';
 import { cgroupOf } from '../processes/stale-processes';
 import { acceptQueues } from '../sockets/accept-queues';
-import { socketHolders } from '../sockets/socket-owners';
+import { socketHolders } from '@/agent/collectors/sockets/socket-owners';
 import { nextReading, type WatchedQueue } from '../sockets/stalled-queues';
 import { suspendedServices } from '../systemd/suspended-services';
 

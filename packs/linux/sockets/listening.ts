@@ -1,7 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
-import { isBigEndian } from './socket-address';
-import { socketLines } from './socket-lines';
-import { LISTENING, parseSocketLine, stateOf } from './socket-table';
+import { isBigEndian } from '@/agent/collectors/sockets/socket-address';
+import { socketLines } from '@/agent/collectors/sockets/socket-lines';
+import { LISTENING, parseSocketLine, stateOf } from '@/agent/collectors/sockets/socket-table';
 
 /** Listening TCP ports on any address. See `socketLines` for the cost. */
 export async function listeningPorts(host: Host): Promise<ReadonlySet<number>> {

@@ -1,6 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
-import { isBigEndian } from './socket-address';
-import { LINES_MAX, socketLines } from './socket-lines';
+import { isBigEndian } from '@/agent/collectors/sockets/socket-address';
+import { LINES_MAX, socketLines } from '@/agent/collectors/sockets/socket-lines';
 import {
   countTcpStates,
   LISTENING,
@@ -8,7 +8,7 @@ import {
   type SocketLine,
   stateOf,
   UNCONNECTED,
-} from './socket-table';
+} from '@/agent/collectors/sockets/socket-table';
 import type { SocketTotals } from './socket-totals';
 
 export interface SocketTables {

@@ -4,15 +4,15 @@ import { describe, expect, test } from 'vitest';
 import type { Host } from '@/agent/collectors/host';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { systemClock } from '@/common/node/system-clock';
-import { parseAddress } from '@/packs/linux/sockets/socket-address';
-import { LINES_MAX } from '@/packs/linux/sockets/socket-lines';
+import { parseAddress } from '@/agent/collectors/sockets/socket-address';
+import { LINES_MAX } from '@/agent/collectors/sockets/socket-lines';
 import {
   LINKS_MAX,
   LINKS_OF_PROCESS_MAX,
   SocketOwners,
   socketInode,
-} from '@/packs/linux/sockets/socket-owners';
-import { countTcpStates, parseSocketLine, stateOf } from '@/packs/linux/sockets/socket-table';
+} from '@/agent/collectors/sockets/socket-owners';
+import { countTcpStates, parseSocketLine, stateOf } from '@/agent/collectors/sockets/socket-table';
 import { parseSockstat } from '@/packs/linux/sockets/socket-totals';
 import openports from '@/packs/openports/collectors/openports';
 import { packParameters } from '../../support/pack-parameters';

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Host } from '@/agent/collectors/host';
+import type { Host } from '../host';
 
 /** Maximum file descriptors per scan. Each takes about four microseconds. */
 export const LINKS_MAX = 20_000;

@@ -1,4 +1,4 @@
-import type { Host } from '@/agent/collectors/host';
+import type { Host } from '../host';
 
 /** Maximum lines read per table. */
 export const LINES_MAX = 4_000;
