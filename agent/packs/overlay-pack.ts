@@ -68,10 +68,11 @@ export function overlayPack(
   laying.warnings.push(...parameters.warnings);
   const definitions = PACK_FILE_KINDS.map((kind) => [kind, layKind(kind, name, files, laying)]);
   const laid = Object.fromEntries(definitions) as Pack['files'];
-  const { service, checks } = layService(parts, laid.checks, faults);
+  const { service, checks } = layService(parts, { ...laid, ...parameters }, faults);
+  const discovery = parts.findLast(({ manifest }) => manifest?.discovered_services)?.manifest;
   return {
     name,
-    manifest: { ...main.manifest, ...(service && { service }) },
+    manifest: { ...discovery, ...main.manifest, ...(service && { service }) },
     level: strongest.level,
     directories: parts.map(({ level, directory }) => ({ level, path: directory.path })).reverse(),
     parameters: parameters.parameters,

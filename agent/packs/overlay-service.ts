@@ -1,7 +1,7 @@
 import { didYouMean } from '@/common/base/nearest';
-import type { PackService } from '@/common/base/pack-service';
+import { type PackService, portParameter } from '@/common/base/pack-service';
 import type { PackPart } from './pack-part';
-import type { PackError, PackFile } from './pack-tree';
+import type { PackError, PackFile, PackParameter } from './pack-tree';
 
 interface LaidService {
   readonly service?: PackService;
@@ -17,7 +17,7 @@ interface LaidService {
  */
 export function layService(
   parts: readonly PackPart[],
-  checks: readonly PackFile[],
+  { checks, parameters }: { checks: readonly PackFile[]; parameters: readonly PackParameter[] },
   faults: PackError[],
 ): LaidService {
   const declaring = parts.filter(({ manifest }) => manifest?.service !== undefined);
@@ -25,11 +25,20 @@ export function layService(
   const service = part?.manifest?.service;
   if (part === undefined || service === undefined) return { checks };
   const names = checks.map(({ name }) => name);
+  const refuse = (text: string): void => {
+    const path = `${part.directory.path}/pack.yaml`;
+    faults.push({ pack: part.name, level: part.level, path, message: `${path}: ${text}.` });
+  };
   // A custom collector of the same name removes the built-in checks.
   if (!names.includes(service.check) && part.level !== 'core') {
-    const path = `${part.directory.path}/pack.yaml`;
-    const message = `${path}: service.check: the pack ${part.name} has no check ${service.check}; ${didYouMean(service.check, names)}.`;
-    faults.push({ pack: part.name, level: part.level, path, message });
+    const hint = didYouMean(service.check, names);
+    refuse(`service.check: the pack ${part.name} has no check ${service.check}; ${hint}`);
+  }
+  const numbers = parameters.filter(({ value }) => Number.isInteger(value)).map(({ name }) => name);
+  for (const name of service.port.flatMap((port) => portParameter(port) ?? [])) {
+    if (numbers.includes(name)) continue;
+    const hint = didYouMean(name, numbers);
+    refuse(`service.port: the pack ${part.name} has no integer parameter ${name}; ${hint}`);
   }
   const declared = { ...service, isBuiltIn: declaring[0]?.level === 'core' };
   return {

@@ -97,7 +97,7 @@ async function evaluated(defined: Defined | undefined, deps: CheckPreviewDeps): 
   const selection = await applicability(check, around(), groups);
   if (isRefused) return { ...ABSENT, doubt: LOOKS };
   if (!selection.applies) return ABSENT;
-  const doubt = selection.failure ?? doubtOf(check);
+  const doubt = selection.failure?.reason ?? doubtOf(check);
   if (doubt !== '') return { ...ABSENT, doubt };
   const found = await worstResult(check, around);
   return isRefused ? { ...ABSENT, doubt: LOOKS } : { ...found, doubt };

@@ -23,6 +23,7 @@ export interface CreateReporterDeps {
   readonly packs: () => PackTree;
   /** `undefined` while this agent does not gossip. */
   readonly membership?: (() => Membership | undefined) | undefined;
+  readonly isDraining?: () => boolean;
 }
 
 /** Creates the reporter for all agent components. */
@@ -45,7 +46,10 @@ export function createReporter(deps: CreateReporterDeps): Reporter {
       pack: () => packs().packs.map(packDescriptorOf),
       'pack-faults': () => packErrorsOf(packs()),
       detector: () => detection.descriptors(),
-      role: () => roles.descriptors(),
+      role: () =>
+        roles
+          .services()
+          .map((role) => ({ ...role, ...(deps.isDraining?.() && { isDraining: true }) })),
       rules: () => [
         ...rulesOf(compliance),
         ...rulesOf(generators).map((descriptor) => ({

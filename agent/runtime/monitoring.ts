@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Host } from '@/agent/collectors/host';
 import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
 import type { Compliance } from '@/agent/compliance/compliance';
 import type { FleetRestrictions } from '@/agent/compliance/fleet/fleet-restrictions';
@@ -10,6 +11,8 @@ import { CheckStore } from '@/agent/monitoring/checks/check-store';
 import { Detection } from '@/agent/monitoring/detection/detection';
 import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { Listeners } from '@/agent/monitoring/roles/listeners';
+import { RestartMemory } from '@/agent/monitoring/roles/restart-memory';
 import { Roles } from '@/agent/monitoring/roles/roles';
 import { type LoadFailureOf, loadFailures, NO_LOAD_FAILURE } from '@/agent/packs/load-failure';
 import type { Pack, PackError } from '@/agent/packs/pack-tree';
@@ -23,6 +26,7 @@ import type { CollectorState } from '@/common/fleet/collector';
 
 export interface MonitoringDeps {
   readonly clock: Clock;
+  readonly host: Host;
   readonly random: Random;
   readonly log: Log;
   readonly evaluator: Evaluator;
@@ -96,7 +100,8 @@ export class Monitoring {
           report,
           events.filter(({ item }) => item === undefined),
         );
-        if (events.length > 0) this.roles.look();
+        const isUnconfirmed = report.traits?.service !== undefined && report.soft !== null;
+        if (events.length > 0 || isUnconfirmed) this.roles.look();
       },
       onEnd: (events) => deps.sink.add('checkEvents', ...events),
     });
@@ -116,6 +121,11 @@ export class Monitoring {
       groups: () => groups.names(),
       checks: () => this.checks.reports(),
       onChange: () => bus.emit('documentChanged', 'role'),
+      discovery: {
+        listeners: new Listeners(deps.host),
+        check: (id) => this.checks.applicableReport(id),
+        memory: new RestartMemory(join(deps.dataDirectory, 'services.json'), clock, log),
+      },
     });
     const ofRules = log.part('compliance');
     const { compliance, generators, ...enforcement } = openCompliance({

@@ -1,6 +1,6 @@
-import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import type { Log } from '@/common/base/log';
-import { documentForProtocol } from '@/common/protocol/node-document';
+import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
+import { documentForProtocol, isKnownToProtocol } from '@/common/protocol/node-document';
 import { REPORT_LIMITS, type Report, type SampleFrame } from '@/common/protocol/report';
 import {
   FORMER_FACTS_LENGTH_MAX,
@@ -8,7 +8,7 @@ import {
   SECTIONS,
 } from '@/common/protocol/report-sections';
 import { eachSample, frameLength, packFrame } from '@/common/protocol/sample-frame';
-import { SERVICES_PROTOCOL, ITEMS_PROTOCOL } from '@/common/protocol/version';
+import { ITEMS_PROTOCOL, SERVICES_PROTOCOL } from '@/common/protocol/version';
 import type { EpochState } from './epoch-state';
 import { addLoss, type Loss } from './outbox/loss';
 import type { Outbox } from './outbox/outbox';
@@ -122,7 +122,9 @@ function understoodBy(protocol: number, report: Report): Report {
     ({ json }) => protocol >= ITEMS_PROTOCOL || json.length <= FORMER_FACTS_LENGTH_MAX,
   );
   const checks = protocol < SERVICES_PROTOCOL ? report.checks.map(withoutCodes) : report.checks;
-  const documents = report.documents.map((each) => documentForProtocol(protocol, each));
+  const documents = report.documents
+    .filter((each) => isKnownToProtocol(protocol, each))
+    .map((each) => documentForProtocol(protocol, each));
   return Object.fromEntries(
     Object.entries({
       ...report,

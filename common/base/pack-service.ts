@@ -18,17 +18,36 @@ export const unitNames = z
   )
   .max(32);
 
+const PORT_EXPECTED =
+  'expected a port from 1 to 65535, or a parameter such as "{{parameters.port}}"';
+const PORT_PARAMETER = /^\{\{\s*parameters\.([\w-]+)\s*\}\}$/;
+
+export const portNumber = z.int().min(1).max(65_535);
+const port = z.union([portNumber, z.string().regex(PORT_PARAMETER, PORT_EXPECTED)], PORT_EXPECTED);
+
+/** @returns undefined for a literal port */
+export function portParameter(declared: number | string): string | undefined {
+  return typeof declared === 'string' ? PORT_PARAMETER.exec(declared)?.[1] : undefined;
+}
+
 /** The key `service` of `pack.yaml`. */
 export const packService = z.strictObject({
+  /** Its name in DNS. Default: the pack's. */
+  name: serviceName.exactOptional(),
   /** The pack's check that reports whether the service responds. */
   check: z.string().min(1).max(128),
   units: unitNames.default([]),
+  /** The names of its processes, whose listening ports are the service's. */
+  programs: z.array(z.string().min(1).max(64)).max(16).default([]),
+  /** Its usual TCP ports, in order of preference. */
+  port: z.preprocess((value) => [value].flat(), z.array(port).max(8)).default([]),
 });
 
 export type PackService = z.output<typeof packService>;
 
 /** Also matches versions, such as `postgresql-16.service`, and the instances of a listed template. */
 export function isOneOfUnits(unit: string, units: readonly string[]): boolean {
-  const [, name = '', instance = ''] = /^(.+?)(?:(@).*|-\d+)?\.(?:service|socket)$/.exec(unit) ?? [];
+  const [, name = '', instance = ''] =
+    /^(.+?)(?:(@).*|-\d+)?\.(?:service|socket)$/.exec(unit) ?? [];
   return units.includes(`${name}${instance}`) || units.includes(unit.replace(/\.service$/, ''));
 }

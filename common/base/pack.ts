@@ -31,6 +31,11 @@ export const packManifest = z.strictObject({
   topics: z.array(z.string()).default([]),
   keywords: z.array(z.string()).default([]),
   service: packService.exactOptional(),
+  /** The path of a collector's list of further services: `docker.services`. */
+  discovered_services: z
+    .string()
+    .regex(/^[a-z]\w*(?:\.\w+)+$/, 'expected a collector and its list, such as docker.services')
+    .exactOptional(),
 });
 
 export type PackManifest = z.output<typeof packManifest>;

@@ -6,6 +6,7 @@ import {
   line,
   summary,
 } from '@/common/base/definition-schema';
+import { portNumber, serviceName } from '@/common/base/pack-service';
 import { createPath, pathText } from '@/common/expression/path';
 import { ROLE_NEEDS_MAX } from './role';
 
@@ -18,6 +19,11 @@ export interface RoleDefinition {
   readonly healthyIf: string;
   /** Roles that it depends on: `db.main`. */
   readonly needs: readonly string[];
+  /** Its name in DNS, instead of its ID. */
+  readonly name?: string;
+  readonly port?: number;
+  /** It has no condition, and passes while something listens on its port. */
+  readonly needsListener?: boolean;
 }
 
 export type ReadRole = RoleDefinition | { readonly problem: DefinitionProblem };
@@ -37,7 +43,9 @@ const roleId = z.string().max(200).regex(ROLE_ID, 'expected a role with its pack
 const ownRole = z.strictObject({
   summary,
   group: line.max(1_024).optional(),
-  healthy_if: expression,
+  name: serviceName.exactOptional(),
+  port: portNumber.exactOptional(),
+  healthy_if: expression.optional(),
   /** Accepts a single value instead of a list. */
   needs: z.preprocess(
     (value = []) => (typeof value === 'string' ? [value] : value),
@@ -54,7 +62,11 @@ export function readRole(file: RoleDocument): ReadRole {
   const read = ownRole.safeParse(file.document);
   if (!read.success) return { problem: definitionProblem(read.error, 'a role') };
   const { group = '*', healthy_if: healthyIf, ...rest } = read.data;
-  return { ...rest, healthyIf, group: group === '*' ? null : group };
+  const role = { ...rest, group: group === '*' ? null : group };
+  if (healthyIf !== undefined) return { ...role, healthyIf };
+  if (rest.port !== undefined) return { ...role, healthyIf: 'True', needsListener: true };
+  const message = 'healthy_if: expected a condition, or a port that the service listens on';
+  return { problem: { path: ['healthy_if'], message } };
 }
 
 /** The role's health follows the embedded check. */

@@ -3,9 +3,9 @@ import { moment } from '@/common/base/moment';
 import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import type { Explanation } from '@/common/expression/explain';
+import { announcedService, SERVICE_HEALTHS } from '@/common/fleet/service-members';
 
-/** `unknown`: the health condition cannot be evaluated. */
-export const ROLE_HEALTHS = ['passing', 'failing', 'unknown'] as const;
+export const ROLE_HEALTHS = SERVICE_HEALTHS;
 export type RoleHealth = (typeof ROLE_HEALTHS)[number];
 
 export const ROLE_NEEDS_MAX = 50;
@@ -31,6 +31,11 @@ export const roleDescriptor = z.strictObject({
   /** Why it fails; empty if healthy. */
   reason: machineText(1_024),
   sinceMs: moment,
+  ...announcedService.pick({ name: true, endpoints: true }).shape,
+  /** A pack found it on the node. It affects neither alerts nor the order of changes. */
+  isDetected: z.boolean().exactOptional(),
+  /** A patch run has drained the node. */
+  isDraining: z.boolean().exactOptional(),
 });
 
 export type RoleDescriptor = z.infer<typeof roleDescriptor>;

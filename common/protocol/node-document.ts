@@ -86,8 +86,16 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
   }
   if (protocol >= SERVICES_PROTOCOL) return document;
-  if (document.kind === 'check') return withoutTraits(document);
-  if (protocol >= AUTOMATION_PROTOCOL) return document;
+  const older = withoutServiceFields(document);
+  return protocol >= AUTOMATION_PROTOCOL ? older : withoutAutomationFields(protocol, older);
+}
+
+/** An older server would order patch runs by a detected service. */
+export function isKnownToProtocol(protocol: number, { kind, json }: NodeDocument): boolean {
+  return protocol >= SERVICES_PROTOCOL || kind !== 'role' || !readDocument(kind, json)?.isDetected;
+}
+
+function withoutAutomationFields(protocol: number, document: NodeDocument): NodeDocument {
   if (document.kind === 'pack') return olderPack(protocol, document);
   const content = document.kind === 'rules' ? readDocument('rules', document.json) : undefined;
   if (content === undefined) return document;
@@ -100,9 +108,19 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
   return { ...document, json: JSON.stringify({ ...content, rules }) };
 }
 
-function withoutTraits(document: NodeDocument): NodeDocument {
-  const { traits, ...check } = readDocument('check', document.json) ?? {};
-  return traits === undefined ? document : { ...document, json: JSON.stringify(check) };
+const SERVICE_FIELDS: Partial<Record<DocumentKind, readonly string[]>> = {
+  check: ['traits'],
+  role: ['name', 'endpoints', 'isDraining'],
+  rules: ['services'],
+};
+
+function withoutServiceFields(document: NodeDocument): NodeDocument {
+  const newer = SERVICE_FIELDS[document.kind];
+  if (newer === undefined) return document;
+  const fields = Object.entries(Object(parseJson(document.json)));
+  const older = fields.filter(([key]) => !newer.includes(key));
+  if (older.length === fields.length) return document;
+  return { ...document, json: JSON.stringify(Object.fromEntries(older)) };
 }
 
 function olderPack(protocol: number, document: NodeDocument): NodeDocument {

@@ -6,3 +6,5 @@ keywords: [apache, httpd, web, http, server status]
 service:
   check: answers
   units: [apache2, httpd]
+  programs: [apache2, httpd]
+  port: [80, 443]

@@ -6,6 +6,7 @@ import { activeContainers } from './active-containers';
 import { containerMetrics, healthOf } from './container-metrics';
 import { SKIPPED } from './container-status';
 import type { MonitoredContainer } from './container-tracker';
+import { labelledServices } from './labelled-services';
 import type { EngineReading } from './read-engine';
 
 export interface ReadEngine extends EngineReading {
@@ -57,6 +58,8 @@ export function containerData(
         .map((name) => ({ name, ...SKIPPED, is_forgettable: false })),
     ],
     active: all(activeOf, 80_000),
+    // Any user can start a rootless engine, and must not receive a service's traffic that way.
+    services: all((one) => (one.engine.uid ? [] : labelledServices(one.listed)), 20_000),
     unhealthy: names(unhealthyOf),
     restarting: names((one) => restartingOf(one, context)),
     restarted: names(({ known }) =>

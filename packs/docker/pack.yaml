@@ -6,3 +6,4 @@ keywords: [docker, container, podman, compose, image, health]
 service:
   check: answers
   units: [docker]
+discovered_services: docker.services

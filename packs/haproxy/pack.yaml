@@ -6,3 +6,5 @@ keywords: [haproxy, proxy, load balancer, http, tcp]
 service:
   check: answers
   units: [haproxy]
+  programs: [haproxy]
+  port: [80, 443]

@@ -6,3 +6,5 @@ keywords: [memcached, cache, key-value]
 service:
   check: answers
   units: [memcached]
+  programs: [memcached]
+  port: "{{parameters.port}}"

@@ -6,3 +6,5 @@ keywords: [mongodb, database, replica set]
 service:
   check: availability
   units: [mongod, mongodb]
+  programs: [mongod, mongos]
+  port: "{{parameters.port}}"

@@ -6,3 +6,5 @@ keywords: [mysql, mariadb, galera, database, sql]
 service:
   check: answers
   units: [mariadb, mysql, mysqld]
+  programs: [mariadbd, mysqld]
+  port: "{{parameters.port}}"

@@ -6,3 +6,5 @@ keywords: [nginx, web, http, proxy, stub status]
 service:
   check: answers
   units: [nginx]
+  programs: [nginx]
+  port: [80, 443]

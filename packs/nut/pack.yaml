@@ -6,3 +6,5 @@ keywords: [nut, ups, upsd, battery, power]
 service:
   check: answers
   units: [nut-server]
+  programs: [upsd]
+  port: "{{parameters.port}}"

@@ -6,3 +6,5 @@ keywords: [postfix, smtp, mail, queue]
 service:
   check: running
   units: [postfix, postfix@]
+  programs: [master]
+  port: 25

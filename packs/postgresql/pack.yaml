@@ -6,3 +6,5 @@ keywords: [postgresql, postgres, database, sql]
 service:
   check: answers
   units: [postgresql, postgresql@]
+  programs: [postgres, postmaster]
+  port: "{{parameters.port}}"

@@ -6,3 +6,5 @@ keywords: [proxmox, pve, virtualisation, qemu, lxc, backup]
 service:
   check: availability
   units: [pveproxy]
+  programs: [pveproxy]
+  port: "{{parameters.port}}"

@@ -6,3 +6,5 @@ keywords: [rabbitmq, amqp, queue, messages]
 service:
   check: answers
   units: [rabbitmq-server]
+  programs: [beam.smp]
+  port: [5672, 5671]

@@ -6,3 +6,5 @@ keywords: [redis, valkey, cache, database, key-value]
 service:
   check: answers
   units: [redis-server, redis, valkey-server, valkey]
+  programs: [redis-server, valkey-server]
+  port: "{{parameters.port}}"

@@ -6,3 +6,5 @@ keywords: [ssh, sshd, openssh, login, keys]
 service:
   check: listens
   units: [ssh, sshd]
+  programs: [sshd]
+  port: 22

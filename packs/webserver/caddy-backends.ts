@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { Host } from '@/agent/collectors/host';
-import { DAY_MS } from '@/common/base/duration';
-import { listeningPorts } from '../linux/sockets/listening';
 import { isBigEndian, parseAddress } from '@/agent/collectors/sockets/socket-address';
 import { socketLines } from '@/agent/collectors/sockets/socket-lines';
+import { DAY_MS } from '@/common/base/duration';
+import { listeningPorts } from '../linux/sockets/listening';
 
 const backend = z.object({
   text: z.string(),

@@ -1,7 +1,7 @@
 import type { Condition } from '@/common/alerting/alert';
 import { CHANGE_LABELS, changeCauses } from '@/common/alerting/engine/cause';
-import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
+import { isDefinedRoleSql } from '@/server/db/document-sql';
 
 /** A problem within this time after a change may have been caused by it. */
 const AFTER_MS = 600_000;
@@ -68,7 +68,7 @@ async function findRoles(sql: Sql, nodeIds: readonly string[]) {
     `SELECT doc."nodeId", looked."check", doc.key AS role
      FROM "NodeDocument" doc,
        jsonb_array_elements_text(coalesce(doc.json->'checks', '[]')) AS looked("check")
-     WHERE doc."nodeId" = ANY($1::text[]) AND doc.kind = 'role' AND doc.key <> '${ALL_KEYS}'
+     WHERE doc."nodeId" = ANY($1::text[]) AND ${isDefinedRoleSql('doc')}
      ORDER BY doc.key`,
     [nodeIds],
   );

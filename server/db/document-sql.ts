@@ -1,3 +1,5 @@
+import { ALL_KEYS } from '@/common/protocol/node-document';
+
 /**
  * The documents of all nodes, as a FROM item with the columns of "NodeDocument". Checks, dashboards
  * and packs must be read through it, because most are stored once for many nodes; see
@@ -35,4 +37,14 @@ export function documentKeysSql(kind: string): string {
 export function checkDefinitionSql(expression: string, row: string): string {
   return `(SELECT ${expression} FROM ${DOCUMENTS} doc
     WHERE doc."nodeId" = ${row}."nodeId" AND doc.kind = 'check' AND doc.key = ${row}."check" LIMIT 1)`;
+}
+
+/**
+ * SQL that selects the roles that files define. Detected services affect neither alerts nor the
+ * order of changes.
+ * @param document the alias of a row of "NodeDocument"
+ */
+export function isDefinedRoleSql(document: string): string {
+  return `${document}.kind = 'role' AND ${document}.key <> '${ALL_KEYS}'
+    AND ${document}.json -> 'isDetected' IS NULL`;
 }

@@ -4,8 +4,8 @@ import { nearest } from '@/common/base/nearest';
 import { compileGroupSet } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { isSameItem } from '@/common/monitoring/item-name';
-import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
+import { isDefinedRoleSql } from '@/server/db/document-sql';
 
 /** What a silence, route or override selects. */
 export interface Selectors {
@@ -26,7 +26,7 @@ interface NamedNode {
 const NODE_CHECKS = 'SELECT DISTINCT "check" AS name FROM "NodeCheck"';
 const NAMES = {
   Check: `${NODE_CHECKS} UNION SELECT 'monitors.' || name FROM "Monitor"`,
-  Role: `SELECT DISTINCT key AS name FROM "NodeDocument" WHERE kind = 'role' AND key <> '${ALL_KEYS}'`,
+  Role: `SELECT DISTINCT key AS name FROM "NodeDocument" WHERE ${isDefinedRoleSql('"NodeDocument"')}`,
   Item: `SELECT DISTINCT item ->> 'name' AS name FROM "NodeCheck", jsonb_array_elements(items) item WHERE items IS NOT NULL`,
 } as const;
 

@@ -2,9 +2,9 @@ import { STALE_AFTER_MS } from '@/common/fleet/node';
 import { frozenBy } from '@/common/packs/rollout-policy';
 import type { RoleMembership } from '@/common/patching/patch-order';
 import type { PendingNode } from '@/common/patching/patch-run';
-import { ALL_KEYS } from '@/common/protocol/node-document';
 import { findSwitch } from '@/server/compliance/switch-store';
 import type { Sql } from '@/server/db/database';
+import { isDefinedRoleSql } from '@/server/db/document-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { readPolicy } from '@/server/packs/rollouts/rollout-store';
 
@@ -21,9 +21,9 @@ export async function findMemberships(sql: Sql, nowMs: number): Promise<readonly
     `SELECT doc.key AS role, node.id AS "nodeId", node.name, doc.json -> 'needs' AS needs,
        doc.json ->> 'health' AS health, ${isLiveSql({ node: 'node', staleBefore: '$1' })} AS "isLive"
      FROM "NodeDocument" doc JOIN "Node" node ON node.id = doc."nodeId"
-     WHERE doc.kind = 'role' AND doc.key <> $2 AND node.admission = 'active'
+     WHERE ${isDefinedRoleSql('doc')} AND node.admission = 'active'
      ORDER BY doc.key, node.name`,
-    [new Date(nowMs - STALE_AFTER_MS), ALL_KEYS],
+    [new Date(nowMs - STALE_AFTER_MS)],
   );
   return rows;
 }

@@ -28,6 +28,8 @@ export const containerList = z
       /** Human-readable, such as `Up 3 hours (unhealthy)`. */
       Status: z.string().max(300),
       Labels: z.record(z.string(), z.unknown()).nullish(),
+      /** Read only for a container with a service label. */
+      Ports: z.unknown().optional(),
     }),
   )
   .max(5_000);

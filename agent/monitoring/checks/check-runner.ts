@@ -1,5 +1,3 @@
-import type { ItemStatus } from '@/common/monitoring/check-status';
-import type { CheckTraits } from '@/common/monitoring/check-traits';
 import type { ReportSink } from '@/agent/collectors/report-sink';
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
@@ -19,6 +17,8 @@ import type {
   CheckHistoryEntry,
   CheckReport,
 } from '@/common/monitoring/check-report';
+import type { ItemStatus } from '@/common/monitoring/check-status';
+import type { CheckTraits } from '@/common/monitoring/check-traits';
 import {
   type Applicability,
   applicability,
@@ -190,6 +190,12 @@ export class CheckRunner {
    */
   report(name: string): CheckReport {
     return this.#find(name).report;
+  }
+
+  /** Undefined for a check that is not loaded or does not apply. */
+  applicableReport(id: string): CheckReport | undefined {
+    const entry = this.#entries.get(id);
+    return entry?.applies ? entry.report : undefined;
   }
 
   definitions(): CompiledCheck[] {

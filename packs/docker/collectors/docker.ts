@@ -24,6 +24,7 @@ import type { MonitoredContainer } from '../container-tracker';
 import { containerData, type ReadEngine } from '../engine-data';
 import { EngineRegistry } from '../engine-registry';
 import type { Image } from '../image-cache';
+import type { LabelledService } from '../labelled-services';
 import { type EngineStatus, readOtherEngine } from '../other-engines';
 import { ENGINE_LIMIT_MS } from '../read-engine';
 
@@ -75,6 +76,11 @@ export default defineCollector({
     ),
     active: optional(
       fact<ActiveContainer[]>('Running and restarting containers: name, kind, health, family.'),
+    ),
+    services: optional(
+      fact<LabelledService[]>(
+        'Containers with the label opsbro.service: name, address, port, problem.',
+      ),
     ),
     unhealthy: optional(fact<string[]>('Containers with a failing health check.')),
     restarting: optional(fact<string[]>('Containers in a restart loop.')),

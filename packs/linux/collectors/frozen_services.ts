@@ -3,11 +3,11 @@ import { defineCollector, notEligible } from '@/agent/collectors/define-collecto
 import type { Finding } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact } from '@/agent/collectors/shape';
+import { socketHolders } from '@/agent/collectors/sockets/socket-owners';
 import { grouped } from '@/common/base/grouped';
 import { perHost } from '../per-host';
 import { cgroupOf } from '../processes/stale-processes';
 import { acceptQueues } from '../sockets/accept-queues';
-import { socketHolders } from '@/agent/collectors/sockets/socket-owners';
 import { nextReading, type WatchedQueue } from '../sockets/stalled-queues';
 import { suspendedServices } from '../systemd/suspended-services';
 

@@ -1,9 +1,9 @@
 import type { Host } from '@/agent/collectors/host';
-import { grouped } from '@/common/base/grouped';
-import { perHost } from '../per-host';
 import { isBigEndian } from '@/agent/collectors/sockets/socket-address';
 import { socketLines } from '@/agent/collectors/sockets/socket-lines';
 import { LISTENING, parseSocketLine, stateOf } from '@/agent/collectors/sockets/socket-table';
+import { grouped } from '@/common/base/grouped';
+import { perHost } from '../per-host';
 import { readSocketTotals, type SocketTotals } from './socket-totals';
 
 /** A listening socket with connections that its program has not accepted. */

@@ -4,10 +4,14 @@ import {
   notEligible,
 } from '@/agent/collectors/define-collector';
 import { fact, gauge, group, optional } from '@/agent/collectors/shape';
-import { perHost } from '../../linux/per-host';
 import { LINES_MAX } from '@/agent/collectors/sockets/socket-lines';
-import { LINKS_MAX, LINKS_OF_PROCESS_MAX, SocketOwners } from '@/agent/collectors/sockets/socket-owners';
+import {
+  LINKS_MAX,
+  LINKS_OF_PROCESS_MAX,
+  SocketOwners,
+} from '@/agent/collectors/sockets/socket-owners';
 import type { SocketLine } from '@/agent/collectors/sockets/socket-table';
+import { perHost } from '../../linux/per-host';
 import { RememberedTables, type SocketTables } from '../../linux/sockets/socket-tables';
 import { readSocketTotals, type SocketTotals } from '../../linux/sockets/socket-totals';
 import { AllowedPorts, isLoopback, type OpenPort } from '../allowed-ports';

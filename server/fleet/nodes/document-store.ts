@@ -7,7 +7,7 @@ import {
   readDocument,
 } from '@/common/protocol/node-document';
 import type { Database, Sql } from '@/server/db/database';
-import { DOCUMENTS } from '@/server/db/document-sql';
+import { DOCUMENTS, isDefinedRoleSql } from '@/server/db/document-sql';
 import { currentEpochs, INCOMING, isNewer, ORIGIN_COLUMNS } from '@/server/platform/report-origin';
 import { byKind, type ReportedDocuments, type ReportedKind } from './reported-document';
 import { markReplaced, shareDocuments } from './shared-document-store';
@@ -20,7 +20,7 @@ export async function findNodeRoles(
   if (silences.every(({ matcher }) => matcher.roles.length === 0)) return new Map();
   const { rows } = await sql.query<{ nodeId: string; roles: readonly string[] }>(
     `SELECT "nodeId", array_agg(key ORDER BY key) AS roles FROM "NodeDocument"
-     WHERE kind = 'role' AND key <> '${ALL_KEYS}' GROUP BY "nodeId"`,
+     WHERE ${isDefinedRoleSql('"NodeDocument"')} GROUP BY "nodeId"`,
   );
   return new Map(rows.map(({ nodeId, roles }) => [nodeId, roles]));
 }

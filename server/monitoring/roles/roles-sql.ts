@@ -1,4 +1,4 @@
-import { ALL_KEYS } from '@/common/protocol/node-document';
+import { isDefinedRoleSql } from '@/server/db/document-sql';
 
 /**
  * SQL for the array of a node's role IDs.
@@ -6,5 +6,5 @@ import { ALL_KEYS } from '@/common/protocol/node-document';
  */
 export function rolesSql(node: string): string {
   return `ARRAY(SELECT doc.key FROM "NodeDocument" doc WHERE doc."nodeId" = ${node}.id
-    AND doc.kind = 'role' AND doc.key <> '${ALL_KEYS}' ORDER BY doc.key)`;
+    AND ${isDefinedRoleSql('doc')} ORDER BY doc.key)`;
 }

@@ -1,4 +1,3 @@
-import { checkDefinitionSql } from '@/server/db/document-sql';
 import {
   FLEET_IS_PAUSED,
   IS_WAIVED,
@@ -15,8 +14,8 @@ import {
 import type { OutstandingReport } from '@/common/packs/node-convergence';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import { type ObservedNode, RANK_OF_NO_RESULT } from '@/common/packs/rollout-progress';
-import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
+import { checkDefinitionSql, isDefinedRoleSql } from '@/server/db/document-sql';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT, isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { unsupportedText } from '../status/problem-text';
@@ -50,7 +49,7 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
        COALESCE(taken.revision, 0) AS revision, COALESCE(taken.refused, 0) AS refused,
        COALESCE(taken.reason, '') AS refusal, taken.outstanding,
        (SELECT COALESCE(jsonb_object_agg(key, json ->> 'health' = 'passing'), '{}') FROM "NodeDocument" doc
-        WHERE doc."nodeId" = "Node".id AND doc.kind = 'role' AND key <> '${ALL_KEYS}') AS roles,
+        WHERE doc."nodeId" = "Node".id AND ${isDefinedRoleSql('doc')}) AS roles,
        CASE WHEN ${isLiveSql({ staleBefore: '$2' })} THEN 'here'
             WHEN "lastReportAt" IS NULL OR "silentToldAt" IS NOT NULL OR ${isGone('dead')}
               OR ${isGone('left')} THEN 'gone'

@@ -2,8 +2,6 @@ import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import type { Host } from '@/agent/collectors/host';
-import { createSystemHost } from '@/agent/collectors/system-host';
-import { systemClock } from '@/common/node/system-clock';
 import { parseAddress } from '@/agent/collectors/sockets/socket-address';
 import { LINES_MAX } from '@/agent/collectors/sockets/socket-lines';
 import {
@@ -13,6 +11,8 @@ import {
   socketInode,
 } from '@/agent/collectors/sockets/socket-owners';
 import { countTcpStates, parseSocketLine, stateOf } from '@/agent/collectors/sockets/socket-table';
+import { createSystemHost } from '@/agent/collectors/system-host';
+import { systemClock } from '@/common/node/system-clock';
 import { parseSockstat } from '@/packs/linux/sockets/socket-totals';
 import openports from '@/packs/openports/collectors/openports';
 import { packParameters } from '../../support/pack-parameters';

@@ -26,7 +26,11 @@ function treeOf(...levels: Record<string, string>[]) {
     path: `/${at}`,
     files: Object.entries(files).map(([path, text]) => ({ path, text })),
   }));
-  return loadPackTree({ places, memory: new LastGoodCache(), validators: packValidators(language) });
+  return loadPackTree({
+    places,
+    memory: new LastGoodCache(),
+    validators: packValidators(language),
+  });
 }
 
 const SHOP = {
@@ -86,7 +90,9 @@ test('a missing unit is left to its service only while that reports an outage', 
     'cron.service': 'ok',
     'shop@eu.service': 'critical',
   });
-  expect((await runShop({}, stopped)).states('units')).toMatchObject({ 'shop.service': 'critical' });
+  expect((await runShop({}, stopped)).states('units')).toMatchObject({
+    'shop.service': 'critical',
+  });
 });
 
 test('results name their reason and their failed collector, also after a restart', async () => {
@@ -102,7 +108,8 @@ test('results name their reason and their failed collector, also after a restart
   expect(codes()).toEqual(['timeout', undefined, 'units']);
   // An agent of version 0.3.0 reads the stored results with this strict schema.
   const { checks } = JSON.parse(readFileSync(join(agent.directory, 'checks.json'), 'utf8'));
-  for (const { last } of Object.values(checks)) checkResult.extend({ atMs: z.number() }).parse(last);
+  for (const { last } of Object.values(checks))
+    checkResult.extend({ atMs: z.number() }).parse(last);
 });
 
 test('a copy of a manifest or a check without the declarations inherits them', () => {
@@ -125,6 +132,13 @@ test('a copy of a manifest or a check without the declarations inherits them', (
 test.each([
   ['pack.yaml', manifest('shop', 'service: { check: upp }'), /no check upp; did you mean up/],
   ['pack.yaml', manifest('shop', 'service: { check: up, units: [a b] }'), /systemd unit/],
+  ['pack.yaml', manifest('shop', 'service: { check: up, port: 70000 }'), /port/],
+  ['pack.yaml', manifest('shop', 'service: { check: up, name: My_Shop }'), /such as web-shop/],
+  [
+    'pack.yaml',
+    manifest('shop', 'service: { check: up, port: "{{parameters.prot}}" }'),
+    /no integer parameter prot/,
+  ],
   ['checks/a.yaml', 'traits: { name_subject: true }', /has no name_subject/],
   ['checks/a.yaml', 'traits: { item_kind: unit }', /item_kind requires for_each/],
   ['checks/a.yaml', 'explained_by: [{ check: up }]', /a check with its pack/],
@@ -145,7 +159,9 @@ test("an older agent's built-in checks mean what the current ones declare", () =
 });
 
 test('an older server gets a definition without traits', () => {
-  const descriptor = checkDescriptorOf(compileCheck(treeOf(SHOP).packs[0].files.checks[0], language));
+  const descriptor = checkDescriptorOf(
+    compileCheck(treeOf(SHOP).packs[0].files.checks[0], language),
+  );
   const document = { kind: 'check', key: descriptor.id, json: JSON.stringify(descriptor) };
   const { traits: _, ...older } = descriptor;
   expect(JSON.parse(documentForProtocol(12, document).json)).toEqual(older);

@@ -1,0 +1,183 @@
+import { z } from 'zod';
+import type { DefinitionFile, Pack } from '@/agent/packs/pack-tree';
+import { parameterScope } from '@/agent/packs/parameter-scope';
+import { grouped } from '@/common/base/grouped';
+import {
+  type PackService,
+  portNumber,
+  portParameter,
+  serviceName,
+} from '@/common/base/pack-service';
+import { clipped } from '@/common/base/text';
+import type { EvaluationContext } from '@/common/expression/frame';
+import { toJson } from '@/common/expression/json';
+import { Meter } from '@/common/expression/limits';
+import type { Language } from '@/common/expression/parser';
+import { createPath, pathText } from '@/common/expression/path';
+import type { RootScope } from '@/common/expression/scope';
+import { Missing } from '@/common/expression/values';
+import { ENDPOINTS_MAX } from '@/common/fleet/service-members';
+import type { CheckReport } from '@/common/monitoring/check-report';
+import { type CompiledRole, compileRole } from './compiled-role';
+import { findEndpoints, type Listener, type SocketSigns } from './listeners';
+import type { FoundStatus, RoleEntry } from './role-entry';
+import { roleHealth } from './role-health';
+
+export type DetectingPack = Pick<Pack, 'name' | 'parameters'> &
+  Partial<Pick<Pack, 'manifest' | 'level' | 'directories'>>;
+
+export type DetectedRole = Pick<RoleEntry, 'role' | 'checks' | 'parameters'> & FoundStatus;
+
+export type ContextOf = (
+  parameters: RootScope,
+  reports: readonly CheckReport[],
+) => EvaluationContext;
+
+/** A pack's own service, on a node where its availability check has a result. */
+export interface PresentService {
+  readonly pack: DetectingPack;
+  readonly service: PackService;
+  readonly report: CheckReport;
+}
+
+/** One entry of a pack's `discovered_services`. */
+const discoveredInstance = z.object({
+  name: serviceName,
+  address: z.union([z.ipv4(), z.ipv6()]).default('::'),
+  port: portNumber.optional(),
+  /** Empty while it is healthy. */
+  problem: z.string().default(''),
+});
+
+const DISCOVERED_MAX = 64;
+
+/** A failure removes a member at once, whereas its alert waits for further attempts. */
+export function withLatestState(report: CheckReport): CheckReport {
+  return report.soft === null ? report : { ...report, state: report.soft.state };
+}
+
+/** Finds the services that packs declare, as roles. */
+export class ServiceDetection {
+  readonly #packs: readonly DetectingPack[];
+  readonly #language: Language;
+  /** Compiled on first use, because a node has few of the services. */
+  readonly #roles = new Map<string, CompiledRole>();
+
+  constructor(packs: readonly DetectingPack[], language: Language) {
+    this.#packs = packs.filter(
+      ({ manifest }) => manifest?.service ?? manifest?.discovered_services,
+    );
+    this.#language = language;
+  }
+
+  get isEmpty(): boolean {
+    return this.#packs.length === 0;
+  }
+
+  /** @param reportOf undefined for a check that is not loaded or does not apply */
+  present(reportOf: (id: string) => CheckReport | undefined): PresentService[] {
+    return this.#packs.flatMap((pack) => {
+      const service = pack.manifest?.service;
+      const report = service && reportOf(`${pack.name}.${service.check}`);
+      if (!service || !report || report.lastResultMs === null) return [];
+      return { pack, service, report: withLatestState(report) };
+    });
+  }
+
+  /** Containers come last, so that a label replaces the pack's service of the same name. */
+  async find(
+    present: readonly PresentService[],
+    listeners: readonly Listener[],
+    contextOf: ContextOf,
+  ): Promise<DetectedRole[]> {
+    const found: DetectedRole[] = [];
+    for (const one of present) found.push(await this.#evaluate(one, listeners, contextOf));
+    found.push(...this.#packs.flatMap((pack) => this.#discover(pack, contextOf)));
+    return [...new Map(found.map((one) => [one.role.definition.name, one])).values()];
+  }
+
+  async #evaluate(
+    { pack, service, report }: PresentService,
+    listeners: readonly Listener[],
+    contextOf: ContextOf,
+  ): Promise<DetectedRole> {
+    const state = pathText(createPath('checks', [pack.name, service.check, 'state']));
+    const role = this.#compiled(pack, 'service', {
+      name: service.name ?? pack.name,
+      summary: report.summary,
+      condition: `{{${state}}} != 'critical'`,
+    });
+    const parameters = parameterScope(pack);
+    const endpoints = findEndpoints(listeners, socketSigns(pack, service));
+    const found = await roleHealth(role, contextOf(parameters, [report]), [report]);
+    // A service that listens must not be withdrawn because the agent's own login fails.
+    const isUnknown = !['ok', 'warning', 'critical'].includes(report.state) && !endpoints.length;
+    const reason = clipped(`${report.id} is ${report.state}: ${report.output}`, 1_024);
+    const health = isUnknown ? ({ health: 'unknown', reason } as const) : found;
+    return { role, parameters, checks: [report.id], endpoints, ...health };
+  }
+
+  #discover(pack: DetectingPack, contextOf: ContextOf): DetectedRole[] {
+    const source = pack.manifest?.discovered_services;
+    if (source === undefined) return [];
+    const parameters = parameterScope(pack);
+    const path = createPath('collector', source.split('.'));
+    const list = contextOf(parameters, []).scope.lookup(path);
+    const entries = list instanceof Missing ? [] : [toJson(list, new Meter())].flat();
+    const instances = entries.flatMap((entry) => discoveredInstance.safeParse(entry).data ?? []);
+    return [...grouped(instances, ({ name }) => name)]
+      .slice(0, DISCOVERED_MAX)
+      .map(([name, own]) => {
+        const summary = `Found by the pack ${pack.name}`;
+        const role = this.#compiled(pack, name, {
+          name,
+          summary,
+          condition: `{{${pathText(path)}}}`,
+        });
+        return { role, parameters, checks: [], ...statusOfInstances(own) };
+      });
+  }
+
+  #compiled(
+    { name: pack, level = 'core', directories }: DetectingPack,
+    fileName: string,
+    { name, summary, condition }: { name: string; summary: string; condition: string },
+  ): CompiledRole {
+    const key = `${pack} ${fileName} ${name} ${condition}`;
+    const known = this.#roles.get(key);
+    if (known !== undefined) return known;
+    const path = `${directories?.[0]?.path ?? pack}/pack.yaml`;
+    const document = { summary, healthy_if: condition };
+    const file: DefinitionFile = {
+      ...{ pack, name: fileName, level, path, document },
+      root: undefined,
+      at: () => path,
+    };
+    const compiled = compileRole(file, this.#language);
+    const role = { ...compiled, definition: { ...compiled.definition, name: name.slice(0, 63) } };
+    this.#roles.set(key, role);
+    return role;
+  }
+}
+
+function socketSigns({ parameters }: DetectingPack, { port, programs }: PackService): SocketSigns {
+  const ports = port.map((declared) => {
+    const name = portParameter(declared);
+    return Number(
+      name === undefined ? declared : parameters.find((one) => one.name === name)?.value,
+    );
+  });
+  return { ports, programs };
+}
+
+/** The node serves on the ports of its healthy instances. */
+function statusOfInstances(all: readonly z.output<typeof discoveredInstance>[]): FoundStatus {
+  const healthy = all.filter(({ problem }) => problem === '');
+  const endpoints = healthy
+    .flatMap(({ address, port }) => (port === undefined ? [] : { address, port }))
+    .sort((one, other) => one.port - other.port || one.address.localeCompare(other.address))
+    .slice(0, ENDPOINTS_MAX);
+  if (healthy.length > 0) return { health: 'passing', reason: '', endpoints };
+  const reason = clipped([...new Set(all.map(({ problem }) => problem))].join('; '), 1_024);
+  return { health: 'failing', reason, endpoints };
+}

@@ -1,0 +1,250 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { createSystemHost } from '@/agent/collectors/system-host';
+import { findEndpoints, Listeners } from '@/agent/monitoring/roles/listeners';
+import { RestartMemory } from '@/agent/monitoring/roles/restart-memory';
+import { Roles } from '@/agent/monitoring/roles/roles';
+import { targetText } from '@/common/fleet/service-members';
+import { roleDescriptor } from '@/common/monitoring/role';
+import { documentForProtocol, isKnownToProtocol } from '@/common/protocol/node-document';
+import { labelledServices } from '@/packs/docker/labelled-services';
+import { FakeClock } from '@/tests/support/fake-clock';
+import { shippedPack } from '@/tests/support/pack-parameters';
+import { QuietLog } from '@/tests/support/quiet-log';
+import { language, surroundings } from '../checks/check-file';
+import { RunningChecks } from '../checks/running-checks';
+
+const UP = { available: 1, version: '8.0', latency_ms: 1 };
+const DOWN = { available: 0, problem: 'connection refused' };
+const on = (address: string, port: number, program = 'redis-server') => ({
+  address,
+  port,
+  program,
+});
+
+/** The built-in packs for Redis and Docker, and these role files, on a host that the test describes. */
+function startNode(roleFiles: Record<string, object> = {}) {
+  const checks = new RunningChecks(shippedPack('redis'));
+  const { clock } = checks;
+  const roleDefinitions = Object.entries(roleFiles).map(([name, document]) => ({
+    ...{ pack: 'site', name, path: name, level: 'local', enabled: true, document },
+    at: () => name,
+  }));
+  const site = { name: 'site', parameters: [], files: { roles: roleDefinitions, checks: [] } };
+  const node = {
+    checks,
+    sockets: [],
+    roles: undefined,
+    start() {
+      const log = new QuietLog();
+      node.roles = new Roles({
+        ...{ clock, log, groups: () => new Set(), onChange: () => undefined },
+        evaluator: { language, surroundings: surroundings(() => checks.data, clock) },
+        checks: () => checks.runner.reports(),
+        discovery: {
+          listeners: { read: async () => node.sockets },
+          check: (id) => checks.runner.applicableReport(id),
+          memory: new RestartMemory(join(checks.directory, 'services.json'), clock, log),
+        },
+      });
+      node.roles.load([shippedPack('redis'), shippedPack('docker'), site]);
+    },
+    shown: () =>
+      node.roles
+        .services()
+        .map((role) => roleDescriptor.parse(role))
+        .map(({ id, name = id, health, endpoints = [] }) =>
+          [name, health, ...endpoints.map(targetText)].join(' '),
+        ),
+    /** Runs the availability check once. */
+    async see(redis, ...sockets) {
+      Object.assign(checks.data, { redis });
+      node.sockets = sockets;
+      await checks.runner.run('answers');
+      await node.roles.evaluate();
+      return node.shown();
+    },
+  };
+  node.start();
+  return node;
+}
+
+test('Redis becomes a service with its real address, and fails before its alert', async () => {
+  const node = startNode();
+  expect(await node.see('not-eligible')).toEqual([]);
+  expect(await node.see(UP, on('127.0.0.1', 6379))).toEqual(['redis passing 127.0.0.1:6379']);
+  expect(await node.see(UP, on('0.0.0.0', 6380))).toEqual(['redis passing 0.0.0.0:6380']);
+  expect(await node.see(DOWN)).toEqual(['redis failing']);
+  expect(node.checks.runner.report('answers').state).toBe('ok');
+  expect(node.roles.descriptor('redis')).toMatchObject({
+    id: 'redis.service',
+    reason: 'redis.answers is critical: Redis is not responding: connection refused',
+  });
+  // Alerts, patch runs and scripts see only the defined roles.
+  expect(node.roles.descriptors()).toEqual([]);
+});
+
+test('a service that the agent cannot query stays advertised while it listens', async () => {
+  const node = startNode();
+  await node.see(UP, on('0.0.0.0', 6379));
+  expect(await node.see('error', on('0.0.0.0', 6379))).toEqual(['redis passing 0.0.0.0:6379']);
+  expect(await node.see('error')).toEqual(['redis unknown']);
+});
+
+test('a role with only a port passes while something listens, and replaces a detected one', async () => {
+  const node = startNode({ cache: { summary: 'A', name: 'redis', port: 7000 } });
+  expect(await node.see(UP, on('0.0.0.0', 6379))).toEqual(['redis failing']);
+  expect(await node.see(UP, on('192.0.2.5', 7000, 'any'))).toEqual([
+    'redis passing 192.0.2.5:7000',
+  ]);
+});
+
+test('a role with a condition is advertised on its port without a socket', async () => {
+  const node = startNode({ web: { summary: 'A', port: 80, healthy_if: true } });
+  expect(await node.see('not-eligible')).toEqual(['site.web passing [::]:80']);
+});
+
+test.each([
+  ['a planned restart', true, 5_000, ['redis passing 0.0.0.0:6379']],
+  ['a crash or a reboot', false, 5_000, []],
+  ['a long stop', true, 61_000, []],
+])(
+  '%s decides whether a service is kept until its first result',
+  async (_, isPlanned, pauseMs, expected) => {
+    const node = startNode();
+    await node.see(UP, on('0.0.0.0', 6379));
+    node.roles.stop();
+    if (isPlanned) node.roles.keepForRestart();
+    await node.checks.clock.advance(pauseMs);
+    node.start();
+    expect(node.shown()).toEqual(expected);
+    expect(await node.see(DOWN)).toEqual(['redis failing']);
+  },
+);
+
+const container = (
+  name: string,
+  labels: object,
+  ports: [number, number?, string?][],
+  more = {},
+) => ({
+  ...{ Id: 'a'.repeat(64), Names: [`/${name}`], State: 'running', Status: 'Up 1 hour' },
+  Labels: { 'opsbro.service': 'shop', ...labels },
+  Ports: ports.map(([PrivatePort, PublicPort, IP = '0.0.0.0']) => ({
+    IP,
+    PrivatePort,
+    PublicPort,
+    Type: 'tcp',
+  })),
+  ...more,
+});
+
+test.each([
+  [[container('a', {}, [[80, 8080], [443]])], 'shop passing 0.0.0.0:8080', ''],
+  [
+    [container('a', {}, [[80, 8081]]), container('b', {}, [[80, 8080]])],
+    'shop passing 0.0.0.0:8080 0.0.0.0:8081',
+    '',
+  ],
+  [
+    [
+      container('a', {}, [[80, 8080]]),
+      container('b', {}, [[80, 8081]], { Status: 'Up (unhealthy)' }),
+    ],
+    'shop passing 0.0.0.0:8080',
+    '',
+  ],
+  [
+    [
+      container('a', { 'opsbro.service.port': '443' }, [
+        [80, 8080],
+        [443, 8443],
+      ]),
+    ],
+    'shop passing 0.0.0.0:8443',
+    '',
+  ],
+  [
+    [
+      container('a', {}, [
+        [80, 8080],
+        [443, 8443],
+      ]),
+    ],
+    'shop failing',
+    'select one with the label',
+  ],
+  [[container('a', {}, [], { State: 'exited' })], 'shop failing', 'container a is exited'],
+  [[container('a', {}, [[80]])], 'shop failing', 'publishes no TCP port'],
+  [
+    [container('a', { 'opsbro.service': 'My Shop' }, [[80, 8080]])],
+    'invalid-label failing',
+    '"My Shop"',
+  ],
+])('labelled containers %#', async (containers, expected, reason) => {
+  const node = startNode();
+  node.checks.data.docker = { services: labelledServices(containers) };
+  expect(await node.see('not-eligible')).toEqual([expected]);
+  expect(node.roles.services()[0].reason).toContain(reason);
+});
+
+test.each([
+  ['the declared port', [on('::', 4369, 'web'), on('::', 443, 'web')], '[::]:443'],
+  ['a reachable declared port', [on('127.0.0.1', 80, 'web'), on('::', 443, 'web')], '[::]:443'],
+  [
+    'loopback before another protocol',
+    [on('127.0.0.1', 80, 'web'), on('::', 25672, 'web')],
+    '127.0.0.1:80',
+  ],
+  [
+    'its own port before a proxy',
+    [on('::', 80, 'docker-proxy'), on('::', 8080, 'web')],
+    '[::]:8080',
+  ],
+  ['an activation socket', [on('::', 80, 'systemd')], '[::]:80'],
+  ["no other program's port", [on('::', 80, 'apache2')], ''],
+  ['no link-local address', [on('fe80::1', 80, 'web')], ''],
+])('a service uses %s', (_, sockets, expected) => {
+  const endpoints = findEndpoints(sockets, { ports: [80, 443], programs: ['web'] });
+  expect(endpoints.map(targetText).join()).toBe(expected);
+});
+
+test('real sockets are read with their program, and again only when due', {
+  tags: ['linux'],
+}, async () => {
+  const clock = new FakeClock();
+  const listeners = new Listeners(createSystemHost(clock));
+  const read = (mark: string) => listeners.read({ programs: [], mark, ageMsMax: 60_000 });
+  await read('before');
+  const server = createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => new Promise((resolve) => server.close(resolve)));
+  await once(server, 'listening');
+  const own = on(
+    '127.0.0.1',
+    server.address().port,
+    readFileSync('/proc/self/comm', 'utf8').trim(),
+  );
+  expect(await read('before')).not.toContainEqual(own);
+  expect(await read('after')).toContainEqual(own);
+});
+
+test('an older server gets neither detected services nor the new fields of a role', async () => {
+  const node = startNode({ web: { summary: 'A', name: 'web', port: 80 } });
+  await node.see(UP, on('0.0.0.0', 6379));
+  const documents = node.roles
+    .services()
+    .map((role) => ({ kind: 'role', key: role.id, json: JSON.stringify(role) }));
+  const sent = documents
+    .filter((one) => isKnownToProtocol(12, one))
+    .map((one) => documentForProtocol(12, one));
+  const released = roleDescriptor.omit({
+    name: true,
+    endpoints: true,
+    isDetected: true,
+    isDraining: true,
+  });
+  expect(sent.map(({ json }) => released.parse(JSON.parse(json)).id)).toEqual(['site.web']);
+});
