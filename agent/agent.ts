@@ -107,6 +107,7 @@ export class Agent {
       bootId: () => machineIds(host).bootId,
       monitoring: () => this.monitoring,
       cluster: () => this.cluster,
+      onDrainChanged: () => this.#bus.emit('documentChanged', 'role'),
     });
     this.cluster = this.#createCluster();
     this.keyValues = new KeyValues(deps, this.cluster);
@@ -211,8 +212,11 @@ export class Agent {
       atMs: clock.wallMs(),
       text: `agent stopped: ${reason}`,
     });
+    const isRestart = reason !== HOST_SHUTDOWN;
+    if (isRestart) this.monitoring.roles.keepForRestart();
+    const announced = isRestart ? this.cluster.announceRestart() : undefined;
     await this.reactions.stop();
-    await Promise.all([uplink.stop(), this.cluster.stop()]);
+    await Promise.all([uplink.stop(), Promise.resolve(announced).then(() => this.cluster.stop())]);
     log.info('agent stopped', { why });
   }
 
@@ -304,6 +308,7 @@ export class Agent {
       bus: this.#bus,
       checks: () => this.monitoring.checks.states(),
       roles: () => this.monitoring.roles.descriptors(),
+      services: () => this.monitoring.roles.services(),
       teller: () => this.reactions.alerts.teller,
       reachesServer: () => this.#clusterUplink.reachesServer,
     });
@@ -361,6 +366,7 @@ export class Agent {
     const runner = this.#runner;
     return new Monitoring({
       clock,
+      host: this.#deps.host,
       random,
       log,
       ownerDirectory,
@@ -400,6 +406,7 @@ export class Agent {
     const membership = () => this.cluster.membership;
     const { monitoring } = this;
     return createReporter({
+      isDraining: () => this.patching.gossipGroups().length > 0,
       clock,
       log,
       sink: uplink.sink,

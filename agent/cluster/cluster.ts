@@ -168,6 +168,11 @@ export class Cluster {
     return this.#then(() => this.#close({ state: 'off', reason: 'The agent is stopping.' }));
   }
 
+  /** Call before `stop`, unless the host is shutting down. */
+  async announceRestart(): Promise<void> {
+    await this.#live?.announceRestart();
+  }
+
   /** Broadcasts a leave, then stays silent until the next join or restart. */
   async leave(): Promise<void> {
     await this.#announceLeave(this.requireGossip());

@@ -8,6 +8,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { NotifierState } from '@/common/fleet/member';
+import type { AnnouncedService } from '@/common/fleet/service-members';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import type { RoleDescriptor } from '@/common/monitoring/role';
 import { Cluster, type GossipSeams } from './cluster';
@@ -31,6 +32,8 @@ export interface MetadataSources {
   readonly bus: AgentEvents;
   checks(): readonly CheckSummary[];
   roles(): readonly RoleDescriptor[];
+  /** The defined and the detected roles. */
+  services(): readonly RoleDescriptor[];
   teller(): NotifierState;
   /** Directly, not through a relay. */
   reachesServer(): boolean;
@@ -57,6 +60,7 @@ export function createCluster(deps: CreateClusterDeps, sources: MetadataSources)
       hostname: host.hostname,
       groups: sources.groups.all(),
       roles: sources.roles().map(({ id }) => id),
+      services: sources.services().map(announcementOf),
       checks: countsOf(sources.checks()),
       teller: sources.teller(),
       reachesServer: sources.reachesServer(),
@@ -65,7 +69,14 @@ export function createCluster(deps: CreateClusterDeps, sources: MetadataSources)
   });
   sources.bus.on('groupChanged', () => cluster.factsChanged());
   sources.bus.on('checkChanged', () => cluster.factsChanged());
+  sources.bus.on('documentChanged', (kind) => {
+    if (kind === 'role') cluster.factsChanged();
+  });
   return cluster;
+}
+
+function announcementOf({ id, name, health, endpoints }: RoleDescriptor): AnnouncedService {
+  return { id, ...(name !== undefined && { name }), health, ...(endpoints && { endpoints }) };
 }
 
 /** Counts only the checks that apply to this node. */

@@ -6,6 +6,7 @@ import type { ClusterEvent, MemberChange } from '@/common/fleet/member';
 import type { ZonePlace } from '@/common/fleet/zone-tree';
 import type { ZoneNodes } from '@/common/protocol/zone-config';
 import type { FormerAddresses } from './former-addresses';
+import { isPresent } from './gossip/broadcast';
 import { type GossipConfig, LAN, LOCAL, WAN } from './gossip/config';
 import { Gossip } from './gossip/gossip';
 import { electRelays } from './gossip/relay-election';
@@ -50,6 +51,9 @@ const ELECT_AFTER_MS = 5_000;
 /** The interval for refreshing host addresses and resolving seed names. */
 const LOOK_EVERY_MS = 60_000;
 
+/** A few gossip rounds, after which other members spread a broadcast. */
+const ANNOUNCE_MS = 600;
+
 /** One run of gossip in one zone over one transport. */
 export class LiveMembership {
   readonly gossip: Gossip;
@@ -68,6 +72,7 @@ export class LiveMembership {
   #mayElect = false;
   #isElected = false;
   #isStopped = false;
+  #isRestarting = false;
 
   constructor(deps: LiveMembershipDeps) {
     const { clock, random, wire, choice, path, zone } = deps;
@@ -144,6 +149,16 @@ export class LiveMembership {
     void this.#resolveSeeds();
   }
 
+  /** Asks the other members to keep this one in its services for a while after it stops. */
+  async announceRestart(): Promise<void> {
+    const isServing = this.#deps.own().services?.some(({ health }) => health === 'passing');
+    const hasPeers = this.gossip.members().filter(({ state }) => isPresent(state)).length > 1;
+    if (!isServing || !hasPeers) return;
+    this.#isRestarting = true;
+    this.#reportFacts();
+    await new Promise<void>((resolve) => this.#deps.clock.after(ANNOUNCE_MS, resolve));
+  }
+
   /** Schedules a broadcast if this agent's metadata has changed. */
   factsChanged(): void {
     this.#cancelFacts ??= this.#deps.clock.after(FACTS_EVERY_MS, () => {
@@ -215,11 +230,10 @@ export class LiveMembership {
   #facts() {
     const { own, choice, zone, wire, interfaces } = this.#deps;
     const addresses = advertisedAddresses(choice, wire.address, interfaces());
-    return metadataFacts(own(), {
-      zone,
-      addresses,
-      relay: choice.relay,
-      isElected: this.#isElected,
-    });
+    const placement = { zone, addresses, relay: choice.relay, isElected: this.#isElected };
+    return {
+      ...metadataFacts(own(), placement),
+      ...(this.#isRestarting && { isRestarting: true }),
+    };
   }
 }

@@ -1,6 +1,7 @@
 import type { ResolvedGossipSettings } from '@/agent/config/gossip-settings';
 import type { CheckCounts } from '@/common/base/check-counts';
 import type { NotifierState } from '@/common/fleet/member';
+import type { AnnouncedService } from '@/common/fleet/service-members';
 import type { MetadataFacts } from './gossip/gossip-deps';
 import { relayFacts } from './gossip/relay-election';
 
@@ -12,6 +13,7 @@ export interface LocalMetadata {
   readonly groups: readonly string[];
   /** Ids of the roles that apply. */
   readonly roles: readonly string[];
+  readonly services?: readonly AnnouncedService[];
   readonly checks: CheckCounts;
   readonly teller: NotifierState;
   readonly reachesServer: boolean;
@@ -46,5 +48,6 @@ export function metadataFacts(
     teller: own.teller,
     reachesServer: own.reachesServer,
     agentVersion: own.agentVersion,
+    ...(own.services && { services: [...own.services] }),
   };
 }

@@ -30,6 +30,8 @@ export interface CompiledRules {
   readonly collectors: ReadonlySet<string>;
   /** Set for a generator whose result changes when a member drains. */
   readonly listsMembers?: boolean;
+  /** For a generator: the services whose members its template has listed so far. */
+  readonly services?: ReadonlySet<string>;
 }
 
 export interface CompiledRule {

@@ -11,6 +11,7 @@ import { patchDirectory, TurnStore } from './turn-store';
 
 export interface PatchingParts {
   readonly runner: CollectorRunner;
+  readonly onDrainChanged: () => void;
   bootId(): string;
   monitoring(): Monitoring;
   cluster(): Cluster;
@@ -97,7 +98,7 @@ export class Patching {
   }
 
   #load(): Promise<HostTurn> {
-    const { runner, bootId, monitoring, cluster } = this.#parts;
+    const { runner, bootId, monitoring, cluster, onDrainChanged } = this.#parts;
     this.#turn ??= import('./host-turn').then(
       ({ HostTurn }) =>
         new HostTurn({
@@ -107,7 +108,7 @@ export class Patching {
           bootId: bootId(),
           monitoring: monitoring(),
           isGossiping: () => cluster().membership !== undefined,
-          onDrainChanged: () => cluster().factsChanged(),
+          onDrainChanged,
         }),
     );
     return this.#turn;

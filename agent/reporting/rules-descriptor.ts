@@ -12,7 +12,7 @@ import { DOCUMENT_LENGTH_MAX } from '@/common/protocol/node-document';
 /** A rule file and its status on this host, for reporting. */
 export function rulesDescriptorOf(
   { id, pack, level, path, mode, intervalMs, rules, ...report }: ComplianceReport,
-  compiled: Pick<CompiledRules, 'rules'>,
+  compiled: Pick<CompiledRules, 'rules' | 'services'>,
 ): RulesDescriptor {
   return fitting({
     id,
@@ -22,6 +22,7 @@ export function rulesDescriptorOf(
     mode,
     intervalMs,
     summary: report.summary.slice(0, 512),
+    ...(compiled.services?.size && { services: [...compiled.services].sort() }),
     rules: compiled.rules.map(({ definition: { name, title, why }, type, version, target }) => {
       const found = rules.find((rule) => rule.name === name);
       return {

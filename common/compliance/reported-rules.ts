@@ -14,6 +14,8 @@ const difference = z.strictObject({
   found: machineText(REPORTED_TEXT_LENGTH),
 });
 
+export const REPORTED_SERVICES_MAX = 64;
+
 const reportedRule = z.strictObject({
   name: machineText(200, 1),
   /** Display name, if the rule has one. */
@@ -45,6 +47,8 @@ export const rulesDescriptor = z.strictObject({
   summary: machineText(512),
   mode: z.enum(COMPLIANCE_MODES),
   intervalMs: z.number().int().min(0),
+  /** For a generator: the services whose members its template has listed. */
+  services: z.array(machineText(200, 1)).max(REPORTED_SERVICES_MAX).exactOptional(),
   /** In execution order. */
   rules: z.array(reportedRule).max(512),
 });

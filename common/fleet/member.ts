@@ -3,6 +3,7 @@ import { CHECK_STATES } from '@/common/base/check-state';
 import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 import { groupName } from './desired-state';
+import { announcedService } from './service-members';
 
 /**
  * A member's state in one agent's view. `suspect`: a probe failed, and it can still refute; `dead`:
@@ -67,6 +68,10 @@ export const memberMetadata = z.strictObject({
   agentVersion: machineText(64, 1),
   /** Lowest and highest supported gossip protocol versions. */
   protocol: z.tuple([z.number().int().min(1).max(255), z.number().int().min(1).max(255)]),
+  /** Its defined and detected roles, as many as fit. Absent for agents before version 0.4.0. */
+  services: z.array(announcedService).max(64).exactOptional(),
+  /** Its agent is stopping, but its host is not. */
+  isRestarting: z.boolean().exactOptional(),
 });
 
 export type MemberMetadata = z.infer<typeof memberMetadata>;

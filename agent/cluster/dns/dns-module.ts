@@ -10,9 +10,10 @@ import { RoleHealthCache } from '../health/role-health-cache';
 import type { ZonePeers } from '../zone-peers';
 import { listenForDns } from './dns-listener';
 import { DnsResponder } from './dns-responder';
+import { addressesOf } from './entry-records';
 import { httpSdTargets, type TargetGroup } from './http-sd';
 import { NameTable } from './name-table';
-import { buildCatalog } from './service-catalog';
+import { buildCatalog, presenceOf } from './service-catalog';
 
 const REFRESH_MS = 500;
 
@@ -46,6 +47,7 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
   const catalog = () =>
     buildCatalog(cluster.requireGossip().gossip.members(), {
       ignoreChecks,
+      wallMs: clock.wallMs(),
       isPassing: (member, role) =>
         member.zone === peers.zone && !health.hasResult(member)
           ? undefined
@@ -56,7 +58,8 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
   async function rebuild(): Promise<void> {
     const members = cluster.membership?.members();
     const versions = members?.map(
-      ({ metadata, state }) => `${metadata.id}${metadata.incarnation}${state}`,
+      (view) =>
+        `${view.metadata.id}${view.metadata.incarnation}${view.state}${presenceOf(view, clock.wallMs())}`,
     );
     const source = `${health.version} ${versions}`;
     if (source === builtFrom) return;
@@ -76,10 +79,14 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
   return {
     names: () =>
       [...new NameTable(catalog(), domain, ports).names]
-        .filter(([name]) => /.\.(node|group|role|zone)\.$/.test(name.slice(0, -domain.length)))
-        .map(([name, { nodes }]) => ({
+        .filter(([name]) =>
+          /.\.(node|group|role|service|zone)\.$/.test(name.slice(0, -domain.length)),
+        )
+        .map(([name, entry]) => ({
           name,
-          addresses: [...nodes].flatMap(({ addresses }) => addresses),
+          addresses: [...entry.nodes].flatMap((node) =>
+            entry.targets ? addressesOf(entry, node) : node.addresses,
+          ),
         }))
         .sort((one, other) => one.name.localeCompare(other.name)),
     httpSd: (query) => httpSdTargets(catalog(), query, ports),

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import dns, { type Answer, type DecodedPacket, type OptAnswer, type Question } from 'dns-packet';
 import type { Random } from '@/common/base/random';
+import { addressesOf, srvTargets } from './entry-records';
 import type { NameEntry, NameTable } from './name-table';
-import type { CatalogNode } from './service-catalog';
 
 export type DnsTransport = 'udp' | 'tcp';
 
@@ -122,48 +122,46 @@ export class DnsResponder {
     const apex = this.#apex(domain).filter((one) => one.name === name && one.type === type);
     if (apex.length > 0) return { rcode: RCODE.ok, answers: apex };
     // RFC 2782 names put a service and a protocol before the name.
-    const entry =
-      table.names.get(name) ?? table.names.get(name.replace(/^(_[\w-]+\.)?_(tcp|udp)\./, ''));
+    const plain = name
+      .replace(/^_([\w-]+)\._tcp\.service\./, '$1.service.')
+      .replace(/^(_[\w-]+\.)?_(tcp|udp)\./, '');
+    const entry = table.names.get(name) ?? table.names.get(plain);
     if (entry === undefined) return { rcode: RCODE.nxDomain, authorities };
     // A resolver would cache an empty answer instead of trying another server.
     if (entry.isPending && entry.nodes.size === 0) return { rcode: RCODE.servFail };
-    return this.#records(entry, { name: asked, type }, domain, order);
+    return this.#records(entry, { name: asked, type }, table, order);
   }
 
   #records(
     entry: NameEntry,
     { name: asked, type }: Question,
-    domain: string,
+    table: NameTable,
     order: number,
   ): Result {
-    const record = { name: asked, ttl: this.#ttl };
     const all = [...entry.nodes];
     const first = Math.floor((order * all.length) / ORDERS);
     const nodes = [...all.slice(first), ...all.slice(0, first)];
-    const { port } = entry;
-    if (type === 'SRV' && port !== undefined && nodes.length > 0) {
-      const targetOf = ({ member }: CatalogNode) => `${member.id}.node.${domain}`;
-      const answers = nodes.map((node): Answer => {
-        const data = { priority: 1, weight: 1, port: port === 'gossip' ? node.gossipPort : port };
-        return { ...record, type, data: { ...data, target: targetOf(node) } };
+    const services = type === 'SRV' ? nodes.flatMap((node) => srvTargets(table, entry, node)) : [];
+    if (services.length > 0) {
+      const answers = services.map(({ target, port }): Answer => {
+        const data = { priority: 1, weight: 1, port, target };
+        return { name: asked, ttl: this.#ttl, type: 'SRV', data };
       });
-      const additionals = nodes.flatMap((node) => this.#addresses(targetOf(node), [node]));
+      const hosts = new Map(services.map(({ target, addresses }) => [target, addresses]));
+      const additionals = [...hosts].flatMap(([name, all]) => this.#addresses(name, all));
       return { rcode: RCODE.ok, answers, additionals };
     }
-    const answers = this.#addresses(asked, nodes).filter(
+    const addresses = nodes.flatMap((node) => addressesOf(entry, node));
+    const answers = this.#addresses(asked, addresses).filter(
       (answer) => answer.type === type || String(type) === 'ANY',
     );
     if (answers.length > 0) return { rcode: RCODE.ok, answers };
-    return { rcode: RCODE.ok, authorities: [this.#soa(domain)] };
+    return { rcode: RCODE.ok, authorities: [this.#soa(table.domain)] };
   }
 
-  /** The preferred IPv4 and IPv6 address of each node. */
-  #addresses(name: string, nodes: readonly CatalogNode[]): Answer[] {
+  #addresses(name: string, addresses: readonly string[]): Answer[] {
     return (['A', 'AAAA'] as const).flatMap((type) => {
-      const family = type === 'A' ? 4 : 6;
-      const found = nodes.flatMap(
-        ({ addresses }) => addresses.find((a) => isIP(a) === family) ?? [],
-      );
+      const found = addresses.filter((address) => isIP(address) === (type === 'A' ? 4 : 6));
       return [...new Set(found)].map((data) => ({ name, ttl: this.#ttl, type, data }));
     });
   }

@@ -1,7 +1,8 @@
 import { isIP } from 'node:net';
 import ipaddr from 'ipaddr.js';
 import { withoutDraining } from '@/common/fleet/patch';
-import type { CatalogNode } from './service-catalog';
+import { decideMembers, dnsName, type ServiceTarget } from '@/common/fleet/service-members';
+import type { CatalogNode, CatalogService } from './service-catalog';
 
 export interface NameEntry {
   /** Healthy nodes only. A name without any exists and has no records. */
@@ -10,7 +11,11 @@ export interface NameEntry {
   isPending: boolean;
   /** Port of its SRV records. `gossip` stands for each node's gossip port. */
   port: number | 'gossip' | undefined;
+  /** For a service: where each of its nodes serves. Otherwise the nodes' own addresses apply. */
+  targets?: Map<CatalogNode, readonly ServiceTarget[]>;
 }
+
+type Candidate = CatalogService & { readonly node: CatalogNode };
 
 /** Every name that the server is authoritative for, in lower case and without the final dot. */
 export class NameTable {
@@ -18,6 +23,7 @@ export class NameTable {
   readonly names = new Map<string, NameEntry>();
   /** Node names by reverse name, such as `7.2.0.192.in-addr.arpa`. */
   readonly pointers = new Map<string, string[]>();
+  readonly #candidates = new Map<NameEntry, Candidate[]>();
 
   constructor(catalog: readonly CatalogNode[], domain: string, ports: ReadonlyMap<string, number>) {
     this.domain = domain;
@@ -28,6 +34,27 @@ export class NameTable {
     }
     for (const entry of this.names.values())
       entry.nodes = new Set(withoutDraining([...entry.nodes], ({ member }) => member.groups));
+    for (const [entry, candidates] of this.#candidates) this.#addMembers(entry, candidates);
+  }
+
+  /** The name of one address, for an SRV record whose service does not use all of its node's. */
+  addressName(address: string): string {
+    return `${Buffer.from(ipaddr.parse(address).toByteArray()).toString('hex')}.addr.${this.domain}`;
+  }
+
+  #addMembers(entry: NameEntry, candidates: readonly Candidate[]): void {
+    entry.isPending = candidates.some(({ isPending }) => isPending);
+    entry.targets = new Map();
+    for (const { node, targets, excludedBy } of decideMembers(candidates)) {
+      if (excludedBy !== null) continue;
+      entry.nodes.add(node);
+      entry.targets.set(node, [...(entry.targets.get(node) ?? []), ...targets]);
+      for (const { address } of targets) {
+        const own = this.#entry(this.addressName(address));
+        own.nodes = new Set([node]);
+        own.targets = new Map([[node, [{ address, port: null }]]]);
+      }
+    }
   }
 
   #addNames(node: CatalogNode, ports: ReadonlyMap<string, number>): void {
@@ -35,19 +62,27 @@ export class NameTable {
     const scopes = ['', '.local', ...[dnsName(zone) ?? []].flat().map((label) => `.${label}`)];
     const add = (given: string, kind: string, isListed: boolean, port: NameEntry['port']) => {
       const label = dnsName(given);
-      for (const scope of label === undefined ? [] : scopes) {
+      return (label === undefined ? [] : scopes).map((scope) => {
         const entry = this.#entry(`${label}.${kind}${scope}.${this.domain}`);
         entry.port ??= port;
-        entry.isPending ||= kind === 'role' && node.isPending;
         if (isListed) entry.nodes.add(node);
-      }
+        return entry;
+      });
     };
     for (const alias of [id, name, hostname]) {
       // The original calls this kind `name`.
       for (const kind of ['node', 'name']) add(alias, kind, node.isUp, 'gossip');
     }
     for (const group of groups) add(group, 'group', node.isHealthy, ports.get(group));
-    for (const role of roles) add(role, 'role', node.passingRoles.includes(role), ports.get(role));
+    for (const service of node.services) {
+      const port = ports.get(service.id);
+      const asRole = roles.includes(service.id) ? add(service.id, 'role', false, port) : [];
+      for (const entry of [...add(service.name, 'service', false, port), ...asRole]) {
+        const candidates = this.#candidates.get(entry) ?? [];
+        candidates.push({ ...service, node });
+        this.#candidates.set(entry, candidates);
+      }
+    }
     add(zone, 'zone', node.isHealthy, 'gossip');
   }
 
@@ -68,13 +103,6 @@ export class NameTable {
     }
     return entry;
   }
-}
-
-/** `debian::12` becomes `debian-12`. Undefined if the result is not a valid name. */
-function dnsName(name: string): string | undefined {
-  const converted = name.toLowerCase().replace(/[^a-z0-9_.-]+/g, '-');
-  const isValid = converted.split('.').every(({ length }) => length > 0 && length < 64);
-  return isValid && converted.length <= 128 ? converted : undefined;
 }
 
 function reverseName(address: string): string {

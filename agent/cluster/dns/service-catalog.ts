@@ -1,5 +1,14 @@
+import { isIP } from 'node:net';
 import { parseSocketAddress } from '@/agent/config/socket-address';
 import type { MemberMetadata, MemberView } from '@/common/fleet/member';
+import { DRAINING_GROUP } from '@/common/fleet/patch';
+import {
+  type AnnouncedService,
+  decideMembers,
+  type MemberDecision,
+  RESTART_GRACE_MS,
+  type ServiceCandidate,
+} from '@/common/fleet/service-members';
 
 export interface CatalogNode {
   readonly member: MemberMetadata;
@@ -10,35 +19,104 @@ export interface CatalogNode {
   readonly isUp: boolean;
   /** Up, and without critical checks unless checks are ignored. */
   readonly isHealthy: boolean;
-  readonly passingRoles: readonly string[];
-  /** Up, but the health of its roles is not known yet. */
+  readonly services: readonly CatalogService[];
+}
+
+/** A role on one node. */
+export interface CatalogService extends ServiceCandidate {
+  readonly id: string;
+  readonly name: string;
+  /** This agent has not learned its health yet. */
   readonly isPending: boolean;
 }
 
+export type CatalogMember = CatalogService & MemberDecision & { readonly node: CatalogNode };
+
 export interface CatalogOptions {
   readonly ignoreChecks: boolean;
-  /** @returns undefined until the member's health has been fetched */
+  readonly wallMs: number;
+  /**
+   * For roles whose health the member does not announce.
+   * @returns undefined until the member's health has been fetched
+   */
   isPassing(member: MemberMetadata, role: string): boolean | undefined;
+}
+
+/** The time for the members of the previous run to respond after a start. */
+const REMEMBERED_MS = 30_000;
+
+/** `unseen`: remembered from before this agent's start, and not suspected by anyone. */
+export function presenceOf(
+  { state, metadata, accusations, sinceMs }: MemberView,
+  wallMs: number,
+): 'up' | 'restarting' | 'unseen' | 'down' {
+  if (state !== 'dead') return state === 'left' ? 'down' : 'up';
+  const ageMs = wallMs - sinceMs;
+  if (accusations.length === 0) return ageMs < REMEMBERED_MS ? 'unseen' : 'down';
+  return metadata.isRestarting && ageMs < RESTART_GRACE_MS ? 'restarting' : 'down';
 }
 
 /** The members that have not left, with their health: the data behind DNS and HTTP discovery. */
 export function buildCatalog(
   members: readonly MemberView[],
-  { ignoreChecks, isPassing }: CatalogOptions,
+  options: CatalogOptions,
 ): CatalogNode[] {
   return members
     .filter(({ state }) => state !== 'left')
-    .map(({ metadata: member, state }) => {
+    .map((view) => {
+      const { metadata: member } = view;
       const sockets = member.addresses.flatMap((address) => parseSocketAddress(address) ?? []);
-      const isUp = state !== 'dead';
+      const addresses = [...new Set(sockets.map(({ host }) => host))];
+      const isUp = view.state !== 'dead';
       return {
         member,
-        addresses: [...new Set(sockets.map(({ host }) => host))],
+        addresses,
         gossipPort: sockets[0]?.port ?? 0,
         isUp,
-        isHealthy: isUp && (ignoreChecks || member.checks.critical === 0),
-        passingRoles: isUp ? member.roles.filter((role) => isPassing(member, role)) : [],
-        isPending: isUp && member.roles.some((role) => isPassing(member, role) === undefined),
+        isHealthy: isUp && (options.ignoreChecks || member.checks.critical === 0),
+        services: servicesOf(view, addresses, options),
       };
     });
+}
+
+/** The selected roles of these nodes, each with whether it serves. */
+export function findMembers(
+  nodes: readonly CatalogNode[],
+  isWanted: (service: CatalogService) => boolean,
+): CatalogMember[] {
+  return decideMembers(
+    nodes.flatMap((node) => node.services.filter(isWanted).map((one) => ({ ...one, node }))),
+  );
+}
+
+function servicesOf(
+  view: MemberView,
+  nodeAddresses: readonly string[],
+  { wallMs, isPassing }: CatalogOptions,
+): CatalogService[] {
+  const { metadata: member } = view;
+  const presence = presenceOf(view, wallMs);
+  const isUp = presence === 'up' || presence === 'restarting';
+  const placement = { isUp, nodeAddresses, isDraining: member.groups.includes(DRAINING_GROUP) };
+  const announced = (member.services ?? []).map(withValidAddresses);
+  const fetched = member.roles
+    .filter((id) => !announced.some((service) => service.id === id))
+    .map((id): CatalogService => {
+      const passes = isPassing(member, id);
+      const isPending = presence === 'unseen' || (isUp && passes === undefined);
+      return { ...placement, id, name: id, health: passes ? 'passing' : 'failing', isPending };
+    });
+  const isPending = presence === 'unseen';
+  return [
+    ...announced.map((one) => ({ name: one.id, ...one, ...placement, isPending })),
+    ...fetched,
+  ];
+}
+
+/** An address from another node ends up in DNS records and generated files. */
+function withValidAddresses(service: AnnouncedService): AnnouncedService {
+  const endpoints = service.endpoints?.filter(
+    ({ address }) => isIP(address) && !address.includes('%'),
+  );
+  return { ...service, ...(endpoints && { endpoints }) };
 }

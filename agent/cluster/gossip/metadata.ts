@@ -1,4 +1,7 @@
 import type { MemberMetadata } from '@/common/fleet/member';
+import type { AnnouncedService } from '@/common/fleet/service-members';
+import { ByteWriter } from './codec/byte-writer';
+import { writeService } from './codec/service-codec';
 import type { MetadataFacts } from './gossip-deps';
 
 /** The lowest and highest supported gossip protocol versions. */
@@ -22,14 +25,21 @@ export function createMetadata(
   bootEpochMs: number,
 ): MemberMetadata {
   const groups = fitting(facts.groups, GROUPS_MAX, GROUP_BYTES_MAX);
+  const roles = fitting(facts.roles, ROLES_MAX, ROLE_BYTES_MAX);
+  const usedBytes = [...groups, ...roles].reduce(
+    (sum, name) => sum + Buffer.byteLength(name) + 2,
+    0,
+  );
+  const bytesLeft = GROUP_BYTES_MAX + ROLE_BYTES_MAX - usedBytes;
   return {
     ...facts,
+    ...(facts.services && { services: fittingServices(facts.services, bytesLeft) }),
     id,
     incarnation,
     bootEpochMs,
     groups,
     groupsLeftOut: facts.groups.length - groups.length,
-    roles: fitting(facts.roles, ROLES_MAX, ROLE_BYTES_MAX),
+    roles,
     protocol: [...PROTOCOL],
   };
 }
@@ -45,6 +55,19 @@ function fitting(names: readonly string[], countMax: number, bytesMax: number): 
     selected.push(name);
   }
   return selected;
+}
+
+/** Services use the space that groups and roles leave. */
+function fittingServices(all: readonly AnnouncedService[], bytesMax: number): AnnouncedService[] {
+  let bytesLeft = bytesMax;
+  return all.slice(0, ROLES_MAX).filter((service) => {
+    const out = new ByteWriter();
+    writeService(out, service);
+    const sizeBytes = out.done().length;
+    if (sizeBytes > bytesLeft || service.id.length > 200) return false;
+    bytesLeft -= sizeBytes;
+    return true;
+  });
 }
 
 /** Whether the member shares a protocol version with this agent. */

@@ -20,7 +20,14 @@ interface Entry {
   readonly passing: readonly string[] | undefined;
 }
 
-/** Role health of the zone's members. Fetched when a member's metadata changes, and periodically. */
+function hasUnannouncedRoles({ roles, services = [] }: MemberMetadata): boolean {
+  return roles.some((role) => !services.some(({ id }) => id === role));
+}
+
+/**
+ * Role health of the zone's members that do not gossip it, such as older agents. Fetched when a
+ * member's metadata changes, and periodically.
+ */
 export class RoleHealthCache {
   readonly #peers: Pick<ZonePeers, 'alive' | 'request'>;
   readonly #clock: Clock;
@@ -35,6 +42,8 @@ export class RoleHealthCache {
 
   /** Older agents and other zones do not report role health; their critical checks decide. */
   isPassing(member: MemberMetadata, role: string): boolean {
+    const announced = member.services?.find(({ id }) => id === role);
+    if (announced !== undefined) return announced.health === 'passing';
     return this.#entries.get(member.id)?.passing?.includes(role) ?? member.checks.critical === 0;
   }
 
@@ -44,7 +53,7 @@ export class RoleHealthCache {
   }
 
   async refresh(): Promise<void> {
-    const members = this.#peers.alive().filter(({ roles }) => roles.length > 0);
+    const members = this.#peers.alive().filter(hasUnannouncedRoles);
     const due = members.filter(({ id, incarnation }) => {
       const entry = this.#entries.get(id);
       return (

@@ -13,6 +13,7 @@ import type { Scope } from '@/common/expression/scope';
 import { Missing, Unknown, type Value } from '@/common/expression/values';
 import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 import { DRAINING_GROUP, withoutDraining } from '@/common/fleet/patch';
+import { serviceMembersFunction } from './service-members-function';
 
 /** The cluster as this agent knows it. */
 export interface KnownNodes {
@@ -23,6 +24,8 @@ export interface KnownNodes {
   readonly nodeId: string;
   /** Of drained members and their peers. Without it, critical checks decide. */
   readonly health?: Pick<RoleHealthCache, 'isPassing' | 'refresh'>;
+  /** For older agents, which do not gossip it. Undefined until it has been fetched. */
+  readonly fetchedHealth?: (member: MemberMetadata, role: string) => boolean | undefined;
 }
 
 /** For this long after a start, an empty member list counts as incomplete. */
@@ -30,14 +33,25 @@ const ALONE_MS = 30_000;
 
 export function knownNodes(
   cluster: Pick<KnownCluster, 'membership' | 'contact'>,
-  peers: Pick<ZonePeers, 'selfId' | 'alive' | 'request'>,
+  peers: Pick<ZonePeers, 'selfId' | 'zone' | 'alive' | 'request'>,
   clock: Clock,
 ): KnownNodes {
   const startedMs = clock.nowMs();
   const request: ZonePeers['request'] = (...words) => peers.request(...words);
+  const wanted = new Set<string>();
+  const alive = (): MemberMetadata[] => {
+    const all = peers.alive();
+    return [...new Set([...inDrainedRoles(all), ...all.filter(({ id }) => wanted.has(id))])];
+  };
+  const health = new RoleHealthCache({ alive, request }, clock);
   return {
     nodeId: peers.selfId,
-    health: new RoleHealthCache({ alive: () => inDrainedRoles(peers.alive()), request }, clock),
+    health,
+    fetchedHealth(member, role) {
+      wanted.add(member.id);
+      const isKnown = member.zone !== peers.zone || health.hasResult(member);
+      return isKnown ? health.isPassing(member, role) : undefined;
+    },
     unknown: () => unknownMembers(cluster),
     members() {
       const members = cluster.membership?.members() ?? [];
@@ -73,11 +87,17 @@ function isLastWorking(
   return isWorking(drained) && !serving.some(isWorking);
 }
 
-/** The generator template language: the common one plus cluster membership. */
+/**
+ * The generator template language: the common one plus cluster membership.
+ * @param listedServices collects the services whose members a template lists
+ */
 export function generatorLanguage(
   expressions: Language,
-  { members, unknown, health }: KnownNodes,
+  nodes: KnownNodes,
+  listedServices = new Set<string>(),
 ): Language {
+  const { members, unknown, health } = nodes;
+  const serviceMembers = serviceMembersFunction(nodes, listedServices);
   const okNodes = defineFunction({
     name: 'ok_nodes',
     group: 'gossip',
@@ -119,6 +139,8 @@ export function generatorLanguage(
   const templates = templateLanguage();
   const functions = new Map([
     ...templates.functions,
+    // A pack's own function of this name takes precedence.
+    [serviceMembers.name, serviceMembers],
     ...expressions.functions,
     ...names.map((name) => [name, okNodes] as const),
   ]);

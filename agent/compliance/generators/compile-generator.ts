@@ -39,10 +39,12 @@ export function compileGenerator(
     throw new AppError('INVALID', message);
   }
   const text = source.text();
+  const services = new Set<string>();
+  const language = generatorLanguage(expressions, nodes, services);
   const parameters = compileContent(
     read,
     path,
-    compileTemplate(text, read.template, expressions, nodes),
+    compileTemplate(text, read.template, language, nodes),
   );
   const { mode, interval: intervalMs, command, summary = file.name } = read;
   const name = file.name;
@@ -53,7 +55,10 @@ export function compileGenerator(
     definition: { summary, condition: read.if, mode, intervalMs, after: read.after, rules: [] },
     condition,
     collectors: new Set(collectorsOf(condition.tree)),
-    listsMembers: /\b(?:ok_nodes|gossip_get_alive_nodes)\b|opsbro::draining/.test(text),
+    listsMembers: /\b(?:ok_nodes|gossip_get_alive_nodes|service_members)\b|opsbro::draining/.test(
+      text,
+    ),
+    services,
     rules: [
       {
         definition: { name, why: '' },
@@ -145,11 +150,11 @@ function compileContent(
 function compileTemplate(
   source: string,
   name: string,
-  expressions: Language,
+  language: Language,
   nodes: KnownNodes,
 ): (around: EvaluationContext) => Promise<Rendered> {
   try {
-    const template = createTextTemplate(source, generatorLanguage(expressions, nodes));
+    const template = createTextTemplate(source, language);
     return async (around) => {
       await nodes.health?.refresh();
       return template.resolve({ ...around, scope: generatorScope(around.scope, nodes) });

@@ -2,6 +2,7 @@ import { CHECK_STATES } from '@/common/base/check-state';
 import { type MemberMetadata, memberMetadata, NOTIFIER_STATES } from '@/common/fleet/member';
 import { type ByteReader, Malformed } from './byte-reader';
 import type { ByteWriter } from './byte-writer';
+import { readServiceFields, writeServiceFields } from './service-codec';
 
 const IS_RELAY = 1;
 const CAN_RELAY = 2;
@@ -26,6 +27,7 @@ export function writeMetadata(out: ByteWriter, metadata: MemberMetadata): void {
   out.text(metadata.agentVersion);
   out.byte(metadata.protocol[0]);
   out.byte(metadata.protocol[1]);
+  writeServiceFields(out, metadata);
 }
 
 /** Reads the known fields. Trailing fields of newer agents remain part of the signed bytes. */
@@ -45,6 +47,7 @@ export function readMetadata(from: ByteReader): MemberMetadata {
     checks: checksOf(from.list(255, 1, () => from.varint())),
     agentVersion: from.text(64),
     protocol: [from.byte(), from.byte()],
+    ...readServiceFields(from),
   };
   const read = memberMetadata.safeParse(metadata);
   if (!read.success) throw new Malformed('invalid member metadata');

@@ -11,7 +11,11 @@ import '../../../support/seed';
 
 function responderFor(members: readonly MemberView[]): DnsResponder {
   const responder = new DnsResponder(5, seededRandom(1));
-  const catalog = buildCatalog(members, { ignoreChecks: false, isPassing: () => true });
+  const catalog = buildCatalog(members, {
+    ignoreChecks: false,
+    wallMs: Number.MAX_SAFE_INTEGER,
+    isPassing: () => true,
+  });
   responder.use(new NameTable(catalog, 'opsbro', new Map()));
   return responder;
 }
