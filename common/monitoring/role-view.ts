@@ -1,4 +1,9 @@
 import type { NodeSigns } from '@/common/fleet/node';
+import type {
+  MemberDecision,
+  ServiceEndpoint,
+  ServiceTarget,
+} from '@/common/fleet/service-members';
 import type { RoleDescriptor, RoleHealth } from './role';
 
 /** A role's node counts by health. */
@@ -20,28 +25,61 @@ export interface RoleRow extends RoleCounts {
   readonly failingSinceMs: number | null;
 }
 
+/** How clients find a service. */
+export interface ServiceFacts {
+  /** The role's ID, unless it declares a name. Roles with one name are one service. */
+  readonly name: string;
+  /** In the default domain; null if the name is too long for DNS. */
+  readonly dnsName: string | null;
+  /** Members that are advertised. */
+  readonly serving: number;
+  readonly ports: readonly number[];
+  /** No node has a role file for it. */
+  readonly isDetected: boolean;
+}
+
+export type ServiceRow = RoleRow & ServiceFacts;
+
+/** Where a service is served. */
+export interface ServingMember extends ServiceTarget {
+  readonly nodeId: string;
+  readonly name: string;
+  readonly zone: string;
+}
+
 export const ROLES_MAX = 500;
 
-export interface RoleMember extends NodeSigns {
+export interface RoleMember extends NodeSigns, MemberDecision {
   readonly nodeId: string;
   readonly name: string;
   readonly health: RoleHealth;
   /** Why it fails; empty if healthy. */
   readonly reason: string;
   readonly sinceMs: number;
+  /** The ID of the role on this node. */
+  readonly role: string;
+  readonly zone: string;
+  /** Its listening sockets, including those on loopback. */
+  readonly endpoints: readonly ServiceEndpoint[];
+  /** DNS and templates know only members that gossip. */
+  readonly isGossiping: boolean;
 }
 
 /** One version of a role's definition. */
 export interface RoleDefinition
   extends Pick<
     RoleDescriptor,
-    'pack' | 'level' | 'path' | 'summary' | 'group' | 'healthyIf' | 'needs'
+    'pack' | 'level' | 'path' | 'summary' | 'group' | 'healthyIf' | 'needs' | 'isDetected'
   > {
   readonly nodeCount: number;
 }
 
-export interface RolePage extends RoleCounts {
+export interface RolePage extends RoleCounts, ServiceFacts {
   readonly id: string;
+  /** The roles that depend on it. */
+  readonly neededBy: readonly string[];
+  /** The generators whose templates list its members. */
+  readonly generators: readonly { readonly rules: string; readonly rule: string }[];
   readonly definitions: readonly RoleDefinition[];
   /** One page of members: failing, then unknown, then by name. */
   readonly members: readonly RoleMember[];

@@ -21,6 +21,7 @@ import { RECORD_COMMANDS } from './commands/record-pack';
 import { REPORT_COMMANDS } from './commands/report';
 import { ROLLOUT_COMMANDS } from './commands/rollout';
 import { SERVICE_COMMANDS } from './commands/service';
+import { DISCOVERY_COMMANDS } from './commands/services';
 import { STATUS_COMMANDS } from './commands/status';
 import { TOKEN_COMMANDS } from './commands/tokens';
 import { USER_COMMANDS } from './commands/users';
@@ -39,6 +40,7 @@ export const COMMANDS: readonly Command[] = [
   ...ENROLMENT_COMMANDS,
   ...BUILD_COMMANDS,
   ...NODE_COMMANDS,
+  ...DISCOVERY_COMMANDS,
   ...MONITOR_COMMANDS,
   ...PARENT_COMMANDS,
   ...DEVICE_COMMANDS,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { PACK_NAME_FORM } from '@/common/base/pack';
 import { customCheck, customCheckName } from '@/common/monitoring/custom-check';
+import { enteredService } from '@/common/monitoring/entered-service';
 import { thresholdEdit } from '@/common/monitoring/threshold';
 import { enteredWatch } from '@/common/monitoring/watch';
 import { packEdit } from '@/common/packs/edits/pack-edit';
@@ -141,6 +142,16 @@ export const revisionRouter = router({
   removeWatch: operatorProcedure
     .input(z.strictObject({ name: customCheckName }))
     .mutation(({ ctx, input }) => ctx.services.watches.remove(input.name, ctx.actor)),
+
+  /** Define a service by its name, nodes and port. */
+  createService: operatorProcedure
+    .input(enteredService)
+    .mutation(({ ctx, input }) => ctx.services.serviceForms.create(input, ctx.actor)),
+
+  /** Delete a service that `createService` defined. */
+  removeService: operatorProcedure
+    .input(enteredService.pick({ name: true }))
+    .mutation(({ ctx, input }) => ctx.services.serviceForms.remove(input.name, ctx.actor)),
 
   /** Deploy the files of an earlier revision. */
   restore: operatorProcedure.input(packRestore).mutation(async ({ ctx, input }) => ({

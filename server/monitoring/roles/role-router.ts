@@ -6,13 +6,20 @@ const role = machineText(200, 1);
 const page = z.number().int().min(0).max(100_000).default(0);
 
 export const roleRouter = router({
-  /** List roles with health counts, failing first. */
-  list: viewerProcedure.query(({ ctx }) => ctx.services.roles.list()),
+  /** List roles with health counts, failing first. `detected` adds the services that packs found. */
+  list: viewerProcedure
+    .input(z.strictObject({ detected: z.boolean().default(false) }).optional())
+    .query(({ ctx, input }) => ctx.services.roles.list(input?.detected ?? false)),
 
-  /** Get a role's definitions and its health on each node. */
+  /** Get a service's definitions and its health on each node, by its name or a role's ID. */
   get: viewerProcedure
     .input(z.strictObject({ role, page }))
     .query(({ ctx, input }) => ctx.services.roles.get(input.role, input.page)),
+
+  /** List the addresses and ports at which a service is served. */
+  resolve: viewerProcedure
+    .input(z.strictObject({ role }))
+    .query(({ ctx, input }) => ctx.services.roles.resolve(input.role)),
 
   /** Evaluate a role's health on a node and explain the result. */
   explain: viewerProcedure

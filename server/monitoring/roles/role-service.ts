@@ -1,11 +1,20 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import { grouped } from '@/common/base/grouped';
 import type { Explanation } from '@/common/expression/explain';
+import { decideMembers, preferredTargets } from '@/common/fleet/service-members';
 import { readExplanation } from '@/common/monitoring/reported-explanation';
-import type { RolePage, RoleRow } from '@/common/monitoring/role-view';
+import {
+  ROLE_MEMBERS_PAGE,
+  ROLES_MAX,
+  type RolePage,
+  type ServiceRow,
+  type ServingMember,
+} from '@/common/monitoring/role-view';
 import { parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { RoleStore } from './role-store';
+import { byUrgency, type DecidedMember, memberView, serviceRow } from './service-views';
 
 export interface RoleServiceDeps {
   readonly roles: RoleStore;
@@ -15,21 +24,57 @@ export interface RoleServiceDeps {
 
 /** Node roles and their health. */
 export function createRoleService({ roles, clock, ask }: RoleServiceDeps) {
-  return {
-    list: (): Promise<RoleRow[]> => roles.list(clock.wallMs()),
+  /** @throws {AppError} NOT_FOUND if no node has the service */
+  async function find(idOrName: string): Promise<{ name: string; members: DecidedMember[] }> {
+    const name = await roles.serviceName(idOrName);
+    const members = decideMembers(await roles.candidates(clock.wallMs(), name));
+    if (members.length === 0) throw new AppError('NOT_FOUND', `No node has role ${idOrName}.`);
+    return { name, members };
+  }
 
-    /** @throws {AppError} NOT_FOUND if no node has the role */
-    async get(id: string, page: number): Promise<RolePage> {
-      const nowMs = clock.wallMs();
-      const [counts, definitions, members] = await Promise.all([
-        roles.counts(id, nowMs),
-        roles.definitions(id),
-        roles.members(id, page, nowMs),
-      ]);
-      if (definitions.length === 0) {
-        throw new AppError('NOT_FOUND', `No node has role ${id}.`);
-      }
-      return { id, ...counts, definitions, members };
+  return {
+    async list(withDetected: boolean): Promise<ServiceRow[]> {
+      const services = grouped(await roles.candidates(clock.wallMs()), ({ service }) => service);
+      return [...services]
+        .map(([name, candidates]) => serviceRow(name, decideMembers(candidates)))
+        .filter(({ isDetected }) => withDetected || !isDetected)
+        .sort(
+          (one, other) =>
+            Math.sign(other.failing) - Math.sign(one.failing) || (one.name < other.name ? -1 : 1),
+        )
+        .slice(0, ROLES_MAX);
+    },
+
+    /** @throws {AppError} NOT_FOUND */
+    async get(idOrName: string, page: number): Promise<RolePage> {
+      const { name, members } = await find(idOrName);
+      const ids = [...new Set(members.map(({ role }) => role.id))];
+      const {
+        pack: _pack,
+        summary: _summary,
+        failingSinceMs: _sinceMs,
+        ...row
+      } = serviceRow(name, members);
+      const from = page * ROLE_MEMBERS_PAGE;
+      return {
+        ...row,
+        ...(await roles.dependents(name, ids)),
+        definitions: await roles.definitions(ids),
+        members: members
+          .sort(byUrgency)
+          .slice(from, from + ROLE_MEMBERS_PAGE)
+          .map(memberView),
+      };
+    },
+
+    /** @throws {AppError} NOT_FOUND */
+    async resolve(idOrName: string): Promise<ServingMember[]> {
+      const { members } = await find(idOrName);
+      return members
+        .filter(({ excludedBy }) => excludedBy === null)
+        .flatMap(({ nodeId, nodeName: name, zone, targets }) =>
+          preferredTargets(targets).map((target) => ({ nodeId, name, zone, ...target })),
+        );
     },
 
     /**

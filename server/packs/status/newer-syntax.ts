@@ -32,7 +32,9 @@ export function newerSyntax({ path, text }: PackFileText, secrets: readonly stri
     secrets
       .filter((name) => new RegExp(`parameters\\W{1,3}${name}\\b`).test(source))
       .map((name) => `the secret ${name}`);
-  if (role.is === 'template') return path.includes('/generators/') ? secretsIn(text) : [];
+  if (role.is === 'template' && !path.includes('/generators/')) return [];
+  if (role.is === 'template')
+    return [...secretsIn(text), ...(text.match(/\bservice_members(?=\s*\()/) ?? [])];
   const kind = role.is === 'definition' ? role.kind : role.is;
   const added = ADDED_KEYS[path.endsWith('/pack.yaml') ? 'manifest' : kind];
   if (added === undefined && !['parameters', 'generators', 'compliance'].includes(kind)) return [];

@@ -78,6 +78,7 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
   const BEFORE = {
     'custom/pack.yaml': manifest,
     'custom/checks/a.yaml': 'summary: A\npassive: true\n',
+    'custom/roles/c.yaml': 'summary: C\nname: c\nport: 80\n',
     'custom/watches/b.yaml': 'summary: B\nrunning: { processes: [cron] }\n',
     'linux/checks/memory.yaml': OLD_CHECK.replace('interval: 30s', 'interval: 10s'),
     'linux/parameters.yaml': 'memory_warning: 70\n',
@@ -160,6 +161,7 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
         }),
     },
     'api packs.removeWatch': { call: () => rig.api.packs.removeWatch({ name: 'b' }) },
+    'api packs.removeService': { call: () => rig.api.packs.removeService({ name: 'c' }) },
     'api monitors.save': {
       call: () =>
         rig.api.monitors.save({

@@ -26,6 +26,8 @@ test.each([
   [RULES, '{', ''],
   ['generators/a.yaml', '{ path: /a, check: b, enabled: true }', ''],
   ['checks/a.yaml', 'for_each: a', ''],
+  ['roles/a.yaml', '{ summary: A, port: 80 }', 'port'],
+  ['generators/templates/a.tpl', "{{ service_members('a') }}", 'service_members'],
   ['checks/a.yaml', '{ traits: {}, explained_by: [] }', 'traits, explained_by'],
   ['pack.yaml', '{ name: site, service: { check: a } }', 'service'],
   ['parameters.yaml', 'a: { type: string, default: "", secret: true, help: A. }\nb: 1', ''],

@@ -68,6 +68,8 @@ test('failing roles come first, and stale nodes are counted separately', async (
     unknown: 1,
     silent: 2,
     failingSinceMs: SINCE - 5,
+    ...{ name: 'web.shop', dnsName: 'web.shop.service.opsbro', isDetected: false },
+    ...{ serving: 0, ports: [] },
   });
   expect(second).toMatchObject({ id: 'db.main', passing: 1, failing: 0, failingSinceMs: null });
 });

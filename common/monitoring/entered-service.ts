@@ -1,0 +1,19 @@
+import { z } from 'zod';
+import { portNumber, serviceName } from '@/common/base/pack-service';
+
+/** The form for a new service. */
+export const enteredService = z.strictObject({
+  name: serviceName,
+  summary: z.string().max(512).default(''),
+  /** A group set expression; empty for all nodes. */
+  group: z.string().max(1_024).default(''),
+  port: portNumber,
+  /** A check that must be OK or warning; empty if a listening port is enough. */
+  check: z
+    .string()
+    .max(200)
+    .regex(/^(?:[a-z][a-z0-9-]*\.[\w/.-]+)?$/, 'expected a check with its pack, such as http.probe')
+    .default(''),
+});
+
+export type EnteredService = z.output<typeof enteredService>;

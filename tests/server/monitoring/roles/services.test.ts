@@ -1,0 +1,98 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { rolesSql } from '@/server/monitoring/roles/roles-sql';
+import { findMemberships } from '@/server/patching/patch-fleet-queries';
+import { FakeClock } from '../../../support/fake-clock';
+import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
+import { addDocument } from '../../fleet/groups/reported-documents';
+import { addNodes } from '../../fleet/nodes/fleet';
+
+const clock = new FakeClock(Date.now());
+let server: TestServer;
+
+const redis = (address: string, more = {}) => ({
+  ...{ id: 'redis.service', name: 'redis', pack: 'redis', level: 'core', path: '/a/pack.yaml' },
+  ...{ summary: 'Redis', group: '', healthyIf: 'True', needs: [], checks: ['redis.answers'] },
+  ...{ health: 'passing', reason: '', sinceMs: 1, isDetected: true },
+  endpoints: [{ address, port: 6379 }],
+  ...more,
+});
+
+/** By node: its role, the age of its last report, and why its agent stopped. */
+const NODES = {
+  serving: [redis('0.0.0.0')],
+  loopback: [redis('127.0.0.1', { path: '/b/pack.yaml' })],
+  failing: [redis('0.0.0.0', { health: 'failing', reason: 'refused' })],
+  draining: [redis('0.0.0.0', { isDraining: true })],
+  restarting: [redis('198.51.100.7'), 50_000, 'agent stopped: SIGTERM'],
+  stopped: [redis('0.0.0.0'), 70_000, 'agent stopped: SIGTERM'],
+  rebooting: [redis('0.0.0.0'), 50_000, 'agent stopped: host shutdown'],
+};
+
+beforeAll(async () => {
+  server = await startTestServer({ clock });
+  const nodes = Object.entries(NODES).map(([id, [, ageMs = 1_000]]) => ({ id, ageMs }));
+  await addNodes(server, nodes, clock.wallMs());
+  await server.database.query(`UPDATE "Node" SET "gossipAddresses" = '{192.0.2.1:6768}'`);
+  for (const [id, [role, ageMs, text]] of Object.entries(NODES)) {
+    await addDocument(server, id, ['role', role.id], role);
+    if (text === undefined) continue;
+    await server.database.query(
+      `INSERT INTO "TimelineEntry" (at, kind, "nodeId", actor, text) VALUES ($1, 'agent-stopped', $2, 'agent', $3)`,
+      [new Date(clock.wallMs() - ageMs), id, text],
+    );
+  }
+  const { name: _name, isDetected: _isDetected, ...plain } = redis('0.0.0.0');
+  await addDocument(server, 'serving', ['role', 'shop.web'], {
+    ...plain,
+    id: 'shop.web',
+    needs: ['redis.service'],
+  });
+  await addDocument(server, 'serving', ['rules', 'shop.generators.cache'], {
+    services: ['redis'],
+    rules: [{ name: 'cache' }],
+  });
+});
+afterAll(() => server[Symbol.asyncDispose]());
+
+test('a service says who serves it, and why the others are out', async () => {
+  const { roles } = server.as(viewer);
+  const page = await roles.get({ role: 'redis' });
+  expect(
+    Object.fromEntries(page.members.map(({ nodeId, excludedBy }) => [nodeId, excludedBy])),
+  ).toEqual({
+    ...{ serving: null, restarting: null, loopback: 'loopback', failing: 'failing' },
+    ...{ draining: 'draining', stopped: 'node-down', rebooting: 'node-down' },
+  });
+  expect(page).toMatchObject({
+    ...{ id: 'redis.service', dnsName: 'redis.service.opsbro', serving: 2, ports: [6379] },
+    neededBy: ['shop.web'],
+    generators: [{ rules: 'shop.generators.cache', rule: 'cache' }],
+  });
+  expect(await roles.get({ role: 'redis.service' })).toEqual(page);
+  expect(await roles.resolve({ role: 'redis' })).toMatchObject([
+    { nodeId: 'restarting', address: '198.51.100.7', port: 6379 },
+    { nodeId: 'serving', address: '192.0.2.1', port: 6379 },
+  ]);
+  await expect(roles.resolve({ role: 'rediss' })).rejects.toThrow('No node has role rediss');
+});
+
+test('one definition under several paths is one variant', async () => {
+  const { definitions } = await server.as(viewer).roles.get({ role: 'redis' });
+  expect(definitions).toMatchObject([{ nodeCount: 7 }]);
+});
+
+test('detected services are listed on request, and reach neither patch runs nor alerts', async () => {
+  const { roles } = server.as(viewer);
+  expect((await roles.list()).map(({ name }) => name)).toEqual(['shop.web']);
+  expect((await roles.list({ detected: true })).map(({ name }) => name)).toEqual([
+    'redis',
+    'shop.web',
+  ]);
+  expect(await findMemberships(server.database, clock.wallMs())).toMatchObject([
+    { role: 'shop.web' },
+  ]);
+  const { rows } = await server.database.query(
+    `SELECT ${rolesSql('node')} AS roles FROM "Node" node WHERE id = 'serving'`,
+  );
+  expect(rows).toEqual([{ roles: ['shop.web'] }]);
+});
