@@ -2,8 +2,8 @@
 import { useQuery } from '@tanstack/react-query';
 import { Boxes } from 'lucide-react';
 import Link from 'next/link';
+import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
-import { CodeLine } from '@/app/_components/ui/code-line';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
@@ -13,88 +13,87 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { formatCount, formatPlural } from '@/common/base/format';
-import type { RoleRow } from '@/common/monitoring/role-view';
+import type { ServiceRow } from '@/common/monitoring/role-view';
+import { NewService } from './new-service';
 import { RoleHealthSummary } from './role-status';
 
 const REFRESH_MS = 30_000;
+const QUERY = { detected: true };
 
-const SAMPLE = `# packs/shop/roles/web.yaml
-summary: The shop is available.
-group: web & !staging
-healthy_if: '{{checks.http.shop.state}} == "ok"'`;
-
-/** All roles in use, failing first. */
-export function RoleList({ first }: { first: readonly RoleRow[] }) {
+/** All defined and detected services, failing first. */
+export function RoleList({ first }: { first: readonly ServiceRow[] }) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(
-    trpc.roles.list.queryOptions(undefined, {
+    trpc.roles.list.queryOptions(QUERY, {
       initialData: [...first],
       refetchInterval: REFRESH_MS,
     }),
   );
   useGroupUpdates(undefined, () => void refetch());
   useCopyCall({
-    title: 'All roles',
+    title: 'All services',
     path: 'roles.list',
     type: 'query',
-    onNode: 'opsbro roles state',
+    input: QUERY,
   });
   return (
     <>
-      <PageHeader title="Roles" note={formatPlural(data.length, 'role')} />
+      <PageHeader
+        title="Services"
+        note={formatPlural(data.length, 'service')}
+        actions={<NewService />}
+      />
       {error !== null && (
-        <ErrorCard title="Failed to load the roles">
+        <ErrorCard title="Failed to load the services">
           {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      <Card flush title="Roles" note="services provided by nodes, and their health">
+      <Card flush title="Services" note="what runs where, and its name in DNS">
         {data.length === 0 ? <NoRole /> : <RoleTable roles={data} />}
       </Card>
     </>
   );
 }
 
-function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
+function RoleTable({ roles }: { roles: readonly ServiceRow[] }) {
   return (
-    <Table caption="Roles" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
+    <Table caption="Services" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
       <thead>
         <tr>
-          <Th>Role</Th>
+          <Th>Service</Th>
           <Th>Health</Th>
-          <Th numeric>Passing</Th>
-          <Th numeric>Failing</Th>
-          <Th numeric>Unknown</Th>
-          <Th numeric>No data</Th>
+          <Th numeric>Serving</Th>
+          <Th>Port</Th>
+          <Th>DNS name</Th>
           <Th>Failing since</Th>
         </tr>
       </thead>
       <tbody>
         {roles.map((role) => (
-          <tr key={role.id} className="hover:bg-hover/60">
+          <tr key={role.name} className="hover:bg-hover/60">
             <RowTh>
               <Link
-                href={`/cluster/services/${encodeURIComponent(role.id)}`}
+                href={`/cluster/services/${encodeURIComponent(role.name)}`}
                 prefetch={false}
                 className="font-mono font-medium hover:underline"
               >
-                {role.id}
-              </Link>
+                {role.name}
+              </Link>{' '}
+              {role.isDetected && <Badge>detected</Badge>}
               <span className="block text-small text-ink-3">{role.summary}</span>
             </RowTh>
             <Td label="Health">
               <RoleHealthSummary {...role} />
             </Td>
-            <Td numeric label="Passing">
-              {formatCount(role.passing)}
+            <Td numeric label="Serving">
+              {formatCount(role.serving)} of{' '}
+              {formatCount(role.passing + role.failing + role.unknown + role.silent)}
             </Td>
-            <Td numeric label="Failing" className={role.failing > 0 ? 'text-critical' : ''}>
-              {formatCount(role.failing)}
+            <Td label="Port" className="font-mono text-ink-2">
+              {role.ports.join(', ') || <span className="font-sans text-ink-3">none</span>}
             </Td>
-            <Td numeric label="Unknown">
-              {formatCount(role.unknown)}
-            </Td>
-            <Td numeric label="No data">
-              {formatCount(role.silent)}
+            <Td label="DNS name" className="font-mono text-ink-2 [overflow-wrap:anywhere]">
+              {role.dnsName}
             </Td>
             <Td label="Failing since" className="text-ink-2">
               {role.failingSinceMs === null ? (
@@ -112,13 +111,12 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
 
 function NoRole() {
   return (
-    <EmptyState icon={Boxes} title="No roles yet">
+    <EmptyState icon={Boxes} title="No services yet">
       <p>
-        A role is a service that nodes provide, such as a shop or database. It passes when its
-        health expression over checks is true. Define one in a pack and it appears here within
-        seconds.
+        Services such as nginx, PostgreSQL and Redis appear here once they run on a node. For your
+        own, select New service, or give its container the label{' '}
+        <code className="font-mono">opsbro.service=NAME</code>.
       </p>
-      <CodeLine wrapped className="mt-3" text={SAMPLE} copyLabel="Copy example" />
     </EmptyState>
   );
 }

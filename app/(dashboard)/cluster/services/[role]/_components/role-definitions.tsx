@@ -15,7 +15,7 @@ export function RoleDefinitions({ definitions }: { definitions: readonly RoleDef
       <ul className="divide-y divide-line">
         {definitions.map((definition) => (
           <li
-            key={`${definition.level} ${definition.path} ${definition.healthyIf}`}
+            key={`${definition.level} ${definition.path} ${definition.healthyIf} ${definition.group}`}
             className="flex flex-col gap-2 px-4 py-3"
           >
             <Definition definition={definition} />
@@ -27,7 +27,7 @@ export function RoleDefinitions({ definitions }: { definitions: readonly RoleDef
 }
 
 function Definition({ definition }: { definition: RoleDefinition }) {
-  const { pack, level, path, group, healthyIf, needs, nodeCount } = definition;
+  const { pack, level, group, healthyIf, needs, nodeCount, isDetected } = definition;
   return (
     <>
       <p className="flex flex-wrap items-center gap-2 text-ink-2">
@@ -41,7 +41,7 @@ function Definition({ definition }: { definition: RoleDefinition }) {
       <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
         Applies to{' '}
         {group === '' ? (
-          `every node that has the pack ${pack}`
+          `every node ${isDetected ? 'where it is detected' : 'that has its pack'}`
         ) : (
           <Link
             href={`/nodes?group=${encodeURIComponent(group)}`}
@@ -50,7 +50,11 @@ function Definition({ definition }: { definition: RoleDefinition }) {
             {group}
           </Link>
         )}
-        . <span className="font-mono">{path}</span>
+        . Defined in the pack{' '}
+        <Link href={`/packs/${encodeURIComponent(pack)}`} className="font-mono hover:underline">
+          {pack}
+        </Link>
+        .
       </p>
     </>
   );

@@ -11,33 +11,32 @@ import { useNow } from '@/app/_lib/now';
 import { useNodeRows } from '@/app/_lib/use-node-rows';
 import type { NodeRow } from '@/common/fleet/node';
 import { nodeStatus } from '@/common/fleet/node';
+import { EXCLUSION_TEXTS, preferredTargets, targetText } from '@/common/fleet/service-members';
 import type { RoleMember } from '@/common/monitoring/role-view';
 import { RoleStatus } from '../../_components/role-status';
 import { reasonParts } from './reason-parts';
 
 interface RoleMembersProps {
-  readonly role: string;
   readonly members: readonly RoleMember[];
 }
 
-const COLUMNS = 6;
+const COLUMNS = 7;
 
 /** The role's health on each node, failing first. */
-export function RoleMembers({ role, members }: RoleMembersProps) {
+export function RoleMembers({ members }: RoleMembersProps) {
   const [open, setOpen] = useState<string>();
   const nodes = useNodeRows(members.map(({ nodeId }) => nodeId));
   return (
-    <Card flush title="Nodes">
-      <Table caption="Nodes with this role" className="cards-on-phones">
+    <Card flush title="Members">
+      <Table caption="Nodes with this service" className="cards-on-phones">
         <TableHead
-          columns={['Node', 'Role health', 'Reason', 'Since', 'Node health']}
+          columns={['Node', 'Health', 'Address', 'Discovery', 'Since', 'Node health']}
           action="Explain"
         />
         <tbody>
           {members.map((member) => (
             <MemberRow
-              key={member.nodeId}
-              role={role}
+              key={`${member.nodeId} ${member.role}`}
               member={member}
               node={nodes.get(member.nodeId)}
               isOpen={open === member.nodeId}
@@ -51,7 +50,6 @@ export function RoleMembers({ role, members }: RoleMembersProps) {
 }
 
 interface MemberRowProps {
-  readonly role: string;
   readonly member: RoleMember;
   /** Undefined while loading. */
   readonly node: NodeRow | undefined;
@@ -59,14 +57,14 @@ interface MemberRowProps {
   readonly onToggle: () => void;
 }
 
-function MemberRow({ role, member, node, isOpen, onToggle }: MemberRowProps) {
+function MemberRow({ member, node, isOpen, onToggle }: MemberRowProps) {
   const isOld = useNow((nowMs) => nodeStatus(member, nowMs) !== 'live');
   return (
     <ExplainedRow
       columns={COLUMNS}
       isOpen={isOpen}
       onToggle={onToggle}
-      explanation={<RoleDiagnosis nodeId={member.nodeId} role={role} />}
+      explanation={<RoleDiagnosis nodeId={member.nodeId} role={member.role} />}
     >
       <RowTh className="align-top font-medium">
         <Link
@@ -77,10 +75,16 @@ function MemberRow({ role, member, node, isOpen, onToggle }: MemberRowProps) {
           {member.name}
         </Link>
       </RowTh>
-      <Td label="Role health" className="align-top">
+      <Td label="Health" className="align-top">
         <RoleStatus health={member.health} isOld={isOld} />
       </Td>
-      <Td label="Reason" className="align-top text-ink-2 [overflow-wrap:anywhere]">
+      <Td label="Address" className="align-top font-mono text-ink-2">
+        {preferredTargets(member.targets.length > 0 ? member.targets : member.endpoints)
+          .map(targetText)
+          .join(' ')}
+      </Td>
+      <Td label="Discovery" className="align-top text-ink-2 [overflow-wrap:anywhere]">
+        <span className="block">{discoveryText(member)}</span>
         <RoleReason nodeId={member.nodeId} reason={member.reason} />
       </Td>
       <Td label="Since" className="align-top whitespace-nowrap text-ink-2">
@@ -91,6 +95,11 @@ function MemberRow({ role, member, node, isOpen, onToggle }: MemberRowProps) {
       </Td>
     </ExplainedRow>
   );
+}
+
+function discoveryText({ excludedBy, isGossiping }: RoleMember): string {
+  if (excludedBy !== null) return `Not advertised: ${EXCLUSION_TEXTS[excludedBy]}.`;
+  return isGossiping ? 'Serving' : 'Serving, but not in DNS: gossip is off on this node.';
 }
 
 interface RoleReasonProps {

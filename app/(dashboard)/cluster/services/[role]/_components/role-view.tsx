@@ -9,8 +9,10 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { ROLE_MEMBERS_PAGE, type RolePage } from '@/common/monitoring/role-view';
 import { RoleHealthSummary } from '../../_components/role-status';
+import { RemoveService } from './remove-service';
 import { RoleDefinitions } from './role-definitions';
 import { RoleMembers } from './role-members';
+import { ServiceDiscovery } from './service-discovery';
 
 const REFRESH_MS = 30_000;
 
@@ -25,7 +27,7 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
   const trpc = useTRPC();
   const [page, setPage] = useQueryState('page', parseAsInteger.withDefault(1));
   const index = Math.max(0, page - 1);
-  const query = { role: first.id, page: index };
+  const query = { role: first.name, page: index };
   const {
     data = first,
     error,
@@ -38,32 +40,37 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
     }),
   );
   useGroupUpdates(undefined, () => void refetch());
-  useCopyCall({ title: 'This role', path: 'roles.get', type: 'query', input: query });
+  useCopyCall({ title: 'This service', path: 'roles.get', type: 'query', input: query });
   const all = data.passing + data.failing + data.unknown + data.silent;
   return (
     <>
       <PageHeader
-        title={<span className="font-mono">{data.id}</span>}
+        title={<span className="font-mono">{data.name}</span>}
+        actions={data.id === `custom.${data.name}` && <RemoveService name={data.name} />}
         trail={[{ href: '/cluster/services', label: 'Services' }]}
         note={
           <span className="flex flex-wrap items-center gap-x-3 gap-y-1">
             <RoleHealthSummary {...data} />
+            <span>
+              {data.serving} of {all} serving
+            </span>
             <span>{data.definitions[0]?.summary}</span>
           </span>
         }
       />
       {error !== null && (
-        <ErrorCard title="Failed to load the role">
+        <ErrorCard title="Failed to load the service">
           {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      <RoleDefinitions definitions={data.definitions} />
-      <RoleMembers role={data.id} members={data.members} />
+      <RoleMembers members={data.members} />
       <Pagination
         index={index}
         pages={Math.ceil(all / ROLE_MEMBERS_PAGE)}
         onPage={(next) => void setPage(next + 1)}
       />
+      <ServiceDiscovery service={data} />
+      <RoleDefinitions definitions={data.definitions} />
     </>
   );
 }

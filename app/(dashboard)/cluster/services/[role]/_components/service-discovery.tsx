@@ -1,0 +1,73 @@
+import Link from 'next/link';
+import type { ReactElement } from 'react';
+import { Card } from '@/app/_components/ui/card';
+import { CodeLine } from '@/app/_components/ui/code-line';
+import type { RolePage } from '@/common/monitoring/role-view';
+
+const LINK = 'text-accent underline [overflow-wrap:anywhere]';
+
+/** How clients find a service, and what uses it. */
+export function ServiceDiscovery({ service }: { readonly service: RolePage }): ReactElement {
+  const { name, dnsName, generators, neededBy } = service;
+  return (
+    <Card title="Discovery">
+      <dl className="grid gap-x-6 gap-y-4 lg:grid-cols-2">
+        <div className="flex min-w-0 flex-col gap-1.5">
+          <dt className="font-medium">DNS name</dt>
+          <dd className="flex flex-col gap-1.5 text-small text-ink-3">
+            {dnsName === null ? (
+              'The name is too long for DNS.'
+            ) : (
+              <CodeLine wrapped text={dnsName} copyLabel="Copy the DNS name" />
+            )}
+            <span>
+              A, AAAA and SRV records, from each agent in a{' '}
+              <Link href="/cluster/zones" className={LINK}>
+                zone with gossip and DNS
+              </Link>
+              .
+            </span>
+          </dd>
+        </div>
+        <div className="flex min-w-0 flex-col gap-1.5">
+          <dt className="font-medium">Generated files</dt>
+          <dd className="flex flex-col gap-1.5 text-small text-ink-3">
+            <CodeLine
+              wrapped
+              text={`{% for member in service_members('${name}', min=1) %}`}
+              copyLabel="Copy the template line"
+            />
+            {generators.length === 0 && 'No template lists its members yet.'}
+            {generators.map(({ rules, rule }) => (
+              <Link
+                key={rules}
+                href={`/compliance/${encodeURIComponent(rules)}/${encodeURIComponent(rule)}`}
+                prefetch={false}
+                className={`self-start font-mono ${LINK}`}
+              >
+                {rules}
+              </Link>
+            ))}
+          </dd>
+        </div>
+        {neededBy.length > 0 && (
+          <div className="flex min-w-0 flex-col gap-1.5">
+            <dt className="font-medium">Needed by</dt>
+            <dd className="flex flex-wrap gap-x-3">
+              {neededBy.map((role) => (
+                <Link
+                  key={role}
+                  href={`/cluster/services/${encodeURIComponent(role)}`}
+                  prefetch={false}
+                  className={`font-mono ${LINK}`}
+                >
+                  {role}
+                </Link>
+              ))}
+            </dd>
+          </div>
+        )}
+      </dl>
+    </Card>
+  );
+}
