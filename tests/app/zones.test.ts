@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { moveLines } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-move';
-import { zonesWithoutGossip } from '@/app/(dashboard)/nodes/topology/_components/zones-without-gossip';
+import { zonesWithoutGossip } from '@/app/(dashboard)/cluster/topology/_components/zones-without-gossip';
 import {
   exceptionText,
   moduleText,
-} from '@/app/(dashboard)/settings/zones/_components/prepare-switches';
+} from '@/app/(dashboard)/cluster/zones/_components/prepare-switches';
 import {
   gossipText,
   linesOf,

@@ -29,7 +29,7 @@ export function RaftUnavailable(props: RaftUnavailableProps): ReactElement {
         >
           {offCount < nodeCount && 'Its state on the others is unknown. '}
           Locks need gossip and Raft on at least three nodes of the zone, and on every node that
-          takes a lock. On a host, set <code>raft.enabled</code> in <code>agent.yaml</code>.
+          takes a lock. An administrator turns both on in the settings of the zone.
         </EmptyState>
       );
     case 'no-cluster':

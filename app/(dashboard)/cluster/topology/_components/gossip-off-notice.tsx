@@ -17,7 +17,7 @@ export function GossipOffNotice({ topology }: { topology: Topology }) {
       <span className="[overflow-wrap:anywhere]">
         Gossip is off in {names.length === 1 ? 'zone' : 'zones'} {names.join(', ')}. Nodes there do
         not monitor or discover each other. An admin can enable it under{' '}
-        <Link href="/settings/zones" className="text-accent underline">
+        <Link href="/cluster/zones" className="text-accent underline">
           Zones
         </Link>
         .
