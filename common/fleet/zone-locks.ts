@@ -12,6 +12,8 @@ export interface HeldLock extends LockHolder {
   readonly token: number;
   /** Maximum simultaneous holders. */
   readonly limit: number;
+  /** A minimum, because a new leader counts from its election. Older agents omit it. */
+  readonly heldForMs?: number;
 }
 
 /** One period of a job that runs once per zone. */

@@ -47,12 +47,10 @@ export function describeRaft(replica: RaftReplica, peers: ZonePeers, nowMs: numb
     leaderForMs: isLeader ? nowMs - (electionsMs.at(-1) ?? nowMs) : null,
     recentElections: electionsMs.filter((atMs) => nowMs - atMs < HOUR_MS).length,
     diskSyncMs: replica.file.syncMs,
-    locks: node.locks.leases.map(({ name, owner, token, limit }) => ({
-      name,
-      owner,
-      token,
-      limit,
-    })),
+    locks: node.locks.leases.map(({ name, owner, token, limit }) => {
+      const heldForMs = replica.expiry.heldForMs(token);
+      return { name, owner, token, limit, ...(heldForMs !== undefined && { heldForMs }) };
+    }),
   };
   return { ...status, warnings: warningsOf(status) };
 }

@@ -34,7 +34,7 @@ export class RaftReplica {
   /** When this node first saw the leader of each recent term. */
   electionsMs: readonly number[] = [];
   readonly #deps: RaftReplicaDeps;
-  readonly #expiry: LeaseExpiry;
+  readonly expiry: LeaseExpiry;
   readonly #submissions = new BoundedCache<string, Submission>(4_096);
   #electedTerm = 0;
 
@@ -60,14 +60,14 @@ export class RaftReplica {
           .catch(() => undefined);
       },
     });
-    this.#expiry = new LeaseExpiry(this.node, clock);
+    this.expiry = new LeaseExpiry(this.node, clock);
   }
 
   tick(): void {
     const { node } = this;
     const { clock, log, peers } = this.#deps;
     node.tick();
-    this.#expiry.tick();
+    this.expiry.tick();
     if (node.leader === undefined || node.term === this.#electedTerm) return;
     const nowMs = clock.nowMs();
     this.#electedTerm = node.term;

@@ -33,7 +33,7 @@ export function listLeases(
   return {
     locks: leases
       .filter(({ name }) => !JOB_LEASE.test(name))
-      .map(({ name, token, limit, owner }) => ({ name, token, limit, ...holderOf(owner) }))
+      .map((lock) => ({ ...lock, ...holderOf(lock.owner) }))
       .sort((one, other) => one.name.localeCompare(other.name) || one.token - other.token),
     jobs: jobs.sort(
       (one, other) => one.job.localeCompare(other.job) || other.period.localeCompare(one.period),

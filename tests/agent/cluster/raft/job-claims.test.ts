@@ -22,3 +22,20 @@ test('the last three claims of each job outlast their leases by a month', () => 
   };
   expect([0, 31, 33].map(namesAfter)).toEqual([names, names.slice(2), []]);
 });
+
+test('the age of a lock continues through renewals, and only the leader knows it', () => {
+  const locks = new LockTable([]);
+  let [index, nowMs] = [0, 0];
+  const node = { role: 'leader', locks, propose: (command) => locks.apply(command, ++index) };
+  const expiry = new LeaseExpiry(node, { nowMs: () => nowMs });
+  const ages = [0, 40_000, 80_000].map((atMs) => {
+    nowMs = atMs;
+    node.propose({ op: 'acquire', name: 'a', holder: 'x', limit: 1, ttlMs: 60_000 });
+    expiry.tick();
+    return expiry.heldForMs(locks.leases[0].token);
+  });
+  expect(ages).toEqual([0, 40_000, 80_000]);
+  node.role = 'follower';
+  expiry.tick();
+  expect(expiry.heldForMs(locks.leases[0].token)).toBeUndefined();
+});

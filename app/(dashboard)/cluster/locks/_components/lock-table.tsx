@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { formatDuration } from '@/common/base/duration';
 import { grouped } from '@/common/base/grouped';
 import type { HeldLock } from '@/common/fleet/zone-locks';
 import { HolderLink } from './holder-link';
@@ -24,13 +25,16 @@ export function LockTable({ locks }: { readonly locks: readonly HeldLock[] }): R
   const byName = grouped(locks, ({ name }) => name);
   return (
     <Table caption="Held locks" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-      <TableHead columns={['Lock', 'Holder', 'Slots in use', 'Fencing token']} />
+      <TableHead columns={['Lock', 'Holder', 'Held for at least', 'Slots in use', 'Fencing token']} />
       <tbody>
         {locks.map((lock) => (
           <tr key={lock.token} className="[overflow-wrap:anywhere]">
             <RowTh className="font-mono font-medium">{lock.name}</RowTh>
             <Td label="Holder">
               <HolderLink holder={lock} />
+            </Td>
+            <Td label="Held for at least" className="tabular-nums">
+              {lock.heldForMs === undefined ? 'unknown' : formatDuration(lock.heldForMs)}
             </Td>
             <Td label="Slots in use">
               {byName.get(lock.name)?.length} of {lock.limit}
