@@ -1,6 +1,5 @@
 import { isProblem } from '@/common/base/check-state';
 import type { Clock } from '@/common/base/clock';
-import { grouped } from '@/common/base/grouped';
 import { byHealth, needsAttention } from '@/common/base/health';
 import { type CollectorView, type NodeRow, nodeStatus } from '@/common/fleet/node';
 import { attentionOfNode } from '@/common/monitoring/attention';
@@ -11,6 +10,7 @@ import type { NodeService } from '@/server/fleet/nodes/node-service';
 import { findFailingChecks } from '@/server/monitoring/checks/check-list-queries';
 import type { CollectorService } from '@/server/monitoring/collectors/collector-service';
 import { asAgentStopped } from './agent-stop-text';
+import { type AttributedRow, collectorOfResult, mergeCollectorFaults } from './collector-faults';
 import {
   type Alerted,
   type FailingRule,
@@ -38,10 +38,14 @@ export async function problemsOfNode(deps: NodeProblemDeps, nodeId: string): Pro
   const alerted = await findAlerted(database, [nodeId]);
   const rules = await findFailingRules(database, nodeId, nowMs);
   const checks = await findFailingChecks(database, nodeId);
-  const reported = [
-    ...checks.flatMap((check) => ofCheck(check, alerted)),
-    ...distinctFaults(await deps.collectors.list(nodeId)).flatMap((one) => ofCollector(one, node)),
-  ];
+  const collectors = await deps.collectors.list(nodeId);
+  const ofCollectors = collectors.flatMap((view) =>
+    ofCollector(view, node).map((row) => ({ row, collector: view.collector })),
+  );
+  const reported = mergeCollectorFaults(
+    [...checks.flatMap((check) => ofCheck(check, alerted)), ...ofCollectors],
+    collectors,
+  );
   const isOffline = nodeStatus(node, nowMs) !== 'live';
   const fresh = rules.filter(({ sinceMs }) => sinceMs !== null);
   const rows = [
@@ -85,18 +89,19 @@ function ofAlert({ state, handling, text, sinceMs, alert }: Alerted): NodeProble
 }
 
 /** One row for each failing item, or else one for the check. */
-function ofCheck(row: CheckRow, alerted: readonly Alerted[]): NodeProblemRow[] {
+function ofCheck(row: CheckRow, alerted: readonly Alerted[]): AttributedRow[] {
   const { check, nodeId } = row;
   const own = alerted.filter((one) => one.kind === 'check' && one.check === check);
   const items = row.items?.filter(({ state }) => isProblem(state)) ?? [];
   const parts = items.length > 0 ? items : [{ ...row, name: undefined, canForget: false }];
-  return parts.map(({ name, state, output, sinceMs, canForget }) => {
+  return parts.map((part) => {
+    const { name, state, output, sinceMs, canForget } = part;
     const problem = own.find(({ item }) => item === name) ?? own.find(({ item }) => item === null);
     // A handled alert does not cover a state that has worsened since.
     const isCovered =
       problem !== undefined &&
       byHealth({ ...problem, handling: null }, { state, handling: null }) <= 0;
-    return {
+    const shown: NodeProblemRow = {
       ...{ kind: 'check', check, state, sinceMs, title: output || check, text: '' },
       handling: isCovered ? problem.handling : null,
       path: `/checks/${encodeURIComponent(check)}?node=${nodeId}`,
@@ -105,13 +110,8 @@ function ofCheck(row: CheckRow, alerted: readonly Alerted[]): NodeProblemRow[] {
       ...(row.traits && { traits: row.traits }),
       ...(problem && { alert: problem.alert }),
     };
+    return { row: shown, collector: collectorOfResult(row.traits, part) };
   });
-}
-
-/** The collectors of one service fail for the same reason. */
-function distinctFaults(collectors: readonly CollectorView[]): CollectorView[] {
-  const faults = grouped(collectors, ({ pack, state, reason }) => `${pack} ${state} ${reason}`);
-  return [...faults.values()].flatMap(([first]) => first ?? []);
 }
 
 function ofCollector(view: CollectorView, node: NodeRow): NodeProblemRow[] {

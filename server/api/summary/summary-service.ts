@@ -27,6 +27,7 @@ import { withStates } from '@/server/monitors/monitor-reader';
 import { findMonitors } from '@/server/monitors/monitor-store';
 import type { HealthService } from '../health/health-service';
 import { asAgentStopped } from './agent-stop-text';
+import { findCoveredNodes } from './collector-faults';
 import { type FleetSummary, fleetSummaryAt } from './fleet-summary-queries';
 import { type Alerted, alertOf, findAlerted } from './node-problem-queries';
 import { type NodeProblemDeps, problemsOfNode } from './node-problems';
@@ -181,7 +182,11 @@ async function overviewOf(
     ...(await findDeliveryProblems(sql, await findAlertedChannels(sql))),
   ];
   const ofAgents = impaired.flatMap((node) => attentionOfNode(node, moment.nowMs));
-  const ofNodes = [...ofAgents, ...fleet.problemsByHandling.map(withOutput).map(attentionOfCheck)];
+  const covered = await findCoveredNodes(sql, impaired);
+  const distinct = ofAgents.filter(
+    ({ kind, nodeId }) => kind !== 'collectors-failing' || !covered.has(nodeId),
+  );
+  const ofNodes = [...distinct, ...fleet.problemsByHandling.map(withOutput).map(attentionOfCheck)];
   const alerted = await findAlerted(sql, [...new Set(ofNodes.map((one) => one.nodeId))], listed);
   const alertOfKeys = (keys: readonly string[]): Pick<Attention, 'alert'> => {
     const alert = alerted.find(({ key }) => keys.includes(key))?.alert;

@@ -39,6 +39,16 @@ function problems() {
   );
 }
 
+async function overviewRows() {
+  const { database, clock } = rig;
+  const none = { list: async () => [] };
+  const { attention } = await createSummaryService({
+    ...{ database, clock, deployedMonitors: none, queryRules: none },
+    health: { server: () => ({ problems: [] }) },
+  }).overview();
+  return attention.filter(({ nodeId }) => nodeId === 'db-1');
+}
+
 test.each([
   ['refused', 'is not reporting: agent stopped'],
   ['no-answer', 'is down: unreachable from its peers and the server'],
@@ -56,15 +66,10 @@ test.each([
   clock.freeze(60_000);
   await rig.look();
   expect((await problems()).rows).toMatchObject([{ kind: 'node', title: `db-1 ${text}` }]);
-  const none = { list: async () => [] };
-  const { attention } = await createSummaryService({
-    ...{ database, clock, deployedMonitors: none, queryRules: none },
-    health: { server: () => ({ problems: [] }) },
-  }).overview();
-  expect(attention.filter(({ nodeId }) => nodeId === 'db-1')).toMatchObject([{ text }]);
+  expect(await overviewRows()).toMatchObject([{ text }]);
 });
 
-async function disks(states: Record<string, string>) {
+async function disks(states: Record<string, string>, check = 'linux.disks') {
   const items = Object.entries(states).map(([name, state]) => ({
     ...{ name, state, sinceMs: rig.clock.wallMs(), output: `${name} is ${state}`, soft: null },
     ...{
@@ -75,9 +80,9 @@ async function disks(states: Record<string, string>) {
       isOutdated: false,
     },
   }));
-  await rig.check('db-1', 'linux.disks', Object.values(states)[0]);
+  await rig.check('db-1', check, Object.values(states)[0]);
   await rig.database.prisma.nodeCheck.updateMany({
-    where: { check: 'linux.disks' },
+    where: { check },
     data: { items },
   });
 }
@@ -105,6 +110,42 @@ async function acknowledge() {
     await requestAck(rig.database, String(id), ack);
   await rig.look();
 }
+
+describe('a collector with a wrong password', () => {
+  beforeEach(async () => {
+    const fault = { reason: 'wrong password', fix: 'Set the password.', sinceMs: 0 };
+    collectors = [{ collector: 'redis', pack: 'redis', state: 'error', ...fault }];
+    await rig.check('db-1', 'redis.memory', 'unknown', 'any wording');
+    await rig.database.prisma.nodeCheck.updateMany({ data: { failedCollector: 'redis' } });
+    await rig.check('db-1', 'redis.clients', 'unknown', 'collector redis: wrong password');
+  });
+  const text = 'Set the password. No data for 2 checks: redis.clients, redis.memory.';
+
+  test('is one problem, and hides no other', async () => {
+    await rig.check('db-1', 'redis.answers', 'critical', 'collector redis: wrong password');
+    await rig.check('db-1', 'shop.orders', 'unknown', 'collector shop: no response');
+    expect((await problems()).rows).toMatchObject([
+      { check: 'redis.answers' },
+      { check: 'shop.orders' },
+      { kind: 'collector', text },
+    ]);
+  });
+
+  test('is shown as the warning that alerts for it', async () => {
+    await disks({ redis: 'warning' }, 'system.collectors');
+    expect((await problems()).rows).toMatchObject([{ item: 'redis', state: 'warning', text }]);
+  });
+
+  test.each([
+    [1, []],
+    [2, [{ text: '2 failing collectors' }]],
+  ])('is not repeated on the overview: %i failing', async (collectorsFailing, rows) => {
+    await disks({ redis: 'warning' }, 'system.collectors');
+    await rig.database.prisma.node.update({ where: { id: 'db-1' }, data: { collectorsFailing } });
+    const all = await overviewRows();
+    expect(all.filter(({ kind }) => kind === 'collectors-failing')).toMatchObject(rows);
+  });
+});
 
 describe('the problems of a node', () => {
   test('are its failing checks, items, collectors and new rule failures, worst first', async () => {
