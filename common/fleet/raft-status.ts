@@ -39,10 +39,16 @@ export const raftStatus = z.object({
   /** What reduces stability. Empty when the cluster is stable. */
   warnings: z.array(machineText(512)).max(16),
   locks: z
-    .array(z.object({
- name, owner: machineText(200), token: z.number(), limit: z.number(),
-/** A minimum, because a new leader counts from its election. */
-heldForMs: z.number().exactOptional() }))
+    .array(
+      z.object({
+        name,
+        owner: machineText(200),
+        token: z.number(),
+        limit: z.number(),
+        /** A minimum, because a new leader counts from its election. */
+        heldForMs: z.number().exactOptional(),
+      }),
+    )
     .max(1_024),
 });
 

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { moveLines } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-move';
 import { zonesWithoutGossip } from '@/app/(dashboard)/cluster/topology/_components/zones-without-gossip';
 import {
   exceptionText,
@@ -11,6 +10,7 @@ import {
   parentsFor,
   zoneNameError,
 } from '@/app/(dashboard)/cluster/zones/_components/prepare-zones';
+import { moveLines } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-move';
 import { zoneName } from '@/common/fleet/member';
 import type { ZoneKeyChange, ZoneRow } from '@/common/fleet/zone';
 

@@ -30,10 +30,7 @@ export function httpSdTargets(
   const service = query.get('service');
   if (service !== null && role !== null)
     throw new AppError('INVALID', 'Use service or role, not both.');
-  const given =
-    query.get('port') ?? (service === null ? ports.get(role ?? group ?? '') : undefined);
-  const port = given === undefined ? undefined : Number(given);
-  if (port !== undefined && !portNumber.safeParse(port).success) throw missingPort();
+  const port = readPort(query, ports);
   const health = query.get('health') ?? 'passing';
   if (health !== 'passing' && health !== 'any') {
     throw new AppError('INVALID', 'Invalid health. Use passing or any.');
@@ -61,6 +58,15 @@ export function httpSdTargets(
     };
     return sockets.length === 0 ? [] : [{ targets: [...new Set(sockets)], labels }];
   });
+}
+
+/** @returns `undefined` if each target has its own port */
+function readPort(query: URLSearchParams, ports: ReadonlyMap<string, number>): number | undefined {
+  const name = query.get('role') ?? query.get('group') ?? '';
+  const given = query.get('port') ?? (query.has('service') ? undefined : ports.get(name));
+  if (given === undefined) return undefined;
+  if (!portNumber.safeParse(Number(given)).success) throw missingPort();
+  return Number(given);
 }
 
 interface FoundNode {

@@ -118,11 +118,7 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
   const items = definition.items && compileItems(file, definition.items, plain, present);
   const reading = items === null ? present : [items.list, ...present];
   const outputs = outputsOf(file, isEvaluated ? source.outputs : null, language);
-  const codeText = definition.reasonCode;
-  const reasonCode =
-    codeText === null
-      ? null
-      : withLocation(file, ['reason_code'], () => createOutput(codeText, false, language));
+  const reasonCode = reasonCodeOf(file, definition.reasonCode, language);
   return {
     id: `${file.pack}.${file.name}`,
     file,
@@ -148,6 +144,15 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
     resultInputs: resultInputsOf(definition, programs, items, { ...outputs, reasonCode }),
     needsHost: present.some(({ needsHost }) => needsHost),
   };
+}
+
+function reasonCodeOf(
+  file: DefinitionFile,
+  text: string | null,
+  language: Language,
+): CompiledCheck['reasonCode'] {
+  if (text === null) return null;
+  return withLocation(file, ['reason_code'], () => createOutput(text, false, language));
 }
 
 function withService(traits: CheckTraits, { pack, service }: DefinitionFile): CheckTraits {

@@ -258,14 +258,25 @@ async function absence(
   if (await isMet(forgetIf, around)) return ended;
   const mode = item.isRemembered ? whenMissing : 'forget';
   const output = missingOutput?.fill(around);
-  if (mode === 'warning' || mode === 'critical') {
-    if (entry.check.traits.itemKind === 'unit' && isCoveredUnit(name)) return ended;
-    const state = await severityOf(mode, missingWarningIf, around);
-    return { is: 'absent', name, result: plainResult(state, output ?? `${name} is missing`) };
-  }
+  const absent = (state: 'ok' | 'warning' | 'critical', text: string): ItemOutcome => {
+    return { is: 'absent', name, result: plainResult(state, output ?? text) };
+  };
+  const isFailure = mode === 'warning' || mode === 'critical';
+  if (isFailure && isUnitOfService(entry, name, isCoveredUnit)) return ended;
+  if (isFailure)
+    return absent(await severityOf(mode, missingWarningIf, around), `${name} is missing`);
   if (staysOpen(item, mode, isMissing)) return { is: 'unmeasured', name };
   if (mode !== 'ok' || !isRecovery(item, around.clock.wallMs())) return ended;
-  return { is: 'absent', name, result: plainResult('ok', output ?? `${name} is OK`) };
+  return absent('ok', `${name} is OK`);
+}
+
+/** A pack's availability check already reports this unit. */
+function isUnitOfService(
+  { check }: CheckEntry,
+  name: string,
+  isCoveredUnit: ItemRunDeps['isCoveredUnit'],
+): boolean {
+  return check.traits.itemKind === 'unit' && isCoveredUnit(name);
 }
 
 /** The need for a restart ends with the process, even if its service is now missing. */

@@ -14,7 +14,7 @@ import {
 } from '@/common/monitoring/role';
 import type { Evaluator } from '../expression/evaluator';
 import { checkScope, isNamed } from './check-scope';
-import { CHECKS_ROOT, type CompiledRole, compileRole } from './compiled-role';
+import { CHECKS_ROOT, compileRole } from './compiled-role';
 import { findEndpoints, type Listener, type Listeners } from './listeners';
 import type { RestartMemory } from './restart-memory';
 import { descriptorOf, type FoundStatus, type RoleEntry } from './role-entry';

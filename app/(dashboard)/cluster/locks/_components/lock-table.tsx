@@ -25,7 +25,9 @@ export function LockTable({ locks }: { readonly locks: readonly HeldLock[] }): R
   const byName = grouped(locks, ({ name }) => name);
   return (
     <Table caption="Held locks" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
-      <TableHead columns={['Lock', 'Holder', 'Held for at least', 'Slots in use', 'Fencing token']} />
+      <TableHead
+        columns={['Lock', 'Holder', 'Held for at least', 'Slots in use', 'Fencing token']}
+      />
       <tbody>
         {locks.map((lock) => (
           <tr key={lock.token} className="[overflow-wrap:anywhere]">
