@@ -1,4 +1,4 @@
-// Covers: app/(dashboard)/packs, server/packs, agent/packs
+// Covers: app/(dashboard)/packs, server/packs, agent/packs, app/(dashboard)/cluster/services
 // Covers: app/(dashboard)/checks, server/monitoring/checks
 // Covers: app/status, app/(dashboard)/monitors, app/(dashboard)/status-page
 // Covers: app/(dashboard)/reports, app/(dashboard)/checks, app/(dashboard)/nodes
@@ -12,3 +12,4 @@ setUpSite(launch, createAdmin);
 // This part comes first, because it counts revisions from 1.
 describe('deployed packs', () => import('./parts/pushed-packs'));
 describe('daily jobs', () => import('./parts/daily-jobs'));
+describe('new service', () => import('./parts/new-service'));

@@ -27,6 +27,7 @@ const DIALOGS: Readonly<Record<string, string>> = {
   '/alerts/channels': 'New channel',
   '/alerts/routing': 'New route',
   '/cluster/zones': 'New zone',
+  '/cluster/services': 'New service',
   '/settings/account': 'Turn on',
 };
 
