@@ -488,7 +488,7 @@ opsbro_join() {
     opsbro_fail 'the agent is installed but not running correctly. See the error above and "opsbro agent info".'
   opsbro_remove_old
   if [ -n "$opsbro_connect_dns" ]; then
-    "$opsbro_bin" agent dns-connect --data "$opsbro_data" --config "$opsbro_config" </dev/null ||
+    "$opsbro_bin" agent dns-connect --timeout 60 --data "$opsbro_data" --config "$opsbro_config" </dev/null ||
       opsbro_fail 'the agent is installed and running, but its names do not resolve. Fix the error above and run "opsbro agent dns-connect".'
   fi
   opsbro_say 'done'

@@ -29,7 +29,8 @@ PartOf=systemd-resolved.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=ip link add ${RESOLVED_LINK} type dummy
+# A bridge without ports is equivalent where the kernel has no dummy driver.
+ExecStart=sh -c 'ip link add ${RESOLVED_LINK} type dummy || ip link add ${RESOLVED_LINK} type bridge'
 ExecStart=ip address add ${LINK_ADDRESS} dev ${RESOLVED_LINK}
 ExecStart=ip link set ${RESOLVED_LINK} up
 ExecStart=resolvectl default-route ${RESOLVED_LINK} no

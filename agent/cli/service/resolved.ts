@@ -37,7 +37,7 @@ export async function connectResolved(
     await service.remove();
     throw new AppError(
       'INVALID',
-      `Failed to connect systemd-resolved, and rolled back: ${messageOf(error)}. This needs systemd 246 or later, "ip" and dummy interfaces; see "journalctl -u ${RESOLVED_LINK}".`,
+      `Failed to connect systemd-resolved, and rolled back: ${messageOf(error)}. This needs systemd 246 or later, "ip" and permission to create an interface; see "journalctl -u ${RESOLVED_LINK}".`,
     );
   }
   return service.file;

@@ -24,13 +24,14 @@ export default defineCommand({
       );
     }
     const { dns } = loadConfig({ environment, flags: options, currentDirectory, packsDirectory });
-    const { modules } = await agent();
+    // An agent that has just started may not respond yet.
+    const listNames = async () => (await agent()).modules.dnsNames();
     let reason = `It lists no node under .${dns.domain}; see "opsbro gossip dns".`;
     const name = await waitUntil({
       timeoutMs: options.timeout,
       out,
       async ask() {
-        const names = await modules.dnsNames().catch((error: unknown) => {
+        const names = await listNames().catch((error: unknown) => {
           reason = messageOf(error);
           return [];
         });
