@@ -38,6 +38,8 @@ export const newEnrolmentToken = z
     needsApproval: z.boolean().default(false),
     /** Adds `--allow-…` flags to the install command. The token itself grants nothing. */
     allow: z.array(z.enum(HOST_PERMISSION_NAMES)).max(16).default([]),
+    /** Adds `--connect-dns`, which routes the agent's DNS names through systemd-resolved. */
+    connectDns: z.boolean().optional(),
     /** Host and port from the user's address bar, which agents also use to reach the server. */
     reachedAt: z
       .string()

@@ -8,6 +8,7 @@ export interface InstallSource {
   readonly spkiPin: string | null;
   readonly joinString: string;
   readonly allow?: readonly HostPermission[];
+  readonly connectDns?: boolean | undefined;
 }
 
 /**
@@ -15,7 +16,8 @@ export interface InstallSource {
  * runs before the last line, so a truncated download has no effect. Stock Debian has wget, but
  * neither curl nor sudo.
  */
-export function installCommand({ origin, spkiPin, joinString, allow = [] }: InstallSource): string {
+export function installCommand(source: InstallSource): string {
+  const { origin, spkiPin, joinString, allow = [], connectDns } = source;
   const pin = spkiPin === null ? '' : ` --pinnedpubkey 'sha256//${spkiPin}'`;
   // Both programs verify the pin even if they do not verify the certificate.
   const curl = `curl -fsS${pin && 'k'} "$@"`;
@@ -24,6 +26,7 @@ export function installCommand({ origin, spkiPin, joinString, allow = [] }: Inst
   const flags = HOST_PERMISSION_NAMES.filter((name) => allow.includes(name)).map(
     (name) => ` --allow-${name}`,
   );
+  if (connectDns) flags.push(' --connect-dns');
   const call = `opsbro_join '${joinString}'${flags.join('')}`;
   return `(${download} && echo "${call}" || echo exit 1) | $(command -v sudo >/dev/null && echo sudo) sh`;
 }

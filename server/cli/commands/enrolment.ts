@@ -27,6 +27,7 @@ const CREATE_OPTIONS = {
   addressRange: text('range', 'Allowed source addresses, such as 10.0.0.0/8.').optional(),
   needsApproval: flag('Require admin approval for each host.'),
   installCommand: flag('Print the command that installs and enrols the agent.'),
+  connectDns: flag('Print the install command, set to connect systemd-resolved to the agent.'),
   compose: flag('Print a Compose file that runs the agent in a container.'),
   allow: z
     .array(z.enum(HOST_PERMISSION_NAMES))
@@ -84,10 +85,11 @@ export const ENROLMENT_COMMANDS = [
 ];
 
 async function create(tools: CliTools, options: CreateOptions): Promise<void> {
-  if (options.compose && (options.installCommand || options.allow)) {
+  const isCommand = options.installCommand || options.allow !== undefined || options.connectDns;
+  if (options.compose && isCommand) {
     throw new AppError(
       'INVALID',
-      '--compose cannot be combined with --install-command or --allow. To allow logs, run "opsbro agent allow logs" in the container.',
+      '--compose cannot be combined with --connect-dns, --install-command or --allow. To allow logs, run "opsbro agent allow logs" in the container.',
     );
   }
   const issued = await tools.client(options).api.enrolment.create.mutate({
@@ -99,12 +101,12 @@ async function create(tools: CliTools, options: CreateOptions): Promise<void> {
     addressRange: options.addressRange,
     needsApproval: options.needsApproval,
     ...(options.allow && { allow: options.allow }),
+    ...(options.connectDns && { connectDns: true }),
   });
   if (options.json) tools.out.json(issued);
   else if (options.compose)
     for (const line of issued.composeFile.trimEnd().split('\n')) tools.out.line(line);
-  else
-    tools.out.line(options.installCommand || options.allow ? issued.oneLiner : issued.joinString);
+  else tools.out.line(isCommand ? issued.oneLiner : issued.joinString);
 }
 
 async function list(tools: CliTools, options: Options): Promise<void> {

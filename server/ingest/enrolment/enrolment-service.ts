@@ -54,7 +54,7 @@ function tokensOf(deps: EnrolmentServiceDeps) {
       checkRange(wanted.addressRange);
       const seed = new Uint8Array(randomBytes(32));
       const now = clock.wallMs();
-      const { expiresInMs, groups, reachedAt, allow, ...rest } = wanted;
+      const { expiresInMs, groups, reachedAt, allow, connectDns, ...rest } = wanted;
       const token = {
         ...rest,
         id: newTokenId(),
@@ -80,7 +80,7 @@ function tokensOf(deps: EnrolmentServiceDeps) {
           after: { ...after, expiresAt: token.expiresAt.toISOString() },
         });
       });
-      return issued(deps, { ...token, seed, reachedAt, allow });
+      return issued(deps, { ...token, seed, reachedAt, allow, connectDns });
     },
 
     /** @throws {AppError} NOT_FOUND */
@@ -152,9 +152,10 @@ function issued(
     readonly expiresAt: Date;
     readonly reachedAt: string | undefined;
     readonly allow: NewEnrolmentToken['allow'];
+    readonly connectDns: boolean | undefined;
   },
 ): IssuedEnrolmentToken {
-  const { id: tokenId, seed, reachedAt } = token;
+  const { id: tokenId, seed, reachedAt, allow, connectDns } = token;
   const place = reachedAt === undefined ? origin : withHost(origin, reachedAt);
   const { fingerprint } = identity;
   const joinString = formatJoinString({ tokenId, seed, fingerprint, ...hostOf(place) });
@@ -163,7 +164,7 @@ function issued(
   return {
     tokenId,
     joinString,
-    oneLiner: installCommand({ origin: place, spkiPin: pin, joinString, allow: token.allow }),
+    oneLiner: installCommand({ origin: place, spkiPin: pin, joinString, allow, connectDns }),
     composeFile: composeFile({ origin: place, spkiPin: pin, joinString }),
     expiresMs: token.expiresAt.getTime(),
   };

@@ -17,6 +17,7 @@ export interface JoinFields {
   readonly addressRange: string;
   readonly needsApproval: boolean;
   readonly allow: readonly HostPermission[];
+  readonly connectDns: boolean;
 }
 
 export const DEFAULT_JOIN_FIELDS: JoinFields = {
@@ -28,6 +29,7 @@ export const DEFAULT_JOIN_FIELDS: JoinFields = {
   addressRange: '',
   needsApproval: false,
   allow: [],
+  connectDns: false,
 };
 
 export const EXPIRY_LABELS: Readonly<Record<Expiry, string>> = {
@@ -93,6 +95,7 @@ export interface TokenRequest {
   readonly addressRange: string;
   readonly needsApproval: boolean;
   readonly allow: HostPermission[];
+  readonly connectDns?: boolean;
 }
 
 /** @returns undefined if any field is invalid */
@@ -115,6 +118,7 @@ export function tokenRequestOf(fields: JoinFields): TokenRequest | undefined {
     addressRange: fields.addressRange.trim(),
     needsApproval: fields.needsApproval,
     allow: [...fields.allow],
+    ...(fields.connectDns && { connectDns: true }),
   };
 }
 

@@ -88,6 +88,12 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
         checked={fields.needsApproval}
         onChange={(needsApproval) => set({ needsApproval })}
       />
+      <CheckField
+        label="Resolve service names on this host"
+        hint="Connects systemd-resolved to the agent. Turn on gossip and DNS for the zone first."
+        checked={fields.connectDns}
+        onChange={(connectDns) => set({ connectDns })}
+      />
       <Permissions fields={fields} onChange={set} />
       <More fields={fields} onChange={set} />
       <CopyAs path="enrolment.create" input={wanted} />
