@@ -10,7 +10,8 @@ import { must } from './run';
  * `stock` has wget instead of curl, like a standard Debian installation, and `services` is a web
  * and database server. `docker` adds Docker and Compose to `services`. `podman` has both engines,
  * `balancer` HAProxy, and `rules` the programs of every rule type. `website` has Python, for
- * Ansible, and a local package repository. `stock` is Debian 12, and the others are Debian 13.
+ * Ansible, and a local package repository; that of `discovery` has Redis and systemd-resolved.
+ * `stock` is Debian 12, and the others are Debian 13.
  */
 export type RootKind =
   | 'systemd'
@@ -24,6 +25,7 @@ export type RootKind =
   | 'podman'
   | 'balancer'
   | 'website'
+  | 'discovery'
   | 'rules';
 
 type Release = 'bookworm' | 'trixie';
@@ -50,6 +52,7 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
   ],
   balancer: ['dbus', 'haproxy'],
   website: ['dbus', 'python3', 'python3-apt'],
+  discovery: ['dbus'],
   rules: ['cron', 'nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
   stock: ['systemd', 'systemd-sysv', 'wget', 'curl-'],
@@ -69,6 +72,7 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   podman: 'systemd',
   balancer: 'systemd',
   website: 'ssh',
+  discovery: 'systemd',
   rules: 'ssh',
   openrc: 'init',
 };
@@ -88,6 +92,7 @@ export function debianRoot(kind: RootKind): Promise<string> {
     await extendRoot(draft, PACKAGES[kind], base ? debianRoot(base) : bootstrappedRoot(release));
     if (kind === 'services') await downloadOptional(draft);
     if (kind === 'website') await mirrorLocally(draft, 'nginx haproxy cron');
+    if (kind === 'discovery') await mirrorLocally(draft, 'redis-server systemd-resolved');
     if (UNPACKED[kind] !== undefined) await unpack(draft, UNPACKED[kind]);
   };
   return cachedRoot(kind, build, release);

@@ -79,8 +79,8 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
       `--machine=${name}`,
       `--network-namespace-path=/run/netns/${namespace}`,
     ],
-    // For nftables. Other init systems would use it to take the interface down at a reboot.
-    ...(hasServices ? ['--capability=CAP_NET_ADMIN'] : []),
+    // For nftables and new interfaces. Other init systems would take the interface down at a reboot.
+    ...(hasServices || kind === 'discovery' ? ['--capability=CAP_NET_ADMIN'] : []),
     ...(hasDocker ? prepareDockerHost(root, directory) : []),
     ...devices.map((device) => `--bind=${device}`),
   ];

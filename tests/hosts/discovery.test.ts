@@ -1,0 +1,116 @@
+// Covers: agent/monitoring/roles, agent/cluster/dns, agent/cli/service, server/monitoring/roles
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { VERSION } from '@/common/base/version';
+import { canRunHosts } from './support/can-run-hosts';
+import { sh, startHost, type TestHost } from './support/host';
+import { type HostsServer, startHostsServer } from './support/hosts-server';
+import { type Network, openNetwork } from './support/network';
+
+const INSTALL = 'DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends';
+const LISTEN_EVERYWHERE = `sed -i 's/^bind .*/bind 0.0.0.0/' /etc/redis/redis.conf
+  systemctl restart redis-server`;
+
+describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command', () => {
+  let network: Network;
+  let server: HostsServer;
+  let [app, first, second]: TestHost[] = [];
+
+  /** The addresses that the application's host gets from its system resolver. */
+  async function resolved(): Promise<string[]> {
+    const { output } = await app.sh('getent ahostsv4 redis.service.opsbro');
+    return [...new Set(output.match(/^[\d.]+/gm))].sort();
+  }
+
+  async function exclusions() {
+    const { roles } = server.admin();
+    const rows = await roles.list({ detected: true });
+    if (!rows.some(({ name }) => name === 'redis')) return {};
+    const { members } = await roles.get({ role: 'redis' });
+    return Object.fromEntries(members.map(({ name, excludedBy }) => [name, excludedBy]));
+  }
+
+  beforeAll(async () => {
+    network = await openNetwork(186);
+    const boot = (name: string) => startHost({ network, name, kind: 'discovery', hasNode: false });
+    app = await boot('app-1');
+    first = await boot('cache-1');
+    second = await boot('cache-2');
+    // Nothing answers at this upstream address, so only the agent can resolve a name.
+    await sh(
+      app,
+      `set -e; ${INSTALL} systemd-resolved; systemctl start systemd-resolved
+      ln -sf /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf
+      printf '[Resolve]\\nDNS=127.0.0.9\\n' >/etc/systemd/resolved.conf
+      systemctl restart systemd-resolved`,
+    );
+    server = await startHostsServer(network.address, inject('agentDirectory'), 21_786, {
+      version: VERSION,
+    });
+    const { zones, enrolment } = server.admin();
+    await zones.switchGossip({ name: 'default', isOn: true });
+    await zones.switchDns({ name: 'default', isOn: true });
+    const install = async (host: TestHost, connectDns = false) =>
+      sh(host, (await enrolment.create({ connectDns })).oneLiner);
+    await Promise.all([install(app, true), install(first), install(second)]);
+  });
+
+  afterAll(async () => {
+    for (const resource of [app, first, second, server, network])
+      await resource?.[Symbol.asyncDispose]();
+  });
+
+  test('is listed but not advertised while it listens only on loopback', async () => {
+    for (const host of [first, second])
+      await sh(host, `${INSTALL} redis-server && systemctl start redis-server`);
+    await expect.poll(exclusions).toEqual({ 'cache-1': 'loopback', 'cache-2': 'loopback' });
+    expect(await resolved()).toEqual([]);
+  });
+
+  test('resolves from another host once it listens on the network', async () => {
+    for (const host of [first, second]) await sh(host, LISTEN_EVERYWHERE);
+    await expect.poll(resolved).toEqual([first.address, second.address].sort());
+    await expect.poll(exclusions).toEqual({ 'cache-1': null, 'cache-2': null });
+  });
+
+  test('stays in DNS while its agent restarts', async () => {
+    const answers = new Set<string>();
+    let isRestarted = false;
+    const restart = sh(
+      first,
+      'systemctl restart opsbro-agent && opsbro agent wait-initialized --timeout 300 && sleep 15',
+    ).finally(() => {
+      isRestarted = true;
+    });
+    while (!isRestarted) {
+      answers.add((await resolved()).join());
+      await app.sh('sleep 0.5');
+    }
+    await restart;
+    expect([...answers]).toEqual([[first.address, second.address].sort().join()]);
+  });
+
+  test('is removed when it stops, and returns when it starts', async ({ annotate }) => {
+    await sh(first, 'systemctl stop redis-server');
+    const stoppedMs = Date.now();
+    await expect.poll(resolved).toEqual([second.address]);
+    await annotate(`Removed after ${Date.now() - stoppedMs} ms.`);
+    await expect.poll(exclusions).toEqual({ 'cache-1': 'failing', 'cache-2': null });
+    await sh(first, 'systemctl start redis-server');
+    await expect.poll(resolved).toHaveLength(2);
+  });
+
+  test('resolves after a restart of systemd-resolved and after a reboot', async () => {
+    await sh(app, 'systemctl restart systemd-resolved');
+    await expect.poll(resolved).toHaveLength(2);
+    await app.reboot();
+    await expect.poll(resolved).toHaveLength(2);
+  });
+
+  test('removing the agent disconnects systemd-resolved', async () => {
+    await sh(app, 'opsbro agent uninstall --yes');
+    expect(await sh(app, 'ip -br link; resolvectl status; ls /etc/systemd/system')).not.toContain(
+      'opsbro',
+    );
+    expect(await sh(app, 'resolvectl dns')).toContain('127.0.0.9');
+  });
+});
