@@ -27,7 +27,7 @@ import { withStates } from '@/server/monitors/monitor-reader';
 import { findMonitors } from '@/server/monitors/monitor-store';
 import type { HealthService } from '../health/health-service';
 import { asAgentStopped } from './agent-stop-text';
-import { findCoveredNodes } from './collector-faults';
+import { findCoveredNodes } from './collector-fault-queries';
 import { type FleetSummary, fleetSummaryAt } from './fleet-summary-queries';
 import { type Alerted, alertOf, findAlerted } from './node-problem-queries';
 import { type NodeProblemDeps, problemsOfNode } from './node-problems';
