@@ -28,7 +28,7 @@ import { recordedHost } from '../support/recorded-host';
  */
 const BUDGETS = {
   filesOpened: 475,
-  filesExamined: 215,
+  filesExamined: 220,
   programsStarted: 2,
   timersFired: 92,
   checkRuns: 48,

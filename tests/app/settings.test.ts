@@ -24,7 +24,7 @@ test('viewers see only relevant settings, and admins see all', () => {
   expect(labels('viewer')).toEqual(['Account', 'API tokens', 'Server health', 'About']);
   expect(labels('operator')).toContain('Enrolment');
   expect(labels('operator')).not.toContain('Users');
-  expect(labels('admin')).toHaveLength(9);
+  expect(labels('admin')).toHaveLength(8);
 });
 
 test('a change shows the old and new value of each leaf', () => {

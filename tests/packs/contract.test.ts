@@ -44,6 +44,8 @@ const manifest = z.strictObject({
     )
     .min(1),
   keywords: z.array(z.string().regex(/^[a-z0-9 -]+$/)).min(1),
+  service: z.looseObject({ check: z.string(), units: z.array(z.string()).min(1) }).optional(),
+  discovered_services: z.string().optional(),
 });
 
 describe.each(packs)('the pack %s', (pack) => {

@@ -52,7 +52,7 @@ test.each(['redis', 'redis-server', 'redis-server.service'])(
     await stop({ ...INSTALLED, ...ENABLED });
     const checks = {
       reports: () => [
-        { id: 'redis.answers', state: 'critical' },
+        { id: 'redis.answers', state: 'critical', traits: { service: 'redis' } },
         {
           id: 'linux.services',
           items: [{ name: 'redis-server.service' }, { name: 'cron.service' }],

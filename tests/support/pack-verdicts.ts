@@ -37,7 +37,7 @@ export function packVerdicts(pack: Pack, surroundings: SurroundingsWith) {
       const groups = new Set(check.definition.group === null ? [] : [check.definition.group]);
       const selection = await applicability(check, surroundings({ parameters }), groups);
       if (!selection.applies) return 'not for this machine';
-      if (selection.failure !== undefined) return `unknown: ${selection.failure}`;
+      if (selection.failure !== undefined) return `unknown: ${selection.failure.reason}`;
       if (check.items !== null) return verdictOfItems(check, parameters, surroundings);
       const { state, output } = await resolveCheck(check, (variables) =>
         surroundings({ parameters, variables }),

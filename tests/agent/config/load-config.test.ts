@@ -57,10 +57,11 @@ describe('where settings come from', () => {
       updates: { allow: [], refresh: true },
       plugins: { privileged: [] },
       packSync: { enabled: false, programs: false, shareLocal: false, globalKey: '' },
-      raft: { enabled: false },
+      // Neither has `enabled`, so both follow the zone's switches.
+      raft: {},
+      dns: { address: '127.0.0.1', port: 6766, domain: 'opsbro', ttl: 5_000, ports: {}, ignoreChecks: false },
       exec: { allow: [], masterKeyFile: '' },
       logs: { units: [], files: [], containers: [] },
-      dns: expect.objectContaining({ enabled: false, address: '127.0.0.1' }),
       websocket: expect.objectContaining({ enabled: false, address: '127.0.0.1', origins: [] }),
       nagios: expect.objectContaining({ enabled: false }),
     });

@@ -64,12 +64,12 @@ test.each([
   [
     'reports the reboot',
     [check('linux.reboot-required', 'ok')],
-    [check('linux.reboot-required', 'warning')],
+    [check('linux.reboot-required', 'warning', { traits: { gatesChanges: false } })],
   ],
   [
     'needs traffic',
     [check('webserver.errors', 'ok')],
-    [check('webserver.errors', 'ok', { applies: false })],
+    [check('webserver.errors', 'ok', { applies: false, traits: { isIntermittent: true } })],
   ],
 ])('a check that %s does not hold a host back', (_, before, after) => {
   expect(found(health(before), health(after))).toEqual([]);

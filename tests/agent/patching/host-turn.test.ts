@@ -122,7 +122,8 @@ test.each([
 ])(
   'with the reboot check at %j, verification reports a due reboot: %s',
   async (check, needsReboot) => {
-    const checks = [{ id: 'linux.reboot-required', applies: true, output: '', ...check }];
+    const traits = { resolvedBy: 'reboot' };
+    const checks = [{ id: 'linux.reboot-required', applies: true, output: '', traits, ...check }];
     const { perform, turn } = agent({ checks });
     await perform({ do: 'begin', drain: true });
     await expect.poll(() => turn.status([]).health).toMatchObject({ needsReboot });

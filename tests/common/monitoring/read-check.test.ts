@@ -35,6 +35,8 @@ describe('a native check', () => {
       attempts: 1,
       forMs: 0,
       delay: null,
+      traits: {},
+      reasonCode: null,
     });
   });
 

@@ -3,7 +3,8 @@ import { accessOf } from '@/packs/sshd/access';
 import sshd from '@/packs/sshd/collectors/sshd';
 import { fingerprintOf, parsePublicKey } from '@/packs/sshd/host-keys';
 import { readServerConfig } from '@/packs/sshd/server-config';
-import { collectFrom, dataFrom, hostWith, recordedHost } from '../../support/recorded-host';
+import { packParameters } from '../../support/pack-parameters';
+import { collectFrom, collectWith, dataFrom, hostWith, recordedHost } from '../../support/recorded-host';
 import { movingHost } from '../linux/moving-host';
 
 const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOgPsL6jfvMMErmCVGAuOGCV97D++/SNq4AqZklgiDj2';
@@ -42,7 +43,9 @@ describe('sshd', () => {
       0,
     ],
   ])('%s', async (_, files, available) => {
-    expect(await dataFrom(sshd, hostWith({ ...CONFIG, ...files }))).toMatchObject({ available });
+    const host = hostWith({ ...CONFIG, ...files });
+    const outcome = await collectWith(packParameters('sshd'), sshd, host);
+    expect(outcome).toMatchObject({ data: { available } });
   });
 
   test('is reported as down for an hour after it disappears, however it was started', async () => {
