@@ -17,7 +17,7 @@ export interface RoleCounts {
 }
 
 /** Summary of a role. */
-export interface RoleRow extends RoleCounts {
+export interface RoleSummary extends RoleCounts {
   readonly id: string;
   readonly pack: string;
   readonly summary: string;
@@ -38,7 +38,7 @@ export interface ServiceFacts {
   readonly isDetected: boolean;
 }
 
-export type ServiceRow = RoleRow & ServiceFacts;
+export interface RoleRow extends RoleSummary, ServiceFacts {}
 
 /** Where a service is served. */
 export interface ServingMember extends ServiceTarget {

@@ -8,7 +8,7 @@ import {
   ROLE_MEMBERS_PAGE,
   ROLES_MAX,
   type RolePage,
-  type ServiceRow,
+  type RoleRow,
   type ServingMember,
 } from '@/common/monitoring/role-view';
 import { parseResponse } from '@/server/platform/requests/parse-response';
@@ -33,7 +33,7 @@ export function createRoleService({ roles, clock, ask }: RoleServiceDeps) {
   }
 
   return {
-    async list(withDetected: boolean): Promise<ServiceRow[]> {
+    async list(withDetected: boolean): Promise<RoleRow[]> {
       const services = grouped(await roles.candidates(clock.wallMs()), ({ service }) => service);
       return [...services]
         .map(([name, candidates]) => serviceRow(name, decideMembers(candidates)))

@@ -1,6 +1,6 @@
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import { ROLE_HEALTHS, roleDescriptor } from '@/common/monitoring/role';
-import { ROLES_MAX, type RoleDefinition, type RoleRow } from '@/common/monitoring/role-view';
+import { ROLES_MAX, type RoleDefinition, type RoleSummary } from '@/common/monitoring/role-view';
 import type { Database } from '@/server/db/database';
 import { isDefinedRoleSql } from '@/server/db/document-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
@@ -14,8 +14,8 @@ const DEFINITIONS_MAX = 20;
 export function createRoleStore(database: Database) {
   return {
     /** The roles that files define. */
-    async list(nowMs: number): Promise<RoleRow[]> {
-      const { rows } = await database.query<RoleRow>(LIST, [staleBefore(nowMs), ROLES_MAX]);
+    async list(nowMs: number): Promise<RoleSummary[]> {
+      const { rows } = await database.query<RoleSummary>(LIST, [staleBefore(nowMs), ROLES_MAX]);
       return [...rows];
     },
 

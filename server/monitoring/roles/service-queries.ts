@@ -60,7 +60,7 @@ export async function findCandidates(
        ${IS_LIVE} AS "isLive", CASE WHEN ${IS_LIVE} THEN false ELSE ${IS_RESTARTING} END AS "isRestarting",
        "gossipAddresses", "lastAddress" || addresses AS "hostAddresses"
      FROM "NodeDocument" doc JOIN "Node" ON "Node".id = doc."nodeId"
-     WHERE doc.kind = 'role' AND doc.key <> '${ALL_KEYS}'
+     WHERE doc.kind = 'role' AND doc.key <> '${ALL_KEYS}' AND doc.json ->> 'health' IS NOT NULL
        AND ($3::text IS NULL OR coalesce(doc.json ->> 'name', doc.key) = $3)
      ORDER BY doc.key, lower("Node".name), "Node".id`,
     [new Date(nowMs - STALE_AFTER_MS), new Date(nowMs - RESTART_GRACE_MS), name ?? null],

@@ -1,6 +1,6 @@
 import { dnsName, type MemberDecision } from '@/common/fleet/service-members';
 import type { RoleHealth } from '@/common/monitoring/role';
-import type { RoleMember, ServiceRow } from '@/common/monitoring/role-view';
+import type { RoleMember, RoleRow } from '@/common/monitoring/role-view';
 import type { ReportedCandidate } from './service-queries';
 
 export type DecidedMember = ReportedCandidate & MemberDecision;
@@ -10,7 +10,7 @@ const PORTS_MAX = 8;
 const HEALTH_ORDER: readonly RoleHealth[] = ['failing', 'unknown', 'passing'];
 
 /** @param members at least one, in the order of their roles' IDs */
-export function serviceRow(name: string, members: readonly DecidedMember[]): ServiceRow {
+export function serviceRow(name: string, members: readonly DecidedMember[]): RoleRow {
   const live = members.filter(({ isLive }) => isLive);
   const withHealth = (wanted: RoleHealth): DecidedMember[] =>
     live.filter(({ health }) => health === wanted);

@@ -59,7 +59,14 @@ describe('where settings come from', () => {
       packSync: { enabled: false, programs: false, shareLocal: false, globalKey: '' },
       // Neither has `enabled`, so both follow the zone's switches.
       raft: {},
-      dns: { address: '127.0.0.1', port: 6766, domain: 'opsbro', ttl: 5_000, ports: {}, ignoreChecks: false },
+      dns: {
+        address: '127.0.0.1',
+        port: 6766,
+        domain: 'opsbro',
+        ttl: 5_000,
+        ports: {},
+        ignoreChecks: false,
+      },
       exec: { allow: [], masterKeyFile: '' },
       logs: { units: [], files: [], containers: [] },
       websocket: expect.objectContaining({ enabled: false, address: '127.0.0.1', origins: [] }),

@@ -4,7 +4,13 @@ import sshd from '@/packs/sshd/collectors/sshd';
 import { fingerprintOf, parsePublicKey } from '@/packs/sshd/host-keys';
 import { readServerConfig } from '@/packs/sshd/server-config';
 import { packParameters } from '../../support/pack-parameters';
-import { collectFrom, collectWith, dataFrom, hostWith, recordedHost } from '../../support/recorded-host';
+import {
+  collectFrom,
+  collectWith,
+  dataFrom,
+  hostWith,
+  recordedHost,
+} from '../../support/recorded-host';
 import { movingHost } from '../linux/moving-host';
 
 const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOgPsL6jfvMMErmCVGAuOGCV97D++/SNq4AqZklgiDj2';

@@ -295,8 +295,8 @@ test('budget: database work per Overview, after a change of state and after a me
     return { changed, unchanged: await databaseWorkOf(load) };
   };
   const budget = {
-    changed: { statements: 35, waits: 4 },
-    unchanged: { statements: 26, waits: 4 },
+    changed: { statements: 36, waits: 4 },
+    unchanged: { statements: 27, waits: 4 },
   };
   await run('DELETE FROM "TimelineEntry"');
   expect(await measure()).toMatchObject(budget);

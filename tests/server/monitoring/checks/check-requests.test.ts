@@ -62,6 +62,7 @@ describe('a check explanation', () => {
       atMs: clock.wallMs(),
       isLive: true,
       note: '',
+      traits: { namesSubject: true },
     });
   });
 

@@ -92,6 +92,8 @@ test('a role lists failing members first, then unknown ones, and stale nodes las
     health: 'failing',
     reason: 'http.shop is critical',
     sinceMs: SINCE - 5,
+    ...{ role: 'web.shop', zone: 'default', isGossiping: false },
+    ...{ endpoints: [], targets: [], excludedBy: 'failing' },
   });
   expect(page).toMatchObject({ passing: 1, failing: 1, unknown: 1, silent: 2 });
 });

@@ -13,7 +13,7 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { formatCount, formatPlural } from '@/common/base/format';
-import type { ServiceRow } from '@/common/monitoring/role-view';
+import type { RoleRow } from '@/common/monitoring/role-view';
 import { NewService } from './new-service';
 import { RoleHealthSummary } from './role-status';
 
@@ -21,7 +21,7 @@ const REFRESH_MS = 30_000;
 const QUERY = { detected: true };
 
 /** All defined and detected services, failing first. */
-export function RoleList({ first }: { first: readonly ServiceRow[] }) {
+export function RoleList({ first }: { first: readonly RoleRow[] }) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(
     trpc.roles.list.queryOptions(QUERY, {
@@ -55,7 +55,7 @@ export function RoleList({ first }: { first: readonly ServiceRow[] }) {
   );
 }
 
-function RoleTable({ roles }: { roles: readonly ServiceRow[] }) {
+function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
   return (
     <Table caption="Services" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
       <thead>
