@@ -29,6 +29,12 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
     return Object.fromEntries(members.map(({ name, excludedBy }) => [name, excludedBy]));
   }
 
+  async function diagnosis(): Promise<string> {
+    const { members } = await server.admin().roles.get({ role: 'redis' });
+    const { output } = await app.sh('opsbro gossip members');
+    return `\n${members.map(({ name, reason }) => `${name}: ${reason}`).join('\n')}\n${output}`;
+  }
+
   beforeAll(async () => {
     network = await openNetwork(186);
     const boot = (name: string) => startHost({ network, name, kind: 'discovery', hasNode: false });
@@ -82,7 +88,9 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
       isRestarted = true;
     });
     while (!isRestarted) {
-      answers.add((await resolved()).join());
+      const addresses = await resolved();
+      const clues = addresses.length === 2 ? '' : await diagnosis();
+      answers.add(`${addresses.join()}${clues}`);
       await app.sh('sleep 0.5');
     }
     await restart;

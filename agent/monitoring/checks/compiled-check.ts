@@ -150,7 +150,7 @@ function reasonCodeOf(
   file: DefinitionFile,
   text: string | null,
   language: Language,
-): CompiledCheck['reasonCode'] {
+): CompiledOutput | null {
   if (text === null) return null;
   return withLocation(file, ['reason_code'], () => createOutput(text, false, language));
 }
