@@ -308,7 +308,11 @@ test('budget: database work per Overview, after a change of state and after a me
   expect(large.unchanged.rows).toBeLessThan(40);
   const silent = Array.from({ length: 300 }, (_, at) => ({ id: `s${at}`, ageMs: 60_000 }));
   await addNodes(server, silent, clock.wallMs());
-  expect(await measure()).toMatchObject(budget);
+  // Silent nodes now fill the list, so the statement for failing collectors does not run.
+  expect(await measure()).toMatchObject({
+    changed: { ...budget.changed, statements: 35 },
+    unchanged: { ...budget.unchanged, statements: 26 },
+  });
 });
 
 test('attention can list the problems of nodes and checks, whether handled or not', async () => {
