@@ -145,9 +145,10 @@ export class Roles {
   async explain(name: string): Promise<RoleExplanation> {
     const entry = this.#find(name);
     const reports = this.#deps.checks();
+    const isListening = Boolean(entry.endpoints?.length);
     const around = this.#surroundings(
       entry,
-      entry.isDetected ? reports.map(withLatestState) : reports,
+      entry.isDetected ? reports.map((report) => withLatestState(report, isListening)) : reports,
     );
     return { healthyIf: await entry.role.healthyIf.explain(around), card: descriptorOf(entry) };
   }
@@ -174,7 +175,9 @@ export class Roles {
     const withPorts = this.#applicable().filter(({ role }) => role.definition.port !== undefined);
     if (present.length === 0 && withPorts.length === 0) return undefined;
     const programs = present.flatMap(({ service }) => service.programs);
-    const mark = present.map(({ report }) => `${report.id} ${report.state}`).join();
+    const mark = present
+      .map(({ report }) => `${report.id} ${withLatestState(report).state}`)
+      .join();
     // Without a program's name, nothing shows that a port has changed.
     const ageMsMax = withPorts.length > 0 ? 0 : LISTENERS_EVERY_MS;
     return this.#deps.discovery?.listeners.read({ programs, mark, ageMsMax }).catch((error) => {

@@ -51,9 +51,14 @@ const discoveredInstance = z.object({
 
 const DISCOVERED_MAX = 64;
 
-/** A failure removes a member at once, whereas its alert waits for further attempts. */
-export function withLatestState(report: CheckReport): CheckReport {
-  return report.soft === null ? report : { ...report, state: report.soft.state };
+/**
+ * A failure removes a member before its alert, which waits for further attempts. One that still
+ * listens gets a second attempt, because a busy host or agent can make a single query time out.
+ */
+export function withLatestState(report: CheckReport, isListening = false): CheckReport {
+  const { soft, state } = report;
+  if (soft === null || (isListening && state === 'ok' && soft.attempt === 1)) return report;
+  return { ...report, state: soft.state };
 }
 
 /** Finds the services that packs declare, as roles. */
@@ -80,7 +85,7 @@ export class ServiceDetection {
       const service = pack.manifest?.service;
       const report = service && reportOf(`${pack.name}.${service.check}`);
       if (!service || !report || report.lastResultMs === null) return [];
-      return { pack, service, report: withLatestState(report) };
+      return { pack, service, report };
     });
   }
 
@@ -97,18 +102,19 @@ export class ServiceDetection {
   }
 
   async #evaluate(
-    { pack, service, report }: PresentService,
+    { pack, service, report: latest }: PresentService,
     listeners: readonly Listener[],
     contextOf: ContextOf,
   ): Promise<DetectedRole> {
     const state = pathText(createPath('checks', [pack.name, service.check, 'state']));
     const role = this.#compiled(pack, 'service', {
       name: service.name ?? pack.name,
-      summary: report.summary,
+      summary: latest.summary,
       condition: `{{${state}}} != 'critical'`,
     });
     const parameters = parameterScope(pack);
     const endpoints = findEndpoints(listeners, socketSigns(pack, service));
+    const report = withLatestState(latest, endpoints.length > 0);
     const found = await roleHealth(role, contextOf(parameters, [report]), [report]);
     // A service that listens must not be withdrawn because the agent's own login fails.
     const isUnknown = !['ok', 'warning', 'critical'].includes(report.state) && !endpoints.length;

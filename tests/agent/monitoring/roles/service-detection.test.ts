@@ -87,6 +87,30 @@ test('Redis becomes a service with its real address, and fails before its alert'
   expect(node.roles.descriptors()).toEqual([]);
 });
 
+test.each([
+  '127.0.0.1:6379 timed out',
+  'cannot connect to 127.0.0.1:6379: connection reset',
+  'cannot connect to 127.0.0.1:6379: connection refused',
+  'Redis is rejecting requests: ERR max number of clients reached',
+  'Redis is rejecting requests: BUSY Redis is busy running a script',
+])('a service that still listens is removed at its second failure: %s', async (problem) => {
+  const node = startNode();
+  const see = async (redis) => (await node.see(redis, on('0.0.0.0', 6379))).join();
+  const failure = { available: 0, problem };
+  await see(UP);
+  expect(await see(failure)).toBe('redis passing 0.0.0.0:6379');
+  expect((await node.roles.explain('redis')).healthyIf.outcome).toMatchObject({ value: true });
+  expect(await see(UP)).toBe('redis passing 0.0.0.0:6379');
+  expect(await see(failure)).toBe('redis passing 0.0.0.0:6379');
+  expect(await see(failure)).toBe('redis failing 0.0.0.0:6379');
+  expect(node.checks.runner.report('answers').state).toBe('ok');
+});
+
+test('a service whose first result is a failure is not advertised', async () => {
+  const shown = await startNode().see(DOWN, on('0.0.0.0', 6379));
+  expect(shown).toEqual(['redis failing 0.0.0.0:6379']);
+});
+
 test('a service that the agent cannot query stays advertised while it listens', async () => {
   const node = startNode();
   await node.see(UP, on('0.0.0.0', 6379));
