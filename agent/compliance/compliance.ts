@@ -15,13 +15,13 @@ import {
   ruleNote,
   worstState,
 } from '@/common/compliance/compliance';
-import type { CompiledRules } from './compiled-rules';
+import type { CompiledRule, CompiledRules } from './compiled-rules';
 import type { DormantRules } from './dormant-rules';
 import { FileWatch } from './file-watch';
 import { type LoadedRules, loadedRules } from './loaded-rules';
 import { backoffMs } from './pass/failures';
 import type { PassQueue } from './pass/pass-queue';
-import { hasConverged, isEnforcing, type PassFile } from './pass/related-files';
+import { enforcedRules, hasConverged, isEnforcing, type PassFile } from './pass/related-files';
 import { isCorrection, staggerLeftMs } from './pass/safeguards';
 import { definitionMark, type Step } from './pass/step';
 import { outcome, type RuleOutcome } from './rule-outcome';
@@ -53,7 +53,7 @@ export interface ComplianceDeps {
 }
 
 /** The parts of a pack that compliance uses. */
-export type CompliancePack = Pick<Pack, 'name' | 'parameters' | 'templates'> & {
+export type CompliancePack = Pick<Pack, 'name' | 'parameters' | 'templates' | 'ruleModes'> & {
   readonly files: Pick<Pack['files'], 'compliance' | 'generators'>;
 };
 
@@ -115,8 +115,10 @@ export class Compliance {
     this.#deps.passes.load(this.#deps.source.kind, [...this.#entries.values()], packs);
     const fingerprintOf = definitionFingerprints(packs);
     this.#schedule.replace(
-      [...this.#entries.values()].map(({ compiled: { id, collectors, definition, file } }) => {
-        return { id, collectors, intervalMs: definition.intervalMs, mark: fingerprintOf(file) };
+      [...this.#entries.values()].map(({ compiled, hasRuleModes, settingsMark }) => {
+        const { id, collectors, definition, file } = compiled;
+        const mark = `${fingerprintOf(file)}${hasRuleModes ? settingsMark : ''}`;
+        return { id, collectors, intervalMs: definition.intervalMs, mark };
       }),
     );
     // At startup, the first runs are spread out instead.
@@ -157,7 +159,7 @@ export class Compliance {
     }
   }
 
-  /** Reruns the enforced files that did not apply, which a new group may change. */
+  /** Reruns the files whose enforcement a change of groups may affect. */
   groupsChanged(): void {
     const { passes } = this.#deps;
     // A pass in progress may have read the earlier groups.
@@ -168,7 +170,10 @@ export class Compliance {
   #runInapplicable(): void {
     for (const [id, entry] of this.#entries) {
       const isLeft = entry.report.rules.some(({ state }) => state === 'not-eligible');
-      if (!isEnforcing(entry) || !isLeft) continue;
+      const hasSwitched = entry.report.rules.some(
+        ({ name, mode = entry.report.mode }) => mode !== entry.modeOf(name),
+      );
+      if (!hasSwitched && (!isEnforcing(entry) || !isLeft)) continue;
       entry.isPending = true;
       this.#runAgain(id);
     }
@@ -193,6 +198,13 @@ export class Compliance {
 
   definitions(): readonly CompiledRules[] {
     return [...this.#entries.values()].map(({ compiled }) => compiled);
+  }
+
+  /** The rules that are enforced on this host, each with the ID of its file. */
+  enforcedRules(): readonly (readonly [id: string, rule: CompiledRule])[] {
+    return [...this.#entries].flatMap(([id, entry]) =>
+      enforcedRules(entry).map((rule) => [id, rule] as const),
+    );
   }
 
   /** Oldest first. */
@@ -220,8 +232,8 @@ export class Compliance {
    * @throws {AppError} NOT_FOUND; CONFLICT for an audit-only file
    */
   async enforce(name: string): Promise<ComplianceReport> {
-    const { id, definition } = this.#find(name).compiled;
-    if (definition.mode === 'audit') {
+    const { id } = this.#find(name).compiled;
+    if (!isEnforcing(this.#find(id))) {
       throw new AppError('CONFLICT', `${id} is audit-only (mode: audit)`);
     }
     this.#deps.turn.take();
@@ -241,10 +253,10 @@ export class Compliance {
   ): Promise<Pick<ComplianceReport, 'rules'>> {
     const { id } = this.#find(name).compiled;
     await this.#deps.passes.auditOf(this.#find(id));
-    const { rules, definition } = this.#find(id).compiled;
+    const { rules } = this.#find(id).compiled;
     if (!rules.some((each) => each.definition.name === rule))
       throw new AppError('NOT_FOUND', `Rule ${rule} not found in ${id}.`);
-    if (definition.mode === 'audit' && !includesAudit) {
+    if (this.#find(id).modeOf(rule) === 'audit' && !includesAudit) {
       throw new AppError(
         'CONFLICT',
         `${id} is audit-only, and changes are frozen or need approval. Deploy it with "mode: enforce", or run the command on the host.`,
@@ -282,8 +294,9 @@ export class Compliance {
       const kept = known?.report ?? this.#deps.memory.of(compiled.id);
       const isThere = ({ name, version }: RuleResult) =>
         compiled.rules.some((rule) => rule.definition.name === name && rule.version === version);
-      const report = this.#report(compiled, kept?.rules.filter(isThere) ?? [], kept?.sinceMs);
-      const loaded = loadedRules(this.#deps.source.kind, compiled, pack);
+      const { source, passes } = this.#deps;
+      const loaded = loadedRules(source.kind, compiled, pack, passes.deps.evaluator);
+      const report = this.#report(loaded, kept?.rules.filter(isThere) ?? [], kept?.sinceMs);
       this.#entries.set(compiled.id, this.#entryOf(loaded, report, known));
     } catch (error) {
       if (!AppError.is(error)) throw error;
@@ -344,7 +357,7 @@ export class Compliance {
       return this.#result(compiled, at, step ? outcomeOf(step) : { ...kept, changes: [] }, known);
     });
     const sinceMs = worstOf(results) === before.state ? before.sinceMs : undefined;
-    entry.report = this.#report(compiled, results, sinceMs);
+    entry.report = this.#report(entry, results, sinceMs);
     entry.isPending &&= steps.length < results.length;
     const events = eventsOf(entry.report, before);
     memory.remember(entry.report, events);
@@ -354,8 +367,11 @@ export class Compliance {
 
   #planNextRun(entry: Entry, steps: readonly Step[], events: readonly RuleEvent[]): void {
     const { id } = entry.compiled;
-    const isNewDrift = events.some(({ from, to }) => from === 'compliant' && to === 'drifted');
-    if (isNewDrift && !isEnforcing(entry)) this.#schedule.runWithin(id, RECHECK_MS);
+    const isNewDrift = events.some(
+      ({ rule, from, to }) =>
+        from === 'compliant' && to === 'drifted' && entry.modeOf(rule) === 'audit',
+    );
+    if (isNewDrift) this.#schedule.runWithin(id, RECHECK_MS);
     const { states } = this.#deps.passes.deps;
     if (steps.some((step) => step.isEnforced && step.resolved && states.of(step.key).watched))
       this.#schedule.runWithin(id, RECHECK_MS);
@@ -412,12 +428,16 @@ export class Compliance {
 
   /** @param sinceMs when it entered its current state; now by default */
   #report(
-    { id, file, definition }: CompiledRules,
-    rules: readonly RuleResult[],
+    { compiled: { id, file, definition }, modeOf }: LoadedRules,
+    results: readonly RuleResult[],
     sinceMs = this.#deps.clock.wallMs(),
   ): ComplianceReport {
     const { summary, mode, intervalMs } = definition;
     const { pack, level, path } = file;
+    const rules = results.map(({ mode: _former, ...result }): RuleResult => {
+      const own = modeOf(result.name);
+      return own === mode ? result : { ...result, mode: own };
+    });
     const state = worstOf(rules);
     return { id, pack, level, path, summary, mode, intervalMs, state, sinceMs, rules };
   }

@@ -1,3 +1,7 @@
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import type { Pack } from '@/agent/packs/pack-tree';
+import type { ComplianceMode } from '@/common/compliance/compliance';
+import { findRuleMode, modesOfFile } from '@/common/compliance/rule-modes';
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { parameterScope } from '@/agent/packs/parameter-scope';
 import type { RootScope } from '@/common/expression/scope';
@@ -14,7 +18,10 @@ export interface LoadedRules {
   readonly compiled: CompiledRules;
   readonly pack: SecretPack;
   readonly parameters: RootScope;
-  /** Changes with the pack's parameters, and the file's mode, condition and order. */
+  /** A rule's mode on this host, which can change with the host's groups. */
+  modeOf(rule: string): ComplianceMode;
+  readonly hasRuleModes: boolean;
+  /** Changes with the pack's parameters, and the file's modes, condition and order. */
   readonly settingsMark: string;
   /** When it was loaded, if that was soon after another deployment of its pack. */
   readonly correctedMs?: number | undefined;
@@ -30,16 +37,24 @@ export type WaiverOf = (rules: string, rule: string) => string | undefined;
 export function loadedRules(
   kind: RuleKind,
   compiled: CompiledRules,
-  pack: SecretPack,
+  pack: SecretPack & Pick<Pack, 'ruleModes'>,
+  evaluator: Pick<Evaluator, 'surroundings'>,
 ): LoadedRules {
   const { mode, condition, after } = compiled.definition;
-  const settings = { pack: pack.name, document: [mode, condition, after, secretValues(pack)] };
+  const modes = kind === 'compliance' ? modesOfFile(pack.ruleModes, compiled.file.name) : [];
+  const hasRuleModes = modes?.length !== 0;
+  const document = [mode, condition, after, secretValues(pack), ...(hasRuleModes ? [modes] : [])];
+  const settings = { pack: pack.name, document };
+  const isInGroup = (group: string): boolean =>
+    evaluator.surroundings().host?.cluster.groups().includes(group) ?? false;
   return {
     kind,
     key: reportedId(kind, compiled.id),
     compiled,
     pack,
     parameters: parameterScope(pack),
+    modeOf: (rule) => findRuleMode(modes, rule, isInGroup) ?? mode,
+    hasRuleModes,
     settingsMark: hashOfText(definitionFingerprints([pack])(settings)).slice(0, 16),
     isLaunched: false,
     looked: new Set(),

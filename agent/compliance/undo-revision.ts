@@ -17,7 +17,7 @@ export interface UndoRevisionDeps {
   readonly enforcer: Pick<Enforcer, 'changesSince' | 'revert' | 'repeat' | 'startAgain'>;
   readonly machine: MachineView;
   /** All rule runners, including generators. */
-  readonly keepers: readonly Pick<Compliance, 'definitions'>[];
+  readonly keepers: readonly Pick<Compliance, 'enforcedRules'>[];
 }
 
 /** The outcome of reverting one rule's changes. */
@@ -133,13 +133,10 @@ async function attempt(
 }
 
 /** The enforced rules with their versions, in the journal's format. */
-function rulesOf(stateWriter: Pick<Compliance, 'definitions'>): string[] {
+function rulesOf(stateWriter: Pick<Compliance, 'enforcedRules'>): string[] {
   return stateWriter
-    .definitions()
-    .filter(({ definition }) => definition.mode === 'enforce')
-    .flatMap(({ id, rules }) =>
-      rules.map(({ definition, version }) => `${id}: ${definition.name} ${version}`),
-    );
+    .enforcedRules()
+    .map(([id, { definition, version }]) => `${id}: ${definition.name} ${version}`);
 }
 
 function packOf(author: string): string {

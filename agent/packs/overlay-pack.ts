@@ -4,6 +4,7 @@ import { roleOf } from '@/common/packs/pack-file-role';
 import type { NodeSettings } from '@/common/packs/parameters/node-settings';
 import type { LastGoodCache } from './last-good-cache';
 import { overlayParameters } from './overlay-parameters';
+import { overlayRuleModes } from './overlay-rule-modes';
 import { layService } from './overlay-service';
 import type { PackPart } from './pack-part';
 import type { PackEntry } from './pack-source';
@@ -70,6 +71,7 @@ export function overlayPack(
   const laid = Object.fromEntries(definitions) as Pack['files'];
   const { service, checks } = layService(parts, { ...laid, ...parameters }, faults);
   const discovery = parts.findLast(({ manifest }) => manifest?.discovered_services)?.manifest;
+  const ofModes = files.filter(({ role }) => role.is === 'modes');
   return {
     name,
     manifest: { ...discovery, ...main.manifest, ...(service && { service }) },
@@ -77,6 +79,9 @@ export function overlayPack(
     directories: parts.map(({ level, directory }) => ({ level, path: directory.path })).reverse(),
     parameters: parameters.parameters,
     files: { ...laid, checks },
+    ...(ofModes.length > 0 && {
+      ruleModes: overlayRuleModes(name, ofModes, laid.compliance, laying),
+    }),
     collectors: layCode('collector', files),
     handlers: layCode('handler', files),
     templates: layTemplates(files),

@@ -1,3 +1,4 @@
+import type { RuleModes } from '@/common/compliance/rule-modes';
 import type { PackFileKind, PackLevel, PackManifest } from '@/common/base/pack';
 import type { PackService } from '@/common/base/pack-service';
 import type { ParameterDefinition, ParameterValue } from '@/common/base/parameter';
@@ -25,6 +26,7 @@ export interface Pack {
   readonly parameters: readonly PackParameter[];
   /** The effective files by name, including disabled ones. */
   readonly files: Readonly<Record<PackFileKind, readonly PackFile[]>>;
+  readonly ruleModes?: RuleModes;
   readonly collectors: readonly PackCodeFile[];
   readonly handlers: readonly PackCodeFile[];
   /** Handler and generator templates, each from its highest level. */

@@ -1,3 +1,4 @@
+import { findRuleMode, modesOfFile, type RuleModes } from '@/common/compliance/rule-modes';
 import { generatorSchema } from '@/agent/compliance/generators/read-generator';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
 import { readCompliance } from '@/common/compliance/read-compliance';
@@ -22,11 +23,11 @@ export interface DefinitionPart {
 const SELECTORS = ['if', 'if_group', 'generate_if', 'apply_if', 'nodes', 'condition', 'keys'];
 
 /** Separates where a loaded definition applies from what it does. */
-export function definitionParts(file: PackFile, pack: Pack): DefinitionPart[] {
+export function definitionParts(file: PackFile, pack: Pack, groups: ReadonlySet<string>): DefinitionPart[] {
   const content = contentOf(file.document);
   switch (file.kind) {
     case 'compliance':
-      return ruleParts(file);
+      return ruleParts(file, modesOfFile(pack.ruleModes, file.name), groups);
     case 'generators': {
       const read = generatorSchema(file.root).parse(file.document);
       const template = pack.templates.find(({ name }) => name === read.template)?.text();
@@ -55,10 +56,12 @@ function wholeFile(
   return [{ group: read.group ?? null, conditions: [read.condition ?? null], content }];
 }
 
-function ruleParts(file: PackFile): DefinitionPart[] {
+function ruleParts(file: PackFile, modes: RuleModes, groups: ReadonlySet<string>): DefinitionPart[] {
   const read = readCompliance(file);
   if ('problem' in read) return [];
   const { rules, ...head } = read;
+  const modeOf = (rule: string): string =>
+    findRuleMode(modes, rule, (group) => groups.has(group)) ?? head.mode;
   return rules.flatMap(({ environments, ...rule }) =>
     environments.map((environment, at) => ({
       name: `${rule.name} ${environment.name}`,
@@ -68,7 +71,7 @@ function ruleParts(file: PackFile): DefinitionPart[] {
         ...environments.slice(0, at).map(({ condition }) => `not (${condition ?? 'True'})`),
         environment.condition,
       ],
-      content: [head, rule, environment].map(contentOf).join(),
+      content: [{ ...head, mode: modeOf(rule.name) }, rule, environment].map(contentOf).join(),
     })),
   );
 }

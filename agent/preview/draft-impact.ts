@@ -66,8 +66,8 @@ class PackChange {
 
   constructor(before: Pack | undefined, after: Pack | undefined, deps: ImpactDeps) {
     this.#deps = deps;
-    this.#before = partsOf(before);
-    this.#after = partsOf(after);
+    this.#before = partsOf(before, deps.groups);
+    this.#after = partsOf(after, deps.groups);
     this.#parameters = (after?.parameters ?? [])
       .filter(({ name, value }) =>
         before?.parameters.some((was) => was.name === name && !isDeepStrictEqual(was.value, value)),
@@ -154,12 +154,12 @@ function selectorOf(part: Part | undefined): string {
   return JSON.stringify([part?.group, part?.watch, part?.conditions]);
 }
 
-function partsOf(pack: Pack | undefined): ReadonlyMap<string, Part> {
+function partsOf(pack: Pack | undefined, groups: ReadonlySet<string>): ReadonlyMap<string, Part> {
   const parts = new Map<string, Part>();
   if (pack === undefined) return parts;
   for (const each of Object.values(pack.files).flat()) {
     const file = `${pack.name}/${each.kind}/${each.name}`;
-    for (const part of each.enabled ? definitionParts(each, pack) : [])
+    for (const part of each.enabled ? definitionParts(each, pack, groups) : [])
       parts.set(`${file} ${part.name}`, { ...part, pack, file, isCheck: each.kind === 'checks' });
   }
   return parts;

@@ -72,7 +72,7 @@ async function planned(
     packs.flatMap((pack) =>
       pack.files[kind]
         .filter(({ name }) => keys.has(reportedId(kind, `${pack.name}.${name}`)))
-        .map((file) => loadedRules(kind, compile(file, pack), pack)),
+        .map((file) => loadedRules(kind, compile(file, pack), pack, evaluator)),
     ),
   );
   const ids = new Map(files.map(({ key, compiled }) => [key, compiled.id]));

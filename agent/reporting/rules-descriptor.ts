@@ -28,6 +28,7 @@ export function rulesDescriptorOf(
       return {
         name,
         ...(title && { title }),
+        ...(found?.mode && { mode: found.mode }),
         ...(found?.secrets && { secrets: [...found.secrets] }),
         ...(target && { target: cut(target) }),
         why,

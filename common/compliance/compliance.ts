@@ -52,6 +52,8 @@ export const ruleResult = z
     name: z.string(),
     title: z.string().optional(),
     type: z.string(),
+    /** Set if it differs from the mode of its file. */
+    mode: z.enum(COMPLIANCE_MODES).optional(),
     state: z.enum(COMPLIANCE_STATES),
     /** When the state began. */
     sinceMs: moment,

@@ -21,6 +21,8 @@ const reportedRule = z.strictObject({
   /** Display name, if the rule has one. */
   title: machineText(200, 1).exactOptional(),
   type: machineText(64, 1),
+  /** Set if it differs from the mode of its file. */
+  mode: z.enum(COMPLIANCE_MODES).exactOptional(),
   /** Changes with the rule's definition; empty for older agents. */
   version: machineText(64).default(''),
   /** The secret parameters that it needs on this node. */

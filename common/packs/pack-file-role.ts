@@ -1,3 +1,4 @@
+import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
 import type { PackFileKind } from '@/common/base/pack';
 import { RECORDINGS } from './pack-recording';
 
@@ -32,6 +33,7 @@ export type PackFileRole =
       readonly is:
         | 'parameters'
         | 'overrides'
+        | 'modes'
         | 'manifest'
         | 'code'
         | 'recording'
@@ -43,6 +45,7 @@ export type PackFileRole =
 
 export function roleOf(file: string): PackFileRole {
   if (/^parameter-overrides\.ya?ml$/.test(file)) return { is: 'overrides' };
+  if (file === RULE_MODES_FILE) return { is: 'modes' };
   const plain = plainRoleOf(file);
   if (plain !== undefined) return { is: plain };
   const [, code, called] = file.endsWith('.d.ts') ? [] : (CODE_FILE.exec(file) ?? []);

@@ -86,7 +86,7 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
   }
   if (protocol >= SERVICES_PROTOCOL) return document;
-  const older = withoutServiceFields(document);
+  const older = withoutServiceFields(withoutRuleModes(document));
   return protocol >= AUTOMATION_PROTOCOL ? older : withoutAutomationFields(protocol, older);
 }
 
@@ -105,6 +105,13 @@ function withoutAutomationFields(protocol: number, document: NodeDocument): Node
   const rules = content.rules.map(({ title, secrets: _secrets, target: _target, ...rule }) =>
     hasTitles ? { ...rule, title } : rule,
   );
+  return { ...document, json: JSON.stringify({ ...content, rules }) };
+}
+
+function withoutRuleModes(document: NodeDocument): NodeDocument {
+  const content = document.kind === 'rules' ? readDocument('rules', document.json) : undefined;
+  if (!content?.rules.some(({ mode }) => mode !== undefined)) return document;
+  const rules = content.rules.map(({ mode: _mode, ...rule }) => rule);
   return { ...document, json: JSON.stringify({ ...content, rules }) };
 }
 

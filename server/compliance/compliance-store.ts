@@ -141,7 +141,7 @@ function memberOf({
 }: MemberFound): RuleMember[] {
   const read = detail.safeParse(detailText);
   if (!read.success) return [];
-  const { state, sinceMs, reason, differences, version } = read.data;
+  const { state, sinceMs, reason, differences, version, mode } = read.data;
   return [
     {
       nodeId,
@@ -151,6 +151,7 @@ function memberOf({
       reason,
       differences,
       version,
+      ...(mode && { mode }),
       state,
       standing: RULE_STATUSES.find((one) => one === standing) ?? 'unknown',
     },

@@ -3,7 +3,7 @@ import { packOfParameters } from '@/common/packs/parameters/parameter-overrides'
 import type { Actor } from '@/server/platform/actor';
 import { authorise } from '@/server/platform/policy';
 
-const RULES = /^[^/]+\/(?:compliance|generators|install[eo]rs)\//;
+const RULES = /^[^/]+\/(?:(?:compliance|generators|install[eo]rs)\/|rule-modes\.yaml$)/;
 
 /**
  * Rules, generators and their parameters can modify hosts, so enforcing them requires an extra

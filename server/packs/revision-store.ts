@@ -1,3 +1,4 @@
+import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
 import { hashOfText } from '@/common/node/text-hash';
 import type { FileDifference, RevisionFile, RevisionRow } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
@@ -121,7 +122,8 @@ export async function packsWithRules(sql: Sql): Promise<ReadonlySet<string>> {
     `WITH RECURSIVE ${NEWEST}
      SELECT DISTINCT split_part(file ->> 'path', '/', 1) AS pack
      FROM newest, jsonb_array_elements(files) AS file
-     WHERE split_part(file ->> 'path', '/', 2) IN ('compliance', 'generators', 'installers', 'installors')`,
+     WHERE split_part(file ->> 'path', '/', 2)
+       IN ('compliance', 'generators', 'installers', 'installors', '${RULE_MODES_FILE}')`,
   );
   return new Set(rows.map(({ pack }) => pack));
 }

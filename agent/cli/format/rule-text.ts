@@ -45,8 +45,9 @@ export function printRules(reports: readonly ComplianceReport[], out: Output, al
     out.line(`${ruleStateText(state, out)} ${out.paint('bold', id)}${enforced}: ${summary}`);
     for (const rule of rules.filter((each) => all || isOpen(each) || each.state === 'fixed')) {
       const note = ruleNote(rule);
+      const own = rule.mode && ` (${rule.mode === 'enforce' ? 'enforced' : 'audit only'})`;
       out.line(
-        `    ${ruleStateText(rule.state, out)} ${rule.title ?? rule.name}${note === '' ? '' : `: ${note}`}`,
+        `    ${ruleStateText(rule.state, out)} ${rule.title ?? rule.name}${own ?? ''}${note === '' ? '' : `: ${note}`}`,
       );
     }
   }

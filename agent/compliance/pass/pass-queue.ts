@@ -9,6 +9,7 @@ import { type FilePlace, fileOrder, type OrderedPack, type RuleKind } from './fi
 import type { PassDeps } from './pass-deps';
 import { Plan, type PlanRequest } from './plan';
 import {
+  enforcedRules,
   hasConverged,
   isEnforcing,
   isRelated,
@@ -135,8 +136,9 @@ export class PassQueue {
 
   /** The enforced rules that are not compliant. It is empty once the host has converged. */
   outstanding(): readonly OutstandingStep[] {
-    return this.#files.filter(isEnforcing).flatMap(({ key, compiled, report, isPending }) =>
-      compiled.rules.flatMap(({ definition: { name } }): OutstandingStep[] => {
+    return this.#files.flatMap((file) =>
+      enforcedRules(file).flatMap(({ definition: { name } }): OutstandingStep[] => {
+        const { key, report, isPending } = file;
         const step = { pack: report.pack, rules: key, rule: name };
         const result = report.rules.find((rule) => rule.name === name);
         if (isPending || !result) return [{ ...step, code: 'pending', reason: 'being applied' }];
@@ -155,7 +157,9 @@ export class PassQueue {
   #audit(file: PassFile): Promise<void> {
     const running = this.#audits.get(file.key);
     if (running?.file === file) return running.run;
-    const start = (): Promise<void> => this.#run([file], { isClosed: true });
+    // A change of groups may have enforced a rule while the earlier audit ran.
+    const start = async (): Promise<void> =>
+      this.#changesHost(file) ? this.schedule(file) : this.#run([file], { isClosed: true });
     const run = (running?.run.then(start) ?? start()).finally(() => {
       if (this.#audits.get(file.key)?.file === file) this.#audits.delete(file.key);
     });

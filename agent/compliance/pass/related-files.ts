@@ -1,3 +1,4 @@
+import type { CompiledRule } from '../compiled-rules';
 import type { ComplianceReport } from '@/common/compliance/compliance';
 import type { LoadedRules } from '../loaded-rules';
 import type { FilePlace } from './file-order';
@@ -12,8 +13,13 @@ export interface PassFile extends LoadedRules {
   readonly complete: (steps: readonly Step[]) => void;
 }
 
-export function isEnforcing({ compiled }: LoadedRules): boolean {
-  return compiled.definition.mode !== 'audit';
+export function isEnforcing(file: LoadedRules): boolean {
+  if (!file.hasRuleModes) return file.compiled.definition.mode !== 'audit';
+  return enforcedRules(file).length > 0;
+}
+
+export function enforcedRules({ compiled, modeOf }: LoadedRules): CompiledRule[] {
+  return compiled.rules.filter(({ definition }) => modeOf(definition.name) !== 'audit');
 }
 
 export function hasConverged({ isPending, report }: PassFile): boolean {
@@ -22,7 +28,7 @@ export function hasConverged({ isPending, report }: PassFile): boolean {
 
 export function sharesCommand(file: LoadedRules, other: LoadedRules): boolean {
   const own = file.compiled.rules.flatMap(ruleConsumers);
-  const others = isEnforcing(other) ? other.compiled.rules.flatMap(ruleConsumers) : [];
+  const others = enforcedRules(other).flatMap(ruleConsumers);
   return others.some((consumer) => own.includes(consumer));
 }
 

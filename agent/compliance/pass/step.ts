@@ -63,7 +63,7 @@ export class Step {
   #consumers: readonly string[] | undefined;
 
   constructor(file: LoadedRules, rule: CompiledRule, request: StepRequest, deps: PassDeps) {
-    const { id, definition } = file.compiled;
+    const { id } = file.compiled;
     this.file = file;
     this.rule = rule;
     this.secrets = new RuleSecrets(file.pack);
@@ -71,7 +71,8 @@ export class Step {
     this.stores = deps.kinds[file.kind];
     this.#deps = deps;
     this.#journalName = `${id}: ${rule.definition.name}`;
-    const isAudit = deps.auditOnly === true || (definition.mode === 'audit' && request !== 'fix');
+    const mode = file.modeOf(rule.definition.name);
+    const isAudit = deps.auditOnly === true || (mode === 'audit' && request !== 'fix');
     this.waiver = isAudit ? undefined : this.stores.waiverOf(id, rule.definition.name);
     this.isEnforced = !isAudit && this.waiver === undefined;
     this.isManual = request !== 'schedule';

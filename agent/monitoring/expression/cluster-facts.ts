@@ -138,8 +138,17 @@ export function clusterFacts(
   };
 }
 
+/** The files with only their rules of that mode. */
+function inMode(reports: readonly ComplianceReport[], mode: string): readonly ComplianceReport[] {
+  if (mode === 'all') return reports;
+  return reports.flatMap((report) => {
+    const rules = report.rules.filter((rule) => (rule.mode ?? report.mode) === mode);
+    return rules.length > 0 || report.mode === mode ? { ...report, rules } : [];
+  });
+}
+
 function driftedRules(reports: readonly ComplianceReport[], mode: string): Value {
-  const selected = reports.filter((report) => mode === 'all' || report.mode === mode);
+  const selected = inMode(reports, mode);
   if (selected.length === 0) return new Missing(`this node has no rules in mode ${mode}`);
   return selected.flatMap(({ id, rules }) =>
     rules
@@ -160,8 +169,7 @@ function listRules(
   const generators = (hasGenerators ? (monitoring?.generators?.reports() ?? []) : []).map(
     (report) => ({ ...report, id: reportedGeneratorId(report.id) }),
   );
-  const selected = [...(monitoring?.compliance.reports() ?? []), ...generators]
-    .filter((report) => mode === 'all' || report.mode === mode)
+  const selected = inMode([...(monitoring?.compliance.reports() ?? []), ...generators], mode)
     .filter(({ pack }) => packs.includes('*') || packs.includes(pack));
   const unloaded = (packs.includes('*') ? (monitoring?.unloadedRules?.() ?? []) : []).map(
     (name) => ({

@@ -86,7 +86,7 @@ function contextOf({ revision, groups }: ObservedNode): string {
   return [revision, ...groups].join();
 }
 
-const AGENT_FILES = ['manifest', 'parameters', 'overrides', 'definition', 'template'];
+const AGENT_FILES = ['manifest', 'parameters', 'overrides', 'modes', 'definition', 'template'];
 
 function fileRole(path: string): string {
   return roleOf(path.slice(path.indexOf('/') + 1)).is;
