@@ -30,6 +30,7 @@ import { joinLines, linesOf, textFinding } from '../text-finding';
 /** Read before the rest of the main file, if that file includes the directory first. */
 const FIRST = '/etc/ssh/sshd_config.d/00-opsbro.conf';
 
+const settingValue = z.union([oneLine, z.number().transform(String)]);
 const keyword = z
   .string()
   .regex(/^[A-Za-z][A-Za-z0-9]{1,63}$/, 'expected a keyword of sshd_config(5)');
@@ -39,7 +40,7 @@ export const sshd = defineRuleType({
   summary: 'Manages sshd settings, validated by sshd. Add a reload to post_commands.',
   parameters: z.strictObject({
     settings: z
-      .record(keyword, z.union([oneLine, z.number().transform(String)]))
+      .record(keyword, settingValue)
       .default({})
       .describe('In sshd_config(5) format, such as {PermitRootLogin: "no", MaxAuthTries: 4}.'),
     refused: z
@@ -48,19 +49,25 @@ export const sshd = defineRuleType({
       .describe(
         'Forbidden values in any included file, as RE2 patterns: {PermitRootLogin: "^yes$"}.',
       ),
+    instead: z
+      .record(keyword, settingValue)
+      .default({})
+      .describe('What to set while a forbidden value is found: {PermitRootLogin: "no"}.'),
   }),
-  async inspect({ settings, refused }, machine) {
+  async inspect({ settings: wanted, refused, instead }, machine) {
     const main = await readLinked(SSHD_CONFIG, machine.files);
     const found = await readSshdSettings(machine.files);
     // Without this file, sshd is either not installed or configured elsewhere.
     const hasConfig = (await machine.files.facts(main.path)) !== undefined;
     const config = { found, hasConfig };
     const ofRefused = refusedFinding(refused, config);
+    const replacements = Object.entries(instead).filter(([name]) => isFound(name, refused, config));
+    const settings = { ...Object.fromEntries(replacements), ...wanted };
     if (Object.keys(settings).length === 0) return ofRefused;
 
     const drifted = Object.entries(settings).flatMap(([name, value]) => {
       const difference = differenceOf(name, value, config);
-      return difference === undefined ? [] : [{ line: `${name} ${value}`, difference }];
+      return difference === undefined ? [] : [{ name, line: `${name} ${value}`, difference }];
     });
     const file = includesFirst(main.text) ? FIRST : SSHD_CONFIG;
     if (drifted.length === 0 && !found.some(({ path }) => path === FIRST)) return ofRefused;
@@ -70,9 +77,13 @@ export const sshd = defineRuleType({
       drifted.map(({ line }) => line).reduce(withSetting, text),
     );
     if (drifted.length === 0) return joinFindings([edit, ofRefused]);
-    const differences = drifted.map(({ difference }) => difference);
+    const differences = drifted
+      .filter(({ name }) => name in wanted)
+      .map(({ difference }) => difference);
     const remark = edit.changes.length === 0 ? { remark: OVERRIDDEN } : {};
-    return joinFindings([{ ...edit, differences, ...remark }, ofRefused]);
+    const isReplaced = drifted.some(({ name }) => name in instead);
+    const rest = isReplaced ? { differences: ofRefused.differences, changes: [] } : ofRefused;
+    return joinFindings([{ ...edit, differences, ...remark }, rest]);
   },
 });
 
@@ -118,6 +129,13 @@ function differenceOf(
   // Before OpenSSH 8.7, KbdInteractiveAuthentication did not disable this option.
   const needsOwnLine = wanted.name === 'challengeresponseauthentication';
   return needsOwnLine && !lines.some((each) => each.name === wanted.name) ? unset : undefined;
+}
+
+/** Whether the option has a forbidden value outside conditional Match blocks. */
+function isFound(name: string, refused: Readonly<Record<string, string>>, config: Config): boolean {
+  const own = Object.entries(refused).filter(([key]) => key.toLowerCase() === name.toLowerCase());
+  const found = config.found.filter(({ scope }) => scope !== 'conditional');
+  return refusedFinding(Object.fromEntries(own), { ...config, found }).differences.length > 0;
 }
 
 function refusedFinding(refused: Readonly<Record<string, string>>, config: Config): Finding {

@@ -6,23 +6,30 @@ rules:
   - name: Root comes with a key, if at all
     title: SSH root login with a password is disabled
     why: "The root user name is known, so an attacker only has to guess the password."
-    sshd: {refused: {PermitRootLogin: "^yes$"}}
+    sshd: {refused: {PermitRootLogin: "^yes$"}, instead: {PermitRootLogin: prohibit-password}}
+    environments: &reload
+      - {name: debian, if: "file_exists('/etc/debian_version')", post_commands: [systemctl try-reload-or-restart ssh]}
+      - {name: other, post_commands: [systemctl try-reload-or-restart sshd]}
   - name: No empty passwords
     title: SSH empty passwords are disabled
     why: "An account without a password would be open to the network."
-    sshd: {refused: {PermitEmptyPasswords: "^yes$"}}
+    sshd: {refused: {PermitEmptyPasswords: "^yes$"}, instead: {PermitEmptyPasswords: "no"}}
+    environments: *reload
   - name: Hosts vouch for nobody
     title: SSH host-based authentication is disabled
     why: "With host-based authentication, one compromised host gives access to all others."
-    sshd: {refused: {HostbasedAuthentication: "^yes$"}}
+    sshd: {refused: {HostbasedAuthentication: "^yes$"}, instead: {HostbasedAuthentication: "no"}}
+    environments: *reload
   - name: Lists of trusted hosts are ignored
     title: SSH ignores .rhosts files
     why: "Users could define their own trusted hosts in .rhosts."
-    sshd: {refused: {IgnoreRhosts: "^(?:no|shosts-only)$"}}
+    sshd: {refused: {IgnoreRhosts: "^(?:no|shosts-only)$"}, instead: {IgnoreRhosts: "yes"}}
+    environments: *reload
   - name: Users bring no environment
     title: SSH user environment is disabled
     why: "A variable such as LD_PRELOAD can bypass a forced command."
-    sshd: {refused: {PermitUserEnvironment: '^yes$|(?:^|,)(?:\*|LD_)'}}
+    sshd: {refused: {PermitUserEnvironment: '^yes$|(?:^|,)(?:\*|LD_)'}, instead: {PermitUserEnvironment: "no"}}
+    environments: *reload
   - name: Rights of key files are looked at
     title: SSH StrictModes is enabled
     why: "Anyone who can write to an authorized_keys file can log in as its owner."
@@ -30,11 +37,13 @@ rules:
   - name: No windows are forwarded
     title: SSH X11 forwarding is disabled
     why: "X11 forwarding lets the server capture the client's keystrokes."
-    sshd: {refused: {X11Forwarding: "^yes$"}}
+    sshd: {refused: {X11Forwarding: "^yes$"}, instead: {X11Forwarding: "no"}}
+    environments: *reload
   - name: Forwarded ports stay on the machine
     title: SSH GatewayPorts is disabled
     why: "GatewayPorts exposes users' forwarded ports to the network."
-    sshd: {refused: {GatewayPorts: "^(?:yes|clientspecified)$"}}
+    sshd: {refused: {GatewayPorts: "^(?:yes|clientspecified)$"}, instead: {GatewayPorts: "no"}}
+    environments: *reload
   - name: Accounts that are locked stay out
     title: SSH uses PAM
     why: "Without PAM, account expiry and lockout are not enforced."

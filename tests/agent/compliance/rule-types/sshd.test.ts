@@ -98,3 +98,19 @@ test('the validator creates the directory that a stopped Debian sshd lacks', asy
   machine.put('/run/sshd/.keep', '');
   expect(await validator()).toBe('sshd -t -f {file}');
 });
+
+test.each([
+  ['PermitRootLogin yes\n', ['PermitRootLogin prohibit-password\n'], 1],
+  ['PermitRootLogin no\n', [], 0],
+  ['Port 22\n', [], 0],
+  ['PermitRootLogin prohibit-password\nMatch User a\nPermitRootLogin yes\n', [], 1],
+  ['PermitRootLogin no\nMatch User a\nPermitRootLogin yes\n', [], 1],
+])('instead replaces only a forbidden value: %j', async (text, contents, count) => {
+  machine.put(MAIN, text);
+  const { changes, differences } = await machine.inspect(sshd, {
+    refused: { PermitRootLogin: '^yes$' },
+    instead: { PermitRootLogin: 'prohibit-password' },
+  });
+  expect(changes.map(({ content }) => content)).toEqual(contents);
+  expect(differences).toHaveLength(count);
+});
