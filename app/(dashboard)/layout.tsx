@@ -67,7 +67,9 @@ export default async function DashboardLayout({ children }: { children: ReactNod
             tabIndex={-1}
             className="flex flex-1 flex-col gap-4 px-4 py-4 md:gap-5 md:py-5 focus-visible:outline-none sm:px-6 print:p-0"
           >
-            <RoleProvider value={user.role}>{children}</RoleProvider>
+            <RoleProvider value={{ id: user.id, role: user.role, grants: user.grants }}>
+              {children}
+            </RoleProvider>
           </main>
           <BottomNavigation />
         </div>

@@ -1,15 +1,26 @@
 'use client';
 
 import { createContext, type ReactNode, useContext } from 'react';
-import type { Role } from '@/common/admin/user';
+import type { Grant, User } from '@/common/admin/user';
 
-const RoleContext = createContext<Role>('viewer');
+type Rights = Pick<User, 'id' | 'role' | 'grants'>;
 
-export function RoleProvider({ value, children }: { value: Role; children: ReactNode }) {
+const RoleContext = createContext<Rights>({ id: '', role: 'viewer', grants: [] });
+
+export function RoleProvider({ value, children }: { value: Rights; children: ReactNode }) {
   return <RoleContext value={value}>{children}</RoleContext>;
+}
+
+export function useRights(): Rights {
+  return useContext(RoleContext);
 }
 
 /** Whether to offer controls that need the operator role. The server enforces it. */
 export function useMayEdit(): boolean {
-  return useContext(RoleContext) !== 'viewer';
+  return useRights().role !== 'viewer';
+}
+
+export function useHasGrant(grant: Grant): boolean {
+  const { role, grants } = useRights();
+  return role !== 'viewer' && grants.includes(grant);
 }

@@ -26,7 +26,7 @@ export default async function ExecPage({ searchParams }: PageProps<'/exec'>) {
           <RecentRuns />
         </>
       ) : (
-        <MissingPermission user={user} grant="exec" />
+        <MissingPermission grant="exec" />
       )}
     </>
   );

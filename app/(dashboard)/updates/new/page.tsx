@@ -18,7 +18,7 @@ export default async function NewPatchRunPage({ searchParams }: PageProps<'/upda
       {user.role !== 'viewer' && user.grants.includes('enforce') ? (
         <PatchForm />
       ) : (
-        <MissingPermission user={user} grant="enforce" />
+        <MissingPermission grant="enforce" />
       )}
     </>
   );

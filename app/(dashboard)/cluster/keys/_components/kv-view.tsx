@@ -3,6 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { KeyRound, Plus } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { parseAsString } from 'nuqs/server';
+import { PermissionNotice } from '@/app/_components/missing-permission';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
@@ -73,6 +74,7 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
           )
         }
       />
+      <PermissionNotice grant="enforce" action="Changing keys" />
       <div className="flex flex-wrap items-center gap-3">
         <QueryField
           value={params.prefix}

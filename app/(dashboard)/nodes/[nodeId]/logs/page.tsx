@@ -13,8 +13,7 @@ export default async function NodeLogsPage({
   const user = await requireUser(`/nodes/${nodeId}/logs`);
   const { role, grants } = user;
   const node = await findAgentNode(nodeId);
-  if (role === 'viewer' || !grants.includes('exec'))
-    return <MissingPermission user={user} grant="exec" />;
+  if (role === 'viewer' || !grants.includes('exec')) return <MissingPermission grant="exec" />;
   const { source = '', search = '', check = '' } = await searchParams;
   return (
     <NodeLogs

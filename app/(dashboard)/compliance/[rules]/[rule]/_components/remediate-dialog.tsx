@@ -1,7 +1,7 @@
 'use client';
 import { useMutation, useQuery } from '@tanstack/react-query';
-import Link from 'next/link';
 import { CopyAs } from '@/app/_components/copy-as';
+import { PermissionNotice } from '@/app/_components/missing-permission';
 import { Evidence } from '@/app/_components/rule-evidence';
 import { Button } from '@/app/_components/ui/button';
 import { Dialog, DialogFooter } from '@/app/_components/ui/dialog';
@@ -59,16 +59,7 @@ export function RemediateDialog({
         {planned && <RulePlan rules={rules} plan={planned} nodeName={nodeName} />}
         <FormError>{(plan.error ?? fix.error)?.message}</FormError>
         {isAllowed && mayEnforce && <CopyAs path="compliance.fix" input={input} isProven />}
-        {planned?.fix && !mayEnforce && (
-          <p className="text-ink-2">
-            Fix now needs the “Enforce rules” permission, which no role includes. To grant it, an
-            admin selects your name in{' '}
-            <Link href="/settings/users" className="text-accent underline">
-              Settings → Users
-            </Link>
-            .
-          </p>
-        )}
+        {planned?.fix && <PermissionNotice grant="enforce" action="Fix now" />}
         <DialogFooter>
           <Button variant="quiet" onClick={onClose}>
             Close
