@@ -1,9 +1,9 @@
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import type { Pack } from '@/agent/packs/pack-tree';
+import { parameterScope } from '@/agent/packs/parameter-scope';
 import type { ComplianceMode } from '@/common/compliance/compliance';
 import { findRuleMode, modesOfFile } from '@/common/compliance/rule-modes';
-import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
-import { parameterScope } from '@/agent/packs/parameter-scope';
 import type { RootScope } from '@/common/expression/scope';
 import { hashOfText } from '@/common/node/text-hash';
 import type { CompiledRules } from './compiled-rules';

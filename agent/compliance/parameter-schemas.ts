@@ -62,6 +62,9 @@ export const column = z
   .string()
   .regex(/^[^\s#\0][^\s\0]{0,1023}$/, 'expected one word without spaces');
 
+/** Gives a parameter a multi-line input in the rule form. */
+export const MULTILINE = { multiline: true } as const;
+
 export const oneLine = z.string().regex(/^[^\n\0]{1,4096}$/, 'expected one line');
 
 export const present = yesOrNo.default(true).describe('Set to false to remove it.');

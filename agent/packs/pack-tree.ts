@@ -1,7 +1,7 @@
-import type { RuleModes } from '@/common/compliance/rule-modes';
 import type { PackFileKind, PackLevel, PackManifest } from '@/common/base/pack';
 import type { PackService } from '@/common/base/pack-service';
 import type { ParameterDefinition, ParameterValue } from '@/common/base/parameter';
+import type { RuleModes } from '@/common/compliance/rule-modes';
 
 /** All packs of this host, with the four levels merged. */
 export interface PackTree {

@@ -1,7 +1,7 @@
-import { findRuleMode, modesOfFile, type RuleModes } from '@/common/compliance/rule-modes';
 import { generatorSchema } from '@/agent/compliance/generators/read-generator';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
 import { readCompliance } from '@/common/compliance/read-compliance';
+import { findRuleMode, modesOfFile, type RuleModes } from '@/common/compliance/rule-modes';
 import { readCheck } from '@/common/monitoring/read-check';
 import { readDetector } from '@/common/monitoring/read-detector';
 import { readRole } from '@/common/monitoring/read-role';
@@ -23,7 +23,11 @@ export interface DefinitionPart {
 const SELECTORS = ['if', 'if_group', 'generate_if', 'apply_if', 'nodes', 'condition', 'keys'];
 
 /** Separates where a loaded definition applies from what it does. */
-export function definitionParts(file: PackFile, pack: Pack, groups: ReadonlySet<string>): DefinitionPart[] {
+export function definitionParts(
+  file: PackFile,
+  pack: Pack,
+  groups: ReadonlySet<string>,
+): DefinitionPart[] {
   const content = contentOf(file.document);
   switch (file.kind) {
     case 'compliance':
@@ -56,7 +60,11 @@ function wholeFile(
   return [{ group: read.group ?? null, conditions: [read.condition ?? null], content }];
 }
 
-function ruleParts(file: PackFile, modes: RuleModes, groups: ReadonlySet<string>): DefinitionPart[] {
+function ruleParts(
+  file: PackFile,
+  modes: RuleModes,
+  groups: ReadonlySet<string>,
+): DefinitionPart[] {
   const read = readCompliance(file);
   if ('problem' in read) return [];
   const { rules, ...head } = read;

@@ -1,5 +1,5 @@
-import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
 import type { PackFileKind } from '@/common/base/pack';
+import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
 import { RECORDINGS } from './pack-recording';
 
 export const TODAYS_MANIFESTS: readonly string[] = ['pack.yaml', 'pack.yml'];
@@ -45,7 +45,6 @@ export type PackFileRole =
 
 export function roleOf(file: string): PackFileRole {
   if (/^parameter-overrides\.ya?ml$/.test(file)) return { is: 'overrides' };
-  if (file === RULE_MODES_FILE) return { is: 'modes' };
   const plain = plainRoleOf(file);
   if (plain !== undefined) return { is: plain };
   const [, code, called] = file.endsWith('.d.ts') ? [] : (CODE_FILE.exec(file) ?? []);
@@ -66,7 +65,10 @@ export function roleOf(file: string): PackFileRole {
 }
 
 /** The role of files that carry no definition name. */
-function plainRoleOf(file: string): 'parameters' | 'manifest' | 'recording' | 'server' | undefined {
+function plainRoleOf(
+  file: string,
+): 'parameters' | 'modes' | 'manifest' | 'recording' | 'server' | undefined {
+  if (file === RULE_MODES_FILE) return 'modes';
   if (PARAMETER_FILE.test(file)) return 'parameters';
   // Prometheus rule files and monitors are evaluated by the server.
   if (/^(?:rules|targets)\/.+\.ya?ml$/.test(file)) return 'server';

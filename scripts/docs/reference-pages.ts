@@ -7,6 +7,7 @@ import { channelReference } from './channel-reference';
 import { cliReference } from './cli-reference';
 import { code, table, withGenerated } from './markdown';
 import { BUILT_IN, collectorReference, packReference } from './pack-reference';
+import { ruleTypeFormsText } from './rule-type-forms';
 import { apiReference, ruleTypeReference, settingsReference } from './schema-reference';
 
 type Pages = Readonly<Record<string, () => Promise<string>>>;
@@ -20,6 +21,7 @@ export const REFERENCE_PAGES: Pages = {
   ...page('configuration', settingsReference),
   ...page('packs', packReference),
   ...page('rule-types', ruleTypeReference),
+  'server/packs/forms/rule-types.json': async () => ruleTypeFormsText(),
   ...page('templates', filterReference),
   'docs/reference/functions.md': functionReference,
 };

@@ -176,8 +176,9 @@ function editOverrides(edit: PackEdit, target: OverrideTarget): PackEdited {
 export async function textsOf(
   sql: Sql,
   scope: string,
+  revision?: number,
 ): Promise<{ number: number; texts: PackTexts }> {
-  const { number, files } = await revisionOf(sql, scope);
+  const { number, files } = await revisionOf(sql, scope, revision);
   const texts = await findTexts(
     sql,
     files.map(({ sha256 }) => sha256),

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { PACK_NAME_FORM } from '@/common/base/pack';
+import { ruleEdit, ruleReference } from '@/common/compliance/rule-form';
 import { customCheck, customCheckName } from '@/common/monitoring/custom-check';
 import { enteredService } from '@/common/monitoring/entered-service';
 import { thresholdEdit } from '@/common/monitoring/threshold';
@@ -152,6 +153,19 @@ export const revisionRouter = router({
   removeService: operatorProcedure
     .input(enteredService.pick({ name: true }))
     .mutation(({ ctx, input }) => ctx.services.serviceForms.remove(input.name, ctx.actor)),
+
+  /** List the rule types with their parameters. */
+  ruleTypes: operatorProcedure.query(({ ctx }) => ctx.services.ruleForms.types()),
+
+  /** Get a rule's file, values and modes; null if it is defined only on hosts. */
+  ruleSource: operatorProcedure
+    .input(ruleReference)
+    .query(({ ctx, input }) => ctx.services.ruleForms.source(input)),
+
+  /** Compute the changes to create, update or delete a rule, or to set its mode. Nothing is deployed. */
+  draftRule: operatorProcedure
+    .input(z.strictObject({ edit: ruleEdit }))
+    .mutation(({ ctx, input }) => ctx.services.ruleForms.draft(input.edit)),
 
   /** Deploy the files of an earlier revision. */
   restore: operatorProcedure.input(packRestore).mutation(async ({ ctx, input }) => ({

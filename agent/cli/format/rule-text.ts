@@ -31,6 +31,11 @@ export function isOpen({ state }: Pick<RuleResult, 'state'>): boolean {
   return OPEN_STATES.includes(state);
 }
 
+function ruleLabel({ name, title = name, mode }: RuleResult): string {
+  if (mode === undefined) return title;
+  return `${title} (${mode === 'enforce' ? 'enforced' : 'audit only'})`;
+}
+
 /**
  * Prints rules grouped by file.
  * @param all include rules that need no attention
@@ -45,9 +50,8 @@ export function printRules(reports: readonly ComplianceReport[], out: Output, al
     out.line(`${ruleStateText(state, out)} ${out.paint('bold', id)}${enforced}: ${summary}`);
     for (const rule of rules.filter((each) => all || isOpen(each) || each.state === 'fixed')) {
       const note = ruleNote(rule);
-      const own = rule.mode && ` (${rule.mode === 'enforce' ? 'enforced' : 'audit only'})`;
       out.line(
-        `    ${ruleStateText(rule.state, out)} ${rule.title ?? rule.name}${own ?? ''}${note === '' ? '' : `: ${note}`}`,
+        `    ${ruleStateText(rule.state, out)} ${ruleLabel(rule)}${note === '' ? '' : `: ${note}`}`,
       );
     }
   }

@@ -1,5 +1,5 @@
-import type { CompiledRule } from '../compiled-rules';
 import type { ComplianceReport } from '@/common/compliance/compliance';
+import type { CompiledRule } from '../compiled-rules';
 import type { LoadedRules } from '../loaded-rules';
 import type { FilePlace } from './file-order';
 import { ruleConsumers, type Step } from './step';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { defineRuleType } from '../define-rule-type';
-import { path, rightsSchema } from '../parameter-schemas';
+import { MULTILINE, path, rightsSchema } from '../parameter-schemas';
 import { checkParameter, joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
 
 export const fileBlock = defineRuleType({
@@ -9,7 +9,7 @@ export const fileBlock = defineRuleType({
   summary: 'Manages the text between two marker lines.',
   parameters: z.strictObject({
     file: path.describe('File path. Created if missing.'),
-    block: z.string().max(1_048_576).describe('Text between the markers.'),
+    block: z.string().max(1_048_576).describe('Text between the markers.').meta(MULTILINE),
     start: z.string().min(1).max(1_024).describe('Start marker line.'),
     end: z.string().min(1).max(1_024).describe('End marker line.'),
     check: checkParameter,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
-import { path, rightsSchema, yesOrNo } from '../parameter-schemas';
+import { MULTILINE, path, rightsSchema, yesOrNo } from '../parameter-schemas';
 import { absentPathFinding, checkParameter, textFinding } from '../text-finding';
 
 export const fileContent = defineRuleType({
@@ -13,7 +13,8 @@ export const fileContent = defineRuleType({
         .string()
         .max(1_048_576)
         .optional()
-        .describe('File content. Required unless present is false.'),
+        .describe('File content. Required unless present is false.')
+        .meta(MULTILINE),
       present: yesOrNo.optional().describe('Set to false to remove the file.'),
       check: checkParameter,
       ...rightsSchema,

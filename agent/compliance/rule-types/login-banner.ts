@@ -1,12 +1,13 @@
 import { z } from 'zod';
 import { defineRuleType, joinFindings } from '../define-rule-type';
+import { MULTILINE } from '../parameter-schemas';
 import { textFinding } from '../text-finding';
 
 export const loginBanner = defineRuleType({
   name: 'login-banner',
   summary: 'Sets the pre-login banner. SSH needs Banner /etc/issue.net.',
   parameters: z.strictObject({
-    text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.'),
+    text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.').meta(MULTILINE),
   }),
   async inspect({ text }, machine) {
     const content = `${text.trimEnd()}\n`;

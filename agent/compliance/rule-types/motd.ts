@@ -1,12 +1,13 @@
 import { z } from 'zod';
 import { defineRuleType } from '../define-rule-type';
+import { MULTILINE } from '../parameter-schemas';
 import { textFinding } from '../text-finding';
 
 export const motd = defineRuleType({
   name: 'motd',
   summary: 'Sets the message of the day.',
   parameters: z.strictObject({
-    text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.'),
+    text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.').meta(MULTILINE),
   }),
   inspect: ({ text }, machine) =>
     textFinding({ file: '/etc/motd', permissions: 0o644 }, machine, () => `${text.trimEnd()}\n`),

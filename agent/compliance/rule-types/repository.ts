@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Change } from '../change';
 import { defineRuleType, joinFindings } from '../define-rule-type';
 import { findPackageManager } from '../package-managers';
-import { column, entryName, oneLine } from '../parameter-schemas';
+import { column, entryName, MULTILINE, oneLine } from '../parameter-schemas';
 import { textFinding } from '../text-finding';
 
 const COMMAND_MS = 300_000;
@@ -24,7 +24,8 @@ export const repository = defineRuleType({
         /-----BEGIN PGP PUBLIC KEY BLOCK-----/,
         'expected a public key starting with -----BEGIN PGP PUBLIC KEY BLOCK-----; key IDs and URLs are not supported',
       )
-      .describe('Public signing key, from gpg --armor --export.'),
+      .describe('Public signing key, from gpg --armor --export.')
+      .meta(MULTILINE),
   }),
   async inspect(wanted, machine) {
     const manager = await findPackageManager(machine.files);

@@ -9,7 +9,7 @@ import {
 } from '../define-rule-type';
 import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
-import { entryName, present } from '../parameter-schemas';
+import { entryName, MULTILINE, present } from '../parameter-schemas';
 import { absentFinding, textFinding } from '../text-finding';
 
 /** sudo-rs prefers the second. Either program may be the one in use. */
@@ -26,7 +26,8 @@ export const sudoers = defineRuleType({
         .min(1)
         .max(65_536)
         .optional()
-        .describe('In sudoers(5) format, such as deploy ALL=(root) NOPASSWD: /usr/bin/systemctl.'),
+        .describe('In sudoers(5) format, such as deploy ALL=(root) NOPASSWD: /usr/bin/systemctl.')
+        .meta(MULTILINE),
       present,
     })
     .refine(({ entry, present }) => !present || entry !== undefined, {

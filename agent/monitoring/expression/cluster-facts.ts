@@ -169,8 +169,10 @@ function listRules(
   const generators = (hasGenerators ? (monitoring?.generators?.reports() ?? []) : []).map(
     (report) => ({ ...report, id: reportedGeneratorId(report.id) }),
   );
-  const selected = inMode([...(monitoring?.compliance.reports() ?? []), ...generators], mode)
-    .filter(({ pack }) => packs.includes('*') || packs.includes(pack));
+  const selected = inMode(
+    [...(monitoring?.compliance.reports() ?? []), ...generators],
+    mode,
+  ).filter(({ pack }) => packs.includes('*') || packs.includes(pack));
   const unloaded = (packs.includes('*') ? (monitoring?.unloadedRules?.() ?? []) : []).map(
     (name) => ({
       name,

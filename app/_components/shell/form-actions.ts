@@ -1,5 +1,13 @@
 import type { LucideIcon } from 'lucide-react';
-import { Activity, BellPlus, ChartLine, Globe, SlidersHorizontal, Wrench } from 'lucide-react';
+import {
+  Activity,
+  BellPlus,
+  ChartLine,
+  Globe,
+  ShieldCheck,
+  SlidersHorizontal,
+  Wrench,
+} from 'lucide-react';
 import type { Role } from '@/common/admin/user';
 import type { PaletteItem } from './palette-item';
 
@@ -16,6 +24,12 @@ const FOR_OPERATORS: readonly FormAction[] = [
   ['Edit CPU thresholds', '/checks/linux.cpu?edit=true', SlidersHorizontal, 'limit'],
   ['Edit thresholds of another check', '/checks?view=check', SlidersHorizontal, 'disable override'],
   ['Create a check or alert', '/checks/new', BellPlus, 'new rule query promql'],
+  [
+    'Create a compliance rule',
+    '/compliance/new',
+    ShieldCheck,
+    'new audit enforce package file user',
+  ],
   ['Add a log alert', '/checks/new?add=log', BellPlus, 'pattern journal file error'],
   [
     'Require a service to be running',

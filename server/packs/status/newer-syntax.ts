@@ -32,7 +32,6 @@ export function newerSyntax({ path, text }: PackFileText, secrets: readonly stri
     secrets
       .filter((name) => new RegExp(`parameters\\W{1,3}${name}\\b`).test(source))
       .map((name) => `the secret ${name}`);
-  if (role.is === 'modes' && text !== '') return ['the modes of single rules'];
   if (role.is === 'template' && !path.includes('/generators/')) return [];
   if (role.is === 'template')
     return [...secretsIn(text), ...(text.match(/\bservice_members(?=\s*\()/) ?? [])];

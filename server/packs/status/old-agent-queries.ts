@@ -1,3 +1,4 @@
+import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
 import {
   GLOBAL_SCOPE,
   type PackDraft,
@@ -40,6 +41,8 @@ export async function findOldAgentWarnings(
   return [...packs].flatMap((pack) => {
     const { secrets } = new LayeredParameters(pack, [shippedPacks(), ...lower, texts]);
     return [...texts].flatMap(([path, text]) => {
+      if (path === `${pack}/${RULE_MODES_FILE}` && text !== '')
+        return `${path}: the agent on ${names}${more} ignores this file, so each rule keeps the mode of its own file there. Upgrade the agent.`;
       const newer = path.startsWith(`${pack}/`) ? newerSyntax({ path, text }, secrets) : [];
       if (newer.length === 0) return [];
       return `${path}: the agent on ${names}${more} does not support: ${newer.join(', ')}. It will reject the revision or fail to run this file. Upgrade the agent.`;

@@ -81,8 +81,9 @@ test('a blocked rule counts as enforced, and its neighbour does not', async () =
 
   const json = JSON.stringify(rulesDescriptorOf(report, compliance.definitions()[0]));
   const modesAt = (protocol: number) =>
-    JSON.parse(documentForProtocol(protocol, { kind: 'rules', key: report.id, json }).json)
-      .rules.map(({ mode }) => mode);
+    JSON.parse(
+      documentForProtocol(protocol, { kind: 'rules', key: report.id, json }).json,
+    ).rules.map(({ mode }) => mode);
   expect(modesAt(13)).toEqual([undefined, 'enforce']);
   expect(modesAt(11)).toEqual([undefined, undefined]);
 });

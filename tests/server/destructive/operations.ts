@@ -83,7 +83,7 @@ export const OPERATIONS = {
       compliance.resume, dashboards.addPanel, demo.trigger, demonstration.wish,
       devices.test, enrolment.create, enrolment.approve, lab.evaluate, metrics.write,
       metrics.copyHistory, monitors.import, monitors.test, packs.preview, packs.check,
-      packs.explain, packs.recheck, packs.edit, packs.createCheck, packs.createService, rollouts.pause, rollouts.resume,
+      packs.explain, packs.recheck, packs.edit, packs.draftRule, packs.createCheck, packs.createService, rollouts.pause, rollouts.resume,
       rollouts.approve, silences.create, statusPage.createIncident, tokens.create,
       users.invite, users.resetLink, users.unlock, zones.create`,
     server: `status, setup-link, audit verify, check, move, copy-samples, users create-admin,

@@ -6,6 +6,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { formatPlural } from '@/common/base/format';
+import type { ComplianceMode } from '@/common/compliance/compliance';
 import { type RuleMember, WAIVABLE_STATES } from '@/common/compliance/compliance-view';
 import { DriftCauseList } from './drift-cause-list';
 import type { Waived } from './waive-dialog';
@@ -14,6 +15,7 @@ interface RuleMembersProps {
   readonly rules: string;
   readonly rule: string;
   readonly members: readonly RuleMember[];
+  readonly fileMode: ComplianceMode;
   /** Undefined without permission. */
   readonly onWaive: ((what: Waived) => void) | undefined;
   /** Previews remediation; undefined without permission. */
@@ -21,11 +23,11 @@ interface RuleMembersProps {
 }
 
 /** Each node's status, with expected and actual values. */
-export function RuleMembers({ rules, rule, members, onWaive, onFix }: RuleMembersProps) {
+export function RuleMembers({ rules, rule, members, fileMode, onWaive, onFix }: RuleMembersProps) {
   return (
     <Card flush title="Nodes" note={formatPlural(members.length, 'node')}>
       <Table caption="Nodes" className="cards-on-phones">
-        <TableHead columns={['Node', 'State', 'Evidence', 'Since']} action="Actions" />
+        <TableHead columns={['Node', 'State', 'Mode', 'Evidence', 'Since']} action="Actions" />
         <tbody>
           {members.map((member) => (
             <tr key={member.nodeId} className="align-top hover:bg-hover/60">
@@ -41,11 +43,11 @@ export function RuleMembers({ rules, rule, members, onWaive, onFix }: RuleMember
               <Td className="align-top">
                 <RuleStatus status={member.standing} />
               </Td>
+              <Td label="Mode" className="align-top text-ink-2">
+                {(member.mode ?? fileMode) === 'enforce' ? 'Enforce' : 'Audit'}
+              </Td>
               <Td className="align-top">
                 <Evidence {...member} />
-                {member.version !== '' && (
-                  <p className="mt-1 font-mono text-small text-ink-3">version {member.version}</p>
-                )}
                 {isWaivable(member) && (
                   <DriftCauseList nodeId={member.nodeId} rules={rules} rule={rule} />
                 )}

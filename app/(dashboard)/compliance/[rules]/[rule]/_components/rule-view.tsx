@@ -13,6 +13,7 @@ import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import { formatDuration } from '@/common/base/duration';
 import type { RuleMember, RulePage } from '@/common/compliance/compliance-view';
 import { RemediateDialog } from './remediate-dialog';
+import { RuleActions, RuleModeCard } from './rule-controls';
 import { RuleHistory } from './rule-history';
 import { RuleMembers } from './rule-members';
 import { WaiveDialog, type Waived } from './waive-dialog';
@@ -35,16 +36,22 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
   );
   useRuleUpdates(undefined, () => void refetch());
   useCopyCall({ title: 'This rule', path: 'compliance.rule', type: 'query', input: asked });
+  const title = data.title ?? data.rule;
   const [waived, setWaived] = useState<Waived>();
   const [fixed, setFixed] = useState<RuleMember>();
   return (
     <>
       <PageHeader
-        title={data.title ?? data.rule}
+        title={title}
         trail={[{ href: '/compliance', label: 'Compliance' }]}
         note={<RuleNumbers counts={data.counts} />}
         actions={
-          mayWaive && <Button onClick={() => setWaived({ nodeId: '', nodeName: '' })}>Waive</Button>
+          mayWaive && (
+            <>
+              <RuleActions reference={asked} title={title} />
+              <Button onClick={() => setWaived({ nodeId: '', nodeName: '' })}>Waive</Button>
+            </>
+          )
         }
       />
       {error !== null && (
@@ -53,9 +60,11 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
         </ErrorCard>
       )}
       <About page={data} />
+      {mayWaive && <RuleModeCard reference={asked} title={title} />}
       <RuleMembers
         {...asked}
         members={data.members}
+        fileMode={data.file.mode}
         onWaive={mayWaive ? setWaived : undefined}
         onFix={mayWaive ? setFixed : undefined}
       />
@@ -65,7 +74,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
         <RemediateDialog
           {...asked}
           member={fixed}
-          title={data.title ?? data.rule}
+          title={title}
           mayEnforce={mayEnforce}
           onClose={() => setFixed(undefined)}
         />
@@ -74,7 +83,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
         <WaiveDialog
           {...asked}
           {...waived}
-          title={data.title ?? data.rule}
+          title={title}
           onClose={() => setWaived(undefined)}
           onDone={() => {
             setWaived(undefined);
@@ -92,7 +101,6 @@ function About({ page: { file, type, why } }: { readonly page: RulePage }) {
       {why !== '' && <p className="max-w-prose">{why}</p>}
       <p className="mt-2 flex flex-wrap items-center gap-x-3 gap-y-1 text-small text-ink-3">
         <Badge>{type}</Badge>
-        <Badge>{file.mode}</Badge>
         <span>every {formatDuration(file.intervalMs)}</span>
         <span className="font-mono [overflow-wrap:anywhere]" title={file.path}>
           {file.id}

@@ -1,0 +1,5 @@
+import type { RuleSource } from '@/common/compliance/rule-form';
+
+export function editorPath({ scope, path }: Pick<RuleSource, 'scope' | 'path'>): string {
+  return `/packs/editor?${new URLSearchParams({ scope, file: path })}`;
+}

@@ -1,0 +1,98 @@
+'use client';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { type FormEvent, type ReactElement, useEffect, useRef, useState } from 'react';
+import { Button } from '@/app/_components/ui/button';
+import { Disclosure } from '@/app/_components/ui/disclosure';
+import { FormError } from '@/app/_components/ui/form-error';
+import { TextField } from '@/app/_components/ui/text-field';
+import { useHasGrant } from '@/app/_lib/role';
+import { useTRPC } from '@/app/_lib/trpc';
+import { FileDifference } from '@/app/(dashboard)/packs/revisions/_components/file-difference';
+import { PushPreview } from '@/app/(dashboard)/packs/revisions/_components/push-preview';
+import {
+  DEFAULT_WAVES,
+  rolloutOf,
+  WavesField,
+} from '@/app/(dashboard)/packs/revisions/_components/waves-field';
+import type { RuleDraft } from '@/common/compliance/rule-form';
+
+interface RuleReviewProps {
+  readonly draft: RuleDraft;
+  /** The suggested entry in the revision history. */
+  readonly reason: string;
+  readonly note?: string | undefined;
+  readonly onDeployed: (draft: RuleDraft) => void;
+}
+
+/** What a drafted rule would do on each node, its YAML, and its deployment. */
+export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProps): ReactElement {
+  const { scope, base, before } = draft;
+  const changes = [...draft.changes];
+  const { packs } = useTRPC();
+  const queries = useQueryClient();
+  const mayDeploy = useHasGrant('enforce');
+  const [reason, setReason] = useState(first.reason.slice(0, 500));
+  const [waves, setWaves] = useState(draft.needsRollout ? DEFAULT_WAVES : '');
+  const saving = useMutation(
+    packs.push.mutationOptions({
+      onSuccess: async () => {
+        await queries.invalidateQueries(packs.ruleSource.queryFilter());
+        onDeployed(draft);
+      },
+    }),
+  );
+  const form = useRef<HTMLFormElement>(null);
+  useEffect(() => form.current?.scrollIntoView({ block: 'nearest' }), []);
+  if (changes.length === 0) return <p>No changes.</p>;
+
+  function submit(event: FormEvent): void {
+    event.preventDefault();
+    const follows = [...draft.follows];
+    saving.mutate({ scope, base, changes, follows, reason, rollout: rolloutOf(waves) });
+  }
+
+  return (
+    <form ref={form} noValidate onSubmit={submit} className="flex flex-col gap-5">
+      {note && <p className="text-ink-2">{note}</p>}
+      {mayDeploy && <PushPreview draft={{ scope, base, changes }} disabled={false} isAutomatic />}
+      <Disclosure summary="YAML">
+        <div className="flex flex-col gap-3 pt-2">
+          {changes.map(({ path, text: after }) => {
+            const change = before[path] ? 'changed' : 'added';
+            const file = { path, before: before[path] ?? '', after };
+            return (
+              <FileDifference
+                key={path}
+                file={{ ...file, change: after === null ? 'removed' : change }}
+              />
+            );
+          })}
+        </div>
+      </Disclosure>
+      <TextField
+        label="Reason"
+        name="reason"
+        autoComplete="off"
+        maxLength={500}
+        value={reason}
+        hint="Shown in the revision history."
+        onChange={({ target }) => setReason(target.value)}
+      />
+      <WavesField waves={waves} onChange={setWaves} />
+      <FormError>{saving.error?.message}</FormError>
+      <div className="flex flex-wrap items-center gap-3">
+        <Button
+          type="submit"
+          variant="primary"
+          busy={saving.isPending || saving.isSuccess}
+          disabled={!mayDeploy}
+        >
+          Deploy
+        </Button>
+        {!mayDeploy && (
+          <span className="text-small text-ink-3">This needs the “Enforce rules” permission.</span>
+        )}
+      </div>
+    </form>
+  );
+}
