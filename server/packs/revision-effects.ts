@@ -1,3 +1,4 @@
+import { isAuditOnly } from './audit-only-files';
 import { parseYamlValue } from '@/common/base/parse-yaml';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { OVERRIDE_PARAMETERS, overrideLines } from '@/common/monitoring/check-override';
@@ -11,6 +12,9 @@ const OVERRIDE_LISTS: readonly string[] = Object.values(OVERRIDE_PARAMETERS);
 /** Their files define the check, monitor or other thing of the same name, and nothing else. */
 const DEFINITIONS =
   /^(?:checks|monitoring|watches|targets|rules|dashboards|devices|handlers|pack|README\.md)$/;
+
+/** These checks report on the rules themselves. */
+const AGENT_CHECKS = 'system.';
 
 interface Revision {
   readonly scope: string;
@@ -65,7 +69,9 @@ async function canFileAffect(
   if (packOfParameters(file.path) !== undefined)
     return own.length > 0 && changesSettingOf(sql, file, own);
   if (DEFINITIONS.test(folder)) return own.includes(`${pack}.${rest.join('/')}`);
-  // Rules and generators can change anything on a host.
+  if (!checks.some((check) => check.startsWith(AGENT_CHECKS)) && (await isAuditOnly(sql, file)))
+    return false;
+  // Enforced rules and generators can change anything on a host.
   return folder !== 'detectors' || own.length > 0;
 }
 

@@ -195,6 +195,13 @@ test('a notification lists only the revisions that can affect its check, newest 
 test.each([
   ['custom/detectors/app-log', '', 'groups: [app]', false],
   ['mail/handlers/ops', '', 'to: ops', false],
+  ['linux/compliance/a', '', 'summary: A', false],
+  ['shop/compliance/a', 'summary: A', 'summary: B\nmode: audit', false],
+  ['shop/generators/a', '', 'summary: A\nmode: audit', false],
+  ['shop/generators/a', '', 'summary: A', true],
+  ['shop/compliance/a', 'summary: A', 'summary: A\nmode: enforce', true],
+  ['shop/compliance/a', '', 'installor: {name: a}', true],
+  ['shop/rule-modes', '', '- {file: a, rule: b, mode: enforce}', true],
   [
     'linux/parameters',
     'disk_warning: 80',
