@@ -1,3 +1,4 @@
+import { parseGeneratorId } from '@/common/compliance/generator-id';
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
@@ -282,7 +283,9 @@ export class Compliance {
   }
 
   #find(name: string): Entry {
-    return findDefinition(this.#entries, 'rule set', name);
+    // The dashboard shows a generator's reported ID.
+    const isReported = this.#deps.source.kind === 'generators' && !this.#entries.has(name);
+    return findDefinition(this.#entries, 'rule set', (isReported && parseGeneratorId(name)) || name);
   }
 
   #add(file: PackFile, pack: CompliancePack, before: ReadonlyMap<string, Entry>): void {

@@ -64,7 +64,7 @@ export const HOST_PERMISSIONS = {
     ],
   },
   remediation: {
-    label: 'Remediate drift',
+    label: 'Enforce rules',
     hint: 'Enforced rules may change any file, package or service. This equals root access.',
     file: 'allowlist',
     lists: [

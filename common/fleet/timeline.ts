@@ -121,6 +121,7 @@ export const timelineFilter = z.strictObject({
   /** Only membership events: joins, failures and leaves. */
   about: z.literal('cluster').optional(),
   topics: z.array(z.enum(TIMELINE_TOPICS)).max(TIMELINE_TOPICS.length).optional(),
+  exceptKinds: z.array(z.enum(TIMELINE_KINDS)).max(TIMELINE_KINDS.length).optional(),
   /** Only nodes currently in this group set: `debian & !db`. */
   group: machineText(GROUP_SET_LIMITS.length, 1).optional(),
   /** Only nodes currently in this zone. */

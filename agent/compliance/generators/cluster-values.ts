@@ -101,7 +101,7 @@ export function generatorLanguage(
   const okNodes = defineFunction({
     name: 'ok_nodes',
     group: 'gossip',
-    summary: 'Available nodes in a stable order, without those that a patch run has drained.',
+    summary: 'Nodes that are up and not drained, whatever their checks say. For healthy backends, use service_members.',
     parameters: [
       { name: 'group', kind: 'text', default: '', help: 'Filter by group.' },
       {

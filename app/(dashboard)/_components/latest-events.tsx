@@ -9,7 +9,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { usePausableUpdates } from '@/app/_lib/use-pausable-updates';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { EventIcon } from './event-icon';
-import { OVERVIEW_TOPICS } from './overview-topics';
+import { OVERVIEW_EVENTS } from './overview-topics';
 
 const SHOWN_MAX = 20;
 
@@ -24,7 +24,7 @@ export function LatestEvents({ first }: { first: readonly TimelineEntry[] }) {
   );
   useSubscription(
     trpc.timeline.watch.subscriptionOptions(
-      { lastEventId, topics: OVERVIEW_TOPICS },
+      { lastEventId, ...OVERVIEW_EVENTS },
       { onData: (event) => receive(event.data) },
     ),
   );
@@ -32,7 +32,7 @@ export function LatestEvents({ first }: { first: readonly TimelineEntry[] }) {
     <Card flush title="Latest events">
       {entries.length === 0 ? (
         <p className="px-4 py-3 text-ink-2">
-          No events yet. Agent connections, collector failures and user changes appear here.
+          No events yet. Agent connections, alerts and user changes appear here.
         </p>
       ) : (
         <ol>

@@ -3,7 +3,7 @@ import { type ComplianceOverview, NO_RULES } from '@/common/compliance/complianc
 import type { Overview } from '@/common/fleet/node';
 import type { OverviewQuery } from '@/common/fleet/node-query';
 import type { TimelineEntry } from '@/common/fleet/timeline';
-import { OVERVIEW_TOPICS } from './overview-topics';
+import { OVERVIEW_EVENTS } from './overview-topics';
 import { type ChannelProgress, channelProgress } from './setup-steps';
 
 export const EVENTS_SHOWN = 20;
@@ -25,7 +25,7 @@ export async function loadOverview(
 ): Promise<OverviewData> {
   const [overview, events, compliance, channels] = await Promise.all([
     api.nodes.overview(query),
-    api.timeline.list({ limit: EVENTS_SHOWN, topics: OVERVIEW_TOPICS }),
+    api.timeline.list({ limit: EVENTS_SHOWN, ...OVERVIEW_EVENTS }),
     api.compliance.isInUse().then((isInUse) => (isInUse ? api.compliance.overview() : NOT_IN_USE)),
     hasChecklist ? api.channels.list() : [],
   ]);

@@ -1,4 +1,4 @@
-import type { TimelineTopic } from '@/common/fleet/timeline';
+import type { TimelineFilter, TimelineTopic } from '@/common/fleet/timeline';
 
 /** Every topic but groups, of which each new node joins several. The Timeline page has them all. */
 export const OVERVIEW_TOPICS: TimelineTopic[] = [
@@ -12,3 +12,9 @@ export const OVERVIEW_TOPICS: TimelineTopic[] = [
   'execution',
   'login',
 ];
+
+/** A new relay or collector state needs no action. A collector that keeps failing alerts. */
+export const OVERVIEW_EVENTS: Pick<TimelineFilter, 'topics' | 'exceptKinds'> = {
+  topics: OVERVIEW_TOPICS,
+  exceptKinds: ['member-changed', 'collector-state'],
+};

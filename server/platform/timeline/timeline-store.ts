@@ -217,12 +217,14 @@ export async function findLastEntryId(sql: Sql) {
  * @throws {AppError} INVALID for an invalid group expression, with its position
  */
 function timelineFilterSql(filter: TimelineFilter, values: SqlValue[]): string {
-  const { nodeId, about, topics = [], group, zone, fromMs, untilMs } = filter;
+  const { nodeId, about, topics = [], exceptKinds, group, zone, fromMs, untilMs } = filter;
   const value = (given: SqlValue) => `$${values.push(given)}`;
   const conditions = ['TRUE'];
   if (nodeId !== undefined) conditions.push(`entry."nodeId" = ${value(nodeId)}`);
   if (about !== undefined) conditions.push(`entry.subject = ${value(about)}`);
   if (topics.length > 0) conditions.push(`entry.kind = ANY(${value(kindsOf(topics))}::text[])`);
+  if (exceptKinds !== undefined)
+    conditions.push(`entry.kind <> ALL(${value(exceptKinds)}::text[])`);
   if (fromMs !== undefined) conditions.push(`entry.at >= ${value(new Date(fromMs))}`);
   if (untilMs !== undefined) conditions.push(`entry.at <= ${value(new Date(untilMs))}`);
   const ofNode: string[] = [];

@@ -71,7 +71,7 @@ describe('the dialog that adds a node', () => {
     const { page, faults } = await openAt('/nodes');
     const joinString = await joinStringOf(page, async (dialog) => {
       await dialog.getByLabel('Groups').fill('web canary');
-      for (const label of ['Remediate drift', 'Run commands', 'Read logs'])
+      for (const label of ['Enforce rules', 'Run commands', 'Read logs'])
         await dialog.getByLabel(label).check();
       await dialog.getByLabel('Run commands').uncheck();
     });

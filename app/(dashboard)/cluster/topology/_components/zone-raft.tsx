@@ -7,7 +7,7 @@ import type { Topology } from '@/common/fleet/membership-view';
 import { nodeStatus } from '@/common/fleet/node';
 import { NodeModules } from '../../../nodes/[nodeId]/cluster/_components/node-modules';
 
-/** Raft stability and optional modules, as one cluster member reports them. */
+/** Raft stability, as one cluster member reports it. */
 export function ZoneRaft({ topology }: { topology: Topology }) {
   const [chosenId, setChosenId] = useQueryState('node');
   const members = topology.nodes.filter(({ zone }) => zone !== '');
@@ -27,7 +27,7 @@ export function ZoneRaft({ topology }: { topology: Topology }) {
           options={members.map(({ id, name, zone }) => ({ value: id, label: `${name} (${zone})` }))}
         />
       </div>
-      <NodeModules nodeId={nodeId} />
+      <NodeModules nodeId={nodeId} isRaftOnly />
     </>
   );
 }

@@ -24,15 +24,24 @@ const LABELS = new Map([
 ]);
 
 /** Fetched from the agent. After a failed request the previous status is hidden. */
-export function NodeModules({ nodeId }: { nodeId: string }) {
+export function NodeModules({ nodeId, isRaftOnly }: { nodeId: string; isRaftOnly?: boolean }) {
   const { data, error, refetch } = useQuery(
     useTRPC().exec.modules.queryOptions({ nodeId }, { retry: false, gcTime: 0 }),
   );
   useRefetch(refetch, 10_000);
   if (error !== null || data === undefined) {
     return (
-      <Card title="Modules">
+      <Card title={isRaftOnly ? 'Raft' : 'Modules'}>
         <p className="text-ink-2">{error?.message ?? 'Loading…'}</p>
+      </Card>
+    );
+  }
+  if (isRaftOnly && data.raft) return <RaftCard status={data.raft} />;
+  if (isRaftOnly) {
+    const { state, detail } = data.modules.find(({ name }) => name === 'raft') ?? {};
+    return (
+      <Card title="Raft">
+        {state === 'error' ? detail : 'Raft is off on this node. Turn it on for its zone under Zones.'}
       </Card>
     );
   }
