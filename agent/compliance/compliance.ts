@@ -1,4 +1,3 @@
-import { parseGeneratorId } from '@/common/compliance/generator-id';
 import { definitionFingerprints } from '@/agent/packs/definition-fingerprint';
 import { findDefinition } from '@/agent/packs/find-definition';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
@@ -16,6 +15,7 @@ import {
   ruleNote,
   worstState,
 } from '@/common/compliance/compliance';
+import { parseGeneratorId } from '@/common/compliance/generator-id';
 import type { CompiledRule, CompiledRules } from './compiled-rules';
 import type { DormantRules } from './dormant-rules';
 import { FileWatch } from './file-watch';
@@ -285,7 +285,11 @@ export class Compliance {
   #find(name: string): Entry {
     // The dashboard shows a generator's reported ID.
     const isReported = this.#deps.source.kind === 'generators' && !this.#entries.has(name);
-    return findDefinition(this.#entries, 'rule set', (isReported && parseGeneratorId(name)) || name);
+    return findDefinition(
+      this.#entries,
+      'rule set',
+      (isReported && parseGeneratorId(name)) || name,
+    );
   }
 
   #add(file: PackFile, pack: CompliancePack, before: ReadonlyMap<string, Entry>): void {

@@ -17,7 +17,10 @@ const DEFAULT_MODES: Readonly<Record<string, string>> = {
 };
 
 /** Whether a rule file, generator or template certainly changes no host in this revision. */
-export async function isAuditOnly(sql: Sql, { scope, number, path }: RevisionPath): Promise<boolean> {
+export async function isAuditOnly(
+  sql: Sql,
+  { scope, number, path }: RevisionPath,
+): Promise<boolean> {
   const [pack = '', folder = ''] = path.split('/');
   const fallback = DEFAULT_MODES[folder];
   const files = (await findRevision(sql, scope, number))?.files ?? [];
@@ -32,7 +35,10 @@ export async function isAuditOnly(sql: Sql, { scope, number, path }: RevisionPat
   const isInherited = [...shippedPacks().keys()].some(
     (each) => isDeciding(each) && !own.some((file) => file.path === each),
   );
-  const texts = await findTexts(sql, own.map(({ sha256 }) => sha256));
+  const texts = await findTexts(
+    sql,
+    own.map(({ sha256 }) => sha256),
+  );
   return (
     !isInherited &&
     own.length > 0 &&

@@ -1,10 +1,10 @@
-import { isAuditOnly } from './audit-only-files';
 import { parseYamlValue } from '@/common/base/parse-yaml';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { OVERRIDE_PARAMETERS, overrideLines } from '@/common/monitoring/check-override';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import { overridesOf, packOfParameters } from '@/common/packs/parameters/parameter-overrides';
 import type { Sql } from '@/server/db/database';
+import { isAuditOnly } from './audit-only-files';
 import { findChanged, findRevision, findTexts } from './revision-store';
 import { shippedPacks } from './shipped-packs';
 

@@ -101,7 +101,8 @@ export function generatorLanguage(
   const okNodes = defineFunction({
     name: 'ok_nodes',
     group: 'gossip',
-    summary: 'Nodes that are up and not drained, whatever their checks say. For healthy backends, use service_members.',
+    summary:
+      'Nodes that are up and not drained, whatever their checks say. For healthy backends, use service_members.',
     parameters: [
       { name: 'group', kind: 'text', default: '', help: 'Filter by group.' },
       {

@@ -2,7 +2,7 @@ import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { DashboardTable } from './_components/dashboard-table';
 
-export const metadata = { title: 'Dashboards' };
+export const metadata = { title: 'Metrics' };
 
 export default async function MetricsPage() {
   const user = await requireUser('/dashboards');

@@ -12,6 +12,7 @@ import {
   FileCog,
   FlaskConical,
   Globe,
+  HardDrive,
   History,
   KeyRound,
   LayoutGrid,
@@ -64,10 +65,11 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
       },
       {
         href: '/dashboards',
-        label: 'Dashboards',
+        label: 'Metrics',
         icon: ChartLine,
         key: 'm',
-        keywords: 'metrics charts graphs explore series graphite',
+        keywords: 'dashboards charts graphs explore series graphite',
+        includes: ['/disks'],
       },
     ],
   },
@@ -237,6 +239,7 @@ export const PLACES: readonly Section[] = [
 
 /** Pages with a palette entry, but no shortcut. */
 export const OTHER_PLACES: readonly Omit<Section, 'key'>[] = [
+  { href: '/disks', label: 'Disks', icon: HardDrive, keywords: 'forecast full space capacity' },
   {
     href: '/alerts/routing',
     label: 'Routing: who is on call',

@@ -24,7 +24,7 @@ export function DashboardTable({ list, mayEdit }: DashboardTableProps) {
   return (
     <>
       <PageHeader
-        title="Dashboards"
+        title="Metrics"
         actions={mayEdit && <NewDashboard usedNames={dashboards.map(({ id }) => id)} />}
       />
       <MetricTabs />

@@ -57,7 +57,7 @@ export function DashboardView({ dashboard, mayEdit }: DashboardViewProps) {
       {' '}
       <PageHeader
         title={title}
-        trail={[{ href: '/dashboards', label: 'Dashboards' }]}
+        trail={[{ href: '/dashboards', label: 'Metrics' }]}
         note={group === '' ? undefined : `For nodes in ${group}`}
         actions={
           <DashboardActions

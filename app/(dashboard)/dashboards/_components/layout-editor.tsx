@@ -69,7 +69,7 @@ export function LayoutEditor({
     <>
       <PageHeader
         title={`Edit ${dashboard.title}`}
-        trail={[{ href: '/dashboards', label: 'Dashboards' }]}
+        trail={[{ href: '/dashboards', label: 'Metrics' }]}
         note={
           /^\s*#/m.test(dashboard.text ?? '')
             ? 'Saving here removes the comments from the YAML file.'

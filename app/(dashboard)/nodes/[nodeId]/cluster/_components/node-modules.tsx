@@ -41,7 +41,9 @@ export function NodeModules({ nodeId, isRaftOnly }: { nodeId: string; isRaftOnly
     const { state, detail } = data.modules.find(({ name }) => name === 'raft') ?? {};
     return (
       <Card title="Raft">
-        {state === 'error' ? detail : 'Raft is off on this node. Turn it on for its zone under Zones.'}
+        {state === 'error'
+          ? detail
+          : 'Raft is off on this node. Turn it on for its zone under Zones.'}
       </Card>
     );
   }

@@ -1,0 +1,67 @@
+import { DAY_MS } from '@/common/base/duration';
+import type { PromqlSample } from '@/server/metrics/prometheus/typed-queries';
+
+export interface DiskForecast {
+  readonly node: string;
+  readonly mount: string;
+  readonly usedPercent: number | null;
+  readonly availableBytes: number;
+  /** Null without enough samples. */
+  readonly growthBytesPerDay: number | null;
+  /** Infinity if it does not grow; null if that is unknown. */
+  readonly fullInMs: number | null;
+}
+
+export interface DiskSamples {
+  readonly available: readonly PromqlSample[];
+  readonly used: readonly PromqlSample[];
+  /** Of the available bytes, per second. */
+  readonly trend: readonly PromqlSample[];
+}
+
+export function diskQueries(period: string): Record<keyof DiskSamples, string> {
+  return {
+    available: 'diskusage_available_bytes',
+    used: 'diskusage_pct_used',
+    trend: `deriv(diskusage_available_bytes[${period}])`,
+  };
+}
+
+/** The disk that fills first comes first, and otherwise the fullest. */
+export function forecastDisks({ available, used, trend }: DiskSamples): DiskForecast[] {
+  const [percents, rates] = [byDisk(used), byDisk(trend)];
+  const disks = available.flatMap(({ labels, value: availableBytes }): DiskForecast[] => {
+    if (availableBytes === null) return [];
+    const rate = rates.get(keyOf(labels)) ?? null;
+    const growthBytesPerDay = rate === null ? null : (-rate * DAY_MS) / 1_000;
+    return [
+      {
+        node: labels.node ?? '',
+        mount: labels.mount ?? '',
+        usedPercent: percents.get(keyOf(labels)) ?? null,
+        availableBytes,
+        growthBytesPerDay,
+        fullInMs: fullInMs(availableBytes, growthBytesPerDay),
+      },
+    ];
+  });
+  const rank = ({ fullInMs }: DiskForecast): number =>
+    Math.min(fullInMs ?? Infinity, Number.MAX_VALUE);
+  return disks.sort(
+    (one, other) => rank(one) - rank(other) || (other.usedPercent ?? 0) - (one.usedPercent ?? 0),
+  );
+}
+
+function fullInMs(availableBytes: number, growthBytesPerDay: number | null): number | null {
+  if (availableBytes <= 0) return 0;
+  if (growthBytesPerDay === null) return null;
+  return growthBytesPerDay > 0 ? (availableBytes / growthBytesPerDay) * DAY_MS : Infinity;
+}
+
+function byDisk(samples: readonly PromqlSample[]): ReadonlyMap<string, number | null> {
+  return new Map(samples.map(({ labels, value }) => [keyOf(labels), value]));
+}
+
+function keyOf({ __name__: _name, ...labels }: PromqlSample['labels']): string {
+  return JSON.stringify(Object.entries(labels).sort());
+}
