@@ -97,6 +97,19 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
     expect([...answers]).toEqual([[first.address, second.address].sort().join()]);
   });
 
+  test("resolves while the client's own agent restarts", async () => {
+    const script = `systemctl restart --no-block opsbro-agent
+      for n in $(seq 40); do resolvectl query -4 redis.service.opsbro >/dev/null || echo failed; sleep 0.3; done`;
+    expect(await sh(app, script)).not.toContain('failed');
+  });
+
+  test('stays in DNS when it listens only on its own address', async () => {
+    await sh(first, LISTEN_EVERYWHERE.replace('0.0.0.0', first.address).replace('\n', ` && echo 'protected-mode no' >>/etc/redis/redis.conf\n`));
+    // Two results are enough to remove it.
+    expect(await sh(first, 'sleep 25; opsbro collectors show redis')).toMatch(/connected_clients/);
+    expect(await resolved()).toHaveLength(2);
+  });
+
   test('is removed when it stops, and returns when it starts', async ({ annotate }) => {
     await sh(first, 'systemctl stop redis-server');
     const stoppedMs = Date.now();

@@ -9,6 +9,11 @@ export const RESOLVED_LINK = 'opsbro-dns';
  * scope, the kernel does not choose it as the source of ordinary traffic.
  */
 const LINK_ADDRESS = '169.254.67.66/32 scope site';
+/**
+ * Nothing answers here, and packets to it end at the interface. As a second server, it makes
+ * systemd-resolved retry while the agent restarts; with one server, lookups fail at once.
+ */
+const SILENT_SERVER = '169.254.67.67';
 
 export type DnsEndpoint = Pick<ModuleConfig['dns'], 'address' | 'port' | 'domain'>;
 
@@ -40,7 +45,7 @@ ExecStart=resolvectl dnssec ${RESOLVED_LINK} no
 ExecStart=resolvectl dnsovertls ${RESOLVED_LINK} no
 ExecStart=resolvectl domain ${RESOLVED_LINK} ~${domain}
 # The server comes last, so that it never receives queries for other domains.
-ExecStart=resolvectl dns ${RESOLVED_LINK} ${server}
+ExecStart=resolvectl dns ${RESOLVED_LINK} ${server} ${SILENT_SERVER}
 ExecStopPost=-ip link delete ${RESOLVED_LINK}
 
 [Install]

@@ -50,7 +50,7 @@ export function disconnectResolved(machine: Machine): Promise<readonly string[]>
 
 async function refuseDisruption(machine: Machine, domain: string): Promise<void> {
   // Some versions use FallbackDNS only while no interface has a server.
-  if ((await readSetting(machine, 'dns')).length === 0) {
+  if ((await readSetting(machine, 'dns')).length === 0 && (await mayHaveFallback(machine))) {
     throw new AppError(
       'CONFLICT',
       'systemd-resolved has no DNS server of its own, and adding the agent would disable its fallback servers. Set DNS= in /etc/systemd/resolved.conf first.',
@@ -64,6 +64,14 @@ async function refuseDisruption(machine: Machine, domain: string): Promise<void>
       `This host already resolves names under .${domain} through another server or setting; see "resolvectl status". Remove that setting, or choose another dns.domain.`,
     );
   }
+}
+
+/** Debian's build has no fallback servers. */
+async function mayHaveFallback(machine: Machine): Promise<boolean> {
+  const name = 'org.freedesktop.resolve1';
+  const property = [name, '/org/freedesktop/resolve1', `${name}.Manager`, 'FallbackDNS'];
+  const { output } = await machine.run('busctl', ['get-property', ...property]);
+  return !/^a\(\w+\) 0$/.test(output.trim());
 }
 
 /** The global and per-interface values, from lines such as `Link 2 (eth0): 192.0.2.1`. */
