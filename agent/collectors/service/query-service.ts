@@ -9,6 +9,7 @@ import { addressText, type ServiceAddress } from '../network/service-address';
 import { ServiceError } from '../network/service-error';
 import { timeLimit } from '../network/time-limit';
 import { fact, optional } from '../shape';
+import { findBoundAddress } from './bound-address';
 import { isRemote, type ServiceContext, type ServiceWatch } from './service-presence';
 
 export interface ServiceQuery<Data> {
@@ -29,7 +30,9 @@ export interface ServiceQuery<Data> {
    * @param signal aborts before the run times out
    * @throws {ServiceError} if the service does not respond
    */
-  ask(signal: AbortSignal): Promise<Outcome<Data>>;
+  ask(signal: AbortSignal, address: ServiceAddress): Promise<Outcome<Data>>;
+  /** `ask` connects to the address that it is given, so it can follow a service off loopback. */
+  readonly followsAddress?: boolean;
 }
 
 /** An expected service that does not respond. */
@@ -55,13 +58,13 @@ export async function queryService<Data>(
   context: ServiceContext & Pick<CollectContext, 'signal'>,
   query: ServiceQuery<Data>,
 ): Promise<Outcome<Data | Unavailable>> {
-  const { watch, address, ask } = query;
+  const { watch, address } = query;
   const absence = query.isConfigured ? undefined : watch.absence(context, address);
   if (absence !== undefined) return absence;
   const refusal = watch.refusal(context);
   if (refusal !== undefined) return watch.withoutMetrics(context, refusal);
   try {
-    const outcome = await ask(timeLimit(context.signal, query.limitMs ?? LIMIT_MS));
+    const outcome = await askWhereBound(context, query);
     if (outcome.kind === 'data') watch.answered(context);
     if (outcome.kind !== 'missing-configuration' || outcome.facts !== undefined) return outcome;
     watch.refused(context, outcome);
@@ -69,6 +72,27 @@ export async function queryService<Data>(
   } catch (error) {
     if (!(error instanceof ServiceError)) throw error;
     return outcomeOfFailure(error, context, query);
+  }
+}
+
+/** A service that is bound to the host's own address refuses loopback, but is not down. */
+async function askWhereBound<Data>(
+  { host, signal }: Pick<CollectContext, 'host' | 'signal'>,
+  { watch, address, ask, followsAddress, limitMs = LIMIT_MS }: ServiceQuery<Data>,
+): Promise<Outcome<Data>> {
+  try {
+    return await ask(timeLimit(signal, limitMs), address);
+  } catch (error) {
+    const isRefused = error instanceof ServiceError && error.kind === 'absent';
+    const bound = isRefused && watch.runsOnHost(host) && (await findBoundAddress(host, address));
+    if (!bound || 'path' in address) throw error;
+    // A certificate is verified against the configured name.
+    if (followsAddress && address.tls === undefined)
+      return ask(timeLimit(signal, limitMs), { ...address, host: bound });
+    return missingConfiguration(
+      `it listens on ${addressText({ ...address, host: bound })}, not on ${addressText(address)}`,
+      "Set that address in the pack's parameters, or make it listen on loopback too.",
+    );
   }
 }
 

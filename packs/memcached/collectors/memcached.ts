@@ -62,10 +62,11 @@ export default defineCollector({
         watch,
         address,
         permissionFix: 'Give the agent user access to the socket: see memcached option -a.',
-        async ask(limit) {
+        followsAddress: true,
+        async ask(limit, to) {
           const begunMs = host.nowMs();
           const request = `${login}stats\r\n`;
-          const answer = await exchange({ to: address, request, isWhole, signal: limit });
+          const answer = await exchange({ to, request, isWhole, signal: limit });
           const text = answer.toString('utf8');
           const refusal = REFUSAL.exec(text)?.[0];
           if (refusal !== undefined && /authenticat/.test(refusal)) {

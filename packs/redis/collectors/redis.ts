@@ -97,12 +97,13 @@ export default defineCollector({
         watch,
         address,
         permissionFix: 'Add the agent user to the redis group to give it access to the socket.',
-        async ask(limit) {
+        followsAddress: true,
+        async ask(limit, to) {
           const begunMs = host.nowMs();
           const request = `${login}${commandText('INFO')}`;
           const wanted = login === '' ? 1 : 2;
           const isWhole = (answer: Buffer) => isEnd(parseReplies(answer), wanted);
-          const answer = await exchange({ to: address, request, isWhole, signal: limit });
+          const answer = await exchange({ to, request, isWhole, signal: limit });
           const reply = parseReplies(answer).at(-1);
           if (reply === undefined || 'refusal' in reply) {
             return refused(parseReplies(answer), login !== '');
