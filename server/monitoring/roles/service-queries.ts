@@ -48,6 +48,12 @@ const IS_RESTARTING = `"Node".admission = 'active' AND "Node"."lastReportAt" > $
     AND at > "Node"."lastReportAt" - interval '1 minute'
   ORDER BY at DESC, entry.id DESC LIMIT 1), false)`;
 
+/** With gossip off, an agent is alone in a cluster on loopback. A demo's agents have peers there. */
+const GOSSIP_ADDRESSES = `CASE WHEN "gossipAddresses"[1] ~ '^(127\\.|\\[::1\\])' AND NOT EXISTS (
+    SELECT FROM "NodeDocument" seen WHERE seen."nodeId" = "Node".id AND seen.kind = 'membership'
+      AND (SELECT sum(value::int) FROM jsonb_each_text(seen.json -> 'counts') WHERE key <> 'left') > 1
+  ) THEN '{}' ELSE "gossipAddresses" END`;
+
 /** @param name of one service; all services without it */
 export async function findCandidates(
   sql: Sql,
@@ -58,7 +64,7 @@ export async function findCandidates(
     `SELECT "Node".id AS "nodeId", "Node".name AS "nodeName", ${ZONE_OF_NODE} AS zone,
        ${statusColumns('"Node"')}, doc.json - '{path,healthyIf,checks}'::text[] AS role,
        ${IS_LIVE} AS "isLive", CASE WHEN ${IS_LIVE} THEN false ELSE ${IS_RESTARTING} END AS "isRestarting",
-       "gossipAddresses", "lastAddress" || addresses AS "hostAddresses"
+       ${GOSSIP_ADDRESSES} AS "gossipAddresses", "lastAddress" || addresses AS "hostAddresses"
      FROM "NodeDocument" doc JOIN "Node" ON "Node".id = doc."nodeId"
      WHERE doc.kind = 'role' AND doc.key <> '${ALL_KEYS}' AND doc.json ->> 'health' IS NOT NULL
        AND ($3::text IS NULL OR coalesce(doc.json ->> 'name', doc.key) = $3)

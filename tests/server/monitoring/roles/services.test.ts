@@ -96,3 +96,21 @@ test('detected services are listed on request, and reach neither patch runs nor 
   );
   expect(rows).toEqual([{ roles: ['shop.web'] }]);
 });
+
+test.each([
+  ['alone on loopback', '127.0.0.1:6768', 1, { isGossiping: false, address: '192.0.2.9' }],
+  ['alone on IPv6 loopback', '[::1]:6768', 1, { isGossiping: false, address: '192.0.2.9' }],
+  ['with peers on loopback', '127.0.0.2:6768', 3, { isGossiping: true, address: '127.0.0.2' }],
+  ['alone on the network', '192.0.2.8:6768', 1, { isGossiping: true, address: '192.0.2.8' }],
+])('the address of a node that gossips %s', async (name, socket, alive, expected) => {
+  const id = name.replaceAll(' ', '-').toLowerCase();
+  await addNodes(server, [{ id, ageMs: 1_000 }], clock.wallMs());
+  await server.database.query(
+    `UPDATE "Node" SET "gossipAddresses" = $2, "lastAddress" = '192.0.2.9', addresses = '{192.0.2.9}' WHERE id = $1`,
+    [id, [socket]],
+  );
+  await addDocument(server, id, ['membership', ''], { counts: { alive, left: 2 } });
+  await addDocument(server, id, ['role', `a.${id}`], redis('0.0.0.0', { id: `a.${id}`, name: id }));
+  const [member] = (await server.as(viewer).roles.get({ role: id })).members;
+  expect({ isGossiping: member.isGossiping, address: member.targets[0].address }).toEqual(expected);
+});
