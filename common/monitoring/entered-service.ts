@@ -14,6 +14,8 @@ export const enteredService = z.strictObject({
     .max(200)
     .regex(/^(?:[a-z][a-z0-9-]*\.[\w/.-]+)?$/, 'expected a check with its pack, such as http.probe')
     .default(''),
+  /** Without `check`: also create a check that alerts while nothing listens. */
+  alerts: z.boolean().default(true),
 });
 
 export type EnteredService = z.output<typeof enteredService>;

@@ -38,10 +38,12 @@ export function createServiceFormService({
       const warnings = await findOldAgentWarnings(database, { scope, base: 0, changes: [file] });
       const warning = warnings.find((text) => text.startsWith(`${file.path}: `));
       if (warning !== undefined) throw new AppError('CONFLICT', warning);
+      const hasAlert = service.alerts && service.check === '';
+      const checks = hasAlert ? [{ path: checkPath(name), text: checkText(service) }] : [];
       const changes = (files: PackTexts): PackFileChange[] => {
-        if (files.has(file.path))
+        if (files.has(file.path) || files.has(checkPath(name)))
           throw new AppError('CONFLICT', `Service ${name} already exists. Choose another name.`);
-        return [...manifestChange(files, CUSTOM_PACK, CUSTOM_PACK_SUMMARY), file];
+        return [...manifestChange(files, CUSTOM_PACK, CUSTOM_PACK_SUMMARY), file, ...checks];
       };
       return writeForm({ scope, isForAgents: true, reason: `Add service ${name}`, changes }, by);
     },
@@ -49,7 +51,7 @@ export function createServiceFormService({
     remove(name, by) {
       const path = rolePath(name);
       const changes = (files: PackTexts): PackFileChange[] => {
-        if (files.has(path)) return [{ path, text: null }];
+        if (files.has(path)) return [path, checkPath(name)].map((each) => ({ path: each, text: null }));
         throw new AppError('NOT_FOUND', `Service ${name} not found in the pack ${CUSTOM_PACK}.`);
       };
       return writeForm(
@@ -75,4 +77,22 @@ function roleText({ name, summary, group, port, check }: EnteredService): string
     ...(check !== '' && { healthy_if: `{{${state}}} in ['ok', 'warning']` }),
   };
   return stringify(role, { lineWidth: 0 });
+}
+
+function checkPath(name: string): string {
+  return `${CUSTOM_PACK}/checks/${name}-listens.yaml`;
+}
+
+/** `ports` includes UDP, and `details.tcp` has at most 256 sockets. */
+function checkText({ name, group, port }: EnteredService): string {
+  const tcp = 'collector.openports.details.tcp';
+  const check = {
+    summary: `${name} listens on port ${port}`,
+    ...(group.trim() !== '' && { if_group: group.trim() }),
+    critical_if: `${port} not in {{collector.openports.ports}} or (len({{${tcp}}}) < 256 and ${port} not in {{${tcp}.*.port}})`,
+    ok_output: `${name} listens on TCP port ${port}`,
+    critical_output: `${name} is not listening on TCP port ${port}`,
+    attempts: 3,
+  };
+  return stringify(check, { lineWidth: 0 });
 }

@@ -8,9 +8,9 @@ import { faultsInEveryLook, goTo, until } from '../support/visitor';
 
 test('a service is defined in the form, shows why its member is out, and is removed', async () => {
   const site = currentSite();
-  const { roles } = consoleApi(site.launched);
+  const { roles, checks } = consoleApi(site.launched);
   const findShop = async () => (await roles.list.query()).find(({ name }) => name === 'shop');
-  await using listener = createServer().listen(0, '127.0.0.1');
+  const listener = createServer().unref().listen(0, '127.0.0.1');
   await once(listener, 'listening');
   const { port } = listener.address() as AddressInfo;
 
@@ -30,9 +30,16 @@ test('a service is defined in the form, shows why its member is out, and is remo
   expect(text).toContain('listens only on loopback');
   expect(await faultsInEveryLook(page)).toEqual([]);
 
+  const checkState = async () =>
+    (await checks.list.query({ search: 'shop-listens' })).rows.map(({ state }) => state).join();
+  await until(checkState, (state) => state === 'ok');
+  listener.close();
+  await until(checkState, (state) => state === 'critical');
+
   await page.getByRole('button', { name: 'Remove' }).click();
   await dialog.getByRole('textbox').fill('shop');
   await dialog.getByRole('button', { name: 'Remove' }).click();
   await until(findShop, (row) => row === undefined);
+  await until(checkState, (state) => state === '');
   expect(faults).toEqual([]);
 });

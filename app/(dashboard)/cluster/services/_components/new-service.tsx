@@ -10,6 +10,7 @@ import {
 } from 'react';
 import { GroupSetField } from '@/app/_components/group-set-field';
 import { Button } from '@/app/_components/ui/button';
+import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -51,6 +52,7 @@ interface NewServiceDialogProps {
 
 function NewServiceDialog({ onSaved, onClose }: NewServiceDialogProps): ReactElement {
   const [texts, setTexts] = useState(EMPTY);
+  const [alerts, setAlerts] = useState(true);
   const save = useMutation(
     useTRPC().packs.createService.mutationOptions({
       onSuccess: ({ pending, warnings = [] }, { name }) =>
@@ -73,7 +75,7 @@ function NewServiceDialog({ onSaved, onClose }: NewServiceDialogProps): ReactEle
 
   function submit(event: FormEvent): void {
     event.preventDefault();
-    save.mutate({ ...texts, name: texts.name.trim(), check: texts.check.trim(), port });
+    save.mutate({ ...texts, name: texts.name.trim(), check: texts.check.trim(), port, alerts });
   }
 
   return (
@@ -110,6 +112,13 @@ function NewServiceDialog({ onSaved, onClose }: NewServiceDialogProps): ReactEle
           hint="Without a check, a node serves while something listens on the port."
           {...field('check')}
         />
+        {texts.check.trim() === '' && (
+          <CheckField
+            label="Alert while it is not listening on a node"
+            checked={alerts}
+            onChange={setAlerts}
+          />
+        )}
         <TextField label="Description (optional)" {...field('summary')} />
       </DialogForm>
     </Dialog>
