@@ -66,7 +66,7 @@ export async function undoRevision(
     const at = author.indexOf(': ');
     const [id, rule] = [author.slice(0, at), author.slice(at + 2)];
     const rules = entries.some(({ type }) => type === 'generator') ? reportedGeneratorId(id) : id;
-    const text = `${rolledBackText(scope, revision)}${[...left, ...done].join('; ')}`;
+    const text = `${rolledBackText(scope, revision)}${[...new Set([...left, ...done])].join('; ')}`;
     const to = left.length > 0 ? 'error' : 'not-eligible';
     return { rules, rule, atMs, text, changes, from: 'fixed', to };
   });

@@ -20,6 +20,7 @@ import {
   usesError,
   zoneError,
 } from './join-fields';
+import { DnsHint } from './dns-hint';
 import { LoopbackNotice } from './loopback-notice';
 
 interface JoinFormProps {
@@ -90,7 +91,7 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
       />
       <CheckField
         label="Resolve service names on this host"
-        hint="Connects systemd-resolved to the agent. Turn on gossip and DNS for the zone first."
+        hint={fields.connectDns ? <DnsHint zone={fields.zone} /> : 'Connects systemd-resolved to the agent.'}
         checked={fields.connectDns}
         onChange={(connectDns) => set({ connectDns })}
       />

@@ -51,8 +51,8 @@ function KvReadOnlyView({ record }: { readonly record: AuthoredKvRecord | null }
         {record?.value ?? 'This key has no value.'}
       </pre>
       <p className="text-small text-ink-3">
-        Editing requires the operator role and the enforce permission, because values can be used in
-        generated files. Ask an admin to grant both.
+        Editing needs the operator role and the “Enforce rules” permission, because generated files
+        can use values.
       </p>
     </div>
   );

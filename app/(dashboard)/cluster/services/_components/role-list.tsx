@@ -48,7 +48,7 @@ export function RoleList({ first }: { first: readonly RoleRow[] }) {
           {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      <Card flush title="Services" note="what runs where, and its name in DNS">
+      <Card flush title="Services" note="select one for its nodes and addresses">
         {data.length === 0 ? <NoRole /> : <RoleTable roles={data} />}
       </Card>
     </>
@@ -80,12 +80,12 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
                 {role.name}
               </Link>{' '}
               {role.isDetected && <Badge>detected</Badge>}
-              <span className="block text-small text-ink-3">{role.summary}</span>
+              <span className="block text-small text-ink-3">{role.summary !== role.name && role.summary}</span>
             </RowTh>
             <Td label="Health">
               <RoleHealthSummary {...role} />
             </Td>
-            <Td numeric label="Serving">
+            <Td numeric label="Serving" className={role.serving === 0 ? 'text-warning' : undefined}>
               {formatCount(role.serving)} of{' '}
               {formatCount(role.passing + role.failing + role.unknown + role.silent)}
             </Td>

@@ -1,5 +1,4 @@
 import Link from 'next/link';
-import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
 import { formatPlural } from '@/common/base/format';
 import type { RoleDefinition } from '@/common/monitoring/role-view';
@@ -27,12 +26,11 @@ export function RoleDefinitions({ definitions }: { definitions: readonly RoleDef
 }
 
 function Definition({ definition }: { definition: RoleDefinition }) {
-  const { pack, level, group, healthyIf, needs, nodeCount, isDetected } = definition;
+  const { pack, group, healthyIf, needs, nodeCount, isDetected } = definition;
   return (
     <>
       <p className="flex flex-wrap items-center gap-2 text-ink-2">
-        healthy if <Badge>{level}</Badge>
-        <span className="text-small text-ink-3">on {formatPlural(nodeCount, 'node')}</span>
+        On {formatPlural(nodeCount, 'node')}, it is healthy if:
       </p>
       <pre className="overflow-x-auto rounded-md border border-line bg-canvas px-3 py-2 font-mono text-small whitespace-pre-wrap [overflow-wrap:anywhere]">
         {healthyIf}

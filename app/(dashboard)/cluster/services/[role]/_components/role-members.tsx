@@ -74,6 +74,7 @@ function MemberRow({ member, node, isOpen, onToggle }: MemberRowProps) {
         >
           {member.name}
         </Link>
+        <span className="block text-small font-normal text-ink-3">zone {member.zone}</span>
       </RowTh>
       <Td label="Health" className="align-top">
         <RoleStatus health={member.health} isOld={isOld} />
@@ -84,8 +85,10 @@ function MemberRow({ member, node, isOpen, onToggle }: MemberRowProps) {
           .join(' ')}
       </Td>
       <Td label="Discovery" className="align-top text-ink-2 [overflow-wrap:anywhere]">
-        <span className="block">{discoveryText(member)}</span>
-        <RoleReason nodeId={member.nodeId} reason={member.reason} />
+        <div className="min-w-0">
+          <p>{discoveryText(member)}</p>
+          <RoleReason nodeId={member.nodeId} reason={member.reason} />
+        </div>
       </Td>
       <Td label="Since" className="align-top whitespace-nowrap text-ink-2">
         <RelativeTime atMs={member.sinceMs} />
@@ -98,6 +101,8 @@ function MemberRow({ member, node, isOpen, onToggle }: MemberRowProps) {
 }
 
 function discoveryText({ excludedBy, isGossiping }: RoleMember): string {
+  if (excludedBy === 'loopback')
+    return "Not advertised: it listens only on loopback. In the service's own configuration, listen on the node's address too and allow remote clients.";
   if (excludedBy !== null) return `Not advertised: ${EXCLUSION_TEXTS[excludedBy]}.`;
   return isGossiping ? 'Serving' : 'Serving, but not in DNS: gossip is off on this node.';
 }
