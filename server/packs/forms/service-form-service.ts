@@ -51,7 +51,8 @@ export function createServiceFormService({
     remove(name, by) {
       const path = rolePath(name);
       const changes = (files: PackTexts): PackFileChange[] => {
-        if (files.has(path)) return [path, checkPath(name)].map((each) => ({ path: each, text: null }));
+        if (files.has(path))
+          return [path, checkPath(name)].map((each) => ({ path: each, text: null }));
         throw new AppError('NOT_FOUND', `Service ${name} not found in the pack ${CUSTOM_PACK}.`);
       };
       return writeForm(

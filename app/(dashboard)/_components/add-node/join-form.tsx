@@ -9,6 +9,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { addressRangeError } from '@/app/_lib/address-range';
 import { HOST_PERMISSION_NAMES, HOST_PERMISSIONS } from '@/common/fleet/host-permissions';
+import { DnsHint } from './dns-hint';
 import {
   EXPIRY_LABELS,
   expiriesFor,
@@ -20,7 +21,6 @@ import {
   usesError,
   zoneError,
 } from './join-fields';
-import { DnsHint } from './dns-hint';
 import { LoopbackNotice } from './loopback-notice';
 
 interface JoinFormProps {
@@ -91,7 +91,13 @@ export function JoinForm({ fields, onChange, busy, error, onSubmit, onClose }: J
       />
       <CheckField
         label="Resolve service names on this host"
-        hint={fields.connectDns ? <DnsHint zone={fields.zone} /> : 'Connects systemd-resolved to the agent.'}
+        hint={
+          fields.connectDns ? (
+            <DnsHint zone={fields.zone} />
+          ) : (
+            'Connects systemd-resolved to the agent.'
+          )
+        }
         checked={fields.connectDns}
         onChange={(connectDns) => set({ connectDns })}
       />

@@ -35,7 +35,10 @@ test('the unit gives its own interface the server, after limiting it to the doma
   expect(await connectResolved(host(), DNS, NAME)).toBe(FILE);
   const calls = readFileSync(join(folder, FILE), 'utf8').match(/(?<=^ExecStart=resolvectl ).*/gm);
   expect(calls?.[0]).toBe('default-route opsbro-dns no');
-  expect(calls?.slice(-2)).toEqual(['domain opsbro-dns ~opsbro', 'dns opsbro-dns 127.0.0.1:6766']);
+  expect(calls?.slice(-2)).toEqual([
+    'domain opsbro-dns ~opsbro',
+    'dns opsbro-dns 127.0.0.1:6766 169.254.67.67',
+  ]);
 });
 
 test('connecting again interrupts nothing', async () => {
@@ -99,7 +102,17 @@ test("removing the agent's service disconnects systemd-resolved", async () => {
 });
 
 test('a wildcard address is reached on loopback, and any other is refused', () => {
-  expect(resolvedUnit({ ...DNS, address: '0.0.0.0' })).toContain(' 127.0.0.1:6766\n');
-  expect(resolvedUnit({ ...DNS, address: '::' })).toContain(' [::1]:6766\n');
+  expect(resolvedUnit({ ...DNS, address: '0.0.0.0' })).toContain(' 127.0.0.1:6766 169.254.67.67\n');
+  expect(resolvedUnit({ ...DNS, address: '::' })).toContain(' [::1]:6766 169.254.67.67\n');
   expect(() => resolvedUnit({ ...DNS, address: '192.0.2.7' })).toThrow('Set dns.address');
+});
+
+test('a host without any server is connected if it has no fallback servers either', async () => {
+  const manager =
+    'org.freedesktop.resolve1 /org/freedesktop/resolve1 org.freedesktop.resolve1.Manager';
+  const machine = host({
+    'resolvectl dns': { output: 'Global:\nLink 2 (eth0):' },
+    [`busctl get-property ${manager} FallbackDNS`]: { output: 'a(iiay) 0\n' },
+  });
+  expect(await connectResolved(machine, DNS, 'a.node.opsbro')).toContain('opsbro-dns.service');
 });

@@ -80,7 +80,9 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
                 {role.name}
               </Link>{' '}
               {role.isDetected && <Badge>detected</Badge>}
-              <span className="block text-small text-ink-3">{role.summary !== role.name && role.summary}</span>
+              <span className="block text-small text-ink-3">
+                {role.summary !== role.name && role.summary}
+              </span>
             </RowTh>
             <Td label="Health">
               <RoleHealthSummary {...role} />
