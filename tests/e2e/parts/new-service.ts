@@ -31,7 +31,9 @@ test('a service is defined in the form, shows why its member is out, and is remo
   expect(await faultsInEveryLook(page)).toEqual([]);
 
   const checkState = async () =>
-    (await checks.list.query({ search: 'shop-listens' })).rows.map(({ state }) => state).join();
+    (await checks.list.query({ check: 'custom.shop-listens' })).rows
+      .map(({ state }) => state)
+      .join();
   await until(checkState, (state) => state === 'ok');
   listener.close();
   await until(checkState, (state) => state === 'critical');
