@@ -20,7 +20,7 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
   const atMs = pastMoment((await searchParams).at, serverNowMs());
   if (atMs !== undefined) {
     const fleet = await api.history.fleet({ atMs });
-    const compliance = await api.history.compliance({ atMs });
+    const compliance = await api.history.compliance({ atMs, rulesOnly: true });
     const past = await api.timeline.list({ untilMs: atMs, limit: EVENTS_SHOWN });
     return <HistoryOverview fleet={fleet} compliance={compliance} events={past} />;
   }

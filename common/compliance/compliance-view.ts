@@ -85,6 +85,14 @@ export interface ComplianceGroupRow {
   readonly days: readonly DayScore[];
 }
 
+/** Selects the results that a view counts. */
+export interface ResultFilter {
+  /** Leaves out generators, as the dashboard does. */
+  readonly rulesOnly?: boolean | undefined;
+  /** Only the members of this group; empty for all nodes. */
+  readonly group?: string | undefined;
+}
+
 /** A rule over all nodes. */
 export interface RuleRow {
   readonly rules: string;
@@ -171,3 +179,9 @@ export interface Waiver extends WaiverEdit {
 
 /** How long an offline node's last results count, so that a reboot does not move the score. */
 export const RESULTS_VALID_MS = 15 * 60_000;
+
+/** `web-1`, `group web` or `all nodes`. */
+export function waiverScope({ nodeName, group }: Pick<Waiver, 'nodeName' | 'group'>): string {
+  const parts = [nodeName, group && `group ${group}`].filter((part) => part !== '');
+  return parts.join(' in ') || 'all nodes';
+}

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { moment } from '@/common/base/moment';
 import { machineText } from '@/common/base/text';
 import { COMPLIANCE_GROUPINGS } from '@/common/compliance/compliance-view';
 import { fleetPause } from '@/common/compliance/fleet-pause';
@@ -13,21 +14,36 @@ import {
 const nodeId = machineText(64, 1);
 const name = machineText(200, 1);
 const onNode = z.strictObject({ nodeId, rules: name });
+const rulesOnly = z.boolean().optional().describe('Leave out generators, as the dashboard does.');
+const group = machineText(128).optional().describe('Only the members of this group.');
+const filter = z.strictObject({ rulesOnly, group }).optional();
 
 export const complianceRouter = router({
   /** Get fleet compliance now and over 90 days, least compliant rules first. */
-  overview: viewerProcedure.query(({ ctx }) => ctx.services.compliance.overview()),
+  overview: viewerProcedure
+    .input(filter)
+    .query(({ ctx, input }) => ctx.services.compliance.overview(input)),
+
+  /**
+   * List each node's rule results with evidence and waivers, now or at a past time. A page has 100
+   * nodes; pass its `next` as `after`. Generators are left out.
+   */
+  evidence: viewerProcedure
+    .input(z.strictObject({ atMs: moment.optional(), group, after: nodeId.optional() }))
+    .query(({ ctx, input }) => ctx.services.past.evidence(input)),
 
   /** Get whether any rule is added, enforced or waived, beyond the built-in audit. */
   isInUse: viewerProcedure.query(({ ctx }) => ctx.services.compliance.isInUse()),
 
   /** Get compliance by pack, group or zone. */
   groups: viewerProcedure
-    .input(z.strictObject({ by: z.enum(COMPLIANCE_GROUPINGS) }))
-    .query(({ ctx, input }) => ctx.services.compliance.groups(input.by)),
+    .input(z.strictObject({ by: z.enum(COMPLIANCE_GROUPINGS), rulesOnly }))
+    .query(({ ctx, input }) => ctx.services.compliance.groups(input.by, input)),
 
   /** Get rule status by node, for the 300 least compliant nodes. */
-  matrix: viewerProcedure.query(({ ctx }) => ctx.services.compliance.matrix()),
+  matrix: viewerProcedure
+    .input(filter)
+    .query(({ ctx, input }) => ctx.services.compliance.matrix(input)),
 
   /** List generators with their output paths, nodes and last change, least compliant first. */
   generators: viewerProcedure.query(({ ctx }) => ctx.services.compliance.generators()),

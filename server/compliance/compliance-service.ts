@@ -8,6 +8,7 @@ import {
   type ComplianceMatrix,
   type ComplianceOverview,
   NO_RULES,
+  type ResultFilter,
   type RulePage,
   sumOfRules,
   type Waiver,
@@ -63,17 +64,18 @@ function complianceReads(deps: ComplianceServiceDeps) {
   return {
     causes: driftCauses(deps, store),
 
-    async overview(): Promise<ComplianceOverview> {
+    async overview(filter: ResultFilter = {}): Promise<ComplianceOverview> {
+      const { group = '' } = filter;
       const nowMs = clock.wallMs();
       const [rows, days, files, isInUse] = await Promise.all([
-        store.rules(nowMs),
-        findScores(database, 'all', nowMs),
+        store.rules(nowMs, filter),
+        findScores(database, group === '' ? 'all' : 'group', nowMs),
         store.heads(),
         store.isInUse(),
       ]);
       return {
         counts: sumOfRules(rows),
-        days: days.get('') ?? [],
+        days: days.get(group) ?? [],
         rows: await withTitles(database, rows.toSorted(byLeastCompliant)),
         files,
         isInUse,
@@ -83,9 +85,9 @@ function complianceReads(deps: ComplianceServiceDeps) {
     isInUse: (): Promise<boolean> => store.isInUse(),
 
     /** Least compliant first. */
-    async groups(by: ComplianceGrouping): Promise<ComplianceGroupRow[]> {
+    async groups(by: ComplianceGrouping, filter: ResultFilter = {}): Promise<ComplianceGroupRow[]> {
       const nowMs = clock.wallMs();
-      const counts = await countRules(database, by, nowMs);
+      const counts = await countRules(database, by, nowMs, filter);
       const days = await findScores(database, by, nowMs);
       const rows = [...counts].map(([key, counts]) => {
         return { key, counts, days: days.get(key) ?? [] };
@@ -95,8 +97,8 @@ function complianceReads(deps: ComplianceServiceDeps) {
       );
     },
 
-    async matrix(): Promise<ComplianceMatrix> {
-      const matrix = await findMatrix(database, clock.wallMs());
+    async matrix(filter: ResultFilter = {}): Promise<ComplianceMatrix> {
+      const matrix = await findMatrix(database, clock.wallMs(), filter);
       return { ...matrix, rows: await withTitles(database, matrix.rows) };
     },
 

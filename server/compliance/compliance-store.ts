@@ -1,10 +1,12 @@
 import {
+  type ResultFilter,
   RULE_STATUSES,
   type RuleMember,
   type RulePage,
   type RuleRow,
   type RulesHead,
 } from '@/common/compliance/compliance-view';
+import { parseGeneratorId } from '@/common/compliance/generator-id';
 import { rulesDescriptor } from '@/common/compliance/reported-rules';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Database, Sql } from '@/server/db/database';
@@ -13,7 +15,13 @@ import { readSnapshot } from '@/server/db/snapshot';
 import { type StoredStatusFields, statusFieldsOf } from '@/server/fleet/nodes/node-row';
 import { statusColumns } from '@/server/fleet/nodes/status-sql';
 import { countedDocuments } from '@/server/monitoring/document-count-queries';
-import { RULE_STATUS_FINGERPRINT_SQL, RULE_STATUS_SQL, rankOf } from './rule-status-sql';
+import {
+  FILTERED_STATUS_SQL,
+  filterValues,
+  RULE_STATUS_FINGERPRINT_SQL,
+  RULE_STATUS_SQL,
+  rankOf,
+} from './rule-status-sql';
 import { addedUp, timesOf } from './score-store';
 
 const MEMBERS_MAX = 500;
@@ -35,14 +43,17 @@ export function createComplianceStore(database: Database) {
   const kept = new FingerprintedRead<readonly RuleRow[]>();
   return {
     /** Fleet-wide status of each rule, sorted by name. */
-    rules: (nowMs: number): Promise<readonly RuleRow[]> =>
-      readSnapshot(database, (snapshot) =>
+    async rules(nowMs: number, filter: ResultFilter = {}): Promise<readonly RuleRow[]> {
+      if (filter.group) return countByRule(database, nowMs, filter);
+      const rows = await readSnapshot(database, (snapshot) =>
         kept.get(snapshot, {
           fingerprint: async (sql) =>
             JSON.stringify((await sql.query(RULE_STATUS_FINGERPRINT_SQL, timesOf(nowMs))).rows),
-          read: (sql) => countByRule(sql, nowMs),
+          read: (sql) => countByRule(sql, nowMs, {}),
         }),
-      ),
+      );
+      return rows.filter(({ rules }) => !filter.rulesOnly || !parseGeneratorId(rules));
+    },
 
     /** The descriptions of rule files. */
     async heads(): Promise<RulesHead[]> {
@@ -107,16 +118,16 @@ export function createComplianceStore(database: Database) {
   };
 }
 
-async function countByRule(sql: Sql, nowMs: number): Promise<RuleRow[]> {
+async function countByRule(sql: Sql, nowMs: number, filter: ResultFilter): Promise<RuleRow[]> {
   const { rows } = await sql.query<{
     rules: string;
     rule: string;
     standing: string;
     count: number;
   }>(
-    `SELECT rules, rule, standing, count(*)::int4 AS count FROM ${RULE_STATUS_SQL}
+    `SELECT rules, rule, standing, count(*)::int4 AS count FROM ${FILTERED_STATUS_SQL}
          GROUP BY rules, rule, standing ORDER BY rules, rule`,
-    timesOf(nowMs),
+    [...timesOf(nowMs), ...filterValues(filter)],
   );
   const counts = addedUp(rows, ({ rules, rule }) => JSON.stringify([rules, rule]));
   return [...counts].slice(0, RULES_MAX).map(([key, counts]) => {

@@ -1,4 +1,8 @@
-import { RULE_STATUSES, WAIVABLE_STATES } from '@/common/compliance/compliance-view';
+import {
+  type ResultFilter,
+  RULE_STATUSES,
+  WAIVABLE_STATES,
+} from '@/common/compliance/compliance-view';
 import { fingerprintSql } from '@/server/db/fingerprinted-read';
 import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 
@@ -34,6 +38,17 @@ export const RULE_STATUS_FINGERPRINT_SQL = `SELECT ARRAY[
   (SELECT ${fingerprintSql('id')} ${WAIVED}),
   (SELECT ${fingerprintSql('"nodeId", key, xmin')} FROM "NodeDocument" WHERE kind = 'rules')
 ]::text AS fingerprint`;
+
+/** The opposite of `parseGeneratorId`, for a column `rules`. */
+const IS_RULE_SQL = `(split_part(rules, '.', 2) <> 'generators' OR split_part(rules, '.', 3) = '')`;
+
+/** `RULE_STATUS_SQL` with a condition. `$3` and `$4` are the values of `filterValues`. */
+export const FILTERED_STATUS_SQL = `${RULE_STATUS_SQL}
+  WHERE (NOT $3::boolean OR ${IS_RULE_SQL}) AND ($4::text = '' OR $4 = ANY("memberOf"))`;
+
+export function filterValues({ rulesOnly = false, group = '' }: ResultFilter): [boolean, string] {
+  return [rulesOnly, group];
+}
 
 /** SQL for a status's position in `RULE_STATUSES`. */
 export function rankOf(status: string): string {

@@ -4,6 +4,7 @@ import {
   type DayScore,
   NO_RULES,
   RESULTS_VALID_MS,
+  type ResultFilter,
   RULE_STATUSES,
   type RuleCounts,
   SCORE_DAYS,
@@ -11,7 +12,7 @@ import {
 } from '@/common/compliance/compliance-view';
 import type { Sql } from '@/server/db/database';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
-import { RULE_STATUS_SQL } from './rule-status-sql';
+import { FILTERED_STATUS_SQL, filterValues } from './rule-status-sql';
 
 /** Allows a year-over-year comparison. */
 const RETENTION_DAYS = 400;
@@ -36,11 +37,12 @@ export async function countRules(
   sql: Sql,
   by: By,
   nowMs: number,
+  filter: ResultFilter,
 ): Promise<ReadonlyMap<string, RuleCounts>> {
   const { rows } = await sql.query<{ key: string; standing: string; count: number }>(
     `SELECT ${KEYS[by]} AS key, standing, count(*)::int4 AS count
-     FROM ${RULE_STATUS_SQL} GROUP BY 1, 2`,
-    timesOf(nowMs),
+     FROM ${FILTERED_STATUS_SQL} GROUP BY 1, 2`,
+    [...timesOf(nowMs), ...filterValues(filter)],
   );
   return addedUp(rows, ({ key }) => key);
 }
@@ -58,12 +60,12 @@ export function addedUp<Row extends { readonly standing: string; readonly count:
   return counts;
 }
 
-/** Records today's compliance scores. The last value of a day wins. */
+/** Records today's compliance scores, without generators. The last value of a day wins. */
 export async function recordScores(sql: Sql, nowMs: number): Promise<void> {
   const day = Math.floor(nowMs / DAY_MS);
   const rows: object[] = [];
   for (const by of Object.keys(KEYS) as By[]) {
-    for (const [key, counts] of await countRules(sql, by, nowMs)) {
+    for (const [key, counts] of await countRules(sql, by, nowMs, { rulesOnly: true })) {
       const score = scoreOf(counts);
       if (score.counted > 0) rows.push({ by, key, day, ...score });
     }

@@ -1,7 +1,7 @@
 import type { Waiver } from '@/common/compliance/compliance-view';
 import { WAIVERS_MAX } from '@/common/compliance/waiver';
 import type { NodeWaiver } from '@/common/protocol/enforcement-config';
-import type { Sql } from '@/server/db/database';
+import type { Sql, SqlValue } from '@/server/db/database';
 
 type Row = Omit<Waiver, 'createdMs' | 'expiresMs'> & {
   readonly createdAt: Date;
@@ -12,16 +12,26 @@ type Row = Omit<Waiver, 'createdMs' | 'expiresMs'> & {
  * Active waivers by end time.
  * @param rules restricts the result to one rule file
  */
-export async function findWaivers(sql: Sql, nowMs: number, rules?: string): Promise<Waiver[]> {
+export function findWaivers(sql: Sql, nowMs: number, rules?: string): Promise<Waiver[]> {
+  const condition = '"endedAt" IS NULL AND ($2::text IS NULL OR waiver.rules = $2)';
+  return selectWaivers(sql, condition, [new Date(nowMs), rules ?? null]);
+}
+
+/** The waivers that were active at a past time, by end time. */
+export function findWaiversAt(sql: Sql, atMs: number): Promise<Waiver[]> {
+  const condition = 'waiver."createdAt" <= $1 AND ("endedAt" IS NULL OR "endedAt" > $1)';
+  return selectWaivers(sql, condition, [new Date(atMs)]);
+}
+
+/** @param values the first is the time at which they have not expired */
+async function selectWaivers(sql: Sql, condition: string, values: SqlValue[]): Promise<Waiver[]> {
   const { rows } = await sql.query<Row>(
     `SELECT waiver.id, waiver.rules, waiver.rule, waiver."nodeId", waiver."group", waiver.reason, waiver.owner,
        waiver."createdBy", waiver."createdAt", waiver."expiresAt",
        coalesce(node.name, waiver."nodeId") AS "nodeName"
      FROM "RuleWaiver" waiver LEFT JOIN "Node" node ON node.id = waiver."nodeId"
-     WHERE waiver."endedAt" IS NULL AND waiver."expiresAt" > $1
-       AND ($2::text IS NULL OR waiver.rules = $2)
-     ORDER BY waiver."expiresAt", waiver.id LIMIT 1000`,
-    [new Date(nowMs), rules ?? null],
+     WHERE waiver."expiresAt" > $1 AND ${condition} ORDER BY waiver."expiresAt", waiver.id`,
+    values,
   );
   return rows.map(({ createdAt, expiresAt, ...row }) => {
     return { ...row, createdMs: createdAt.getTime(), expiresMs: expiresAt.getTime() };
@@ -78,20 +88,4 @@ export async function endWaiver(
     [id, new Date(nowMs)],
   );
   return rows[0];
-}
-
-export interface Waived {
-  readonly rules: string;
-  readonly rule: string;
-  readonly nodeId: string;
-  readonly group: string;
-}
-
-export async function findWaiversAt(sql: Sql, at: Date) {
-  const { rows } = await sql.query<Waived>(
-    `SELECT rules, rule, "nodeId", "group" FROM "RuleWaiver"
-     WHERE "createdAt" <= $1 AND "expiresAt" > $1 AND ("endedAt" IS NULL OR "endedAt" > $1)`,
-    [at],
-  );
-  return rows;
 }

@@ -18,8 +18,8 @@ export const historyRouter = router({
 
   /** Get compliance status at a past time. */
   compliance: viewerProcedure
-    .input(at)
-    .query(({ ctx, input }) => ctx.services.past.compliance(input.atMs)),
+    .input(at.extend({ rulesOnly: z.boolean().optional().describe('Leave out generators.') }))
+    .query(({ ctx, input }) => ctx.services.past.compliance(input.atMs, input.rulesOnly)),
 
   /** List node changes between two times. The end defaults to now. */
   changes: viewerProcedure

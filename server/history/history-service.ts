@@ -1,6 +1,7 @@
 import type { FleetChanges, PastCompliance, PastFleet } from '@/common/admin/history-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import type { EvidencePage, EvidenceQuery } from '@/common/compliance/evidence';
 import type { HostChanges, PeerComparison } from '@/common/fleet/host-difference';
 import type { PastProcesses } from '@/common/fleet/inventory';
 import {
@@ -15,6 +16,7 @@ import { createComplianceStore } from '@/server/compliance/compliance-store';
 import type { Database } from '@/server/db/database';
 import { fleetChanges } from './change-queries';
 import { rulesAt } from './compliance-history';
+import { evidencePage } from './evidence-page';
 import { nodesAt } from './fleet-history';
 import { changesBefore } from './host-changes';
 import { compareWithPeers } from './peer-comparison';
@@ -83,15 +85,19 @@ export function createHistoryService({ database, clock }: HistoryServiceDeps) {
       };
     },
 
-    async compliance(atMs: number): Promise<PastCompliance> {
+    async compliance(atMs: number, rulesOnly = false): Promise<PastCompliance> {
       const files = await createComplianceStore(database).heads();
       return {
         atMs,
         sinceMs: await firstSnapshotMs(database),
         files,
-        ...(await rulesAt(database, atMs)),
+        ...(await rulesAt(database, atMs, rulesOnly)),
       };
     },
+
+    /** @throws {AppError} INVALID for a time outside the recorded history */
+    evidence: (query: EvidenceQuery): Promise<EvidencePage> =>
+      evidencePage(database, query, clock.wallMs()),
 
     /**
      * Lists changes by node.

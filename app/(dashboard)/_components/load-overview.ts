@@ -26,7 +26,9 @@ export async function loadOverview(
   const [overview, events, compliance, channels] = await Promise.all([
     api.nodes.overview(query),
     api.timeline.list({ limit: EVENTS_SHOWN, topics: OVERVIEW_TOPICS }),
-    api.compliance.isInUse().then((isInUse) => (isInUse ? api.compliance.overview() : NOT_IN_USE)),
+    api.compliance
+      .isInUse()
+      .then((isInUse) => (isInUse ? api.compliance.overview({ rulesOnly: true }) : NOT_IN_USE)),
     hasChecklist ? api.channels.list() : [],
   ]);
   return { overview, events, compliance, channel: channelProgress(channels) };

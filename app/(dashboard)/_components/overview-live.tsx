@@ -29,12 +29,15 @@ const COMPLIANCE_REFRESH_MS = 15_000;
 function useCompliance(first: ComplianceOverview): ComplianceOverview {
   const paused = usePausedAtMs() !== null;
   return useQuery(
-    useTRPC().compliance.overview.queryOptions(undefined, {
-      initialData: first,
-      staleTime: COMPLIANCE_REFRESH_MS,
-      gcTime: 0,
-      refetchInterval: !paused && first.isInUse && COMPLIANCE_REFRESH_MS,
-    }),
+    useTRPC().compliance.overview.queryOptions(
+      { rulesOnly: true },
+      {
+        initialData: first,
+        staleTime: COMPLIANCE_REFRESH_MS,
+        gcTime: 0,
+        refetchInterval: !paused && first.isInUse && COMPLIANCE_REFRESH_MS,
+      },
+    ),
   ).data;
 }
 

@@ -8,7 +8,7 @@ import {
 } from '../compliance';
 import type { ComplianceExport } from './export-compliance';
 
-const STYLE = `
+export const REPORT_STYLE = `
   @page { size: A4; margin: 15mm }
   body { font: 10pt/1.4 system-ui, sans-serif; color: #15181e; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
   h1 { font-size: 16pt } h2 { font-size: 11pt; margin: 1.5rem 0 .25rem; break-after: avoid }
@@ -27,7 +27,7 @@ export function complianceHtml({ host, atMs, reports }: ComplianceExport): strin
   const at = new Date(atMs).toISOString().slice(0, 16).replace('T', ' ');
   const title = escapeHtml(`Compliance report for ${host}`);
   return `<!doctype html>
-<html lang="en"><meta charset="utf-8"><title>${title}</title><style>${STYLE}</style>
+<html lang="en"><meta charset="utf-8"><title>${title}</title><style>${REPORT_STYLE}</style>
 <h1>${title}</h1>
 <p>${at} UTC. ${counts.join(', ') || 'No rules'}.</p>
 ${reports.map(section).join('')}</html>

@@ -84,16 +84,21 @@ export async function findStatuses(
   return found;
 }
 
-/** The known status of all nodes at a time. */
+/**
+ * The known status of nodes at a time.
+ * @param nodeIds defaults to all nodes
+ */
 export async function findStatusesAt(
   sql: Sql,
   atMs: number,
+  nodeIds?: readonly string[],
 ): Promise<ReadonlyMap<string, PastStanding>> {
   const { rows } = await sql.query<{ id: string; state: PastStanding }>(
     `SELECT node.id, event.state FROM "Node" node, LATERAL (
        SELECT state FROM "NodeEvent" WHERE "nodeId" = node.id AND at <= $1
-       ORDER BY at DESC, id DESC LIMIT 1) event`,
-    [new Date(atMs)],
+       ORDER BY at DESC, id DESC LIMIT 1) event
+     WHERE $2::text[] IS NULL OR node.id = ANY($2::text[])`,
+    [new Date(atMs), nodeIds ?? null],
   );
   return new Map(rows.map(({ id, state }) => [id, state]));
 }
