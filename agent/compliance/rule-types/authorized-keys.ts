@@ -1,5 +1,10 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
+import {
+  expandKeyPath,
+  isKeyLine,
+  parseAuthorizedKey,
+} from '@/agent/collectors/service/authorized-key';
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import type { UserAccount } from '../accounts';
@@ -10,8 +15,7 @@ import {
   joinFindings,
   manualFinding,
 } from '../define-rule-type';
-import { isKeyLine, parseAuthorizedKey } from '../formats/authorized-key';
-import { expandKeyPath, keyFilePatterns } from '../formats/authorized-key-files';
+import { keyFilePatterns } from '../formats/authorized-key-files';
 import type { MachineView } from '../machine-view';
 import { accountName, oneLine, yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';

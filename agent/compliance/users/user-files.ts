@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
+import { expandKeyPath } from '@/agent/collectors/service/authorized-key';
 import type { UserAccount } from '../accounts';
 import { COMPLIANT, type Finding, joinFindings, manualFinding } from '../define-rule-type';
 import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
-import { expandKeyPath, keyFilePatterns } from '../formats/authorized-key-files';
+import { keyFilePatterns } from '../formats/authorized-key-files';
 import { withoutSudoUser } from '../formats/sudoers-users';
 import type { MachineView } from '../machine-view';
 import { absentPathFinding } from '../text-finding';

@@ -1,9 +1,16 @@
+import { posix } from 'node:path';
+
 export interface AuthorizedKey {
   /** The Base64 key, which includes its type. */
   readonly blob: string;
   /** Equal for lines that grant the same access. Comments do not count. */
   readonly grant: string;
 }
+
+export const DEFAULT_KEY_FILES: readonly string[] = [
+  '.ssh/authorized_keys',
+  '.ssh/authorized_keys2',
+];
 
 const LINE =
   /^(?:((?:"(?:\\"|\\(?!")|[^"\\])*"|[^\s"])+)[ \t]+)??((?:ssh|ecdsa|sk|rsa|webauthn)-[\w@.-]+)[ \t]+([A-Za-z0-9+/]{32,}={0,3})(?:[ \t]|$)/;
@@ -34,4 +41,23 @@ export function parseAuthorizedKey(line: string): AuthorizedKey | undefined {
 
 function nameOf(option: string): string {
   return option.replace(/=.*/, '');
+}
+
+/** Resolves a value of AuthorizedKeysFile for an account. */
+export function expandKeyPath(
+  pattern: string,
+  { name, uid, home }: { readonly name: string; readonly uid: number; readonly home: string },
+): string {
+  const tokens: Record<string, string> = {
+    '%h': home,
+    '~': home,
+    '%u': name,
+    '%U': String(uid),
+    '%%': '%',
+  };
+  return posix.resolve(
+    '/',
+    home,
+    pattern.replace(/%.|^~/g, (token) => tokens[token] ?? token),
+  );
 }

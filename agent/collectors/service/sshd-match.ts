@@ -1,4 +1,4 @@
-import type { SshdSetting } from '@/agent/collectors/service/sshd-config';
+import type { SshdSetting } from './sshd-config';
 
 /** An account as sshd's `Match User` and `Match Group` see it. */
 export interface SshLogin {
