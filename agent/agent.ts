@@ -92,6 +92,7 @@ export class Agent {
       groups: () => this.groups.names(),
       names: () => [uplink.nodeId, this.name, host.hostname],
       serverUrl: () => uplink.status().serverUrl,
+      onAccounts: (inventory) => this.#bus.emit('accountsRead', inventory),
     });
     const memory = new CollectorMemory({
       clock,

@@ -1,3 +1,4 @@
+import type { AccountInventory } from '@/common/fleet/host-account';
 import type { Watch } from '@/common/monitoring/watch';
 import type { CollectorParameters } from './define-collector';
 
@@ -13,6 +14,8 @@ export interface AgentView {
   isLogAllowed(source: string): boolean;
   /** Keeps lines as evidence. They must not be in collector data, which every viewer can read. */
   keepMatchedLines(check: string, lines: readonly string[]): void;
+  /** Sends the accounts to the server. Only admins may see them, so they are not collector data. */
+  reportAccounts(inventory: AccountInventory): void;
 }
 
 /** For collectors that run outside an agent. */
@@ -22,4 +25,5 @@ export const NO_AGENT: AgentView = {
   serverUrl: () => null,
   isLogAllowed: () => false,
   keepMatchedLines: () => undefined,
+  reportAccounts: () => undefined,
 };

@@ -4,6 +4,7 @@ import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import type { ModuleConfig } from '@/agent/config/module-settings';
 import { collectorParameters } from '@/agent/packs/collector-parameters';
 import type { Pack } from '@/agent/packs/pack-tree';
+import type { AccountInventory } from '@/common/fleet/host-account';
 import { isWatch, type Watch, watch, watchAppliesTo } from '@/common/monitoring/watch';
 
 export interface WatchesDeps {
@@ -12,6 +13,7 @@ export interface WatchesDeps {
   /** This node's ID and names. */
   readonly names: () => readonly string[];
   readonly serverUrl: () => string | null;
+  readonly onAccounts?: (inventory: AccountInventory) => void;
 }
 
 export interface MatchedLines {
@@ -65,6 +67,10 @@ export class Watches implements AgentView {
 
   isLogAllowed(source: string): boolean {
     return isLogAllowed(source, this.#deps.allowedLogs);
+  }
+
+  reportAccounts(inventory: AccountInventory): void {
+    this.#deps.onAccounts?.(inventory);
   }
 
   keepMatchedLines(check: string, added: readonly string[]): void {

@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events';
 import type { ComplianceReport, ComplianceState, RuleEvent } from '@/common/compliance/compliance';
+import type { AccountInventory } from '@/common/fleet/host-account';
 import type { CheckHistoryEntry, CheckReport } from '@/common/monitoring/check-report';
 import type { GroupChange } from '@/common/monitoring/detection';
 import type { DocumentKind } from '@/common/protocol/node-document';
@@ -15,6 +16,8 @@ export type AgentEvents = EventEmitter<{
   itemsChanged: [report: CheckReport, changes: readonly CheckHistoryEntry[]];
   groupChanged: [change: GroupChange];
   packsLoaded: [];
+  /** The object is the same as before unless the accounts were read again. */
+  accountsRead: [inventory: AccountInventory];
   /** A rule file ran. `changes` lists the rules whose state changed. */
   rulesRan: [changes: readonly RuleEvent[]];
   /** The state of a rule file changed, or it remediated something. */

@@ -7,6 +7,7 @@ import type { Monitoring } from '@/agent/runtime/monitoring';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { reportedGeneratorId } from '@/common/compliance/generator-id';
+import type { AccountInventory } from '@/common/fleet/host-account';
 import { checkDescriptorOf } from './check-descriptor';
 import { membershipDocument, roundTripsDocument } from './membership-documents';
 import { ROUND_TRIPS_MS } from './membership-reporter';
@@ -30,6 +31,13 @@ export interface CreateReporterDeps {
 export function createReporter(deps: CreateReporterDeps): Reporter {
   const { clock, log, sink, packs, membership = () => undefined } = deps;
   const { checks, compliance, detection, generators, roles } = deps.monitoring;
+  let inventory: AccountInventory | undefined;
+  deps.bus.on('accountsRead', (read) => {
+    if (read === inventory) return;
+    inventory = read;
+    for (const kind of ['account', 'account-summary'] as const)
+      deps.bus.emit('documentChanged', kind);
+  });
   return new Reporter({
     clock,
     log: log.part('reporting'),
@@ -57,6 +65,11 @@ export function createReporter(deps: CreateReporterDeps): Reporter {
           id: reportedGeneratorId(descriptor.id),
         })),
       ],
+      account: () => inventory?.accounts ?? [],
+      'account-summary': () => ({
+        count: inventory?.accounts.length ?? null,
+        gaps: [...(inventory?.gaps ?? [])],
+      }),
       groups: () => ({ memberships: [...detection.memberships()] }),
       membership: () => membershipDocument(membership()),
       'round-trips': () => roundTripsDocument(membership(), clock.wallMs() - ROUND_TRIPS_MS),

@@ -3,17 +3,18 @@ import { parseJson } from '@/common/base/json';
 import { packDescriptor, reportedPackErrors } from '@/common/base/pack-descriptor';
 import { machineText } from '@/common/base/text';
 import { rulesDescriptor } from '@/common/compliance/reported-rules';
+import { accountSummary, hostAccount } from '@/common/fleet/host-account';
 import { reportedMembership, reportedRoundTrips } from '@/common/fleet/reported-membership';
 import { dashboardDescriptor } from '@/common/metrics/dashboard';
 import { checkDescriptor } from '@/common/monitoring/check-status';
 import { detectorDescriptor, nodeGroups } from '@/common/monitoring/detection';
 import { roleDescriptor } from '@/common/monitoring/role';
-import { SERVICES_PROTOCOL } from './version';
+import { ACCOUNTS_PROTOCOL, SERVICES_PROTOCOL } from './version';
 
 /**
  * A node's configuration documents, each reported in full on change. `check`, `detector`, `role`,
- * `rules`, `dashboard` and `pack` are keyed by ID; `groups`, `pack-faults`, `membership` and
- * `round-trips` have an empty key.
+ * `rules`, `dashboard`, `pack` and `account` are keyed by ID or name; the others have an empty key.
+ * Only admins may read `account` and `account-summary`.
  */
 export const DOCUMENT_SCHEMAS = {
   check: checkDescriptor,
@@ -26,6 +27,8 @@ export const DOCUMENT_SCHEMAS = {
   'pack-faults': reportedPackErrors,
   membership: reportedMembership,
   'round-trips': reportedRoundTrips,
+  account: hostAccount,
+  'account-summary': accountSummary,
 } as const;
 
 export const DOCUMENT_KINDS = [
@@ -39,10 +42,18 @@ export const DOCUMENT_KINDS = [
   'pack-faults',
   'membership',
   'round-trips',
+  'account',
+  'account-summary',
 ] as const;
 
 /** Kinds of which a node has one document, with an empty key. */
-export const SINGLE_KINDS = ['groups', 'pack-faults', 'membership', 'round-trips'] as const;
+export const SINGLE_KINDS = [
+  'groups',
+  'pack-faults',
+  'membership',
+  'round-trips',
+  'account-summary',
+] as const;
 export type SingleKind = (typeof SINGLE_KINDS)[number];
 
 export type DocumentKind = keyof typeof DOCUMENT_SCHEMAS;
@@ -90,8 +101,9 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
   return protocol >= AUTOMATION_PROTOCOL ? older : withoutAutomationFields(protocol, older);
 }
 
-/** An older server would order patch runs by a detected service. */
+/** An older server would reject accounts, and order patch runs by a detected service. */
 export function isKnownToProtocol(protocol: number, { kind, json }: NodeDocument): boolean {
+  if (kind === 'account' || kind === 'account-summary') return protocol >= ACCOUNTS_PROTOCOL;
   return protocol >= SERVICES_PROTOCOL || kind !== 'role' || !readDocument(kind, json)?.isDetected;
 }
 

@@ -14,8 +14,9 @@
  * - 12: convergence in the pack status; the secrets that rules need; mapping parameters;
  *   the paths that generators write.
  * - 13: check traits and reason codes; detected services and their endpoints.
+ * - 14: the account inventory.
  */
-export const PROTOCOL = 13;
+export const PROTOCOL = 14;
 export const PROTOCOL_MIN = 2;
 /**
  * The version in an agent's challenge request. A server rejects versions above its own, so this is
@@ -35,3 +36,6 @@ export const CONVERGENCE_PROTOCOL = 12;
 
 /** The first version with check traits, reason codes and detected services. */
 export const SERVICES_PROTOCOL = 13;
+
+/** The first version with the account inventory. */
+export const ACCOUNTS_PROTOCOL = 14;

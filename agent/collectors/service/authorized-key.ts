@@ -1,8 +1,13 @@
+import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 
 export interface AuthorizedKey {
   /** The Base64 key, which includes its type. */
   readonly blob: string;
+  readonly type: string;
+  /** Such as `from="10.0.0.1"`, with their names in lower case. */
+  readonly options: readonly string[];
+  readonly comment: string;
   /** Equal for lines that grant the same access. Comments do not count. */
   readonly grant: string;
 }
@@ -13,7 +18,7 @@ export const DEFAULT_KEY_FILES: readonly string[] = [
 ];
 
 const LINE =
-  /^(?:((?:"(?:\\"|\\(?!")|[^"\\])*"|[^\s"])+)[ \t]+)??((?:ssh|ecdsa|sk|rsa|webauthn)-[\w@.-]+)[ \t]+([A-Za-z0-9+/]{32,}={0,3})(?:[ \t]|$)/;
+  /^(?:((?:"(?:\\"|\\(?!")|[^"\\])*"|[^\s"])+)[ \t]+)??((?:ssh|ecdsa|sk|rsa|webauthn)-[\w@.-]+)[ \t]+([A-Za-z0-9+/]{32,}={0,3})(?:[ \t](.*)|$)/s;
 const OPTION = /(?:"(?:\\"|[^"])*"|[^,])+/g;
 /** Options that never undo another one, so their order is irrelevant. */
 const UNORDERED = /^(?:no-|restrict$|cert-authority$)|=/;
@@ -25,7 +30,8 @@ export function isKeyLine(line: string): boolean {
 
 /** Parses a line of authorized_keys. Keys inside options or comments are not matched. */
 export function parseAuthorizedKey(line: string): AuthorizedKey | undefined {
-  const [, written = '', type = '', blob] = LINE.exec(line.replace(/^[ \t]+|\r$/g, '')) ?? [];
+  const [, written = '', type = '', blob, comment = ''] =
+    LINE.exec(line.replace(/^[ \t]+|\r$/g, '')) ?? [];
   if (blob === undefined || !isKeyLine(line)) return undefined;
   const options = [...written.matchAll(OPTION)].map(([option]) =>
     option.replace(/^[^=]+/, (name) => name.toLowerCase()),
@@ -35,8 +41,17 @@ export function parseAuthorizedKey(line: string): AuthorizedKey | undefined {
   }
   return {
     blob,
+    type,
+    options,
+    comment: comment.trim(),
     grant: `${options.join()} ${type.replace(/^rsa-sha2-(?:256|512)$/, 'ssh-rsa')} ${blob}`,
   };
+}
+
+/** As `ssh-keygen -l` prints it. */
+export function fingerprintOf(blob: string): string {
+  const digest = createHash('sha256').update(Buffer.from(blob, 'base64')).digest('base64');
+  return `SHA256:${digest.replace(/=$/, '')}`;
 }
 
 function nameOf(option: string): string {

@@ -2,24 +2,21 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import {
   expandKeyPath,
+  fingerprintOf,
   isKeyLine,
   parseAuthorizedKey,
 } from '@/agent/collectors/service/authorized-key';
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
+import { keyFingerprint } from '@/common/fleet/host-account';
 import type { UserAccount } from '../accounts';
-import {
-  COMPLIANT,
-  defineRuleType,
-  type Finding,
-  joinFindings,
-  manualFinding,
-} from '../define-rule-type';
+import { defineRuleType, joinFindings, manualFinding } from '../define-rule-type';
 import { keyFilePatterns } from '../formats/authorized-key-files';
 import type { MachineView } from '../machine-view';
 import { accountName, oneLine, yesOrNo } from '../parameter-schemas';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 import { homeFinding } from '../users/home-directory';
+import { revocationFinding } from '../users/revoke-keys';
 import { directory } from './directory';
 
 /** Such a line loads even if sshd would ignore it, so that the file's other rules still apply. */
@@ -30,20 +27,42 @@ const authorizedKey = oneLine.refine(
   'expected a public key such as ssh-ed25519 AAAA… ada',
 );
 
+const EVERY_USER = '*';
+
 export const authorizedKeys = defineRuleType({
   name: 'authorized-keys',
   summary: "Manages a user's authorised SSH keys.",
-  parameters: z.strictObject({
-    user: accountName.describe('User name.'),
-    keys: z
-      .preprocess(keysOfText, z.array(authorizedKey).max(1_000))
-      .describe('Public keys in authorized_keys format, including any options.'),
-    exclusive: yesOrNo.default(false).describe('Whether other keys are removed.'),
-    present: yesOrNo
-      .optional()
-      .describe('Set to false to remove the listed keys and keep all others.'),
-  }),
-  async inspect({ user, keys, exclusive, present = true }, machine) {
+  parameters: z
+    .strictObject({
+      user: z
+        .union([z.literal(EVERY_USER), accountName], 'expected a name such as www-data')
+        .describe('User name. With present: false, "*" selects all local users.'),
+      keys: z
+        .preprocess(keysOfText, z.array(authorizedKey).max(1_000))
+        .optional()
+        .describe(
+          'Public keys in authorized_keys format, including any options. Required without fingerprints.',
+        ),
+      fingerprints: z
+        .array(keyFingerprint)
+        .max(1_000)
+        .optional()
+        .describe('With present: false, keys to remove, as ssh-keygen -l prints them.'),
+      exclusive: yesOrNo.default(false).describe('Whether other keys are removed.'),
+      present: yesOrNo
+        .optional()
+        .describe('Set to false to remove the listed keys and keep all others.'),
+    })
+    .refine(({ keys, fingerprints }) => keys !== undefined || fingerprints !== undefined, {
+      error: 'expected a list of public keys',
+      path: ['keys'],
+    })
+    .refine(
+      ({ user, fingerprints, present }) =>
+        present === false || (user !== EVERY_USER && !fingerprints),
+      { error: 'fingerprints and user "*" only remove keys; add present: false' },
+    ),
+  async inspect({ user, keys = [], fingerprints = [], exclusive, present = true }, machine) {
     const invalid = keys.find((line) => parseAuthorizedKey(line) === undefined);
     if (invalid !== undefined) {
       const difference = {
@@ -55,7 +74,11 @@ export const authorizedKeys = defineRuleType({
     }
     const { users } = await machine.accounts();
     const account = users.find(({ name }) => name === user);
-    if (!present) return account ? revocationFinding(account, keys, machine) : COMPLIANT;
+    if (!present) {
+      const revoked = [...fingerprints, ...keys.map((line) => fingerprintOf(blobOf(line) ?? ''))];
+      const selected = users.filter((each) => user === EVERY_USER || each === account);
+      return revocationFinding(selected, new Set(revoked), machine);
+    }
     if (account === undefined)
       throw new AppError('NOT_FOUND', `user ${user} does not exist on this host`);
     const owned = { owner: String(account.uid), group: String(account.gid) };
@@ -80,25 +103,6 @@ function keysOfText(value: unknown): unknown {
   if (typeof value !== 'string') return value;
   const lines = value.trim().split(/\s*\n\s*|,(?=(?:ssh|ecdsa|sk)-\S+ AAAA)/);
   return lines.every((line) => line.match(/\sAAAA/g)?.length === 1) ? lines : value;
-}
-
-/** Removes keys, whatever their options and comments, from every file that sshd reads. */
-async function revocationFinding(
-  account: UserAccount,
-  keys: readonly string[],
-  machine: MachineView,
-): Promise<Finding> {
-  const blobs = new Set(keys.map(blobOf));
-  const isRevoked = (line: string): boolean => blobs.has(blobOf(line));
-  const edit = (text: string): string =>
-    joinLines(linesOf(text).filter((line) => !isRevoked(line)));
-  const patterns = await keyFilePatterns(account, machine);
-  const findings: Finding[] = [];
-  for (const file of new Set(patterns.map((pattern) => expandKeyPath(pattern, account)))) {
-    if (linesOf((await machine.files.text(file)) ?? '').some(isRevoked))
-      findings.push(await textFinding({ file }, machine, edit, isRevoked));
-  }
-  return joinFindings(findings);
 }
 
 /** Checks that sshd reads `file` and, if `allowed` is given, finds no other key in its other files. */

@@ -36,6 +36,9 @@ const parameters = z
     locked: yesOrNo
       .optional()
       .describe('Lock and expire the account, and end its sessions. False unlocks it.'),
+    create: yesOrNo
+      .optional()
+      .describe('Set to false to change the user only on hosts where it exists.'),
     present: yesOrNo
       .optional()
       .describe(
@@ -65,6 +68,7 @@ export const user = defineRuleType({
     if (!present) return absentUserFinding(name, remove_home, machine);
     const { users, groups } = await machine.accounts();
     const found = users.find((each) => each.name === name);
+    if (found === undefined && wanted.create === false) return COMPLIANT;
     const gid = groups.find((group) => group.name === wanted.gid)?.gid ?? wanted.gid;
     const wrong = wrongAttributes({ ...wanted, gid }, found, groups);
     if (found === undefined) return creationFinding(wanted, wrong);

@@ -4,6 +4,7 @@ import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact } from '@/agent/collectors/shape';
 import { clipped } from '@/common/base/text';
+import { accountInventory } from '../access/account-inventory';
 import { isPackageManagerRunning } from '../package-manager-lock';
 import { perHost } from '../per-host';
 import { configuredGrants } from '../privileges/configured-grants';
@@ -26,7 +27,10 @@ const SETUID_INTERVAL_MS = 115_000;
 /** Leaves room in a check's output for the command that accepts the change. */
 const TEXT_LENGTH_MAX = 320;
 
-/** Sources: sudoers, doas.conf, the account files, polkit's rules, root's SSH keys and file modes. */
+/**
+ * Sources: sudoers, doas.conf, the account files, polkit's rules, SSH keys and file modes. It also
+ * reports the account inventory, which is not part of its data.
+ */
 export default defineCollector({
   name: NAME,
   summary: 'Ways to become root that were added after the first run.',
@@ -37,10 +41,11 @@ export default defineCollector({
       'The item grants, and below it each change that added grants: name, text.',
     ),
   },
-  async collect({ host, memory }) {
+  async collect({ host, memory, agent }) {
     if (host.platform !== 'linux' || !host.exists('/etc/passwd'))
       return notEligible('/etc/passwd not found');
     if (host.user.uid !== 0) return notEligible('only root can read sudoers');
+    agent.reportAccounts(await accountInventory(host));
     const state = cache(host);
     if (!state.files?.isCurrent || host.nowMs() - state.readMs >= SETUID_INTERVAL_MS) {
       const files = new TrackedFiles(host);

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { fingerprintOf } from '@/agent/collectors/service/authorized-key';
 import { readSshdConfig } from '@/agent/collectors/service/sshd-config';
 import { Accounts, granteeText } from './accounts';
 import type { Grant } from './grant';
@@ -116,13 +116,12 @@ async function rootKeys(files: TrackedFiles, home: string): Promise<Grant[]> {
   );
   return [...new Set(paths)].flatMap((source) =>
     [...files.text(source).matchAll(KEY_LINE)].map(([, options = '', key = '', comment = '']) => {
-      const digest = createHash('sha256').update(Buffer.from(key, 'base64')).digest('base64');
       const label = comment.trim() === '' ? '' : ` (${comment.trim().slice(0, 60)})`;
       return {
         kind: 'ssh-key',
         subject: 'root',
         identity: `${options.trim()} ${key}`,
-        text: `the SSH key SHA256:${digest.replace(/=$/, '')}${label} may log in as root`,
+        text: `the SSH key ${fingerprintOf(key)}${label} may log in as root`,
         source,
       };
     }),

@@ -16,7 +16,7 @@ export function sudoGrants(files: TrackedFiles, accounts: Accounts, hostname: st
 }
 
 /** The last match decides. Addresses, patterns and netgroups are assumed to match. */
-function mayApply(hosts: readonly string[], hostname: string): boolean {
+export function mayApply(hosts: readonly string[], hostname: string): boolean {
   const short = (name: string): string => name.toLowerCase().split('.', 1).join();
   const last = hosts.findLast((entry) => {
     const name = entry.replace(/^!/, '');
@@ -26,7 +26,8 @@ function mayApply(hosts: readonly string[], hostname: string): boolean {
   return last !== undefined && !last.startsWith('!');
 }
 
-function grantsOfRule({ path, users, commands }: SudoRule, accounts: Accounts): Grant[] {
+/** The accounts of a rule's user list, by name. `ALL` is not expanded. */
+export function granteesOf(users: readonly string[], accounts: Accounts): Map<string, Grantee> {
   const grantees = new Map<string, Grantee>();
   for (const user of users) {
     for (const grantee of accounts.resolve(user.replace(/^!/, ''))) {
@@ -34,6 +35,11 @@ function grantsOfRule({ path, users, commands }: SudoRule, accounts: Accounts): 
       else grantees.set(grantee.name, grantee);
     }
   }
+  return grantees;
+}
+
+function grantsOfRule({ path, users, commands }: SudoRule, accounts: Accounts): Grant[] {
+  const grantees = granteesOf(users, accounts);
   const negated = (entries: readonly string[]): string[] =>
     entries.filter((entry) => entry.startsWith('!')).sort();
   // Dropping an exception widens a rule, so exceptions are part of its identity.

@@ -28,6 +28,8 @@ beforeEach(() => {
     role: none,
     rules: () => files,
     pack: none,
+    account: none,
+    'account-summary': () => ({ count: null, gaps: [] }),
     groups: () => ({ memberships }),
     'pack-faults': () => ({ faults: [] }),
     membership: () => ({ gossip: 'off' }),
