@@ -47,6 +47,7 @@ import { openMonitorsModule } from './monitors/monitors-module';
 import { ParentFeed } from './monitors/parents/parent-feed';
 import { createFormWriter } from './packs/form-writer';
 import { createCustomCheckService } from './packs/forms/custom-check-service';
+import { createHostAccessService } from './packs/forms/host-access-service';
 import { createServiceFormService } from './packs/forms/service-form-service';
 import { createThresholdService } from './packs/forms/threshold-service';
 import { createWatchService } from './packs/forms/watch-service';
@@ -244,6 +245,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     thresholds,
     admission: { ...admission, remove: removeNode },
     watches: createWatchService(forms),
+    hostAccess: createHostAccessService({ ...forms, clock }),
     serviceForms: createServiceFormService(forms),
     customChecks: createCustomCheckService({ ...forms, previewRules: queryRules.preview }),
     collectors,

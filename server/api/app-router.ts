@@ -8,6 +8,7 @@ import { alertmanagerRouter } from '@/server/alerting/alertmanager-router';
 import { channelRouter } from '@/server/alerting/channels/channel-router';
 import { silenceRouter } from '@/server/alerting/silences/silence-router';
 import { complianceRouter } from '@/server/compliance/compliance-router';
+import { hostAccessRouter } from '@/server/compliance/host-access-router';
 import { deviceRouter } from '@/server/devices/device-router';
 import { agentBuildRouter } from '@/server/fleet/builds/agent-build-router';
 import { execRouter } from '@/server/fleet/exec/exec-router';
@@ -66,6 +67,7 @@ export const appRouter = router({
   groups: groupRouter,
   health: healthRouter,
   history: historyRouter,
+  hostAccess: hostAccessRouter,
   inventory: inventoryRouter,
   kv: kvRouter,
   lab: labRouter,

@@ -19,6 +19,7 @@ import type { SampleReceiver } from '@/server/metrics/prometheus/sample-receiver
 import type { CollectorService } from '@/server/monitoring/collectors/collector-service';
 import type { MonitorServices } from '@/server/monitors/monitors-module';
 import type { CustomCheckService } from '@/server/packs/forms/custom-check-service';
+import type { HostAccessService } from '@/server/packs/forms/host-access-service';
 import type { ServiceFormService } from '@/server/packs/forms/service-form-service';
 import type { ThresholdService } from '@/server/packs/forms/threshold-service';
 import type { WatchService } from '@/server/packs/forms/watch-service';
@@ -61,6 +62,7 @@ export interface Services
   readonly collectors: CollectorService;
   readonly customChecks: CustomCheckService;
   readonly watches: WatchService;
+  readonly hostAccess: HostAccessService;
   readonly serviceForms: ServiceFormService;
   readonly demonstration: DemonstrationService;
   readonly devices: DeviceService;

@@ -10,7 +10,7 @@ export const OPERATIONS = {
   /** Saved as a pack revision, which a rollback undoes. */
   revision: operations({
     api: `packs.push, packs.restore, packs.setThresholds, packs.removeCheck, packs.saveWatch,
-      packs.removeWatch, packs.removeService, monitors.save, monitors.remove, monitors.removeMany,
+      packs.removeWatch, packs.removeService, hostAccess.endRemoval, monitors.save, monitors.remove, monitors.removeMany,
       monitors.setPaused, rollouts.abort`,
     server: `packs push, packs rollback, packs set, packs parameters set, packs promote,
       packs delete, packs update, packs rollout abort, devices thresholds`,
@@ -66,7 +66,7 @@ export const OPERATIONS = {
   }),
   /** Changes hosts or runs what the caller chooses, under permissions and tests of its own. */
   hostChange: operations({
-    api: `compliance.enforce, compliance.fix, exec.start, exec.cancel, patches.start,
+    api: `compliance.enforce, compliance.fix, hostAccess.remove, exec.start, exec.cancel, patches.start,
       patches.cancel, patches.resume, patches.retry, patches.release`,
     server: `patch run, patch cancel, patch resume, patch retry, patch release, call`,
     agent: `compliance launch, compliance undo, exec, executors exec, lock, deploy, agent upgrade,
@@ -94,7 +94,7 @@ export const OPERATIONS = {
       packs overload, packs copy, packs parameters get, packs secrets list, packs record,
       packs policy show, packs policy freeze, packs rollout status, packs rollout pause,
       packs rollout resume, packs rollout approve, patch pending, patch runs, patch show,
-      compliance pause, compliance resume, compliance status, config export,
+      compliance export, compliance pause, compliance resume, compliance status, config export,
       dashboards import, report availability`,
     agent: `agent follow-log, agent info, agent join, agent list-follow-log, agent modules state,
       agent parameters add, agent parameters get, agent parameters show, agent print,

@@ -1,0 +1,168 @@
+import type { Clock } from '@/common/base/clock';
+import { AppError } from '@/common/base/errors';
+import {
+  type AccessRemoval,
+  isConfirmed,
+  type RemovalImpact,
+  type RemovalStatus,
+  removalImpact,
+} from '@/common/compliance/access/access-removal';
+import type { AccessNode, FleetAccess } from '@/common/compliance/access/fleet-access';
+import type { PackTexts } from '@/common/packs/edits/pack-edit';
+import { GLOBAL_SCOPE, type PackDraft, type SavedRevision } from '@/common/packs/pack-revision';
+import {
+  findAccessNodes,
+  findFleetAccess,
+  findRemovalResults,
+} from '@/server/compliance/host-access-queries';
+import type { Sql } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import type { WriteForm } from '../form-writer';
+import type { RevisionService } from '../revision-service';
+import { findOldAgentWarnings } from '../status/old-agent-queries';
+import {
+  type RemovalFile,
+  removalChanges,
+  removalFiles,
+  removalRules,
+  rulesIdOf,
+} from './access-removal-files';
+
+export interface HostAccessDeps {
+  readonly database: Sql;
+  readonly clock: Clock;
+  readonly revisions: Pick<RevisionService, 'files'>;
+  readonly writeForm: WriteForm;
+}
+
+export interface RemovalDraft extends RemovalImpact {
+  /** For `packs.preview`. */
+  readonly draft: PackDraft;
+  /** Why it cannot be deployed. */
+  readonly blockers: readonly string[];
+}
+
+export interface ConfirmedRemoval extends AccessRemoval {
+  readonly reason: string;
+  /** The IDs of the nodes that may lose their last administrator. */
+  readonly acceptLockout: readonly string[];
+}
+
+export interface RemovalRow extends Omit<RemovalStatus, 'nodes'> {
+  readonly confirmed: number;
+  /** The nodes to which it applies. */
+  readonly total: number;
+}
+
+export interface HostAccessService {
+  inventory(): Promise<FleetAccess>;
+  draft(removal: AccessRemoval): Promise<RemovalDraft>;
+  remove(
+    removal: ConfirmedRemoval,
+    by: Actor,
+  ): Promise<SavedRevision & { readonly rules: readonly string[] }>;
+  removals(): Promise<RemovalRow[]>;
+  removal(rules: string): Promise<RemovalStatus>;
+  endRemoval(rules: string, by: Actor): Promise<SavedRevision>;
+}
+
+const scope = GLOBAL_SCOPE;
+
+/** The account inventory, and the rule files that remove access. */
+export function createHostAccessService(deps: HostAccessDeps): HostAccessService {
+  const { database, clock, writeForm } = deps;
+  const nodes = () => findAccessNodes(database, clock.wallMs());
+  return {
+    inventory: () => findFleetAccess(database, clock.wallMs()),
+
+    draft: (removal) => draftRemoval(deps, removal),
+
+    async remove({ reason, acceptLockout, ...removal }, by) {
+      const { blockers, lockedOut } = await draftRemoval(deps, removal);
+      if (blockers.length > 0) throw new AppError('CONFLICT', blockers.join(' '));
+      const names = lockedOut
+        .filter(({ id }) => !acceptLockout.includes(id))
+        .map(({ name }) => name);
+      if (names.length > 0) {
+        const message = `This may remove the last administrator of ${names.join(', ')}. Give another account access first, or accept the lockout of these nodes.`;
+        throw new AppError('CONFLICT', message);
+      }
+      const changes = (files: PackTexts) => removalChanges(files, removal);
+      const saved = await writeForm({ scope, isForAgents: true, reason, changes }, by);
+      return { ...saved, rules: removalRules(removal).map(({ path }) => rulesIdOf(path)) };
+    },
+
+    async removals() {
+      const [{ texts }, all] = [await currentFiles(deps), await nodes()];
+      const rows: RemovalRow[] = [];
+      for (const file of removalFiles(texts)) {
+        const { nodes: results, ...head } = await statusOf(deps, file, all);
+        const total = results.filter(({ status }) => status !== 'not-eligible').length;
+        rows.push({ ...head, total, confirmed: results.filter(isConfirmed).length });
+      }
+      return rows;
+    },
+
+    removal: async (rules) =>
+      statusOf(deps, requireFile((await currentFiles(deps)).texts, rules), await nodes()),
+
+    endRemoval(rules, by) {
+      const changes = (files: PackTexts) => [{ path: requireFile(files, rules).path, text: null }];
+      return writeForm(
+        { scope, isForAgents: false, reason: `Stop enforcing ${rules}`, changes },
+        by,
+      );
+    },
+  };
+}
+
+async function currentFiles({
+  revisions,
+}: HostAccessDeps): Promise<{ base: number; texts: PackTexts }> {
+  const { revision, files } = await revisions.files(scope);
+  return { base: revision, texts: new Map(files.map(({ path, text }) => [path, text])) };
+}
+
+function requireFile(files: PackTexts, rules: string): RemovalFile {
+  const file = removalFiles(files).find((each) => each.rules === rules);
+  if (file === undefined) throw new AppError('NOT_FOUND', `Removal ${rules} not found.`);
+  return file;
+}
+
+async function draftRemoval(deps: HostAccessDeps, removal: AccessRemoval): Promise<RemovalDraft> {
+  const { account, fingerprints } = removal;
+  if (account === undefined && fingerprints.length === 0)
+    throw new AppError('INVALID', 'Select an account or at least one key.');
+  const { base, texts } = await currentFiles(deps);
+  const draft = { scope, base, changes: removalChanges(texts, removal) };
+  const deployed = removalFiles(texts);
+  const impact = removalImpact(
+    await findFleetAccess(deps.database, deps.clock.wallMs()),
+    { accounts: account === undefined ? [] : [account.name], fingerprints },
+    {
+      accounts: deployed.flatMap((file) => file.accounts),
+      fingerprints: deployed.flatMap((file) => file.fingerprints),
+    },
+  );
+  // An older agent would reject this revision and every later one.
+  const blockers = (await findOldAgentWarnings(deps.database, draft)).slice(0, 1);
+  return { ...impact, draft, blockers };
+}
+
+async function statusOf(
+  { database, clock }: HostAccessDeps,
+  { rules, summary, accounts }: RemovalFile,
+  nodes: readonly AccessNode[],
+): Promise<RemovalStatus> {
+  const results = await findRemovalResults(database, rules, clock.wallMs());
+  const sources =
+    accounts.length > 0 ? ['directory'] : ['directory', 'keys-command', 'certificates'];
+  return {
+    rules,
+    summary,
+    nodes: nodes.map(({ id, name, isReporting, gaps }) => ({
+      ...{ id, name, hasOtherSources: gaps.some((gap) => sources.includes(gap)) },
+      ...(results.get(id) ?? { status: isReporting ? 'pending' : 'no-report', evidence: '' }),
+    })),
+  };
+}
