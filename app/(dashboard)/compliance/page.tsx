@@ -10,17 +10,18 @@ export const metadata = { title: 'Compliance' };
 export default async function CompliancePage({ searchParams }: PageProps<'/compliance'>) {
   const user = await requireUser('/compliance');
   const api = await serverApi();
-  const atMs = pastMoment((await searchParams).at, serverNowMs());
+  const { at, group = '' } = await searchParams;
+  const atMs = pastMoment(at, serverNowMs());
   if (atMs !== undefined) {
-    return <ComplianceHistoryView past={await api.history.compliance({ atMs })} />;
+    return <ComplianceHistoryView past={await api.history.compliance({ atMs, rulesOnly: true })} />;
   }
-  const mayPause = user.role !== 'viewer';
+  const firstGroup = String(group).slice(0, 128);
   return (
     <ComplianceView
-      first={await api.compliance.overview()}
+      first={await api.compliance.overview({ rulesOnly: true, group: firstGroup })}
+      firstGroup={firstGroup}
       firstSwitch={await api.compliance.killSwitch()}
-      mayPause={mayPause}
-      mayResume={mayPause && user.grants.includes('enforce')}
+      user={{ role: user.role, grants: user.grants }}
     />
   );
 }

@@ -143,7 +143,7 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
         label: 'Compliance',
         icon: ClipboardCheck,
         key: 'i',
-        keywords: 'rules drift audit score waivers baseline',
+        keywords: 'rules drift audit auditor score baseline export evidence report',
       },
       {
         href: '/reports/availability',
@@ -257,6 +257,12 @@ export const OTHER_PLACES: readonly Omit<Section, 'key'>[] = [
     icon: History,
     keywords: 'alerts noisy flapping',
   },
+  {
+    href: '/compliance/waivers',
+    label: 'Waivers',
+    icon: ClipboardCheck,
+    keywords: 'compliance waive exceptions exemptions',
+  },
 ];
 
 /** Palette entries that viewers do not get. */
@@ -266,6 +272,17 @@ export const OPERATOR_PLACES: readonly Omit<Section, 'key'>[] = [
     label: 'Zones',
     icon: Network,
     keywords: 'cluster gossip key rotate relay dns raft',
+  },
+];
+
+/** Palette entries that only admins get. */
+export const ADMIN_PLACES: readonly Omit<Section, 'key'>[] = [
+  {
+    href: '/compliance/access',
+    label: 'Access: who can log in where',
+    icon: KeyRound,
+    keywords:
+      'compliance accounts users ssh authorized keys sudo offboard offboarding remove revoke lock',
   },
 ];
 

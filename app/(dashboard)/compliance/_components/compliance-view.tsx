@@ -1,8 +1,8 @@
 'use client';
-import { useQuery } from '@tanstack/react-query';
-import { ClipboardCheck } from 'lucide-react';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { ClipboardCheck, Plus } from 'lucide-react';
 import { parseAsStringLiteral, useQueryState } from 'nuqs';
-import { CodeLine } from '@/app/_components/ui/code-line';
+import { ButtonLink } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
@@ -11,12 +11,17 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
+import type { User } from '@/common/admin/user';
 import { formatPlural } from '@/common/base/format';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
 import type { FleetSwitchView } from '@/common/compliance/fleet-pause';
+import { ComplianceTabs } from './compliance-tabs';
+import { ExportButton } from './export-button';
+import { filterRules } from './filter-rules';
 import { GroupScores } from './group-scores';
 import { PauseButton } from './pause-button';
 import { PauseNotice } from './pause-notice';
+import { RuleFilters, useRuleFilter } from './rule-filters';
 import { RuleMatrix } from './rule-matrix';
 import { RuleTable } from './rule-table';
 import { ScoreCard } from './score-card';
@@ -33,53 +38,67 @@ const VIEWS = [
   { value: 'zone', label: 'By zone' },
 ] as const;
 
-const SAMPLE = `# packs/site/compliance/passwd.yaml
-summary: Only root can modify accounts.
-rule:
-  file-rights: {file: /etc/passwd, owner: root, permissions: "0644"}`;
-
 const views = VIEWS.map(({ value }) => value);
 
 interface ComplianceViewProps {
   readonly first: ComplianceOverview;
+  /** The group that `first` is filtered by. */
+  readonly firstGroup: string;
   readonly firstSwitch: FleetSwitchView;
-  readonly mayPause: boolean;
-  readonly mayResume: boolean;
+  readonly user: Pick<User, 'role' | 'grants'>;
 }
 
 /** The compliance score and the rules that lower it. */
-export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: ComplianceViewProps) {
+export function ComplianceView({ first, firstGroup, firstSwitch, user }: ComplianceViewProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
   const [view, setView] = useQueryState('view', parseAsStringLiteral(views).withDefault('rules'));
+  const filter = useRuleFilter();
+  const isByRule = view === 'rules' || view === 'matrix';
+  const group = isByRule ? filter.group : '';
+  const input = { rulesOnly: true, group };
   const { data, error, refetch } = useQuery(
-    trpc.compliance.overview.queryOptions(undefined, {
-      initialData: first,
+    trpc.compliance.overview.queryOptions(input, {
+      initialData: () => (group === firstGroup ? first : undefined),
+      placeholderData: keepPreviousData,
       staleTime: REFRESH_MS,
       refetchInterval: paused ? false : REFRESH_MS,
     }),
   );
+  const overview = data ?? first;
   const killSwitch = useKillSwitch(firstSwitch, paused);
   useRuleUpdates(undefined, () => void Promise.all([refetch(), killSwitch.refetch()]));
   useCopyCall({
     title: 'Fleet compliance status',
     path: 'compliance.overview',
     type: 'query',
+    input,
     onNode: 'opsbro compliance state',
   });
+  const mayEdit = user.role !== 'viewer';
   return (
     <>
       <PageHeader
         title="Compliance"
-        note={formatPlural(data.rows.length, 'rule')}
+        note={formatPlural(overview.rows.length, 'rule')}
         actions={
-          mayPause &&
-          killSwitch.data.pause === null && <PauseButton onPaused={() => killSwitch.refetch()} />
+          <>
+            {mayEdit && killSwitch.data.pause === null && (
+              <PauseButton onPaused={() => killSwitch.refetch()} />
+            )}
+            <ExportButton group={group} />
+            {mayEdit && (
+              <ButtonLink href="/compliance/new" prefetch={false} variant="primary" icon={Plus}>
+                New rule
+              </ButtonLink>
+            )}
+          </>
         }
       />
+      <ComplianceTabs isAdmin={user.role === 'admin'} />
       <PauseNotice
         view={killSwitch.data}
-        mayResume={mayResume}
+        mayResume={mayEdit && user.grants.includes('enforce')}
         onResumed={() => killSwitch.refetch()}
       />
       {error !== null && (
@@ -87,11 +106,11 @@ export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: Comp
           {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      {data.rows.length === 0 ? (
+      {overview.rows.length === 0 && group === '' ? (
         <NoRule />
       ) : (
         <>
-          <ScoreCard counts={data.counts} days={data.days} />
+          <ScoreCard counts={overview.counts} days={overview.days} group={group} />
           <div className="overflow-x-auto print:hidden">
             <Segmented
               label="Compliance view"
@@ -100,10 +119,37 @@ export function ComplianceView({ first, firstSwitch, mayPause, mayResume }: Comp
               onChange={(wanted) => void setView(wanted)}
             />
           </div>
-          {view === 'rules' && <RuleTable rows={data.rows} files={data.files} />}
-          {view === 'matrix' && <RuleMatrix />}
-          {(view === 'pack' || view === 'group' || view === 'zone') && <GroupScores by={view} />}
+          {isByRule ? (
+            <FilteredRules overview={overview} isMatrix={view === 'matrix'} />
+          ) : (
+            <GroupScores by={view} />
+          )}
         </>
+      )}
+    </>
+  );
+}
+
+interface FilteredRulesProps {
+  readonly overview: ComplianceOverview;
+  readonly isMatrix: boolean;
+}
+
+function FilteredRules({ overview, isMatrix }: FilteredRulesProps) {
+  const filter = useRuleFilter();
+  const rows = filterRules(overview, filter);
+  const found = isMatrix ? (
+    <RuleMatrix rules={rows} group={filter.group} />
+  ) : (
+    <RuleTable rows={rows} files={overview.files} />
+  );
+  return (
+    <>
+      <RuleFilters />
+      {rows.length > 0 ? (
+        found
+      ) : (
+        <EmptyState title="No matching rules">Change or clear the filters.</EmptyState>
       )}
     </>
   );
@@ -123,11 +169,8 @@ function useKillSwitch(first: FleetSwitchView, isHeld: boolean) {
 function NoRule() {
   return (
     <EmptyState icon={ClipboardCheck} title="No applicable rules yet">
-      <p>
-        Rules define the desired state of a host. They only audit unless the host’s owner allows
-        enforcement. Rules from packs appear here within a minute.
-      </p>
-      <CodeLine wrapped className="mt-3" text={SAMPLE} copyLabel="Copy example" />
+      Rules define the desired state of a host. They only audit unless the host’s owner allows
+      enforcement. Rules from packs appear here within a minute.
     </EmptyState>
   );
 }

@@ -27,7 +27,9 @@ const WORDS: Readonly<Record<ComplianceGrouping, string>> = {
 /** Score per pack, group or zone, least compliant first. */
 export function GroupScores({ by }: { readonly by: ComplianceGrouping }) {
   const trpc = useTRPC();
-  const { data, error, refetch } = useQuery(trpc.compliance.groups.queryOptions({ by }));
+  const { data, error, refetch } = useQuery(
+    trpc.compliance.groups.queryOptions({ by, rulesOnly: true }),
+  );
   useRuleUpdates(undefined, () => void refetch());
   if (error !== null)
     return <ErrorCard title="Failed to load the scores">{error.message}</ErrorCard>;

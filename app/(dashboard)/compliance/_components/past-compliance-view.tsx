@@ -4,6 +4,7 @@ import type { PastCompliance } from '@/common/admin/history-view';
 import { formatCount, formatValue } from '@/common/base/format';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
 import { HistoryFrame } from '../../_components/history/history-frame';
+import { ExportButton } from './export-button';
 import { RuleTable } from './rule-table';
 
 /** Compliance in a snapshot. */
@@ -19,7 +20,11 @@ export function ComplianceHistoryView({ past }: { readonly past: PastCompliance 
       sinceMs={sinceMs}
       isKnown={rows.length > 0}
     >
-      <Card title="Score" note="share of results that pass, excluding waivers">
+      <Card
+        title="Score"
+        note="share of results that pass, excluding waivers"
+        actions={<ExportButton atMs={atMs} />}
+      >
         <p className="text-title font-medium">{formatValue(percent, 'percent')}</p>
         <p className="mb-3 text-small text-ink-3">
           {formatCount(score.kept)} of {formatCount(score.counted)} on all nodes

@@ -9,7 +9,11 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import { formatPlural } from '@/common/base/format';
-import { type ComplianceMatrix, RULE_STATUSES } from '@/common/compliance/compliance-view';
+import {
+  type ComplianceMatrix,
+  RULE_STATUSES,
+  type RuleRow,
+} from '@/common/compliance/compliance-view';
 import { CELL, cellPaths, statusAt } from './matrix-cells';
 import { RuleLink } from './rule-link';
 
@@ -20,21 +24,29 @@ interface Pointed {
   readonly at: number;
 }
 
-/** Above this node count, cells shrink to fit. */
-const WIDE_NODES_MAX = 48;
-const WIDE_CELL_PX = 16;
+interface RuleMatrixProps {
+  /** The rules to show, in order. */
+  readonly rules: readonly RuleRow[];
+  readonly group: string;
+}
+
+const RULE_COLUMN = 'sticky left-0 w-36 min-w-36 bg-surface px-4 font-normal sm:w-96 sm:min-w-96';
 
 /** Compliance matrix with one row per rule and one column per node. */
-export function RuleMatrix() {
+export function RuleMatrix({ rules, group }: RuleMatrixProps) {
   const trpc = useTRPC();
-  const { data, error, refetch } = useQuery(trpc.compliance.matrix.queryOptions());
+  const { data, error, refetch } = useQuery(
+    trpc.compliance.matrix.queryOptions({ rulesOnly: true, group }),
+  );
   useRuleUpdates(undefined, () => void refetch());
   const [pointed, setPointed] = useState<Pointed>();
   const point = useCallback((row: Row, at: number) => setPointed({ row, at }), []);
   if (error !== null)
     return <ErrorCard title="Failed to load the rule matrix">{error.message}</ErrorCard>;
   if (data === undefined) return <Skeleton className="h-96" />;
-  const { nodes, rows, total } = data;
+  const { nodes, total } = data;
+  const byRule = new Map(data.rows.map((row) => [`${row.rules} ${row.rule}`, row]));
+  const rows = rules.flatMap((row) => byRule.get(`${row.rules} ${row.rule}`) ?? []);
   const shown = total > nodes.length ? `the ${nodes.length} least compliant of ` : '';
   return (
     <Card
@@ -43,23 +55,46 @@ export function RuleMatrix() {
       note={pointed === undefined ? `${shown}${formatPlural(total, 'node')}` : undefined}
       actions={pointed !== undefined && <PointedCell pointed={pointed} nodes={nodes} />}
     >
-      <div className="overflow-x-auto py-2">
-        <table className="w-full border-collapse text-left text-small">
+      <div className="isolate max-h-[75vh] overflow-auto print:max-h-none">
+        <table className="w-full border-separate border-spacing-0 text-left text-small">
           <caption className="sr-only">Rule results by node</caption>
+          <NodeHeaders nodes={nodes} />
           <tbody>
             {rows.map((row) => (
-              <MatrixRow
-                key={`${row.rules} ${row.rule}`}
-                row={row}
-                nodes={nodes.length}
-                onPoint={point}
-              />
+              <MatrixRow key={`${row.rules} ${row.rule}`} row={row} nodes={nodes} onPoint={point} />
             ))}
           </tbody>
         </table>
       </div>
       <Legend />
     </Card>
+  );
+}
+
+function NodeHeaders({ nodes }: Pick<ComplianceMatrix, 'nodes'>) {
+  return (
+    <thead className="sticky top-0 z-10 bg-surface">
+      <tr className="*:border-b *:border-line *:py-2 *:align-bottom">
+        <th scope="col" className={`${RULE_COLUMN} z-10 text-ink-3`}>
+          Rule
+        </th>
+        <th scope="col" className="p-0 font-normal">
+          <div className="flex items-end">
+            {nodes.map(({ id, name }) => (
+              <Link
+                key={id}
+                href={`/nodes/${id}/compliance`}
+                prefetch={false}
+                title={name}
+                className="max-h-40 min-h-6 w-[24px] shrink-0 rotate-180 truncate leading-[24px] text-ink-2 [writing-mode:vertical-rl] hover:underline"
+              >
+                {name}
+              </Link>
+            ))}
+          </div>
+        </th>
+      </tr>
+    </thead>
   );
 }
 
@@ -83,35 +118,28 @@ function PointedCell({ pointed: { row, at }, nodes }: PointedCellProps) {
   );
 }
 
-interface MatrixRowProps {
+interface MatrixRowProps extends Pick<ComplianceMatrix, 'nodes'> {
   readonly row: Row;
-  readonly nodes: number;
   readonly onPoint: (row: Row, at: number) => void;
 }
 
 const MatrixRow = memo(function MatrixRow({ row, nodes, onPoint }: MatrixRowProps) {
-  const wrong = [...row.cells].filter((cell) => cell === '0' || cell === '1').length;
+  const failing = nodes.filter((_, at) => row.cells[at] === '0' || row.cells[at] === '1');
   return (
-    <tr className="hover:bg-hover/60">
-      <th
-        scope="row"
-        title={`${row.rules}: ${row.title ?? row.rule}`}
-        className="sticky left-0 w-56 max-w-56 truncate bg-surface px-4 py-px font-normal text-ink-2 max-sm:w-36 max-sm:max-w-36 print:static print:w-80 print:max-w-80 print:whitespace-normal"
-      >
+    <tr className="*:border-b *:border-line *:py-1 hover:bg-hover/60">
+      <th scope="row" title={row.rules} className={`${RULE_COLUMN} text-ink-2`}>
         <RuleLink rules={row.rules} rule={row.rule} title={row.title} />
       </th>
-      <td className="py-px pr-4">
+      <td className="pr-4 pl-0">
         <svg
           role="img"
-          aria-label={`non-compliant on ${wrong} of ${formatPlural(nodes, 'node')}`}
-          viewBox={`0 0 ${nodes * CELL.width} ${CELL.height}`}
-          preserveAspectRatio="none"
-          width={nodes <= WIDE_NODES_MAX ? nodes * WIDE_CELL_PX : '100%'}
+          aria-label={`Failing on ${failing.map(({ name }) => name).join(', ') || 'no node'}`}
+          width={nodes.length * CELL.width}
           height={CELL.height}
           className="block"
           onPointerMove={({ currentTarget, clientX }) => {
-            const { left, width } = currentTarget.getBoundingClientRect();
-            onPoint(row, Math.floor(((clientX - left) / width) * nodes));
+            const { left } = currentTarget.getBoundingClientRect();
+            onPoint(row, Math.floor((clientX - left) / CELL.width));
           }}
         >
           {cellPaths(row.cells).map(({ status, className, d }) => (
@@ -132,8 +160,8 @@ function Legend() {
         const [path] = cellPaths(String(RULE_STATUSES.indexOf(status)));
         return (
           <li key={status} className="inline-flex items-center gap-1.5">
-            <svg aria-hidden="true" width={CELL.width * 2} height={CELL.height}>
-              <path d={path?.d} transform="scale(2 1)" className={path?.className} />
+            <svg aria-hidden="true" width={CELL.width} height={CELL.height}>
+              <path d={path?.d} className={path?.className} />
             </svg>
             {status === 'drifted' ? 'Failing or error' : RULE_STATUS[status].word}
           </li>

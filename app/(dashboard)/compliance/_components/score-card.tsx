@@ -13,10 +13,12 @@ import { ScoreLine } from './score-line';
 interface ScoreCardProps {
   readonly counts: RuleCounts;
   readonly days: readonly DayScore[];
+  /** Empty for all nodes. */
+  readonly group: string;
 }
 
 /** The current compliance score and its trend. */
-export function ScoreCard({ counts, days }: ScoreCardProps) {
+export function ScoreCard({ counts, days, group }: ScoreCardProps) {
   const score = scoreOf(counts);
   const percent = scorePercent(score);
   return (
@@ -25,7 +27,8 @@ export function ScoreCard({ counts, days }: ScoreCardProps) {
         <div>
           <p className="text-title font-medium">{formatValue(percent, 'percent')}</p>
           <p className="text-small text-ink-3">
-            {formatCount(score.kept)} of {formatCount(score.counted)} on all nodes
+            {formatCount(score.kept)} of {formatCount(score.counted)}{' '}
+            {group === '' ? 'on all nodes' : `in ${group}`}
           </p>
         </div>
         <div className="min-w-0">

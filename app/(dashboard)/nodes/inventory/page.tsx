@@ -4,6 +4,6 @@ import { InventoryView } from './_components/inventory-view';
 export const metadata = { title: 'Inventory' };
 
 export default async function InventoryPage() {
-  await requireUser('/nodes/inventory');
-  return <InventoryView />;
+  const user = await requireUser('/nodes/inventory');
+  return <InventoryView isAdmin={user.role === 'admin'} />;
 }

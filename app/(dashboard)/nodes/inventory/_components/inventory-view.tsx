@@ -4,7 +4,7 @@ import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query';
 import { Download } from 'lucide-react';
 import { parseAsString, parseAsStringLiteral, useQueryStates } from 'nuqs';
 import { GroupSetField } from '@/app/_components/group-set-field';
-import { Button } from '@/app/_components/ui/button';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { QueryField } from '@/app/_components/ui/query-field';
@@ -32,7 +32,7 @@ const PARAMS = {
 
 const EXPORT_ROWS_MAX = 5_000;
 
-export function InventoryView() {
+export function InventoryView({ isAdmin }: { readonly isAdmin: boolean }) {
   const api = useTRPCClient();
   const [{ kind, q, group }, setParams] = useQueryStates(PARAMS);
   const input = { kind, query: q.slice(0, 128), group };
@@ -55,14 +55,17 @@ export function InventoryView() {
         title="Inventory"
         note="What each node last reported."
         actions={
-          <Button
-            icon={Download}
-            busy={download.isPending}
-            disabled={!data?.total}
-            onClick={() => download.mutate()}
-          >
-            CSV
-          </Button>
+          <>
+            {isAdmin && <ButtonLink href="/compliance/access">Accounts and SSH keys</ButtonLink>}
+            <Button
+              icon={Download}
+              busy={download.isPending}
+              disabled={!data?.total}
+              onClick={() => download.mutate()}
+            >
+              CSV
+            </Button>
+          </>
         }
       />
       <FleetTabs />
