@@ -146,3 +146,8 @@ test.each([
     expect(await plan({ present: false })).toEqual(isReported ? [] : ['run userdel -- ada']);
   },
 );
+
+test('create: false locks an existing user and leaves a missing one absent', async () => {
+  expect(await plan({ locked: true, create: false })).toEqual([LOCK]);
+  expect(await plan({ name: 'bob', locked: true, create: false })).toEqual([]);
+});

@@ -1,5 +1,7 @@
 // @module-tag linux
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { fingerprintOf } from '@/agent/collectors/service/authorized-key';
 import { authorizedKeys } from '@/agent/compliance/rule-types/authorized-keys';
 import { SmallMachine } from '../small-machine';
 
@@ -36,4 +38,33 @@ test('exclusive mode removes other keys', async () => {
 test('an invalid public key is rejected', () => {
   const { error } = authorizedKeys.parameters.safeParse({ user: 'me', keys: ['hello'] });
   expect(error?.message).toContain('expected a public key');
+});
+
+const revoked = { user: '*', fingerprints: [fingerprintOf(key('a').slice(12))], present: false };
+
+test('a fingerprint is revoked for all users, also behind symlinks', async () => {
+  machine.put('/etc/passwd', 'me:x:1:1::/home/me:\nbin:x:2:2::/bin:\nold:x:3:3::/etc/group:\n');
+  machine.put(FILE, `${wanted.keys.join('\n')}\n`);
+  machine.put('/usr/bin/.ssh/authorized_keys2', `${key('a')}\n`);
+  symlinkSync('usr/bin', machine.at('/bin'));
+  expect((await machine.mend(authorizedKeys, revoked)).differences).toEqual([]);
+  expect(machine.text(FILE)).toBe(`${key('b')} bob\n`);
+  expect(machine.text('/usr/bin/.ssh/authorized_keys2')).toBe('');
+});
+
+test('an unreadable key file fails the rule, and the key is still revoked elsewhere', async () => {
+  machine.put(FILE, '');
+  writeFileSync(machine.at(FILE), Buffer.from([0xff]));
+  machine.put('/.ssh/authorized_keys', `${key('a')}\n`);
+  expect((await machine.mend(authorizedKeys, revoked)).differences).toMatchObject([{ what: FILE }]);
+  expect(machine.text('/.ssh/authorized_keys')).toBe('');
+});
+
+test.each([
+  { user: 'me', exclusive: true },
+  { user: '*', keys: [key('a')] },
+  { ...revoked, user: 'me', present: true },
+  { ...revoked, fingerprints: ['SHA256:short'] },
+])('%j is rejected', (parameters) => {
+  expect(authorizedKeys.parameters.safeParse(parameters).success).toBe(false);
 });
