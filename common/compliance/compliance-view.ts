@@ -172,6 +172,8 @@ export interface RuleHistoryRow {
 
 export interface Waiver extends WaiverEdit {
   readonly id: string;
+  /** The rule's display name, if it has one. */
+  readonly title?: string;
   readonly nodeName: string;
   readonly createdBy: string;
   readonly createdMs: number;

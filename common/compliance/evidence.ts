@@ -1,4 +1,5 @@
 import { AppError } from '@/common/base/errors';
+import { formatExact } from '@/common/base/format';
 import type { RuleStatusName, Waiver } from './compliance-view';
 
 export interface EvidenceQuery {
@@ -66,7 +67,7 @@ export async function collectEvidence(
   const { group = '' } = query;
   const nodes = pages.flatMap((page) => page.nodes);
   if (nodes.length === 0) {
-    const time = new Date(first.atMs).toISOString();
+    const time = formatExact(first.atMs, 'UTC');
     const message =
       group === ''
         ? `No node was enrolled at ${time}.`

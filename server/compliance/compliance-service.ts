@@ -131,7 +131,8 @@ function complianceReads(deps: ComplianceServiceDeps) {
     onNode: (nodeId: string): Promise<readonly RulesDescriptor[]> =>
       documents.list(nodeId, 'rules'),
 
-    waivers: (): Promise<Waiver[]> => findWaivers(database, clock.wallMs()),
+    waivers: async (): Promise<Waiver[]> =>
+      withTitles(database, await findWaivers(database, clock.wallMs())),
   };
 }
 

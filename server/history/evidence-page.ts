@@ -1,4 +1,5 @@
 import { AppError } from '@/common/base/errors';
+import { formatExact } from '@/common/base/format';
 import type { Waiver } from '@/common/compliance/compliance-view';
 import type { EvidenceNode, EvidencePage, EvidenceQuery } from '@/common/compliance/evidence';
 import { parseGeneratorId } from '@/common/compliance/generator-id';
@@ -42,7 +43,10 @@ export async function evidencePage(
     atMs: atMs ?? nowMs,
     createdMs: nowMs,
     nodes: nodes.map((node) => evidenceOf(node, waivers)),
-    waivers: waivers.filter((one) => applied.has(one) && !parseGeneratorId(one.rules)),
+    waivers: await withTitles(
+      sql,
+      waivers.filter((one) => applied.has(one) && !parseGeneratorId(one.rules)),
+    ),
     next: stored[NODES_PER_PAGE - 1]?.id ?? null,
   };
 }
@@ -51,12 +55,12 @@ async function requireRecorded(sql: Sql, atMs: number, nowMs: number): Promise<v
   const firstMs = await firstSnapshotMs(sql);
   const fromMs = Math.max(firstMs ?? Number.POSITIVE_INFINITY, nowMs - SNAPSHOT_RETENTION_MS);
   if (atMs >= fromMs && atMs <= nowMs) return;
-  const iso = (ms: number): string => new Date(ms).toISOString();
+  const utc = (ms: number): string => formatExact(ms, 'UTC');
   const fix =
     firstMs === null
       ? 'History starts a minute after the first node reports.'
-      : `Choose a time from ${iso(fromMs)} to ${iso(nowMs)}.`;
-  throw new AppError('INVALID', `No results are recorded for ${iso(atMs)}. ${fix}`);
+      : `Choose a time from ${utc(Math.ceil(fromMs / 1_000) * 1_000)} to ${utc(nowMs)}.`;
+  throw new AppError('INVALID', `No results are recorded for ${utc(atMs)}. ${fix}`);
 }
 
 function evidenceOf(node: NodeResults, waivers: readonly Waiver[]): EvidenceNode {

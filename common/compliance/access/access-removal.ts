@@ -7,6 +7,9 @@ import type { AccessNode, FleetAccess } from './fleet-access';
 /** The pack that holds one rule file for each removed account and key. */
 export const REMOVAL_PACK = 'offboarding';
 
+/** The default of UID_MIN in login.defs(5). */
+const FIRST_USER_UID = 1_000;
+
 const accountName = z
   .string()
   .regex(/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,31}\$?$/, 'expected an account name such as ada')
@@ -32,6 +35,8 @@ export interface RemovalImpact {
   readonly affected: readonly NamedNode[];
   /** Affected nodes that lose an administrator, and have no other who can certainly log in. */
   readonly lockedOut: readonly NamedNode[];
+  /** Nodes on which the account has a system UID, so that a service may depend on it. */
+  readonly asService: readonly NamedNode[];
   /** Nodes that get the rules too, but whose accounts are not fully known. */
   readonly unknown: readonly NamedNode[];
 }
@@ -49,7 +54,7 @@ export interface RemovalNode extends NamedNode {
   readonly status: RuleStatusName;
   /** The differences and the reason, as the node reported them. */
   readonly evidence: string;
-  /** Whether the node has other sources of access than the local files that the rule changes. */
+  /** Whether the node may have other sources of access than the local files that the rule changes. */
   readonly hasOtherSources: boolean;
 }
 
@@ -86,6 +91,11 @@ export function removalImpact(
     affected: named(nodes.filter((node) => has(node, (each) => isTouched(each, removed)))),
     lockedOut: named(
       nodes.filter((node) => has(node, losesAdmin) && !has(node, (each) => staysAdmin(each, all))),
+    ),
+    asService: named(
+      nodes.filter((node) =>
+        has(node, ({ name, uid }) => uid < FIRST_USER_UID && removed.accounts.includes(name)),
+      ),
     ),
     unknown: named(nodes.filter(({ gaps, isReporting }) => gaps.length > 0 || !isReporting)),
   };

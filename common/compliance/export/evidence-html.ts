@@ -13,7 +13,7 @@ import {
 const STYLE = `${REPORT_STYLE}
   h2 { font-size: 13pt } h3 { font-size: 10pt; margin: 1.25rem 0 .25rem; break-after: avoid }
   h3 small { font-weight: 400 } p { margin: .35rem 0; overflow-wrap: anywhere }
-  td:first-child { white-space: normal } td { min-width: 5rem }`;
+  td:first-child { white-space: normal } @media (min-width: 40rem) { td { min-width: 5rem } }`;
 
 /** These results list only their nodes, which keeps a large fleet printable. */
 const BRIEF: Readonly<Partial<Record<ResultWord, string>>> = {
@@ -68,8 +68,8 @@ function missingReports({ nodes }: EvidenceReport): string {
 }
 
 function waiverTable({ waivers }: EvidenceReport): string {
-  const rows = waivers.map(({ ruleFile, rule, scope, reason, owner, ...waiver }) => [
-    ...[`${ruleFile}: ${rule || 'all rules'}`, scope, reason, owner],
+  const rows = waivers.map(({ ruleFile, title, scope, reason, owner, ...waiver }) => [
+    ...[`${ruleFile}: ${title || 'all rules'}`, scope, reason, owner],
     ...[`${minuteOf(waiver.created)} by ${waiver.createdBy}`, minuteOf(waiver.expires)],
   ]);
   const header = ['Rule', 'Scope', 'Reason', 'Owner', 'Created', 'Expires'];

@@ -46,6 +46,7 @@ export interface ReportWaiver {
   readonly ruleFile: string;
   /** Empty for all rules of the file. */
   readonly rule: string;
+  readonly title: string;
   readonly scope: string;
   readonly reason: string;
   readonly owner: string;
@@ -99,11 +100,22 @@ export function evidenceReport({
       lastReport: lastReportMs === null ? null : isoOf(lastReportMs),
       missing,
     })),
-    waivers: waivers.map(({ id, rules, rule, reason, owner, createdBy, ...waiver }) => ({
-      ...{ id, ruleFile: rules, rule, scope: waiverScope(waiver), reason, owner, createdBy },
-      created: isoOf(waiver.createdMs),
-      expires: isoOf(waiver.expiresMs),
-    })),
+    waivers: waivers.map(
+      ({ id, rules, rule, title = rule, reason, owner, createdBy, ...waiver }) => ({
+        ...{
+          id,
+          ruleFile: rules,
+          rule,
+          title,
+          scope: waiverScope(waiver),
+          reason,
+          owner,
+          createdBy,
+        },
+        created: isoOf(waiver.createdMs),
+        expires: isoOf(waiver.expiresMs),
+      }),
+    ),
     results: nodes.flatMap(resultsOf),
   };
 }

@@ -161,7 +161,11 @@ async function statusOf(
     rules,
     summary,
     nodes: nodes.map(({ id, name, isReporting, gaps }) => ({
-      ...{ id, name, hasOtherSources: gaps.some((gap) => sources.includes(gap)) },
+      ...{
+        id,
+        name,
+        hasOtherSources: gaps.some((gap) => gap === 'not-reported' || sources.includes(gap)),
+      },
       ...(results.get(id) ?? { status: isReporting ? 'pending' : 'no-report', evidence: '' }),
     })),
   };

@@ -22,7 +22,8 @@ const BASE = {
 
 type Files = Parameters<typeof hostWith>[0];
 const read = (files: Files = {}) => accountInventory(hostWith({ ...BASE, ...files }));
-const adaWith = async (files: Files) => (await read(files)).accounts.find(({ name }) => name === 'ada');
+const adaWith = async (files: Files) =>
+  (await read(files)).accounts.find(({ name }) => name === 'ada');
 
 test('accounts go only to the reporter, without hashes or command arguments', async () => {
   using reported = vi.spyOn(NO_AGENT, 'reportAccounts');
@@ -39,9 +40,15 @@ test('accounts go only to the reporter, without hashes or command arguments', as
 });
 
 test.each([
-  [{ '/etc/shadow': 'ada:!$y$x:1::::::\n' }, { keyLogin: 'yes', passwordLogin: 'no', admin: 'unknown' }],
+  [
+    { '/etc/shadow': 'ada:!$y$x:1::::::\n' },
+    { keyLogin: 'yes', passwordLogin: 'no', admin: 'unknown' },
+  ],
   [{ '/etc/shadow': 'ada:!:1::::::\n', [SSHD]: 'UsePAM no\n' }, { keyLogin: 'no' }],
-  [{ '/etc/shadow': 'ada:$y$x:1:::::1:\n' }, { isExpired: true, keyLogin: 'no', passwordLogin: 'no' }],
+  [
+    { '/etc/shadow': 'ada:$y$x:1:::::1:\n' },
+    { isExpired: true, keyLogin: 'no', passwordLogin: 'no' },
+  ],
   [{ [KEYS]: `command="backup" ${KEY}\n` }, { keyLogin: 'unknown' }],
   [{ [SSHD]: 'AllowGroups staff\n' }, { keyLogin: 'no', passwordLogin: 'no' }],
   [{ [SSHD]: 'AllowUsers bob ada@10.*\n' }, { keyLogin: 'unknown' }],
@@ -73,7 +80,10 @@ test('an unreadable sudoers file makes the host unknown', async () => {
   const host = hostWith({ ...BASE, '/etc/sudoers': { denied: true } });
   // A recorded host would take `/etc/sudoers/.` for a directory.
   const exists = (path: string): boolean => !path.endsWith('/.') && host.exists(path);
-  expect(await accountInventory({ ...host, exists })).toEqual({ accounts: [], gaps: ['unreadable'] });
+  expect(await accountInventory({ ...host, exists })).toEqual({
+    accounts: [],
+    gaps: ['unreadable'],
+  });
 });
 
 test('a home on a network file system is not touched, even through a link', async () => {
@@ -88,7 +98,10 @@ test('a home on a network file system is not touched, even through a link', asyn
 });
 
 test('lists above their limits are marked, and still fit their documents', async () => {
-  const users = Array.from({ length: 1_100 }, (_, at) => `${`u${at}`.padEnd(60, 'x')}:x:${at + 2_000}:1::/:/bin/sh\n`);
+  const users = Array.from(
+    { length: 1_100 },
+    (_, at) => `${`u${at}`.padEnd(60, 'x')}:x:${at + 2_000}:1::/:/bin/sh\n`,
+  );
   const { accounts, gaps } = await read({
     '/etc/passwd': `${BASE['/etc/passwd']}${users.join('')}`,
     [KEYS]: `${KEY} ${'c'.repeat(200)}\n`.repeat(300),
@@ -101,7 +114,9 @@ test('lists above their limits are marked, and still fit their documents', async
 
 test('an older server is not sent accounts', () => {
   for (const kind of ['account', 'account-summary'] as const) {
-    const known = [13, 14].map((version) => isKnownToProtocol(version, { kind, key: '', json: '{}' }));
+    const known = [13, 14].map((version) =>
+      isKnownToProtocol(version, { kind, key: '', json: '{}' }),
+    );
     expect(known).toEqual([false, true]);
   }
 });

@@ -13,7 +13,8 @@ const USERS = ['ada', 'bob', 'cy', 'dee'];
 const ACCOUNTS = {
   '/etc/passwd': `root:x:0:0::/root:/bin/sh\nsshd:x:99:99::/:/bin/false\n${USERS.map((name, at) => `${name}:x:${1_001 + at}:100::/home/${name}:/bin/sh\n`).join('')}`,
   '/etc/group': 'root:x:0:\nusers:x:100:\nops:x:50:ada,bob\n',
-  '/etc/shadow': 'root:*:1::::::\nada:$y$a:1::::::\nbob:!$y$b:1::::::\ncy::1::::::\ndee:*:1::::::\n',
+  '/etc/shadow':
+    'root:*:1::::::\nada:$y$a:1::::::\nbob:!$y$b:1::::::\ncy::1::::::\ndee:*:1::::::\n',
 };
 
 /** The same files for the real programs, in a private /etc, and for the inventory. */
@@ -24,7 +25,9 @@ function hostOf(added: Record<string, string>) {
   return {
     run: (script: string) => runInside(machine, script),
     async accounts(more: Record<string, string> = {}) {
-      const { accounts } = await accountInventory(hostWith({ ...files, ...more }, { hostname: hostname() }));
+      const { accounts } = await accountInventory(
+        hostWith({ ...files, ...more }, { hostname: hostname() }),
+      );
       return accounts.filter(({ name }) => USERS.includes(name));
     },
   };
@@ -59,18 +62,26 @@ withTools.each([
   'Match User *,!bob\nAuthorizedKeysFile %h/.ssh/other\nPasswordAuthentication no',
   'PubkeyAuthentication no\nMatch User ada\nPubkeyAuthentication yes',
 ])('key files and methods are those of sshd -T for %j', async (config) => {
-  const host = hostOf({ '/etc/ssh/sshd_config': `UsePAM yes\nKbdInteractiveAuthentication no\n${config}\n` });
-  const key = host.run('mkdir -p -m 755 run/sshd; ssh-keygen -q -t ed25519 -N "" -C "" -f key; cat key.pub').trim();
+  const host = hostOf({
+    '/etc/ssh/sshd_config': `UsePAM yes\nKbdInteractiveAuthentication no\n${config}\n`,
+  });
+  const key = host
+    .run('mkdir -p -m 755 run/sshd; ssh-keygen -q -t ed25519 -N "" -C "" -f key; cat key.pub')
+    .trim();
   const paths = ['ada', 'bob'].flatMap((name) => [
     ...['authorized_keys', 'authorized_keys2', 'other'].map((file) => `/home/${name}/.ssh/${file}`),
     ...[`/keys/${name}`, '/keys/all'],
   ]);
-  const accounts = await host.accounts(Object.fromEntries(paths.map((path) => [path, `${key} ${path}`])));
+  const accounts = await host.accounts(
+    Object.fromEntries(paths.map((path) => [path, `${key} ${path}`])),
+  );
   for (const { name, keys, keyLogin, passwordLogin } of accounts.slice(0, 2)) {
     const printed = host.run(`mount -n --bind run /run; sshd -T -h "$PWD/key" -C user=${name}`);
     const value = (keyword: string) => new RegExp(`^${keyword} (.*)`, 'm').exec(printed)?.[1] ?? '';
     expect(keys.map(({ comment }) => comment)).toEqual(
-      value('authorizedkeysfile').split(' ').map((path) => path.replace('%u', name).replace(/^(?:%h\/)?\./, `/home/${name}/.`)),
+      value('authorizedkeysfile')
+        .split(' ')
+        .map((path) => path.replace('%u', name).replace(/^(?:%h\/)?\./, `/home/${name}/.`)),
     );
     expect(keyLogin).toBe(value('pubkeyauthentication'));
     expect(passwordLogin).toBe(name === 'ada' ? value('passwordauthentication') : 'no');

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@/common/base/duration';
+import { formatExact } from '@/common/base/format';
 import { scoreOf } from '@/common/compliance/compliance-view';
 import { collectEvidence, type EvidenceQuery } from '@/common/compliance/evidence';
 import { evidenceText } from '@/common/compliance/export/evidence-formats';
@@ -14,7 +15,7 @@ import { startTestServer, type TestServer, viewer } from '../../support/test-ser
 import { addNodes } from '../fleet/nodes/fleet';
 import { report, rulesDocument } from './reported';
 
-const clock = new FakeClock(Date.now());
+const clock = new FakeClock(Math.floor(Date.now() / 1_000) * 1_000);
 const NOW_MS = clock.wallMs();
 const THEN_MS = NOW_MS - 10 * DAY_MS;
 const HOSTILE = '=cmd|"x", <script>alert(1)</script>';
@@ -53,7 +54,12 @@ beforeAll(async () => {
     [{ ...event, atMs: THEN_MS - HOUR_MS, text: 'it was 777', changes: [] }],
   );
   const then = new FakeClock(THEN_MS);
-  const recorder = startSnapshotRecorder({ database, clock: then, log: new QuietLog(), claim: HELD });
+  const recorder = startSnapshotRecorder({
+    database,
+    clock: then,
+    log: new QuietLog(),
+    claim: HELD,
+  });
   await recorder.wake();
   await recorder.stop();
   await database.prisma.nodeEvent.createMany({
@@ -97,9 +103,14 @@ test('generators are left out only on request, and a group selects its members',
     (await compliance.matrix({ rulesOnly })).rows.filter(({ rule }) => rule === 'motd').length,
     (await history.compliance({ atMs: THEN_MS + MINUTE_MS, rulesOnly })).counts.error,
   ];
-  expect([await errors(false), await errors(true)]).toEqual([[1, 1, 1, 1], [0, 0, 0, 0]]);
+  expect([await errors(false), await errors(true)]).toEqual([
+    [1, 1, 1, 1],
+    [0, 0, 0, 0],
+  ]);
   expect((await compliance.overview()).counts.error).toBe(1);
-  expect((await compliance.overview({ group: 'web' })).rows).toMatchObject([{ counts: { drifted: 1 } }]);
+  expect((await compliance.overview({ group: 'web' })).rows).toMatchObject([
+    { counts: { drifted: 1 } },
+  ]);
   expect((await compliance.matrix({ group: 'web' })).nodes).toEqual([{ id: 'a', name: 'a' }]);
   expect(await resultsOf({ group: 'web' })).toEqual(['a passwd failing']);
   await expect(evidence({ group: 'wbe' })).rejects.toThrow('Group wbe had no members');
@@ -123,7 +134,9 @@ test('a time without a running server is not compliant', async () => {
 });
 
 test.each([THEN_MS - 1, NOW_MS + MINUTE_MS])('time %d is outside the history', async (atMs) => {
-  await expect(evidence({ atMs })).rejects.toThrow(`Choose a time from ${new Date(THEN_MS).toISOString()}`);
+  await expect(evidence({ atMs })).rejects.toThrow(
+    `Choose a time from ${formatExact(THEN_MS, 'UTC')}`,
+  );
 });
 
 test('a snapshot that outlived the retention is not used', async () => {
@@ -137,7 +150,9 @@ test('a snapshot that outlived the retention is not used', async () => {
 
 test('text from users and nodes stays text, and rule versions are left out', async () => {
   const found = await evidence();
-  const [csv, html, json] = (['csv', 'html', 'json'] as const).map((format) => evidenceText(found, format));
+  const [csv, html, json] = (['csv', 'html', 'json'] as const).map((format) =>
+    evidenceText(found, format),
+  );
   expect(csv).toContain(`,'@ops,"'=cmd|""x"", <script>`);
   expect(csv).not.toMatch(/(?:^|,)"?[=@]/m);
   expect(html).toContain('&lt;script&gt;');
@@ -148,7 +163,11 @@ test('text from users and nodes stays text, and rule versions are left out', asy
 
 test('a fleet of several pages is exported completely', async () => {
   const ids = Array.from({ length: 194 }, (_, at) => `many-${at}`);
-  await addNodes(server, ids.map((id) => ({ id, groups: ['many'] })), NOW_MS);
+  await addNodes(
+    server,
+    ids.map((id) => ({ id, groups: ['many'] })),
+    NOW_MS,
+  );
   const { nodes } = await evidence({ group: 'many' });
   expect(nodes.map(({ id }) => id).sort()).toEqual(ids.sort());
 });

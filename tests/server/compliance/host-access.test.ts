@@ -25,7 +25,9 @@ function account(name: string, fingerprint: string, more: Partial<HostAccount> =
 async function reportAccounts(nodeId: string, accounts: HostAccount[], summary: object = {}) {
   const json = JSON.stringify({ count: accounts.length, gaps: [], ...summary });
   await report(server, nodeId, [
-    ...accounts.map((one) => ({ kind: 'account', key: one.name, json: JSON.stringify(one) }) as const),
+    ...accounts.map(
+      (one) => ({ kind: 'account', key: one.name, json: JSON.stringify(one) }) as const,
+    ),
     { kind: 'account-summary', key: '', json },
   ]);
   const state = nodeId === 'broken' ? 'error' : 'ok';
@@ -39,12 +41,15 @@ const lockedOut = async (removal: object) =>
 
 beforeAll(async () => {
   server = await startTestServer({ clock });
-  const live = ['alone', 'both', 'broken', 'ldap', 'partial', 'shared'].map((id) => ({ id, ageMs: 0 }));
+  const live = ['alone', 'both', 'broken', 'ldap', 'partial', 'shared'].map((id) => ({
+    id,
+    ageMs: 0,
+  }));
   await addNodes(server, [...live, { id: 'off', ageMs: DAY_MS }], clock.wallMs());
   await server.database.prisma.node.updateMany({ data: { capabilities: ['ordered-rules'] } });
   const [ada, bob] = [account('ada', KEY_A), account('bob', KEY_B)];
   await reportAccounts('alone', [ada, { ...bob, admin: 'unknown' }]);
-  await reportAccounts('both', [ada, bob]);
+  await reportAccounts('both', [ada, bob, account('postgres', KEY_B, { uid: 105, admin: 'no' })]);
   await reportAccounts('shared', [ada, account('root', KEY_A, { uid: 0 })]);
   await reportAccounts('ldap', [], { gaps: ['directory'] });
   await reportAccounts('partial', [], { count: 3 });
@@ -54,7 +59,10 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 test('equal accounts are listed once, and incomplete nodes are unknown', async () => {
   const { accounts, nodes } = await server.as(admin).hostAccess.inventory();
-  expect(accounts[0]).toMatchObject({ account: { name: 'ada' }, nodeIds: ['alone', 'both', 'shared'] });
+  expect(accounts[0]).toMatchObject({
+    account: { name: 'ada' },
+    nodeIds: ['alone', 'both', 'shared'],
+  });
   expect(nodes.flatMap(({ id, gaps }) => gaps.map((gap) => `${id} ${gap}`))).toEqual([
     'broken not-reported',
     'ldap directory',
@@ -79,6 +87,13 @@ test('a node is at risk unless an administrator certainly remains', async () => 
   expect(await lockedOut({ fingerprints: [KEY_B] })).toEqual([]);
 });
 
+test('a system account is pointed out', async () => {
+  const draft = (name: string) =>
+    server.as(admin).hostAccess.draftRemoval({ account: { name, action: 'lock' } });
+  expect((await draft('postgres')).asService).toEqual([{ id: 'both', name: 'both' }]);
+  expect((await draft('ada')).asService).toEqual([]);
+});
+
 test('a removal needs the permission, a target other than root, and an accepted lockout', async () => {
   const { hostAccess } = server.as(enforcer);
   await expect(hostAccess.remove(LOCK)).rejects.toThrow('last administrator of alone');
@@ -86,7 +101,9 @@ test('a removal needs the permission, a target other than root, and an accepted 
   const root = { ...LOCK, account: { ...LOCK.account, name: 'root' } };
   await expect(hostAccess.remove(root)).rejects.toThrow('root cannot be locked');
   const accepted = { ...LOCK, acceptLockout: ['alone'] };
-  await expect(server.as(admin).hostAccess.remove(accepted)).rejects.toThrow('"enforce" permission');
+  await expect(server.as(admin).hostAccess.remove(accepted)).rejects.toThrow(
+    '"enforce" permission',
+  );
   expect(await hostAccess.removals()).toEqual([]);
 });
 
@@ -105,7 +122,9 @@ test('only a reporting node whose rule passes has confirmed', async () => {
     off: { status: 'no-report' },
     shared: { status: 'pending' },
   });
-  expect(await hostAccess.removals()).toEqual([{ rules, summary: 'Lock the account ada', confirmed: 2, total: 7 }]);
+  expect(await hostAccess.removals()).toEqual([
+    { rules, summary: 'Lock the account ada', confirmed: 2, total: 7 },
+  ]);
 });
 
 test('an administrator whose removal is still pending does not count as remaining', async () => {
@@ -115,7 +134,12 @@ test('an administrator whose removal is still pending does not count as remainin
 test('deleting replaces locking without inheriting its confirmations, and can be ended', async () => {
   const { hostAccess } = server.as(enforcer);
   const acceptLockout = ['alone', 'shared'];
-  await hostAccess.remove({ ...LOCK, account: { name: 'ada', action: 'delete' }, fingerprints: [KEY_A], acceptLockout });
+  await hostAccess.remove({
+    ...LOCK,
+    account: { name: 'ada', action: 'delete' },
+    fingerprints: [KEY_A],
+    acceptLockout,
+  });
   const removals = await hostAccess.removals();
   expect(removals).toMatchObject([
     { summary: 'Delete the account ada', confirmed: 0 },
@@ -125,11 +149,16 @@ test('deleting replaces locking without inheriting its confirmations, and can be
   expect(await hostAccess.removals()).toEqual([]);
 });
 
-test.each(['J.Doe', 'no', '0123', 'pc$'])('the rule for account %s keeps its name', async (name) => {
-  const { hostAccess } = server.as(enforcer);
-  await hostAccess.remove({ ...LOCK, account: { name, action: 'lock' } });
-  expect(await hostAccess.removals()).toContainEqual(expect.objectContaining({ summary: `Lock the account ${name}` }));
-});
+test.each(['J.Doe', 'no', '0123', 'pc$'])(
+  'the rule for account %s keeps its name',
+  async (name) => {
+    const { hostAccess } = server.as(enforcer);
+    await hostAccess.remove({ ...LOCK, account: { name, action: 'lock' } });
+    expect(await hostAccess.removals()).toContainEqual(
+      expect.objectContaining({ summary: `Lock the account ${name}` }),
+    );
+  },
+);
 
 test('an agent that would reject the rules blocks the removal', async () => {
   await server.database.prisma.node.update({ where: { id: 'off' }, data: { capabilities: [] } });

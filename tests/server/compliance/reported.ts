@@ -16,15 +16,31 @@ export async function report(
   documents: NodeDocument[],
   ruleEvents: ReportedRuleEvent[] = [],
 ): Promise<void> {
-  const write = createMonitoringWriter({ documents: createDocumentStore(database), log: new QuietLog() });
+  const write = createMonitoringWriter({
+    documents: createDocumentStore(database),
+    log: new QuietLog(),
+  });
   const atMs = services.clock.wallMs();
   const origin = { nodeId, atMs, epoch: 'run', currentEpoch: 'run', sequence: ++sequence };
-  await database.transaction((sql) => write(sql, [{ origin, report: { ...EMPTY_REPORT, documents, ruleEvents } }]));
+  await database.transaction((sql) =>
+    write(sql, [{ origin, report: { ...EMPTY_REPORT, documents, ruleEvents } }]),
+  );
 }
 
-export function rulesDocument(id: string, states: Readonly<Record<string, ComplianceState>>): NodeDocument {
+export function rulesDocument(
+  id: string,
+  states: Readonly<Record<string, ComplianceState>>,
+): NodeDocument {
   const rules = Object.entries(states).map(([name, state]) => ({
-    ...{ name, type: 'file-rights', version: '0123456789ab', why: '', state, sinceMs: 1_000, reason: '' },
+    ...{
+      name,
+      type: 'file-rights',
+      version: '0123456789ab',
+      why: '',
+      state,
+      sinceMs: 1_000,
+      reason: '',
+    },
     differences: state === 'drifted' ? [{ what: 'mode', expected: '644', found: '666' }] : [],
   }));
   const file = { id, pack: 'site', level: 'local', path: '/x.yaml', summary: '', mode: 'audit' };

@@ -36,7 +36,7 @@ export function FleetWaivers({ first }: { readonly first: Waiver[] }): ReactElem
     );
   }
   const shown = data.filter((one) =>
-    [one.rules, one.rule, waiverScope(one), one.reason, one.owner]
+    [one.rules, one.rule, one.title, waiverScope(one), one.reason, one.owner]
       .join(' ')
       .toLowerCase()
       .includes(q.toLowerCase()),
@@ -87,7 +87,7 @@ function Row({ waiver, onEnd }: { readonly waiver: Waiver; readonly onEnd: () =>
         {rule === '' ? (
           'All rules'
         ) : (
-          <RuleLink rules={rules} rule={rule} title={rule} className="font-medium" />
+          <RuleLink rules={rules} rule={rule} title={waiver.title} className="font-medium" />
         )}
         <span className="block font-mono text-small text-ink-3">{rules}</span>
       </RowTh>
@@ -120,8 +120,8 @@ function EndDialog({ waiver, onClose }: { readonly waiver: Waiver; readonly onCl
       onClose={onClose}
     >
       <p>
-        {waiver.rule || waiver.rules} will be scored again on {waiverScope(waiver)}. If it is
-        enforced, nodes will remediate it.
+        {waiver.title || waiver.rule || waiver.rules} will be scored again on {waiverScope(waiver)}.
+        If it is enforced, nodes will remediate it.
       </p>
     </ConfirmDialog>
   );

@@ -62,7 +62,7 @@ export function RemovalForm({ account, keys, selected }: RemovalFormProps): Reac
         </Card>
       )}
       {keys.length > 0 && (
-        <Card title="SSH keys" note="a revoked key is removed from every account">
+        <Card title="SSH keys" note="revoked for every account">
           <div className="flex flex-col gap-3 [overflow-wrap:anywhere]">
             {keys.map((key) => (
               <KeyChoice

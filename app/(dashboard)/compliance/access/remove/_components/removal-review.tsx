@@ -127,7 +127,7 @@ export function RemovalReview({
   );
 }
 
-function Impact({ affected, unknown }: RemovalImpact) {
+function Impact({ affected, asService, unknown }: RemovalImpact) {
   return (
     <div className="flex flex-col gap-1">
       {affected.length === 0 ? (
@@ -135,6 +135,12 @@ function Impact({ affected, unknown }: RemovalImpact) {
       ) : (
         <p>
           Affects {formatPlural(affected.length, 'node')}: <Names nodes={affected} />
+        </p>
+      )}
+      {asService.length > 0 && (
+        <p className="text-warning">
+          This is a system account, so removing it may stop a service or its jobs on{' '}
+          <Names nodes={asService} />
         </p>
       )}
       {unknown.length > 0 && (

@@ -12,6 +12,7 @@ import { RuleStatus } from '@/app/_components/ui/rule-status';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import { formatCount, formatPlural } from '@/common/base/format';
@@ -21,6 +22,8 @@ import { usePage } from '../../_components/use-page';
 
 /** Each failing node on a page is asked for its plan. */
 const NODES_PER_PAGE = 20;
+/** A node that stops reporting causes no update. */
+const REFRESH_MS = 30_000;
 
 const NOTES: Readonly<Partial<Record<RuleStatusName, string>>> = {
   pending: 'The node has not run the rule yet.',
@@ -31,8 +34,12 @@ const NOTES: Readonly<Partial<Record<RuleStatusName, string>>> = {
 
 /** One removal with each node's result, unconfirmed nodes first. */
 export function RemovalCard({ rules }: { readonly rules: string }): ReactElement {
+  const isPaused = usePausedAtMs() !== null;
   const { data, error, refetch } = useQuery(
-    useTRPC().hostAccess.removal.queryOptions({ rules }, { retry: false }),
+    useTRPC().hostAccess.removal.queryOptions(
+      { rules },
+      { retry: false, refetchInterval: isPaused ? false : REFRESH_MS },
+    ),
   );
   useRuleUpdates(undefined, () => void refetch());
   const rank = ({ status }: RemovalNode) =>
@@ -44,7 +51,7 @@ export function RemovalCard({ rules }: { readonly rules: string }): ReactElement
   if (data === undefined) return <Skeleton className="h-40" />;
   const total = nodes.filter(({ status }) => status !== 'not-eligible').length;
   return (
-    <>
+    <div className="flex flex-col gap-4 [&_h2]:[overflow-wrap:anywhere]">
       <Card flush title={data.summary}>
         <div className="flex flex-wrap items-center justify-between gap-2 border-b border-line px-4 py-2">
           <p role="status">
@@ -63,7 +70,7 @@ export function RemovalCard({ rules }: { readonly rules: string }): ReactElement
         </Table>
       </Card>
       {pages}
-    </>
+    </div>
   );
 }
 
@@ -88,7 +95,7 @@ function Row({ rules, node }: { readonly rules: string; readonly node: RemovalNo
         {!isConfirmed(node) && <p>{NOTES[status] ?? evidence}</p>}
         {hasOtherSources && (
           <p>
-            This node also accepts logins from a directory, a key command or certificates. Remove
+            This node may also accept logins from a directory, a key command or certificates. Remove
             the access there too.
           </p>
         )}
