@@ -4,7 +4,6 @@ import type { Waiver } from '@/common/compliance/compliance-view';
 import type { EvidenceNode, EvidencePage, EvidenceQuery } from '@/common/compliance/evidence';
 import { parseGeneratorId } from '@/common/compliance/generator-id';
 import { SNAPSHOT_RETENTION_MS } from '@/common/fleet/node-snapshot';
-import { withTitles } from '@/server/compliance/rule-title-queries';
 import { findWaivers, findWaiversAt } from '@/server/compliance/waiver-store';
 import type { Sql } from '@/server/db/database';
 import { resultsAt } from './compliance-history';
@@ -31,10 +30,22 @@ export async function evidencePage(
 ): Promise<EvidencePage> {
   if (atMs !== undefined) await requireRecorded(sql, atMs, nowMs);
   const stored = await findNodesAfter(sql, after, NODES_PER_PAGE);
-  const [found, waivers] =
+  const current = await findCurrentResults(sql, stored, nowMs);
+  const titles = new Map(
+    current.flatMap(({ results }) => results.map((one) => [keyOf(one), one.title])),
+  );
+  const titled = <Row extends RuleKey>(row: Row) => ({
+    ...row,
+    title: titles.get(keyOf(row)) ?? row.rule,
+  });
+  const found =
     atMs === undefined
-      ? [await findCurrentResults(sql, stored, nowMs), await findWaivers(sql, nowMs)]
-      : [await pastResults(sql, stored, atMs), await findWaiversAt(sql, atMs)];
+      ? current
+      : (await pastResults(sql, stored, atMs)).map((node) => ({
+          ...node,
+          results: node.results.map(titled),
+        }));
+  const waivers = await (atMs === undefined ? findWaivers(sql, nowMs) : findWaiversAt(sql, atMs));
   const nodes = found.filter(
     ({ admission, groups }) => IN_FLEET.includes(admission) && (!group || groups.includes(group)),
   );
@@ -43,12 +54,15 @@ export async function evidencePage(
     atMs: atMs ?? nowMs,
     createdMs: nowMs,
     nodes: nodes.map((node) => evidenceOf(node, waivers)),
-    waivers: await withTitles(
-      sql,
-      waivers.filter((one) => applied.has(one) && !parseGeneratorId(one.rules)),
-    ),
+    waivers: waivers.filter((one) => applied.has(one) && !parseGeneratorId(one.rules)).map(titled),
     next: stored[NODES_PER_PAGE - 1]?.id ?? null,
   };
+}
+
+type RuleKey = Pick<Waiver, 'rules' | 'rule'>;
+
+function keyOf({ rules, rule }: RuleKey): string {
+  return `${rules} ${rule}`;
 }
 
 async function requireRecorded(sql: Sql, atMs: number, nowMs: number): Promise<void> {
@@ -86,20 +100,15 @@ async function pastResults(
 ): Promise<NodeResults[]> {
   const ids = stored.map(({ id }) => id);
   const recorded = await resultsAt(sql, atMs, ids);
-  const keyOf = ({ rules, rule }: { rules: string; rule: string }): string => `${rules} ${rule}`;
   const events = new Map(
     (await findLastEvents(sql, ids, atMs)).map((one) => [`${one.nodeId} ${keyOf(one)}`, one]),
-  );
-  const rules = new Map(recorded.flatMap(({ results }) => results).map((one) => [keyOf(one), one]));
-  const titles = new Map(
-    (await withTitles(sql, [...rules.values()])).map((one) => [keyOf(one), one.title]),
   );
   const described = recorded.map((node) => ({
     ...node,
     results: node.results.map((result) => {
       const event = events.get(`${node.id} ${keyOf(result)}`);
       const details = event?.to === result.state && { sinceMs: event.atMs, evidence: event.text };
-      return { ...result, ...details, title: titles.get(keyOf(result)) ?? result.rule };
+      return { ...result, ...details };
     }),
   }));
   const unrecorded = stored
