@@ -48,6 +48,7 @@ import { ParentFeed } from './monitors/parents/parent-feed';
 import { createFormWriter } from './packs/form-writer';
 import { createCustomCheckService } from './packs/forms/custom-check-service';
 import { createRuleFormService } from './packs/forms/rule-form-service';
+import { createHostAccessService } from './packs/forms/host-access-service';
 import { createServiceFormService } from './packs/forms/service-form-service';
 import { createThresholdService } from './packs/forms/threshold-service';
 import { createWatchService } from './packs/forms/watch-service';
@@ -245,7 +246,8 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     thresholds,
     admission: { ...admission, remove: removeNode },
     watches: createWatchService(forms),
-    ruleForms: createRuleFormService({ ...forms, clock: shared.clock }),
+    ruleForms: createRuleFormService({ ...forms, clock }),
+    hostAccess: createHostAccessService({ ...forms, clock }),
     serviceForms: createServiceFormService(forms),
     customChecks: createCustomCheckService({ ...forms, previewRules: queryRules.preview }),
     collectors,

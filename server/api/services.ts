@@ -20,6 +20,7 @@ import type { CollectorService } from '@/server/monitoring/collectors/collector-
 import type { MonitorServices } from '@/server/monitors/monitors-module';
 import type { CustomCheckService } from '@/server/packs/forms/custom-check-service';
 import type { RuleFormService } from '@/server/packs/forms/rule-form-service';
+import type { HostAccessService } from '@/server/packs/forms/host-access-service';
 import type { ServiceFormService } from '@/server/packs/forms/service-form-service';
 import type { ThresholdService } from '@/server/packs/forms/threshold-service';
 import type { WatchService } from '@/server/packs/forms/watch-service';
@@ -63,6 +64,7 @@ export interface Services
   readonly customChecks: CustomCheckService;
   readonly watches: WatchService;
   readonly ruleForms: RuleFormService;
+  readonly hostAccess: HostAccessService;
   readonly serviceForms: ServiceFormService;
   readonly demonstration: DemonstrationService;
   readonly devices: DeviceService;

@@ -1,4 +1,4 @@
-import type { SshdSetting } from '@/agent/collectors/service/sshd-config';
+import type { SshdSetting } from './sshd-config';
 
 /** An account as sshd's `Match User` and `Match Group` see it. */
 export interface SshLogin {
@@ -41,7 +41,7 @@ function evaluate(
 }
 
 /** See PATTERNS in ssh_config(5): a negated match overrides all others. */
-function matchesList(names: readonly string[], list: string): boolean {
+export function matchesList(names: readonly string[], list: string): boolean {
   const matching = list.split(',').filter((pattern) => {
     const source = pattern.replace(/^!/, '').replace(/\*+|\W/g, (part) => {
       if (part.startsWith('*')) return '.*';
