@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { didYouMean, nearest } from '@/common/base/nearest';
+import { didYouMean } from '@/common/base/nearest';
 import { redactValue } from '@/common/base/redact';
+import { expectation, valueAt } from '@/common/base/schema-issue';
 
 /**
  * Validates a document against its schema.
@@ -35,37 +36,6 @@ export function schemaError(
 export function shown(value: unknown): string {
   const json = JSON.stringify(redactValue(value)) ?? String(value);
   return json.length > 80 ? `${json.slice(0, 79)}…` : json;
-}
-
-const TYPES: Readonly<Record<string, string>> = {
-  string: 'a string',
-  number: 'a number',
-  int: 'a whole number',
-  boolean: 'true or false',
-  array: 'a list',
-  object: 'a mapping',
-  record: 'a mapping',
-};
-
-function expectation(issue: z.core.$ZodIssue, found?: unknown): string {
-  if (issue.code === 'invalid_type') return `expected ${TYPES[issue.expected] ?? issue.expected}`;
-  if (issue.code === 'invalid_value') {
-    const choices = issue.values.map(String);
-    const near = typeof found === 'string' ? nearest(found.slice(0, 64), choices) : undefined;
-    const hint = near === undefined ? '' : ` (did you mean ${near}?)`;
-    return `expected one of ${choices.join(', ')}${hint}`;
-  }
-  if (issue.code === 'invalid_union') return 'expected a different type';
-  return issue.message.replace(/^Too (?:small|big): /, '').replace(/\.$/, '');
-}
-
-function valueAt(document: unknown, path: readonly PropertyKey[]): unknown {
-  let value = document;
-  for (const key of path) {
-    if (value === null || typeof value !== 'object' || !Object.hasOwn(value, key)) return undefined;
-    value = (value as Record<PropertyKey, unknown>)[key];
-  }
-  return value;
 }
 
 function schemaAt(schema: unknown, path: readonly PropertyKey[]): unknown {

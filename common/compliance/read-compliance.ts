@@ -113,7 +113,7 @@ function ruleForms(isOriginal: boolean) {
   };
 }
 
-const OWN_RULES = ruleForms(false);
+export const OWN_RULES = ruleForms(false);
 const ORIGINAL_RULES = ruleForms(true);
 
 /** A file's rule statuses must fit in one document sent to the server. */
@@ -130,7 +130,7 @@ const head = {
   rules: z.array(z.unknown()).min(1).max(RULES_MAX, TOO_MANY_RULES).optional(),
 };
 
-const ownForm = z
+export const ownRuleFile = z
   .strictObject({ summary, if: expression.optional(), after: afterNames.optional(), ...head })
   .transform(({ if: condition = null, ...rest }) => ({ ...rest, condition }));
 
@@ -157,8 +157,9 @@ export function readCompliance({ document, root, name }: ComplianceDocument): Re
     ? translateSpecification(document, root)
     : { document, isInstaller: false };
   if ('problem' in source) return source;
-  const read = (isOriginal ? originalForm : ownForm).safeParse(source.document);
-  if (!read.success) return { problem: definitionProblem(read.error, 'a rule file') };
+  const read = (isOriginal ? originalForm : ownRuleFile).safeParse(source.document);
+  if (!read.success)
+    return { problem: definitionProblem(read.error, 'a rule file', source.document) };
   const { mode, interval: intervalMs, rule, rules: list, summary = name, condition } = read.data;
   if ((rule === undefined) === (list === undefined)) {
     return { problem: { path: ['rule'], message: 'expected either rule or rules' } };
@@ -194,7 +195,7 @@ function readRule(
 ): ReadRule {
   const isTyped = Object.hasOwn(Object(document), 'type');
   const read = (isTyped ? forms.typed : forms.keyed).safeParse(document);
-  if (!read.success) return misplaced(definitionProblem(read.error, 'a rule'), keys);
+  if (!read.success) return misplaced(definitionProblem(read.error, 'a rule', document), keys);
   const { name, title, why, if: condition = null, variables, environments, ...others } = read.data;
   const { post_commands, after, for_each: forEach, ...rest } = others;
   const typed = isTyped ? (rest as Typed) : typeIn(rest);

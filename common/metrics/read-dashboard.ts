@@ -34,7 +34,7 @@ const panel = z.strictObject({
 });
 
 /** The native dashboard file format. */
-const ownDashboard = z.strictObject({
+export const ownDashboard = z.strictObject({
   title,
   if_group: line.max(1_024).default(''),
   panels: z.array(panel).min(1).max(64),
@@ -53,7 +53,7 @@ export function readDashboard({
 }): ReadDashboard {
   if (root !== undefined) return readOriginalDashboard(document, fileName);
   const read = ownDashboard.safeParse(document);
-  if (!read.success) return { problem: definitionProblem(read.error, 'a dashboard') };
+  if (!read.success) return { problem: definitionProblem(read.error, 'a dashboard', document) };
   const { if_group: group, ...rest } = read.data;
   return { ...rest, group, leftOut: [] };
 }

@@ -33,18 +33,18 @@ export function readCheck({ document, root, name, pack, overridden }: CheckDocum
     const read = watch.safeParse(document);
     return read.success
       ? fromOwn(nativeCheck.parse(watchCheck(`${pack}.${name}`, read.data)))
-      : { problem: definitionProblem(read.error, 'a watch') };
+      : { problem: definitionProblem(read.error, 'a watch', document) };
   }
   if (root === undefined) {
     const read = nativeCheck.safeParse(document);
     return read.success
       ? fromOwn(read.data, overridden)
-      : { problem: definitionProblem(read.error, 'a check') };
+      : { problem: definitionProblem(read.error, 'a check', document) };
   }
   const read = originalCheck.safeParse(withinService(document));
   return read.success
     ? fromOriginal(read.data, name, overridden)
-    : { problem: definitionProblem(read.error, 'a check') };
+    : { problem: definitionProblem(read.error, 'a check', withinService(document)) };
 }
 
 /** An original-format service embeds its check. */

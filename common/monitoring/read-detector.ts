@@ -25,7 +25,7 @@ const groups = z.array(line.max(1_024)).min(1).max(64);
 const interval = duration(1_000).default(INTERVAL_MS);
 
 /** The native detector file format. */
-const ownDetector = z.strictObject({
+export const ownDetector = z.strictObject({
   summary,
   if: expression,
   groups,
@@ -51,12 +51,12 @@ export function readDetector({
 }): ReadDetector {
   if (root === undefined) {
     const read = ownDetector.safeParse(document);
-    if (!read.success) return { problem: definitionProblem(read.error, 'a detector') };
+    if (!read.success) return { problem: definitionProblem(read.error, 'a detector', document) };
     const { if: condition, interval: intervalMs, source = 'detected', ...rest } = read.data;
     return { ...rest, condition, intervalMs, source };
   }
   const read = originalDetector.safeParse(document);
-  if (!read.success) return { problem: definitionProblem(read.error, 'a detector') };
+  if (!read.success) return { problem: definitionProblem(read.error, 'a detector', document) };
   return {
     summary: name,
     condition: read.data.apply_if,

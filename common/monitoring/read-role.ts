@@ -40,7 +40,7 @@ export interface RoleDocument {
 const ROLE_ID = /^[a-z][a-z0-9-]*\.[a-z0-9][\w/.-]*$/;
 const roleId = z.string().max(200).regex(ROLE_ID, 'expected a role with its pack, such as db.main');
 
-const ownRole = z.strictObject({
+export const ownRole = z.strictObject({
   summary,
   group: line.max(1_024).optional(),
   name: serviceName.exactOptional(),
@@ -60,7 +60,7 @@ const originalService = group.extend({ check: group.optional() });
 export function readRole(file: RoleDocument): ReadRole {
   if (file.root === 'service') return fromService(file);
   const read = ownRole.safeParse(file.document);
-  if (!read.success) return { problem: definitionProblem(read.error, 'a role') };
+  if (!read.success) return { problem: definitionProblem(read.error, 'a role', file.document) };
   const { group = '*', healthy_if: healthyIf, ...rest } = read.data;
   const role = { ...rest, group: group === '*' ? null : group };
   if (healthyIf !== undefined) return { ...role, healthyIf };
@@ -72,7 +72,7 @@ export function readRole(file: RoleDocument): ReadRole {
 /** The role's health follows the embedded check. */
 function fromService({ document, pack, name }: RoleDocument): ReadRole {
   const read = originalService.safeParse(document);
-  if (!read.success) return { problem: definitionProblem(read.error, 'a service') };
+  if (!read.success) return { problem: definitionProblem(read.error, 'a service', document) };
   const { check = {}, ...service } = read.data;
   const members = check.if_group ?? service.if_group ?? '*';
   const state = pathText(createPath('checks', [pack, name, 'state']));

@@ -116,7 +116,12 @@ describe('a native check', () => {
       'passive',
     ],
     ['a shell', 'summary: x\nrun: "a | b"', ['run'], 'run'],
-    ['nothing', '', [], 'expected object'],
+    ['nothing', '', [], 'expected a mapping'],
+    ['a missing key', 'critical_if: "1"', ['summary'], 'summary: this key is required'],
+    ['a misspelt required key', 'sumary: A\npassive: true', ['sumary'], 'a check has no sumary'],
+    ['an empty key', 'summary: A\ncritical_if:', ['critical_if'], 'it is empty'],
+    ['an unquoted list', 'summary: A\ncritical_if: [a]', ['critical_if'], 'in quotes'],
+    ['too few attempts', 'summary: A\npassive: true\nattempts: 0', ['attempts'], 'at least 1'],
   ])('rejects %s with its position', (_what, text, path, message) => {
     expect(problem(text)).toMatchObject({ path, message: expect.stringContaining(message) });
   });
