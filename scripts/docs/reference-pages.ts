@@ -3,6 +3,7 @@ import { signatureOf } from '@/common/expression/bind-arguments';
 import { createLanguage, describeFunctions } from '@/common/expression/function-table';
 import { functionsMarkdown } from '@/common/expression/functions-markdown';
 import { FILTERS } from '@/common/expression/jinja/template-language';
+import { SCHEMA_FILES } from '../schemas/pack-schemas';
 import { channelReference } from './channel-reference';
 import { cliReference } from './cli-reference';
 import { code, table, withGenerated } from './markdown';
@@ -22,6 +23,7 @@ export const REFERENCE_PAGES: Pages = {
   ...page('rule-types', ruleTypeReference),
   ...page('templates', filterReference),
   'docs/reference/functions.md': functionReference,
+  ...SCHEMA_FILES,
 };
 
 function page(name: string, blocks: () => string[] | Promise<string[]>): Pages {

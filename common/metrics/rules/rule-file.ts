@@ -108,7 +108,7 @@ const group = z.strictObject({
   rules: optional(z.array(rule).max(RULES_MAX)),
 });
 
-const ruleFile = z
+export const ruleFile = z
   .strictObject({ groups: optional(z.array(group).max(RULES_MAX)) })
   .superRefine(({ groups = [] }, context) => {
     const names = new Set<string>();
