@@ -13,6 +13,7 @@ import { ITEM_LIMITS } from '@/common/monitoring/check';
 import { resolveCheck } from '@/common/monitoring/evaluate-check';
 import { itemScope, type ListedItem, parentOf } from '@/common/monitoring/listed-items';
 import type { PackPreview, PreviewedCheck } from '@/common/packs/pack-preview';
+import { changedDefinitions, type Definition } from './changed-definitions';
 
 export interface CheckPreviewDeps {
   /** Can read the agent's data, but not the host. */
@@ -36,14 +37,11 @@ export async function previewChecks(
   after: readonly Pack[],
   deps: CheckPreviewDeps,
 ): Promise<Pick<PackPreview, 'checks' | 'unknown'>> {
-  const [was, will] = [checksOf(before), checksOf(after)];
   const checks: PreviewedCheck[] = [];
   const unknown: string[] = [];
-  for (const id of new Set([...was.keys(), ...will.keys()])) {
-    const [one, other] = [was.get(id), will.get(id)];
-    if (one?.text === other?.text) continue;
-    const now = await evaluated(one, deps);
-    const then = await evaluated(other, deps);
+  for (const { id, was, will } of changedDefinitions('checks', before, after)) {
+    const now = await evaluated(was, deps);
+    const then = await evaluated(will, deps);
     const doubt = then.doubt || now.doubt;
     if (doubt !== '') unknown.push(`${id}: ${doubt}`);
     else if (now.state !== then.state) {
@@ -54,28 +52,7 @@ export async function previewChecks(
   return { checks, unknown };
 }
 
-interface Defined {
-  readonly pack: Pack;
-  readonly file: Pack['files']['checks'][number];
-  /** Everything that determines the result, except the data. */
-  readonly text: string;
-}
-
-function checksOf(packs: readonly Pack[]): ReadonlyMap<string, Defined> {
-  return new Map(
-    packs.flatMap((pack) => {
-      const parameters = pack.parameters.map(({ name, value }) => [name, value]);
-      return pack.files.checks
-        .filter(({ enabled }) => enabled)
-        .map((file) => {
-          const text = JSON.stringify([file.root, file.document, parameters]);
-          return [`${file.pack}.${file.name}`, { pack, file, text }] as const;
-        });
-    }),
-  );
-}
-
-async function evaluated(defined: Defined | undefined, deps: CheckPreviewDeps): Promise<Known> {
+async function evaluated(defined: Definition | undefined, deps: CheckPreviewDeps): Promise<Known> {
   if (defined === undefined) return ABSENT;
   const { evaluator, groups } = deps;
   const check = compileCheck(defined.file, evaluator.language);
@@ -95,12 +72,12 @@ async function evaluated(defined: Defined | undefined, deps: CheckPreviewDeps): 
     return { ...made, host };
   };
   const selection = await applicability(check, around(), groups);
-  if (isRefused) return { ...ABSENT, doubt: LOOKS };
+  if (isRefused) return { ...ABSENT, doubt: NO_HOST_ACCESS };
   if (!selection.applies) return ABSENT;
   const doubt = selection.failure?.reason ?? doubtOf(check);
   if (doubt !== '') return { ...ABSENT, doubt };
   const found = await worstResult(check, around);
-  return isRefused ? { ...ABSENT, doubt: LOOKS } : { ...found, doubt };
+  return isRefused ? { ...ABSENT, doubt: NO_HOST_ACCESS } : { ...found, doubt };
 }
 
 async function worstResult(
@@ -120,7 +97,7 @@ async function worstResult(
   return worst ?? { state: 'ok', output: 'nothing to check' };
 }
 
-const LOOKS = 'previews do not inspect the host';
+export const NO_HOST_ACCESS = 'previews do not inspect the host';
 
 function doubtOf({ definition }: CompiledCheck): string {
   if (definition.source.kind === 'plugin') return 'previews do not run programs';

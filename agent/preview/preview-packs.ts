@@ -1,8 +1,9 @@
 import type { Draft } from '@/agent/packs/pack-store';
 import type { PackTree } from '@/agent/packs/pack-tree';
-import type { PackPreview } from '@/common/packs/pack-preview';
+import type { PackPreview, PreviewedDetector } from '@/common/packs/pack-preview';
 import type { PackFileChange } from '@/common/packs/pack-revision';
 import { type CheckPreviewDeps, previewChecks } from './preview-checks';
+import { previewDetectors } from './preview-detectors';
 import { previewRules, type RulePreviewDeps } from './preview-rules';
 
 export interface PreviewDeps extends CheckPreviewDeps, RulePreviewDeps {
@@ -25,14 +26,27 @@ export async function previewPacks(
   const [before, after] = [ofThose(deps.present), ofThose(tree)];
   const { checks, unknown } = await previewChecks(before, after, deps);
   const rules = await previewRules(deps.present.packs, tree.packs, touched, deps);
-  const movesGroups = changes.some(({ path }) => /^[^/]+\/(?:detectors|roles)\//.test(path));
+  const detectors = await previewDetectors(before, after, deps);
+  const movesGroups =
+    changes.some(({ path }) => /^[^/]+\/roles\//.test(path)) ||
+    detectors.some((each) => mayChangeGroups(each, deps.groups));
   const doubts = movesGroups
     ? ['groups and roles: indirect effects are known only after deployment']
     : [];
   return {
     faults: [],
+    ...(detectors.length > 0 && { detectors: detectors.slice(0, ITEMS_MAX) }),
     checks: checks.slice(0, ITEMS_MAX),
     rules: rules.slice(0, ITEMS_MAX),
     unknown: [...doubts, ...unknown].slice(0, ITEMS_MAX),
   };
+}
+
+/** Checks and rules are previewed with the node's present groups. */
+function mayChangeGroups(
+  { result, groups, formerGroups }: PreviewedDetector,
+  present: ReadonlySet<string>,
+): boolean {
+  if (result === 'unknown' || result === 'absent' || formerGroups.length > 0) return true;
+  return groups.some((group) => !present.has(group));
 }

@@ -2,14 +2,17 @@ import { compileRules } from '@/agent/compliance/compiled-rules';
 import type { RuleSource } from '@/agent/compliance/compliance';
 import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { compileGenerator } from '@/agent/compliance/generators/compile-generator';
+import { generatedFile } from '@/agent/compliance/generators/generated-file';
 import { loadedRules } from '@/agent/compliance/loaded-rules';
 import type { OpenCompliance } from '@/agent/compliance/open-compliance';
 import { describePlan } from '@/agent/compliance/pass/describe-plan';
 import { fileOrder, reportedId } from '@/agent/compliance/pass/file-order';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import type { Pack } from '@/agent/packs/pack-tree';
-import type { PlannedRule } from '@/common/compliance/compliance';
+import { clipped } from '@/common/base/text';
+import type { PlannedChange, PlannedRule } from '@/common/compliance/compliance';
 import type { PreviewedRule } from '@/common/packs/pack-preview';
+import { RenderedTemplates } from './rendered-templates';
 
 export interface RulePreviewDeps extends Pick<OpenCompliance, 'passes'> {
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
@@ -26,27 +29,40 @@ export async function previewRules(
   touched: ReadonlySet<string | undefined>,
   deps: RulePreviewDeps,
 ): Promise<readonly PreviewedRule[]> {
+  const templates = new RenderedTemplates();
   const was = await planned(before, touched, deps);
-  const will = await planned(after, touched, deps);
+  const will = await planned(after, touched, deps, templates);
   return [...new Set([...will.keys(), ...was.keys()])].flatMap((key): PreviewedRule[] => {
     const [one, other] = [was.get(key), will.get(key)];
     if (textOf(one) === textOf(other)) return [];
-    const { rules = '', name = '' } = other ?? one ?? {};
+    const { rules = '', name = '', type } = other ?? one ?? {};
     return [
       {
         rules,
         rule: name,
+        ...(type === generatedFile.name && { isGenerator: true }),
         before: one?.state ?? 'absent',
         after: other?.state ?? 'absent',
         reason: (other?.reason ?? '').slice(0, TEXT_LENGTH),
-        changes: (other?.planned ?? []).map(({ text, diff, refusal, isPrivate }) => ({
-          text: text.slice(0, 400),
-          diff: isPrivate ? '' : diff.slice(0, DIFF_LENGTH),
-          refusal: refusal.slice(0, TEXT_LENGTH),
-        })),
+        changes: (other?.planned ?? []).map((change) => previewedChange(change, rules, templates)),
       },
     ];
   });
+}
+
+function previewedChange(
+  { text, diff, refusal, isPrivate }: PlannedChange,
+  rules: string,
+  templates: RenderedTemplates,
+): PreviewedRule['changes'][number] {
+  const shown = isPrivate ? '' : diff.slice(0, DIFF_LENGTH);
+  const rendered = templates.outputOf(rules, shown);
+  return {
+    text: text.slice(0, 400),
+    diff: shown,
+    ...(rendered !== undefined && { rendered: clipped(rendered, DIFF_LENGTH) }),
+    refusal: refusal.slice(0, TEXT_LENGTH),
+  };
 }
 
 function textOf(rule: PlannedRule | undefined): string {
@@ -57,12 +73,14 @@ async function planned(
   packs: readonly Pack[],
   touched: ReadonlySet<string | undefined>,
   { evaluator, nodes, passes }: RulePreviewDeps,
+  templates = new RenderedTemplates(),
 ): Promise<ReadonlyMap<string, PlannedRule>> {
   const sources: readonly RuleSource[] = [
     { kind: 'compliance', compile: (file) => compileRules(file, evaluator.language) },
     {
       kind: 'generators',
-      compile: (file, pack) => compileGenerator(file, pack, evaluator.language, nodes),
+      compile: (file, pack) =>
+        templates.record(compileGenerator(file, pack, evaluator.language, nodes)),
     },
   ];
   const order = fileOrder(packs);

@@ -14,10 +14,22 @@ const previewedCheck = z.object({
   output: machineText(500),
 });
 
+/** A detector whose definition or parameters would change. */
+const previewedDetector = z.object({
+  detector: name,
+  /** `unknown` if it inspects the host, which a preview may not. `absent` if it is removed. */
+  result: z.enum(['matched', 'not-matched', 'error', 'unknown', 'absent']),
+  groups: list(name),
+  /** The groups that it would no longer assign. */
+  formerGroups: list(name),
+  reason: machineText(1_000),
+});
+
 /** A rule or generator whose status or planned changes would differ. */
 const previewedRule = z.object({
   rules: name,
   rule: name,
+  isGenerator: z.boolean().optional(),
   before: z.enum([...COMPLIANCE_STATES, 'absent']),
   after: z.enum([...COMPLIANCE_STATES, 'absent']),
   reason: machineText(1_000),
@@ -27,6 +39,8 @@ const previewedRule = z.object({
       text: name,
       /** Empty unless the file is world-readable. */
       diff: machineText(8_000),
+      /** For a generator with a diff: what its template renders. */
+      rendered: machineText(8_000).optional(),
       /** Why the change would be blocked; otherwise empty. */
       refusal: machineText(1_000),
     }),
@@ -37,6 +51,8 @@ const previewedRule = z.object({
 export const packPreview = z.object({
   /** Errors for which the node would reject the draft. */
   faults: list(machineText(2_000)),
+  /** Absent if none changes, or if the agent is too old to preview detectors. */
+  detectors: list(previewedDetector).optional(),
   checks: list(previewedCheck),
   rules: list(previewedRule),
   /** Effects that cannot be predicted, with reasons. */
@@ -45,6 +61,7 @@ export const packPreview = z.object({
 
 export type PackPreview = z.infer<typeof packPreview>;
 export type PreviewedCheck = z.infer<typeof previewedCheck>;
+export type PreviewedDetector = z.infer<typeof previewedDetector>;
 export type PreviewedRule = z.infer<typeof previewedRule>;
 
 interface PreviewedNode {
@@ -70,6 +87,7 @@ export interface FleetPreview {
 }
 
 /** Whether the preview is complete and shows no change. */
-export function isNoChange({ faults, checks, rules, unknown }: PackPreview): boolean {
-  return [faults, checks, rules, unknown].every(({ length }) => length === 0);
+export function isNoChange(preview: PackPreview): boolean {
+  const { faults, detectors = [], checks, rules, unknown } = preview;
+  return [faults, detectors, checks, rules, unknown].every(({ length }) => length === 0);
 }

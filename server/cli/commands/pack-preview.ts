@@ -2,6 +2,7 @@ import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import { stateLabel } from '@/common/compliance/compliance';
 import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
+import { detectorOutcome } from '@/common/packs/preview-findings';
 import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../define-command';
 import { fileLines, planPush, replaceRefusal } from './pack-folder';
@@ -49,9 +50,13 @@ function linesOf({ answers, silent }: FleetPreview): string[] {
 
 function changesOf(preview: PackPreview): string[] {
   if (isNoChange(preview)) return ['  no changes'];
-  const { faults, checks, rules, unknown } = preview;
+  const { faults, detectors = [], checks, rules, unknown } = preview;
   return [
     ...faults.map((fault) => `  would be rejected: ${fault}`),
+    ...detectors.map((each) => {
+      const { summary, detail } = detectorOutcome(each);
+      return `  detector ${each.detector}: ${summary}${detail && ` (${detail})`}`;
+    }),
     ...checks.map(({ check, before, after, output }) =>
       `  check ${check}: ${before} → ${after} ${output}`.trimEnd(),
     ),
