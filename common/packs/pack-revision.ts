@@ -111,7 +111,7 @@ function foldersOf(path: string): string[] {
 const reason = z.string().trim().min(1, 'Enter a reason for the revision history.').max(500);
 
 /** A file's new content; `null` deletes it. */
-const packFileChange = z.strictObject({
+export const packFileChange = z.strictObject({
   path: packFilePath,
   text: z
     .string()

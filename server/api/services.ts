@@ -18,6 +18,7 @@ import type { PrometheusService } from '@/server/metrics/prometheus/prometheus-s
 import type { SampleReceiver } from '@/server/metrics/prometheus/sample-receiver';
 import type { CollectorService } from '@/server/monitoring/collectors/collector-service';
 import type { MonitorServices } from '@/server/monitors/monitors-module';
+import type { DraftService } from '@/server/packs/drafts/draft-service';
 import type { CustomCheckService } from '@/server/packs/forms/custom-check-service';
 import type { ServiceFormService } from '@/server/packs/forms/service-form-service';
 import type { ThresholdService } from '@/server/packs/forms/threshold-service';
@@ -80,6 +81,7 @@ export interface Services
   readonly requests: RequestService;
   readonly received: SampleReceiver;
   readonly revisions: RevisionService;
+  readonly packDrafts: DraftService;
   readonly packEditor: PackEditor;
   readonly packSecrets: PackSecretService;
   readonly rollouts: RolloutService;

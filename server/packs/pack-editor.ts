@@ -10,6 +10,7 @@ import {
 } from '@/common/packs/edits/override-values';
 import {
   editPack,
+  inheritedFiles,
   type PackEdit,
   type PackEdited,
   type PackTexts,
@@ -21,6 +22,8 @@ import {
   type CatalogueRow,
   GLOBAL_SCOPE,
   type PackEditDraft,
+  type PackFileText,
+  packFilePath,
   packScope,
   scopeOfZone,
 } from '@/common/packs/pack-revision';
@@ -103,6 +106,13 @@ export function createPackEditor({ database, shipped }: PackEditorDeps) {
         ...field,
         isSet: field.isSet || stored.some(({ name }) => name === field.name),
       }));
+    },
+
+    /** The files of a pack that a scope can override. */
+    async inherited(scope: string, pack: string): Promise<PackFileText[]> {
+      return inheritedFiles(pack, (await levelsOf(scope)).below)
+        .filter(({ path }) => packFilePath.safeParse(path).success)
+        .map(({ path, text }) => ({ path, text: text ?? '' }));
     },
 
     /**

@@ -6,6 +6,7 @@ import type { ValidateDeployment } from '@/common/packs/pack-validation';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import { type AgentPacksDeps, createAgentPacks } from './agent-packs';
 import { RENEWED_MS } from './deployment-signer';
+import { createDraftService } from './drafts/draft-service';
 import { createPackEditor } from './pack-editor';
 import { createRevisionService, type RevisionServiceDeps } from './revision-service';
 import { RolloutDriver } from './rollouts/rollout-driver';
@@ -47,6 +48,7 @@ export async function openPacksModule(given: PacksModuleDeps) {
       revisions: createRevisionService(deps),
       rollouts: createRolloutService(deps),
       packSecrets: createPackSecretService(deps),
+      packDrafts: createDraftService(deps),
       packEditor: createPackEditor(deps),
     },
     agents: createAgentPacks(deps),

@@ -4,6 +4,7 @@ import { customCheck, customCheckName } from '@/common/monitoring/custom-check';
 import { enteredService } from '@/common/monitoring/entered-service';
 import { thresholdEdit } from '@/common/monitoring/threshold';
 import { enteredWatch } from '@/common/monitoring/watch';
+import { editorDraft } from '@/common/packs/editor-draft';
 import { packEdit } from '@/common/packs/edits/pack-edit';
 import {
   packDraft,
@@ -31,6 +32,24 @@ export const revisionRouter = router({
   files: operatorProcedure
     .input(ofScope.extend({ revision: revision.optional() }))
     .query(({ ctx, input }) => ctx.services.revisions.files(input.scope, input.revision)),
+
+  /** Get the files of a pack that a scope inherits, each as the starting text of an override. */
+  inherited: operatorProcedure
+    .input(ofScope.extend({ pack: z.string().regex(PACK_NAME_FORM) }))
+    .query(({ ctx, input }) => ctx.services.packEditor.inherited(input.scope, input.pack)),
+
+  /** Get your undeployed changes from the pack editor. */
+  draft: operatorProcedure
+    .input(ofScope)
+    .query(({ ctx, input }) => ctx.services.packDrafts.get(input.scope, ctx.actor)),
+
+  /**
+   * Replace your draft, without its secrets. This cannot be undone. If `version` is outdated,
+   * nothing is saved and the returned version is null.
+   */
+  saveDraft: operatorProcedure
+    .input(editorDraft)
+    .mutation(({ ctx, input }) => ctx.services.packDrafts.save(input, ctx.actor)),
 
   /** Compare two revisions. Revision 0 is empty. */
   differences: operatorProcedure

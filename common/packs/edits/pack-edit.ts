@@ -1,4 +1,3 @@
-import { mergeDiff3 } from 'node-diff3';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
@@ -12,11 +11,10 @@ import {
   parametersDefined,
   withParameters,
 } from './level-parameters';
+import { mergeTexts } from './merge-texts';
 import { withoutValues, withValues } from './set-values';
 
 const pack = z.string().regex(PACK_NAME_FORM, 'expected a pack name');
-
-const LINE_END = /\r?\n/;
 
 /** Pack operations at a level, other than direct file writes. */
 export const packEdit = z.discriminatedUnion('does', [
@@ -109,6 +107,15 @@ export function editPack(edit: PackEdit, levels: PackLevels): PackEdited {
     case 'update':
       return update(edit.pack, levels);
   }
+}
+
+/** A pack's files at the lower levels, each with the text from which an override of it starts. */
+export function inheritedFiles(name: string, below: PackLevels['below']): EditedFile[] {
+  const levels = { present: new Map(), below, origins: new Map() };
+  return filesOf(name, effectiveFiles(below)).flatMap(
+    ([path]) =>
+      overload({ does: 'overload', pack: name, file: path.slice(name.length + 1) }, levels).changes,
+  );
 }
 
 function promote(name: string, from: PackTexts, to: PackTexts): readonly EditedFile[] {
@@ -217,7 +224,7 @@ function updateFile(path: string, text: string, fresh?: string, base?: string): 
   if (base === undefined) {
     return { note: `${path}: the base version is unknown; compare it manually.` };
   }
-  const merged = mergeTexts(text, base, fresh);
+  const merged = mergeTexts(text, base, fresh, 'shipped');
   if (merged.text === text) return {};
   const change = { path, text: merged.text };
   return merged.isConflict ? { change, conflict: path } : { change };
@@ -244,23 +251,4 @@ function noPack(name: string, texts: PackTexts): AppError {
   const near = nearest(name, names);
   const hint = near === undefined ? `expected one of ${names.join(', ')}` : `did you mean ${near}`;
   return new AppError('NOT_FOUND', `Pack ${name} not found; ${hint}.`);
-}
-
-interface MergedText {
-  /** Conflicts use diff3 markers: `<<<<<<<`, `|||||||`, `=======` and `>>>>>>>`. */
-  readonly text: string;
-  readonly isConflict: boolean;
-}
-
-/**
- * Line-based three-way merge.
- * @param base the common ancestor
- */
-function mergeTexts(own: string, base: string, shipped: string): MergedText {
-  const { conflict, result } = mergeDiff3(own, base, shipped, {
-    excludeFalseConflicts: true,
-    stringSeparator: LINE_END,
-    label: { a: 'yours', o: 'before', b: 'shipped' },
-  });
-  return { text: result.join('\n'), isConflict: conflict };
 }

@@ -48,6 +48,7 @@ const LARGE_CALLS = new Set([
   'packs.explain',
   'packs.preview',
   'packs.push',
+  'packs.saveDraft',
 ]);
 /** A reconnecting page repeats all its requests. */
 const FRAME_BYTES_MAX = 256 * 1024;

@@ -27,7 +27,7 @@ export const OPERATIONS = {
       users.remove, tokens.revoke, channels.remove, channels.save, routes.remove,
       zones.remove, packs.setSecret, packs.removeSecret, monitors.setSecrets, kv.put,
       kv.delete, statusPage.removeIncident, agentBuilds.remove, provisioning.applyFiles,
-      dashboards.remove`,
+      packs.saveDraft, dashboards.remove`,
     server: `devices remove, tokens revoke, join-token revoke, builds remove, packs secrets set,
       packs secrets remove, monitors set-secret, config apply`,
     agent: `kv-store put, kv-store delete, agent rekey, raft recover, gossip zone key retire,
