@@ -1,12 +1,12 @@
+import { CompletionContext } from '@codemirror/autocomplete';
+import { EditorState } from '@codemirror/state';
 import { describe, expect, test } from 'vitest';
+import { expressionCompletion } from '@/app/_components/editor/expression-language';
 import {
-  accepted,
   completionAt,
   completionInFile,
   functionAt,
-  functionSuggestions,
-  pathSuggestions,
-} from '@/app/_components/expression/prepare-completion';
+} from '@/app/_components/expression/caret-context';
 import { readHistory, withHistoryEntry } from '@/app/(dashboard)/lab/_components/lab-history';
 import { describeFunctions, FUNCTIONS } from '@/common/expression/function-table';
 
@@ -24,14 +24,6 @@ describe('completion context', () => {
 
   test.each(['"strin', "'it\\'s strin", '{{a}} > 5 ', ''])('in %j is absent', (text) => {
     expect(writing(text)).toBeUndefined();
-  });
-
-  test('filters suggestions by the typed letters and describes functions', () => {
-    expect(functionSuggestions(functions, 'strup')[0]).toMatchObject({ label: 'string_upper' });
-    expect(functionSuggestions(functions, 'strup')[0]?.note).not.toBe('');
-    expect(pathSuggestions(['collector.memory.free', 'collector.cpu'], 'collector.memf')).toEqual([
-      { label: 'collector.memory.free', note: '' },
-    ]);
   });
 });
 
@@ -55,21 +47,27 @@ describe('in a pack file', () => {
   );
 });
 
-describe('an accepted suggestion', () => {
-  const taken = (text: string, caret: number, label: string) => {
-    const at = completionAt(text, caret);
-    if (at === undefined) throw new Error('nothing is written there');
-    const next = accepted(text, at, label);
-    return `${next.text.slice(0, next.caret)}|${next.text.slice(next.caret)}`;
-  };
+describe('completions', () => {
+  const paths = async () => [{ label: 'collector.a', help: 'A value.' }];
+  const source = expressionCompletion({ functions, paths }, completionAt);
+  const complete = (doc: string, caret: number) =>
+    source(new CompletionContext(EditorState.create({ doc }), caret, false));
 
-  test('closes its braces, unless they are closed already', () => {
-    expect(taken('{{coll', 6, 'collector.a')).toBe('{{collector.a}}|');
-    expect(taken('{{coll}} > 1', 6, 'collector.a')).toBe('{{collector.a}}| > 1');
+  test('of a path close its braces, unless they are closed already', async () => {
+    expect(await complete('{{coll', 6)).toMatchObject({
+      from: 2,
+      options: [{ apply: 'collector.a}}', detail: 'A value.' }],
+    });
+    expect((await complete('{{coll}} > 1', 6))?.options).toMatchObject([{ apply: 'collector.a' }]);
   });
 
-  test('opens the parenthesis of a function', () => {
-    expect(taken('1 + ma', 6, 'max')).toBe('1 + max(|');
+  test('of a function describe it and open its parenthesis', async () => {
+    const found = await complete('1 + ma', 6);
+    expect(found?.from).toBe(4);
+    expect(found?.options.find(({ label }) => label === 'max')).toMatchObject({
+      apply: 'max(',
+      detail: expect.stringMatching(/\w/),
+    });
   });
 });
 

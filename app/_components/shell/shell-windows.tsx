@@ -51,10 +51,10 @@ function SectionKey({ section: { key, label, href } }: { section: Section }) {
 
 /** Focuses the `data-filter` element, or opens the palette if there is none. */
 function focusFilter(): void {
-  const filter = document.querySelector<HTMLInputElement | HTMLTextAreaElement>('[data-filter]');
+  const filter = document.querySelector<HTMLElement>('[data-filter]');
   if (filter === null) openShellWindow('palette');
   else {
     filter.focus();
-    filter.select();
+    if (filter instanceof HTMLInputElement) filter.select();
   }
 }

@@ -1,10 +1,11 @@
 'use client';
 
 import { ArrowDown, ArrowUp, GripVertical, Trash2 } from 'lucide-react';
+import { type ReactElement, useState } from 'react';
+import { QueryEditor } from '@/app/_components/editor/query-editor';
 import { IconButton } from '@/app/_components/ui/button';
 import { Input } from '@/app/_components/ui/input';
 import { Segmented } from '@/app/_components/ui/segmented';
-import { TextArea } from '@/app/_components/ui/text-area';
 import type { ShownPanel } from '@/common/metrics/dashboard-view';
 
 const WIDTHS = [
@@ -31,13 +32,6 @@ export function PanelControls({
   onMove,
   onRemove,
 }: PanelControlsProps) {
-  function changeTargets(text: string): void {
-    const targets = text
-      .split('\n')
-      .map((line) => line.trim())
-      .filter(Boolean);
-    if ('targets' in panel && targets.length > 0) onChange({ ...panel, targets });
-  }
   return (
     <>
       <div className="flex flex-wrap items-center gap-1.5">
@@ -75,17 +69,36 @@ export function PanelControls({
         <IconButton label="Remove panel" icon={Trash2} onClick={onRemove} />
       </div>
       {'targets' in panel && (
-        <TextArea
-          isLabelHidden
-          label="PromQL or Graphite queries, one per line"
-          name="targets"
-          rows={panel.targets.length}
-          spellCheck={false}
-          className="font-mono text-small"
-          defaultValue={panel.targets.join('\n')}
-          onBlur={({ target }) => changeTargets(target.value)}
+        <PanelQueries
+          targets={panel.targets}
+          onChange={(targets) => onChange({ ...panel, targets })}
         />
       )}
     </>
+  );
+}
+
+interface PanelQueriesProps {
+  readonly targets: readonly string[];
+  readonly onChange: (targets: string[]) => void;
+}
+
+function PanelQueries({ targets, onChange }: PanelQueriesProps): ReactElement {
+  const [text, setText] = useState(targets.join('\n'));
+  function apply(): void {
+    const lines = text
+      .split('\n')
+      .map((line) => line.trim())
+      .filter(Boolean);
+    if (lines.length > 0) onChange(lines);
+  }
+  return (
+    <QueryEditor
+      label="PromQL or Graphite queries, one per line"
+      className="text-small"
+      value={text}
+      onChange={setText}
+      onBlur={apply}
+    />
   );
 }

@@ -5,10 +5,9 @@ import { useQueryStates } from 'nuqs';
 import { parseAsString } from 'nuqs/server';
 import { useEffect, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
-import { ExpressionField } from '@/app/_components/expression/expression-field';
-import { completionAt, functionAt } from '@/app/_components/expression/prepare-completion';
+import { functionAt } from '@/app/_components/expression/caret-context';
+import { useExpressionNames } from '@/app/_components/expression/use-expression-names';
 import { useFunctions } from '@/app/_components/expression/use-functions';
-import { useSuggestions } from '@/app/_components/expression/use-suggestions';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button } from '@/app/_components/ui/button';
 import { CheckField } from '@/app/_components/ui/check-field';
@@ -21,6 +20,7 @@ import { useChosenNode } from '@/app/_lib/use-chosen-node';
 import { FleetTabs } from '@/app/(dashboard)/nodes/_components/fleet-tabs';
 import type { FunctionDoc } from '@/common/expression/function-table';
 import type { NodeRow } from '@/common/fleet/node';
+import { ExpressionField } from './expression-field';
 import { addToLabHistory, type LabHistoryEntry, loadLabHistory } from './lab-history';
 import { LabResponse } from './lab-response';
 import { LabSide } from './lab-side';
@@ -58,8 +58,7 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
       ? undefined
       : { nodeId: node.id, expression, pack };
   const evaluation = useEvaluation(asked, turn, follows);
-  const writing = completionAt(text, caret);
-  const offers = useSuggestions({ nodeId: node?.id, pack, functions, writing });
+  const names = useExpressionNames(functions, node?.id, pack);
   useEffect(loadLabHistory, []);
 
   function evaluate({ expression: wanted, pack: of }: LabHistoryEntry): void {
@@ -115,9 +114,8 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
             <ExpressionField
               value={text}
               onChange={setText}
-              caret={caret}
               onCaret={setCaret}
-              offers={offers}
+              names={names}
               onSubmit={() => evaluate({ expression: text, pack })}
             />
             <div className="flex flex-wrap items-center gap-4">

@@ -12,13 +12,13 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { Status } from '@/app/_components/ui/status';
-import { TextArea } from '@/app/_components/ui/text-area';
 import { TextField } from '@/app/_components/ui/text-field';
 import { formErrors } from '@/app/_lib/field-errors';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { slugOf } from '@/common/base/slug';
 import type { CatalogueMetric } from '@/common/metrics/explore';
+import { AlertQuery } from './alert-query';
 import type { CheckScope } from './check-scope';
 import { CheckScopeFields, scopeInput, targetsOf } from './check-scope';
 import { CurrentValues } from './current-values';
@@ -164,16 +164,13 @@ export function NewCheckForm({ metrics, fromChart, labels, nodeId }: NewCheckFor
             />
           )}
           {kind === 'query' && (
-            <TextArea
-              label="PromQL query"
-              name="query"
-              rows={2}
-              spellCheck={false}
-              className="font-mono"
-              hint="The server evaluates it every 15 seconds. Each resulting series can alert."
-              error={errors.fields.query}
+            <AlertQuery
               value={query}
-              onChange={({ target }) => setQuery(target.value)}
+              error={errors.fields.query}
+              onChange={(text) => {
+                setQuery(text);
+                create.reset();
+              }}
             />
           )}
           <div className={COLUMNS}>

@@ -2,8 +2,8 @@
 import { useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
 import { type ReactElement, useState } from 'react';
+import { QueryEditor } from '@/app/_components/editor/query-editor';
 import { Button } from '@/app/_components/ui/button';
-import { Input } from '@/app/_components/ui/input';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { ExploredTarget } from '@/common/metrics/explore';
 import { TARGETS_MAX } from '@/common/metrics/target-limit';
@@ -55,27 +55,24 @@ export function TargetList({ targets, explored, onChange }: TargetListProps) {
 
 function NewQuery({ onAdd }: { onAdd: (target: string) => void }): ReactElement {
   const [text, setText] = useState('');
+  function run(): void {
+    if (text.trim() === '') return;
+    onAdd(text.trim());
+    setText('');
+  }
   return (
-    <form
-      className="flex items-center gap-1.5"
-      onSubmit={(event) => {
-        event.preventDefault();
-        onAdd(text.trim());
-        setText('');
-      }}
-    >
-      <Input
-        aria-label="New query"
+    <div className="flex items-start gap-1.5">
+      <QueryEditor
+        label="New query"
         placeholder="PromQL or Graphite, such as avg by (node) (cpustats_user)"
-        className="min-w-0 flex-1 font-mono"
+        className="flex-1"
         value={text}
-        spellCheck={false}
-        autoComplete="off"
-        onChange={(event) => setText(event.target.value)}
+        onChange={setText}
+        onSubmit={run}
       />
-      <Button type="submit" disabled={text.trim() === ''}>
+      <Button disabled={text.trim() === ''} onClick={run}>
         Run
       </Button>
-    </form>
+    </div>
   );
 }

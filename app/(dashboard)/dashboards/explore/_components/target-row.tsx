@@ -1,8 +1,8 @@
 'use client';
 import { X } from 'lucide-react';
 import { useId, useState } from 'react';
+import { QueryEditor } from '@/app/_components/editor/query-editor';
 import { IconButton } from '@/app/_components/ui/button';
-import { Input } from '@/app/_components/ui/input';
 import { WarningList } from '@/app/_components/ui/warning-list';
 import { formatPlural } from '@/common/base/format';
 import { grouped } from '@/common/base/grouped';
@@ -39,22 +39,15 @@ export function TargetRow(props: TargetRowProps) {
   };
   return (
     <div>
-      <form
-        className="flex items-center gap-1.5"
-        onSubmit={(event) => {
-          event.preventDefault();
-          take();
-        }}
-      >
-        <Input
-          aria-label={`Series ${number}`}
-          aria-describedby={id}
-          aria-invalid={explored?.problem != null}
-          className="min-w-0 flex-1 font-mono"
+      <div className="flex items-start gap-1.5">
+        <QueryEditor
+          label={`Series ${number}`}
+          describedBy={id}
+          isInvalid={explored?.problem != null}
+          className="flex-1"
           value={text}
-          spellCheck={false}
-          autoComplete="off"
-          onChange={(event) => setText(event.target.value)}
+          onChange={setText}
+          onSubmit={take}
           onBlur={take}
         />
         {!isPromql(target) && (
@@ -65,7 +58,7 @@ export function TargetRow(props: TargetRowProps) {
           />
         )}
         <IconButton label={`Remove series ${number}`} icon={X} onClick={onRemove} />
-      </form>
+      </div>
       <p
         id={id}
         role="status"

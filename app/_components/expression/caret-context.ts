@@ -1,8 +1,7 @@
-import { findAll } from '@/common/base/fuzzy';
 import type { FunctionDoc } from '@/common/expression/function-table';
 
 /** The completion context at the caret. */
-export interface CompletionContext {
+export interface CaretContext {
   /** `path` inside of `{{…}}`, `name` outside of it and outside of quotes. */
   readonly is: 'path' | 'name';
   readonly text: string;
@@ -11,7 +10,7 @@ export interface CompletionContext {
 }
 
 /** @returns undefined where nothing can be completed: in quotes, or between two words */
-export function completionAt(expression: string, caret: number): CompletionContext | undefined {
+export function completionAt(expression: string, caret: number): CaretContext | undefined {
   const before = expression.slice(0, caret);
   const open = before.lastIndexOf('{{');
   if (open > before.lastIndexOf('}}')) {
@@ -25,13 +24,13 @@ export function completionAt(expression: string, caret: number): CompletionConte
 }
 
 /** A key that precedes an expression: `critical_if: "` or `- if: `. */
-const BEFORE_EXPRESSION = /^\s*(?:-\s+)?(?:if|\w+_if):\s*(["']?)/;
+const BEFORE_EXPRESSION = /^\s*(?:-\s+)?(?:if|\w+_if|for_each):\s*(["']?)/;
 
 /**
  * Completion in a pack file: references anywhere, functions only in expressions.
  * @returns undefined where nothing can be completed
  */
-export function completionInFile(text: string, caret: number): CompletionContext | undefined {
+export function completionInFile(text: string, caret: number): CaretContext | undefined {
   const start = caret === 0 ? 0 : text.lastIndexOf('\n', caret - 1) + 1;
   const line = text.slice(start, caret);
   const open = line.lastIndexOf('{{');
@@ -56,51 +55,6 @@ function isQuoted(before: string): boolean {
     else if (quote === '' && (sign === '"' || sign === "'")) quote = sign;
   }
   return quote !== '';
-}
-
-export interface Suggestion {
-  readonly label: string;
-  /** A function's summary or a path's help text; empty if unknown. */
-  readonly note: string;
-}
-
-const OFFERED_MAX = 10;
-
-export function functionSuggestions(
-  functions: readonly FunctionDoc[],
-  name: string,
-): readonly Suggestion[] {
-  const found = findAll(
-    functions.map(({ name: label, summary }) => ({ label, note: summary })),
-    name,
-  );
-  return found.slice(0, OFFERED_MAX);
-}
-
-/** @param notes help text by path */
-export function pathSuggestions(
-  keys: readonly string[],
-  text: string,
-  notes: ReadonlyMap<string, string> = new Map(),
-): readonly Suggestion[] {
-  const found = findAll(
-    keys.map((label) => ({ label, note: notes.get(label) ?? '' })),
-    text,
-  );
-  return found.filter(({ label }) => label !== text).slice(0, OFFERED_MAX);
-}
-
-/** Applies a suggestion and returns the new expression and caret position. */
-export function accepted(
-  expression: string,
-  { is, start, end }: CompletionContext,
-  label: string,
-): { readonly text: string; readonly caret: number } {
-  const rest = expression.slice(end);
-  const close = is === 'path' ? (rest.trimStart().startsWith('}}') ? '' : '}}') : '(';
-  const text = `${expression.slice(0, start)}${label}${close}${rest}`;
-  const past = is === 'path' && close === '' ? rest.indexOf('}}') + 2 : close.length;
-  return { text, caret: start + label.length + past };
 }
 
 /** The function whose name or arguments contain the caret. */
