@@ -201,7 +201,7 @@ test('the clock and randomness are injected everywhere but at the edges', () => 
     // Interaction timers: the copy confirmation and the key sequence timeout.
     'app/_components/ui/copy-button.tsx',
     'app/_components/ui/query-field.tsx',
-    'app/(dashboard)/packs/revisions/_components/draft-errors.tsx',
+    'app/(dashboard)/packs/editor/_components/delay.ts',
     'app/(dashboard)/settings/audit/_components/audit-filter.tsx',
   ]);
   const REAL =

@@ -3,7 +3,6 @@ import { requireUser } from '@/app/_lib/current-user';
 import { isMissing } from '@/app/_lib/is-missing';
 import { serverApi } from '@/app/_lib/server-api';
 import { mayActAs } from '@/common/admin/user';
-import { describeFunctions, FUNCTIONS } from '@/common/expression/function-table';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import { PackView } from './_components/pack-view';
 
@@ -23,19 +22,19 @@ export default async function PackPage({ params }: PackPageProps) {
     if (isMissing(error)) notFound();
     throw error;
   });
-  const [rows, catalogue, zones, reported] = await Promise.all([
+  const [rows, catalogue, zones] = await Promise.all([
     api.checks.groups({ by: 'check', pack }),
     api.packs.catalogue(),
     api.zones.list(),
-    api.nodes.list({ pageSize: 1, sort: 'age', agentsOnly: true }),
   ]);
+  const { levels = [], version = '' } = catalogue.find(({ name }) => name === pack) ?? {};
   return (
     <PackView
       detail={detail}
       checks={rows}
-      levels={catalogue.find(({ name }) => name === pack)?.levels ?? []}
+      levels={levels}
       scopes={[GLOBAL_SCOPE, ...zones.map(({ name }) => scopeOfZone(name))]}
-      known={{ functions: describeFunctions(FUNCTIONS), node: reported.rows[0] }}
+      isBuiltIn={version !== ''}
       mayChange={mayActAs(user, 'operator')}
     />
   );

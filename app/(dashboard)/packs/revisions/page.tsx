@@ -1,7 +1,6 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { mayActAs } from '@/common/admin/user';
-import { describeFunctions, FUNCTIONS } from '@/common/expression/function-table';
 import { GLOBAL_SCOPE, packScope, scopeOfZone } from '@/common/packs/pack-revision';
 import { RevisionView } from './_components/revision-view';
 
@@ -16,13 +15,12 @@ export default async function RevisionsPage({ searchParams }: RevisionsPageProps
   const asked = packScope.safeParse((await searchParams).scope);
   const scope = asked.success ? asked.data : GLOBAL_SCOPE;
   const api = await serverApi();
-  const [history, nodes, rollouts, zones, policy, reported] = await Promise.all([
+  const [history, nodes, rollouts, zones, policy] = await Promise.all([
     api.packs.history({ scope }),
     api.packs.nodes({ scope }),
     api.rollouts.list({ scope }),
     api.zones.list(),
     api.rollouts.policy(),
-    api.nodes.list({ pageSize: 1, sort: 'age', agentsOnly: true }),
   ]);
   return (
     <RevisionView
@@ -35,7 +33,6 @@ export default async function RevisionsPage({ searchParams }: RevisionsPageProps
       policy={policy}
       mayChange={mayActAs(user, 'operator')}
       mayFreeze={mayActAs(user, 'admin')}
-      known={{ functions: describeFunctions(FUNCTIONS), node: reported.rows[0] }}
     />
   );
 }

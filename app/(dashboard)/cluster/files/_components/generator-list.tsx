@@ -61,7 +61,9 @@ function NoGenerator(): ReactElement {
       <EmptyState
         icon={FileCog}
         title="No generated files yet"
-        action={mayDeploy && <ButtonLink href="/packs/revisions">Open deployments</ButtonLink>}
+        action={
+          mayDeploy && <ButtonLink href="/packs/editor?new=generator">New generator</ButtonLink>
+        }
       >
         A generator keeps a file such as a load balancer’s backend list equal to the live members of
         a group. Add one to a pack as <code>generators/NAME.yaml</code>, with its template in{' '}

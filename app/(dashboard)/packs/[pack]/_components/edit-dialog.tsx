@@ -5,16 +5,16 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
+import { conflictLine } from '@/common/packs/edits/merge-texts';
 import type { PackEditDraft } from '@/common/packs/pack-revision';
-import { FileDifference } from '../../revisions/_components/file-difference';
-import { FileEditor, type KnownNames } from '../../revisions/_components/file-editor';
+import { FileText } from '../../editor/_components/file-text';
+import { differenceOf, FileDifference } from '../../revisions/_components/file-difference';
 import { PushPreview } from '../../revisions/_components/push-preview';
 import { DEFAULT_WAVES, rolloutOf, WavesField } from '../../revisions/_components/waves-field';
 import type { RequestedEdit } from './pack-levels';
 
 interface EditDialogProps {
   readonly wanted: RequestedEdit;
-  readonly known: KnownNames;
   readonly onClose: () => void;
 }
 
@@ -28,30 +28,34 @@ const TITLES: Readonly<Record<RequestedEdit['edit']['does'], string>> = {
 };
 
 /** Reviews the resulting files and deploys them. */
-export function EditDialog({ wanted, known, onClose }: EditDialogProps) {
+export function EditDialog({ wanted, onClose }: EditDialogProps) {
   const { packs } = useTRPC();
   const { scope, edit } = wanted;
   const { mutate, data, error } = useMutation(packs.edit.mutationOptions());
   // Runs once: edits continue from this draft, and a newer revision is a conflict.
   useEffect(() => mutate({ scope, edit }), [mutate, scope, edit]);
   return (
-    <Dialog title={`${TITLES[edit.does]}: ${edit.pack}`} onClose={onClose} className="sm:max-w-3xl">
+    <Dialog
+      title={`${wanted.title ?? TITLES[edit.does]}: ${edit.pack}`}
+      onClose={onClose}
+      className="sm:max-w-3xl"
+    >
       {data === undefined ? (
         <p className={error === null ? 'p-4 text-ink-2' : 'p-4 text-critical'}>
           {error?.message ?? 'Preparing changes…'}
         </p>
       ) : (
-        <DraftForm draft={data} wanted={wanted} known={known} onClose={onClose} />
+        <DraftForm draft={data} wanted={wanted} onClose={onClose} />
       )}
     </Dialog>
   );
 }
 
-interface DraftFormProps extends Pick<EditDialogProps, 'wanted' | 'known' | 'onClose'> {
+interface DraftFormProps extends Pick<EditDialogProps, 'wanted' | 'onClose'> {
   readonly draft: PackEditDraft;
 }
 
-function DraftForm({ draft, wanted: { edit, secrets = [] }, known, onClose }: DraftFormProps) {
+function DraftForm({ draft, wanted: { edit, secrets = [] }, onClose }: DraftFormProps) {
   const { packs } = useTRPC();
   const { scope, base, before, conflicts, notes, follows } = draft;
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
@@ -62,10 +66,8 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, known, onClose }: Dr
     path,
     text: text === null ? null : (texts[path] ?? text),
   }));
-  const isOpen = changes.some(({ text }) => text !== null && /^(?:<{7}|>{7}) /m.test(text));
+  const isOpen = changes.some(({ text }) => conflictLine(text ?? '') > 0);
   const isReady = changes.length > 0 && !isOpen && reason.trim() !== '';
-  // Overridden files are edited here, and conflicts are resolved here.
-  const edited = edit.does === 'overload' ? changes.map(({ path }) => path) : conflicts;
 
   function submit(event: FormEvent) {
     event.preventDefault();
@@ -90,19 +92,19 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, known, onClose }: Dr
         </p>
       ))}
       {changes.map(({ path, text }) =>
-        edited.includes(path) ? (
-          <FileEditor
-            key={path}
-            label={path}
-            path={path}
-            value={text ?? ''}
-            onChange={(written) => setTexts({ ...texts, [path]: written })}
-            draft={{ scope, base, changes }}
-            isDrafted={!isOpen}
-            known={known}
-          />
+        conflicts.includes(path) ? (
+          <section key={path}>
+            <h3 className="pb-1 font-medium [overflow-wrap:anywhere]">{path}</h3>
+            <FileText
+              label={path}
+              path={path}
+              value={text ?? ''}
+              onChange={(written) => setTexts({ ...texts, [path]: written })}
+              className="h-80 rounded-md border border-line-strong"
+            />
+          </section>
         ) : (
-          <FileDifference key={path} file={differenceOf(path, before[path] ?? '', text)} />
+          <FileDifference key={path} file={differenceOf(path, before[path] || null, text)} />
         ),
       )}
       {secrets.map(({ name }) => (
@@ -123,9 +125,4 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, known, onClose }: Dr
       <PushPreview draft={{ scope, base, changes }} disabled={changes.length === 0 || isOpen} />
     </DialogForm>
   );
-}
-
-function differenceOf(path: string, before: string, after: string | null) {
-  if (after === null) return { path, change: 'removed', before, after } as const;
-  return { path, change: before === '' ? 'added' : 'changed', before, after } as const;
 }

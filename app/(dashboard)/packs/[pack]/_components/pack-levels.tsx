@@ -1,10 +1,11 @@
 'use client';
 import { useQueryClient } from '@tanstack/react-query';
+import Link from 'next/link';
 import { useRouter } from 'next/navigation';
 import { parseAsArrayOf, parseAsString, useQueryState } from 'nuqs';
 import { useState } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
-import { Button } from '@/app/_components/ui/button';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { PackEdit } from '@/common/packs/edits/pack-edit';
@@ -16,9 +17,9 @@ import {
 import type { PackSecret } from '@/common/packs/parameters/pack-secret';
 import { isOverridesPath } from '@/common/packs/parameters/parameter-overrides';
 import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
-import type { KnownNames } from '../../revisions/_components/file-editor';
+import { editorPath } from '../../_components/editor-path';
+import { CopyDialog } from './copy-dialog';
 import { EditDialog } from './edit-dialog';
-import { OverrideDialog } from './override-dialog';
 import { PackSecrets } from './pack-secrets';
 import { ParametersDialog } from './parameters-dialog';
 
@@ -28,12 +29,14 @@ interface PackLevelsProps {
   readonly scopes: readonly string[];
   readonly levels: readonly CatalogueLevel[];
   readonly mayChange: boolean;
-  readonly known: KnownNames;
+  readonly isBuiltIn: boolean;
 }
 
 export interface RequestedEdit {
   readonly scope: string;
   readonly edit: PackEdit;
+  /** Replaces the usual title of the edit. */
+  readonly title?: string;
   /** Stored when the edit is deployed. */
   readonly secrets?: PackSecret[];
 }
@@ -45,13 +48,24 @@ const LINEAGES: Readonly<Record<CatalogueFile['lineage'], string>> = {
   unknown: 'overrides built-in file (base version unknown)',
 };
 
-/** The server's overrides for a pack, with pack-wide actions. */
-export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevelsProps) {
+const BUILT_IN_TEXTS = {
+  title: 'Server overrides',
+  note: 'applied on top of the built-in pack',
+  empty: 'No overrides.',
+};
+const CUSTOM_TEXTS = {
+  title: 'Files',
+  note: 'deployed from this server',
+  empty: 'This pack is installed on the hosts. The server deploys none of its files.',
+};
+
+/** The files that the server deploys for a pack, with pack-wide actions. */
+export function PackLevels({ name, scopes, levels, mayChange, isBuiltIn }: PackLevelsProps) {
   const router = useRouter();
   const [wanted, setWanted] = useState<RequestedEdit>();
   const { packs } = useTRPC();
   const queries = useQueryClient();
-  const [begun, setBegun] = useState<'change' | { readonly scope: string }>();
+  const [begun, setBegun] = useState<'copy' | { readonly scope: string }>();
   // `?set=memory_warning=95` applies the values of a backtest.
   const [values, setValues] = useQueryState('set', parseAsArrayOf(parseAsString).withDefault([]));
   const isSetting = mayChange && values.length > 0;
@@ -73,27 +87,40 @@ export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevel
       setWanted(chosen);
     },
   };
+  const texts = isBuiltIn ? BUILT_IN_TEXTS : CUSTOM_TEXTS;
+  const firstScope = isBuiltIn ? GLOBAL_SCOPE : levels[0]?.scope;
   return (
     <>
-      <Card flush title="Server overrides" note="applied on top of the built-in pack">
-        {levels.length === 0 && <p className="px-4 pt-4 text-ink-2">No overrides.</p>}
+      <Card flush title={texts.title} note={texts.note}>
+        {levels.length === 0 && <p className="px-4 pt-4 text-ink-2">{texts.empty}</p>}
         <ul className="divide-y divide-line">
           {levels.map((level) => (
             <li key={level.scope} className="flex flex-col gap-2 p-4">
-              <LevelFiles level={level} />
-              {mayChange && <LevelActions name={name} level={level} onChoose={setWanted} />}
+              <LevelFiles level={level} mayChange={mayChange} />
+              {mayChange && (
+                <LevelActions
+                  name={name}
+                  level={level}
+                  isWholePack={
+                    !isBuiltIn && level.files.some(({ path }) => path === `${name}/pack.yaml`)
+                  }
+                  onChoose={setWanted}
+                />
+              )}
             </li>
           ))}
         </ul>
         {mayChange && (
           <div className="flex flex-wrap gap-2 p-4">
             <Button onClick={() => setBegun({ scope: GLOBAL_SCOPE })}>Set parameters</Button>
-            <Button onClick={() => setBegun('change')}>Override or copy</Button>
+            {firstScope !== undefined && (
+              <PackActions name={name} scope={firstScope} onCopy={() => setBegun('copy')} />
+            )}
           </div>
         )}
         {typeof begun === 'object' && <ParametersDialog firstScope={begun.scope} {...beginning} />}
-        {begun === 'change' && <OverrideDialog {...beginning} />}
-        {shown !== undefined && <EditDialog wanted={shown} known={known} onClose={close} />}
+        {begun === 'copy' && <CopyDialog {...beginning} />}
+        {shown !== undefined && <EditDialog wanted={shown} onClose={close} />}
       </Card>
       {mayChange && (
         <PackSecrets pack={name} onEnter={(scope) => setBegun({ scope })} onEdit={setWanted} />
@@ -102,7 +129,32 @@ export function PackLevels({ name, scopes, levels, mayChange, known }: PackLevel
   );
 }
 
-function LevelFiles({ level: { scope, files } }: { readonly level: CatalogueLevel }) {
+interface PackActionsProps {
+  readonly name: string;
+  readonly scope: string;
+  readonly onCopy: () => void;
+}
+
+function PackActions({ name, scope, onCopy }: PackActionsProps) {
+  return (
+    <>
+      <ButtonLink href={editorPath(scope, { file: `${name}/pack.yaml` })} prefetch={false}>
+        Edit
+      </ButtonLink>
+      <ButtonLink href={editorPath(scope, { new: 'check', pack: name })} prefetch={false}>
+        New file
+      </ButtonLink>
+      <Button onClick={onCopy}>Copy pack</Button>
+    </>
+  );
+}
+
+interface LevelFilesProps {
+  readonly level: CatalogueLevel;
+  readonly mayChange: boolean;
+}
+
+function LevelFiles({ level: { scope, files }, mayChange }: LevelFilesProps) {
   return (
     <>
       <p>
@@ -113,7 +165,19 @@ function LevelFiles({ level: { scope, files } }: { readonly level: CatalogueLeve
       <ul className="flex flex-col gap-1">
         {files.map(({ path, lineage }) => (
           <li key={path} className="flex flex-wrap items-baseline gap-x-2">
-            <code className="font-mono text-small [overflow-wrap:anywhere]">{path}</code>
+            <code className="font-mono text-small [overflow-wrap:anywhere]">
+              {mayChange ? (
+                <Link
+                  href={editorPath(scope, { file: path })}
+                  prefetch={false}
+                  className="text-accent underline"
+                >
+                  {path}
+                </Link>
+              ) : (
+                path
+              )}
+            </code>
             <span
               className={lineage === 'behind' ? 'text-small text-warning' : 'text-small text-ink-3'}
             >
@@ -129,10 +193,18 @@ function LevelFiles({ level: { scope, files } }: { readonly level: CatalogueLeve
 interface LevelActionsProps {
   readonly name: string;
   readonly level: CatalogueLevel;
+  /** The level defines the pack instead of overriding it. */
+  readonly isWholePack: boolean;
   readonly onChoose: (wanted: RequestedEdit) => void;
 }
 
-function LevelActions({ name: pack, level: { scope, files }, onChoose }: LevelActionsProps) {
+function LevelActions({
+  name: pack,
+  level: { scope, files },
+  isWholePack,
+  onChoose,
+}: LevelActionsProps) {
+  const title = isWholePack ? 'Delete pack' : 'Remove override';
   const choose = (edit: PackEdit, where = scope) => onChoose({ scope: where, edit });
   return (
     <div className="flex flex-wrap gap-2">
@@ -144,8 +216,11 @@ function LevelActions({ name: pack, level: { scope, files }, onChoose }: LevelAc
           Promote to all nodes
         </Button>
       )}
-      <Button variant="danger" onClick={() => choose({ does: 'delete', pack })}>
-        Remove override
+      <Button
+        variant="danger"
+        onClick={() => onChoose({ scope, title, edit: { does: 'delete', pack } })}
+      >
+        {title}
       </Button>
     </div>
   );

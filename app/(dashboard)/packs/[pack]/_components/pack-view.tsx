@@ -13,7 +13,6 @@ import { formatPlural } from '@/common/base/format';
 import type { CheckGroupRow } from '@/common/monitoring/check-view';
 import type { PackDetail, PackForm } from '@/common/packs/configuration-view';
 import type { CatalogueLevel } from '@/common/packs/pack-revision';
-import type { KnownNames } from '../../revisions/_components/file-editor';
 import { PackLevels } from './pack-levels';
 
 interface PackViewProps {
@@ -23,7 +22,7 @@ interface PackViewProps {
   readonly levels: readonly CatalogueLevel[];
   readonly scopes: readonly string[];
   readonly mayChange: boolean;
-  readonly known: KnownNames;
+  readonly isBuiltIn: boolean;
 }
 
 /** A pack's description, errors, checks and effective parameters. */
@@ -55,7 +54,9 @@ export function PackView({ detail, checks, ...server }: PackViewProps) {
         </p>
       )}
       <PackErrorList faults={faults} />
-      {forms.length > 0 && <PackVariants forms={mergeVariants(forms)} />}
+      {forms.length > 0 && (
+        <PackVariants forms={mergeVariants(forms)} isBuiltIn={server.isBuiltIn} />
+      )}
       <PackLevels name={name} {...server} />
       <PackChecks name={name} checks={checks} />
       <Card
@@ -154,7 +155,14 @@ function mergeVariants(forms: readonly PackForm[]): PackForm[] {
 }
 
 /** The pack's variants across nodes: versions, levels and files. */
-function PackVariants({ forms }: { readonly forms: readonly PackForm[] }) {
+function PackVariants({
+  forms,
+  isBuiltIn,
+}: {
+  readonly forms: readonly PackForm[];
+  readonly isBuiltIn: boolean;
+}) {
+  const changed = isBuiltIn ? 'overridden' : 'custom';
   return (
     <Card
       flush
@@ -166,7 +174,7 @@ function PackVariants({ forms }: { readonly forms: readonly PackForm[] }) {
           <li key={JSON.stringify(card)} className="flex flex-col gap-1 px-4 py-2.5">
             <p className="flex flex-wrap items-center gap-x-2 gap-y-1">
               <span className="font-medium">{card.version}</span>
-              <Badge>{card.level === 'core' ? 'built-in' : 'overridden'}</Badge>
+              <Badge>{card.level === 'core' ? 'built-in' : changed}</Badge>
               <span className="text-ink-3">on {formatPlural(nodes, 'node')}</span>
               <span className="text-small text-ink-3">{filesText(card)}</span>
             </p>

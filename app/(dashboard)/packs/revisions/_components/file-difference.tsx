@@ -44,3 +44,13 @@ export function FileDifference({ file }: { readonly file: TextDifference }) {
     </section>
   );
 }
+
+/** A text is null where the file is absent. */
+export function differenceOf(
+  path: string,
+  before: string | null,
+  after: string | null,
+): TextDifference {
+  if (after === null) return { path, change: 'removed', before, after };
+  return { path, change: before === null ? 'added' : 'changed', before, after };
+}

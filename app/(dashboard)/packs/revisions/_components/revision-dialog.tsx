@@ -6,55 +6,63 @@ import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { RevisionRow } from '@/common/packs/pack-revision';
 import { FileDifference } from './file-difference';
 
-interface RevisionDialogProps {
-  readonly revision: RevisionRow;
-  readonly present: number;
-  /** The previous revision; 0 if none. */
-  readonly former: number;
+/** Towards an earlier revision, it is a rollback. Revision 0 is empty. */
+export interface RevisionComparison {
+  readonly from: number;
+  readonly to: number;
+}
+
+interface RevisionDialogProps extends RevisionComparison {
+  readonly scope: string;
   readonly onClose: () => void;
 }
 
-/** A revision's changes or, for an older revision, the effect of restoring it. */
-export function RevisionDialog({ revision, present, former, onClose }: RevisionDialogProps) {
+/** A revision's changes, or the effect of rolling back to it. */
+export function RevisionDialog({ scope, from, to, onClose }: RevisionDialogProps) {
   const { packs } = useTRPC();
-  const { scope, number } = revision;
-  const isPresent = number === present;
-  const between = isPresent ? { from: former, to: number } : { from: present, to: number };
-  const differences = useQuery(packs.differences.queryOptions({ scope, ...between }));
-  const [reason, setReason] = useState(`Roll back to revision ${number}`);
+  const differences = useQuery(packs.differences.queryOptions({ scope, from, to }));
+  const rollBack = to === 0 ? 'Roll back to no deployed files' : `Roll back to revision ${to}`;
+  const [reason, setReason] = useState(rollBack);
   const saving = useMutation(packs.restore.mutationOptions({ onSuccess: onClose }));
-  const title = isPresent ? `Changes in revision ${number}` : `Roll back to revision ${number}`;
+  const files = (
+    <>
+      {differences.error !== null && <p className="text-critical">{differences.error.message}</p>}
+      {differences.data?.length === 0 && <p>The files are identical.</p>}
+      <WarningList warnings={differences.data?.flatMap(({ warning }) => warning ?? []) ?? []} />
+      {differences.data?.map((file) => (
+        <FileDifference key={file.path} file={file} />
+      ))}
+    </>
+  );
+  if (from < to)
+    return (
+      <Dialog title={`Changes in revision ${to}`} onClose={onClose} className="sm:max-w-3xl">
+        <div className="flex flex-col gap-5 p-4">{files}</div>
+      </Dialog>
+    );
   return (
-    <Dialog title={title} onClose={onClose} className="sm:max-w-3xl">
+    <Dialog title={rollBack} onClose={onClose} className="sm:max-w-3xl">
       <DialogForm
-        does="Redeploy"
+        does="Roll back"
         saving={saving}
-        note={isPresent ? 'This is the deployed revision.' : undefined}
-        disabled={isPresent || reason.trim() === '' || differences.data?.length === 0}
+        note="This deploys these changes as a new revision."
+        disabled={reason.trim() === '' || !differences.data?.length}
         onCancel={onClose}
         onSubmit={(event) => {
           event.preventDefault();
-          saving.mutate({ scope, revision: number, base: present, reason });
+          saving.mutate({ scope, revision: to, base: from, reason });
         }}
       >
-        {differences.error !== null && <p className="text-critical">{differences.error.message}</p>}
-        {differences.data?.length === 0 && <p>The files are identical to the deployed revision.</p>}
-        <WarningList warnings={differences.data?.flatMap(({ warning }) => warning ?? []) ?? []} />
-        {differences.data?.map((file) => (
-          <FileDifference key={file.path} file={file} />
-        ))}
-        {!isPresent && (
-          <TextField
-            label="Reason"
-            name="reason"
-            maxLength={500}
-            value={reason}
-            onChange={({ target }) => setReason(target.value)}
-          />
-        )}
+        {files}
+        <TextField
+          label="Reason"
+          name="reason"
+          maxLength={500}
+          value={reason}
+          onChange={({ target }) => setReason(target.value)}
+        />
       </DialogForm>
     </Dialog>
   );

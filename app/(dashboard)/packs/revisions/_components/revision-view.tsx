@@ -1,25 +1,24 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
-import { useRouter } from 'next/navigation';
 import { useState } from 'react';
-import { Button } from '@/app/_components/ui/button';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { SelectField } from '@/app/_components/ui/select-field';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
+import { withoutMonitors } from '@/common/monitoring/monitor-path';
 import type { PackFileText, PackNodeRow, RevisionRow } from '@/common/packs/pack-revision';
 import type { RolloutView } from '@/common/packs/rollout';
 import type { RolloutPolicy } from '@/common/packs/rollout-policy';
-import { FileDialog } from './file-dialog';
-import type { KnownNames } from './file-editor';
+import { editorPath } from '../../_components/editor-path';
+import { ScopeChoice } from '../../_components/scope-choice';
 import { NodeRevisions } from './node-revisions';
 import { PolicyCard } from './policy-card';
-import { RevisionDialog } from './revision-dialog';
+import { type RevisionComparison, RevisionDialog } from './revision-dialog';
 import { RolloutBoard } from './rollout-board';
 import { SourceNote } from './source-note';
 
@@ -32,21 +31,13 @@ interface RevisionViewProps {
   readonly policy: RolloutPolicy;
   readonly mayChange: boolean;
   readonly mayFreeze: boolean;
-  readonly known: KnownNames;
 }
 
 /** Poll interval for nodes applying or rejecting a revision. */
 const REFRESH_MS = 2_000;
 
 /** Deployed files, the nodes that run them, and revision history. */
-export function RevisionView({
-  scope,
-  scopes,
-  mayChange,
-  mayFreeze,
-  known,
-  ...first
-}: RevisionViewProps) {
+export function RevisionView({ scope, scopes, mayChange, mayFreeze, ...first }: RevisionViewProps) {
   const { packs } = useTRPC();
   const live = { refetchInterval: REFRESH_MS };
   const history = useQuery(
@@ -56,10 +47,7 @@ export function RevisionView({
     packs.nodes.queryOptions({ scope }, { initialData: [...first.nodes], ...live }),
   );
   const present = history.data[0]?.number ?? 0;
-  /** The path of a file; empty for a new one. */
-  const [edited, setEdited] = useState<string>();
-  const [shown, setShown] = useState<RevisionRow>();
-  const former = history.data.find(({ number }) => number < (shown?.number ?? 0));
+  const [shown, setShown] = useState<RevisionComparison>();
   const files = useQuery(
     packs.files.queryOptions({ scope, revision: present }, { enabled: mayChange }),
   );
@@ -70,7 +58,6 @@ export function RevisionView({
     input: { scope },
   });
   function close() {
-    setEdited(undefined);
     setShown(undefined);
     void history.refetch();
   }
@@ -82,71 +69,44 @@ export function RevisionView({
         note={present === 0 ? 'Nothing deployed yet' : `Revision ${present}`}
         actions={
           mayChange && (
-            <Button
-              variant="primary"
-              disabled={files.data === undefined}
-              onClick={() => setEdited('')}
-            >
-              New file
-            </Button>
+            <>
+              {present > 0 && (
+                <Button
+                  onClick={() => setShown({ from: present, to: history.data[1]?.number ?? 0 })}
+                >
+                  Roll back
+                </Button>
+              )}
+              <ButtonLink variant="primary" href={editorPath(scope, { new: 'check' })}>
+                New file
+              </ButtonLink>
+            </>
           )
         }
       />
-      <ScopeChoice scope={scope} scopes={scopes} />
+      <ScopeChoice scope={scope} scopes={scopes} page="/packs/revisions" />
       <LastRollout scope={scope} first={first.rollouts} mayChange={mayChange} />
-      {mayChange && <FileList files={files.data?.files} onEdit={setEdited} />}
+      {mayChange && (
+        <FileList scope={scope} files={files.data && withoutMonitors(files.data.files)} />
+      )}
       {files.data !== undefined && files.data.sourced > 0 && (
         <SourceNote scope={scope} {...files.data} />
       )}
       <NodeRevisions nodes={nodes.data} present={present} />
       <PolicyCard first={first.policy} mayChange={mayFreeze} />
       <RevisionHistory rows={history.data} onShow={mayChange ? setShown : undefined} />
-      {edited !== undefined && files.data !== undefined && (
-        <FileDialog
-          scope={scope}
-          base={files.data.revision}
-          file={files.data.files.find(({ path }) => path === edited)}
-          known={known}
-          onClose={close}
-        />
-      )}
-      {shown !== undefined && (
-        <RevisionDialog
-          revision={shown}
-          present={present}
-          former={former?.number ?? 0}
-          onClose={close}
-        />
-      )}
+      {shown !== undefined && <RevisionDialog scope={scope} {...shown} onClose={close} />}
     </>
   );
-}
-
-/** Scope selector, stored in the URL. */
-function ScopeChoice({ scope, scopes }: Pick<RevisionViewProps, 'scope' | 'scopes'>) {
-  const router = useRouter();
-  return (
-    <SelectField
-      isInline
-      label="Scope"
-      value={scope}
-      onChange={(chosen) => router.push(`/packs/revisions?scope=${encodeURIComponent(chosen)}`)}
-      options={scopes.map((value) => ({ value, label: nameOf(value) }))}
-    />
-  );
-}
-
-function nameOf(scope: string): string {
-  return scope === 'global' ? 'all nodes' : `zone ${scope.slice('zone:'.length)}`;
 }
 
 interface FileListProps {
   /** Undefined while loading. */
   readonly files: readonly PackFileText[] | undefined;
-  readonly onEdit: (path: string) => void;
+  readonly scope: string;
 }
 
-function FileList({ files, onEdit }: FileListProps) {
+function FileList({ files, scope }: FileListProps) {
   if (files === undefined) return <Card title="Files">Loading…</Card>;
   return (
     <Card flush title="Files" note={formatPlural(files.length, 'file')}>
@@ -166,7 +126,9 @@ function FileList({ files, onEdit }: FileListProps) {
               <tr key={path} className="hover:bg-hover/60">
                 <RowTh className="font-mono [overflow-wrap:anywhere]">{path}</RowTh>
                 <Td numeric>
-                  <Button onClick={() => onEdit(path)}>Edit</Button>
+                  <ButtonLink href={editorPath(scope, { file: path })} prefetch={false}>
+                    Edit
+                  </ButtonLink>
                 </Td>
               </tr>
             ))}
@@ -180,7 +142,7 @@ function FileList({ files, onEdit }: FileListProps) {
 interface RevisionHistoryProps {
   readonly rows: readonly RevisionRow[];
   /** Set if the user may read file contents. */
-  readonly onShow: ((row: RevisionRow) => void) | undefined;
+  readonly onShow: ((comparison: RevisionComparison) => void) | undefined;
 }
 
 /** Who changed what, when and why. */
@@ -191,7 +153,7 @@ function RevisionHistory({ rows, onShow }: RevisionHistoryProps) {
       <Table caption="History" className="[&_tbody_tr:last-child>*]:border-b-0">
         <TableHead columns={['Revision', 'Reason']} action="Actions" />
         <tbody>
-          {rows.map((row) => (
+          {rows.map((row, at) => (
             <tr key={row.number} className="hover:bg-hover/60">
               <RowTh className="tabular-nums">{row.number}</RowTh>
               <Td className="[overflow-wrap:anywhere]">
@@ -204,7 +166,24 @@ function RevisionHistory({ rows, onShow }: RevisionHistoryProps) {
                 </span>
               </Td>
               <Td numeric>
-                {onShow !== undefined && <Button onClick={() => onShow(row)}>Compare</Button>}
+                {onShow !== undefined && (
+                  <div className="flex flex-wrap justify-end gap-2 py-1">
+                    {at > 0 && (
+                      <Button
+                        onClick={() => onShow({ from: rows[0]?.number ?? 0, to: row.number })}
+                      >
+                        Roll back to {row.number}
+                      </Button>
+                    )}
+                    <Button
+                      onClick={() =>
+                        onShow({ from: rows[at + 1]?.number ?? row.number - 1, to: row.number })
+                      }
+                    >
+                      Changes
+                    </Button>
+                  </div>
+                )}
               </Td>
             </tr>
           ))}
