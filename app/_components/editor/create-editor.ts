@@ -117,7 +117,10 @@ function behaviour(options: () => EditorOptions): Extension {
       ...defaultKeymap,
       ...historyKeymap,
     ]),
-    EditorView.domEventHandlers({ blur: () => void options().onBlur?.() }),
+    EditorView.domEventHandlers({
+      blur: () => void options().onBlur?.(),
+      beforeinput: typeOverSelection,
+    }),
     EditorView.updateListener.of(({ state, docChanged, selectionSet, transactions }) => {
       const { value, onChange, onCaret } = options();
       if (docChanged && !transactions.some((each) => each.annotation(external)))
@@ -125,6 +128,16 @@ function behaviour(options: () => EditorOptions): Extension {
       if (docChanged || selectionSet) onCaret?.(state.selection.main.head);
     }),
   ];
+}
+
+/** Left to itself, Chrome would copy the replaced text's colour as a style that the CSP blocks. */
+function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  if (inputType !== 'insertText' || data === null || view.state.selection.main.empty) return false;
+  view.dispatch(view.state.replaceSelection(data), {
+    userEvent: 'input.type',
+    scrollIntoView: true,
+  });
+  return true;
 }
 
 const acceptFirstCompletion: Command = (view) => {

@@ -12,7 +12,8 @@ export interface ExpressionNames {
 }
 
 const LENGTH_MAX = 200;
-const FRESH_MS = 10_000;
+const FRESH = { retry: false, staleTime: 10_000 };
+const PARAMETERS = 'parameters.';
 
 export function useExpressionNames(
   functions: readonly FunctionDoc[],
@@ -26,19 +27,22 @@ export function useExpressionNames(
       functions,
       async paths(typed) {
         if (nodeId === undefined) return [];
-        const wanted = { nodeId, pack, text: typed.slice(0, LENGTH_MAX) };
-        const [paths, rows] = await Promise.all([
+        const request = (text: string, of: string): Promise<readonly string[]> =>
           cache
-            .fetchQuery(
-              trpc.lab.complete.queryOptions(wanted, { retry: false, staleTime: FRESH_MS }),
-            )
-            .catch(() => []),
+            .fetchQuery(trpc.lab.complete.queryOptions({ nodeId, text, pack: of }, FRESH))
+            .catch(() => []);
+        // Requested separately, because the node does not have a pack that is only drafted.
+        const mayBeParameter =
+          pack !== '' && typed !== '' && PARAMETERS.startsWith(typed.slice(0, PARAMETERS.length));
+        const [values, parameters, rows] = await Promise.all([
+          request(typed.slice(0, LENGTH_MAX), ''),
+          mayBeParameter ? request(PARAMETERS, pack) : [],
           cache
             .ensureQueryData(trpc.metrics.rows.queryOptions({ nodeId }, { retry: false }))
             .catch(() => []),
         ]);
         const help = new Map(rows.map((row) => [`collector.${row.path}`, row.help]));
-        return paths.map((label) => ({ label, help: help.get(label) ?? '' }));
+        return [...values, ...parameters].map((label) => ({ label, help: help.get(label) ?? '' }));
       },
     }),
     [trpc, cache, functions, nodeId, pack],

@@ -57,7 +57,7 @@ export function FilePane(props: FilePaneProps): ReactElement {
           reveal={props.reveal}
           functions={props.functions}
           nodeId={node?.id}
-          className="h-[max(16rem,45dvh)]"
+          className="h-[max(16rem,52dvh)]"
         />
       ) : (
         <EmptyState title={absenceOf(text, isLoading)}>{lower.error?.message}</EmptyState>

@@ -1,4 +1,13 @@
-import { type ErrorCode, isMap, isNode, isScalar, isSeq, LineCounter, type YAMLMap } from 'yaml';
+import {
+  type ErrorCode,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type YAMLError,
+  type YAMLMap,
+} from 'yaml';
 import type { LineProblem } from '@/app/_components/editor/create-editor';
 import { nearest } from '@/common/base/nearest';
 import { parseYaml } from '@/common/base/parse-yaml';
@@ -18,7 +27,7 @@ const SYNTAX_HELP: Readonly<Partial<Record<ErrorCode, string>>> = {
   MULTILINE_IMPLICIT_KEY: INDENTATION,
   TAB_AS_INDENT: 'Indent with spaces instead of tabs.',
   UNEXPECTED_TOKEN:
-    'Unexpected text. Put a value that starts with {{, a quote or a bracket in quotes as a whole.',
+    'Unexpected text. Put a value that starts with a quote or a bracket in quotes as a whole.',
 };
 
 /** The top-level keys of the original's format, which the schemas do not describe. */
@@ -33,10 +42,15 @@ export function lintYaml(text: string, schema: JsonSchema | undefined): LineProb
     return { line: Math.max(line, 1), column: Math.max(col, 1), severity: 'error', message };
   };
   const [error] = errors;
-  if (error !== undefined)
-    return [located([error.pos[0], SYNTAX_HELP[error.code] ?? error.message])];
+  if (error !== undefined) return [located([error.pos[0], syntaxHelp(error, text)])];
   if (schema === undefined || !isMap(contents) || isOriginal(contents)) return [];
   return unknownKeys(contents, schema, []).map(located);
+}
+
+function syntaxHelp({ code, message, pos: [offset] }: YAMLError, text: string): string {
+  const before = text.slice(text.lastIndexOf('\n', offset - 1) + 1, offset);
+  if (/^[\s-]*[\w-]+:\s+\{\{/.test(before)) return 'Put a value that starts with {{ in quotes.';
+  return SYNTAX_HELP[code] ?? message;
 }
 
 function isOriginal({ items }: YAMLMap): boolean {

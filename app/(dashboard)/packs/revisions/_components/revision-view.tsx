@@ -10,11 +10,11 @@ import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
-import { withoutMonitors } from '@/common/monitoring/monitor-path';
 import type { PackFileText, PackNodeRow, RevisionRow } from '@/common/packs/pack-revision';
 import type { RolloutView } from '@/common/packs/rollout';
 import type { RolloutPolicy } from '@/common/packs/rollout-policy';
 import { editorPath } from '../../_components/editor-path';
+import { isListed } from '../../_components/is-listed';
 import { ScopeChoice } from '../../_components/scope-choice';
 import { NodeRevisions } from './node-revisions';
 import { PolicyCard } from './policy-card';
@@ -87,7 +87,7 @@ export function RevisionView({ scope, scopes, mayChange, mayFreeze, ...first }: 
       <ScopeChoice scope={scope} scopes={scopes} page="/packs/revisions" />
       <LastRollout scope={scope} first={first.rollouts} mayChange={mayChange} />
       {mayChange && (
-        <FileList scope={scope} files={files.data && withoutMonitors(files.data.files)} />
+        <FileList scope={scope} files={files.data?.files.filter(({ path }) => isListed(path))} />
       )}
       {files.data !== undefined && files.data.sourced > 0 && (
         <SourceNote scope={scope} {...files.data} />
