@@ -2,6 +2,7 @@
 // Covers: app/(dashboard)/checks, server/monitoring/checks
 // Covers: app/status, app/(dashboard)/monitors, app/(dashboard)/status-page
 // Covers: app/(dashboard)/reports, app/(dashboard)/checks, app/(dashboard)/nodes
+// Covers: app/_components/editor, agent/preview, public/schemas
 import { describe } from 'vitest';
 import { createAdmin } from './support/first-admin';
 import { launch } from './support/launched';
@@ -13,3 +14,4 @@ setUpSite(launch, createAdmin);
 describe('deployed packs', () => import('./parts/pushed-packs'));
 describe('daily jobs', () => import('./parts/daily-jobs'));
 describe('new service', () => import('./parts/new-service'));
+describe('pack editor', () => import('./parts/pack-editor'));

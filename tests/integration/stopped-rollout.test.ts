@@ -150,6 +150,47 @@ test(
 );
 
 test(
+  'a preview shows detector matches and rendered templates, without reading the host for them',
+  async () => {
+    const { revision: base } = await api().packs.files({ scope });
+    const detector = (name: string, condition: string) => ({
+      path: `linux/detectors/${name}.yaml`,
+      text: `summary: Ours\nif: "${condition}"\ngroups: [${name}]\n`,
+    });
+    const generator = (name: string, more = '') => ({
+      path: `linux/generators/${name}.yaml`,
+      text: `summary: Ours\nmode: audit\npath: ${join(directory, name)}\ntemplate: a.tpl\n${more}`,
+    });
+    chmodSync(directory, 0o755);
+    writeFileSync(join(directory, 'locked'), 'hidden\n', { mode: 0o600 });
+    const changes = [
+      detector('host', `file_exists('${directory}')`),
+      detector('large', '{{collector.memory.memtotal}} > 0'),
+      detector('small', '{{collector.memory.memtotal}} < 0'),
+      generator('locked'),
+      generator('private', 'permissions: "0600"\n'),
+      generator('public'),
+      { path: 'linux/generators/templates/a.tpl', text: 'sum = {{ 1 + 2 }}\n' },
+    ];
+    const { answers } = await api().packs.preview({ scope, base, changes });
+    expect(answers.map(({ nodes }) => nodes.length)).toEqual([NODES.length]);
+    expect(answers[0]?.preview.detectors).toMatchObject([
+      { detector: 'linux.host', result: 'unknown', groups: [] },
+      { detector: 'linux.large', result: 'matched', groups: ['large'] },
+      { detector: 'linux.small', result: 'not-matched', groups: [] },
+    ]);
+    expect(
+      answers[0]?.preview.rules.map(({ rule, changes: [first] }) => [rule, first?.rendered]),
+    ).toEqual([
+      ['locked', undefined],
+      ['private', undefined],
+      ['public', 'sum = 3\n'],
+    ]);
+  },
+  PATIENCE_MS,
+);
+
+test(
   'a node evaluates each subexpression of a draft file',
   async () => {
     const { revision: base } = await api().packs.files({ scope });

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { load, navigate } from '../support/browser';
 import { consoleApi } from '../support/console-api';
 import type { Launched } from '../support/launched';
+import { deployDraft, editorOf } from '../support/pack-editor';
 import { currentSite } from '../support/site';
 import { goTo, until } from '../support/visitor';
 
@@ -65,51 +66,49 @@ const CHECK = 'summary: Ours\ncritical_if: "{{collector.memory.memtotal}} < 0"\n
 test('a file is edited in the UI, runs on the node, is rejected when invalid and is restored', async () => {
   const { page, faults } = await open('/packs/revisions');
   await page.getByText('Nothing deployed yet').waitFor();
-  await page.getByRole('button', { name: 'New file' }).click();
+  await page.getByRole('link', { name: 'New file' }).click();
   const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('File').fill('linux/checks/ours.yaml');
-  await dialog.getByLabel('Content').fill(CHECK);
-  await dialog.getByLabel('Reason').fill('We want it');
-  await dialog.getByLabel('Gradual rollout').fill('');
-  await dialog.getByRole('button', { name: 'Deploy' }).click();
-  await page.getByText('Revision 1', { exact: true }).waitFor();
+  const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  await page.getByLabel('Pack', { exact: true }).fill('linux');
+  await page.getByLabel('Name', { exact: true }).fill('ours');
+  await click('Add to draft');
+  await editorOf(page).fill(CHECK);
+  expect(await deployDraft(page, 'We want it')).toBe(1);
   await page.getByText('All nodes run the deployed revision.').waitFor();
 
-  await page.getByRole('button', { name: 'Edit' }).click();
-  await dialog.getByLabel('Content').fill(CHECK.replace('< 0', '<'));
-  // The error is reported while typing, by the server, and by the node if validation is skipped.
-  await dialog.getByText(/^linux\/checks\/ours\.yaml:2:/).waitFor();
-  await dialog.getByLabel('Reason').fill('A slip');
-  await dialog.getByLabel('Gradual rollout').fill('');
-  await dialog.getByRole('button', { name: 'Deploy' }).click();
-  await dialog.getByText(/Nothing was deployed/).waitFor();
-  await dialog.getByRole('button', { name: 'Cancel' }).click();
+  await page.getByRole('link', { name: 'Edit' }).click();
+  await editorOf(page).fill(CHECK.replace('< 0', '<'));
+  // The error is reported while typing, and by the node if validation is skipped.
+  await page.getByRole('button', { name: 'linux/checks/ours.yaml:2' }).waitFor();
+  await page.getByText('Fix the errors first.').waitFor();
+  await click('Discard changes');
+  await click('Discard');
+  await page.getByRole('link', { name: 'Deployments' }).click();
   await deploy('linux/checks/ours.yaml', CHECK.replace('< 0', '<'), { skipValidation: true });
   await page.getByText(/Rejected revision 2 of global: linux\/checks\/ours\.yaml:2:/).waitFor();
 
-  await page.getByRole('button', { name: 'Compare' }).nth(1).click();
+  await click('Roll back to 1');
   await dialog.getByText(/^\+ critical_if: .* < 0"$/).waitFor();
-  await dialog.getByRole('button', { name: 'Redeploy' }).click();
+  await dialog.getByRole('button', { name: 'Roll back' }).click();
   await page.getByText('Revision 3', { exact: true }).waitFor();
   await page.getByText('All nodes run the deployed revision.').waitFor();
 
-  await page.getByRole('button', { name: 'Edit' }).click();
-  await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'Ours, in waves'));
-  await dialog.getByRole('button', { name: 'Preview changes' }).click();
-  await dialog.getByText('No status changes').waitFor();
-  await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'In waves').replace('<', '>'));
-  await dialog.getByRole('button', { name: 'Preview changes' }).click();
-  await dialog.getByText(/Check linux\.ours: ok → critical/).waitFor();
-  const here = dialog.getByRole('region', { name: 'Test on node' });
+  await page.getByRole('link', { name: 'Edit' }).click();
+  await editorOf(page).fill(CHECK.replace('Ours', 'Ours, in waves'));
+  await click('Preview changes');
+  await page.getByText('No status changes').waitFor();
+  await editorOf(page).fill(CHECK.replace('Ours', 'In waves').replace('<', '>'));
+  await click('Preview changes');
+  await page.getByText(/^Check linux\.ours.*ok → critical/).waitFor();
+  await page.getByText('Test on a node').click();
+  const here = page.getByRole('region', { name: 'Test on node' });
   await here.getByRole('button', { name: 'Evaluate' }).click();
   await here.getByText('critical_if').waitFor();
   await here.getByText('{{collector.memory.memtotal}}', { exact: true }).waitFor();
-  await dialog.getByLabel('Content').fill(CHECK.replace('Ours', 'In waves'));
-  await dialog.getByLabel('Reason').fill('Step by step');
+  await editorOf(page).fill(CHECK.replace('Ours', 'In waves'));
   // A monitoring change is deployed at once unless waves are requested.
-  expect(await dialog.getByLabel('Gradual rollout').inputValue()).toBe('');
-  await dialog.getByLabel('Gradual rollout').fill('1, 10%, all');
-  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  expect(await page.getByLabel('Gradual rollout').inputValue()).toBe('');
+  await deployDraft(page, 'Step by step', '1, 10%, all');
   const board = page.getByRole('region', { name: 'Rollout of revision 4' });
   await board.getByText('Applied', { exact: true }).waitFor();
   await board.getByRole('button', { name: 'Pause' }).click();
@@ -119,8 +118,7 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await dialog.getByRole('button', { name: 'Roll back' }).click();
   await board.getByText(/^aborted by .*: Enough seen$/).waitFor();
   await page.getByText('Revision 5', { exact: true }).waitFor();
-  // The browser also logs the response to the invalid file.
-  expect(faults.filter((fault) => !fault.includes('400'))).toEqual([]);
+  expect(faults).toEqual([]);
 });
 
 test('UI edits are compared with the source folder', async () => {
@@ -129,12 +127,9 @@ test('UI edits are compared with the source folder', async () => {
   const { page, faults } = await open('/packs/revisions');
   const card = page.getByRole('region', { name: 'From a1b2c3d4e5f6 of our-packs' });
   await card.getByText('matches the source').waitFor();
-  await page.getByRole('row', { name: path }).getByRole('button', { name: 'Edit' }).click();
-  const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Content').fill('As we want it.\n');
-  await dialog.getByLabel('Reason').fill('It was wrong');
-  await dialog.getByLabel('Gradual rollout').fill('');
-  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  await page.getByRole('row', { name: path }).getByRole('link', { name: 'Edit' }).click();
+  await editorOf(page).fill('As we want it.\n');
+  await deployDraft(page, 'It was wrong');
   await card.getByText('1 file modified on this server').waitFor();
   await card.getByText('− As in git.').waitFor();
   await card.getByText('+ As we want it.').waitFor();

@@ -42,9 +42,12 @@ test('a group expression shows its node count and error position while typing', 
 
 test('the Lab evaluates on the node, offers completions and marks errors', async () => {
   const { page, faults } = await open('/lab');
-  const field = page.getByRole('combobox', { name: 'Expression' });
+  const field = page.locator('.cm-content[aria-label=Expression]');
   await field.pressSequentially('{{collector.memory.phys');
-  await page.getByRole('listbox', { name: 'Completions' }).waitFor();
+  await page
+    .getByRole('option', { name: /^collector\.memory\.phys/ })
+    .first()
+    .waitFor();
   await field.press('Tab');
   await field.pressSequentially(' >= 0');
   await field.press('Enter');

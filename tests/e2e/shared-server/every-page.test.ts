@@ -171,6 +171,8 @@ describe('every page', () => {
     '/cluster/files',
     '/packs/revisions',
     '/packs/linux',
+    '/packs/editor',
+    '/packs/editor?file=linux/checks/memory.yaml',
     '/?at=1',
     '/timeline',
     '/timeline/changes',

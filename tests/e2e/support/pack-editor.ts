@@ -1,0 +1,21 @@
+import type { Locator, Page } from 'playwright-core';
+
+/** The open file, once CodeMirror has replaced the text area. */
+export function editorOf(page: Page): Locator {
+  return page.locator('.cm-content[aria-label=Content]');
+}
+
+/** Only for short files, since CodeMirror renders the visible lines. */
+export async function editorText(page: Page): Promise<string> {
+  await editorOf(page).waitFor();
+  return (await editorOf(page).locator('.cm-line').allTextContents()).join('\n');
+}
+
+/** @returns the number of the new revision */
+export async function deployDraft(page: Page, reason: string, waves = ''): Promise<number> {
+  await page.getByLabel('Reason').fill(reason);
+  await page.getByLabel('Gradual rollout').fill(waves);
+  await page.getByRole('button', { name: 'Deploy', exact: true }).click();
+  const row = page.getByRole('table', { name: 'History' }).getByRole('row', { name: reason });
+  return Number(await row.getByRole('rowheader').first().innerText());
+}
