@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { load, openPage } from '../support/browser';
 import { consoleApi } from '../support/console-api';
 import { ada } from '../support/dashboard';
-import { deployDraft, editorOf, editorText } from '../support/pack-editor';
+import { deployDraft, editorOf, editorText, replaceText } from '../support/pack-editor';
 import { weighPage } from '../support/page-weight';
 import { currentSite } from '../support/site';
 import { faultsInEveryLook, until, wide } from '../support/visitor';
@@ -58,7 +58,7 @@ test('keys, paths and functions are completed, and each error is shown at its li
   await addStarter(/^Check/);
   await problems().getByText('No errors.').waitFor();
   const starter = await editorText(page);
-  await editorOf(page).fill('summary: Ours\n');
+  await replaceText(editorOf(page), 'summary: Ours\n');
   await page.keyboard.type('critical_i');
   await completion(/^critical_if.*is critical while/).waitFor();
   await page.keyboard.press('Tab');
@@ -79,9 +79,9 @@ test('keys, paths and functions are completed, and each error is shown at its li
   expect(await faultsInEveryLook(page)).toEqual([]);
   await page.setViewportSize(wide);
 
-  await editorOf(page).fill('critical_if: "True"\n');
+  await replaceText(editorOf(page), 'critical_if: "True"\n');
   await problems().getByText('summary: this key is required').waitFor();
-  await editorOf(page).fill(starter);
+  await replaceText(editorOf(page), starter);
   await problems().getByText('No errors.').waitFor();
   expect(faults).toEqual([]);
 });
@@ -89,14 +89,14 @@ test('keys, paths and functions are completed, and each error is shown at its li
 test('a draft of several files is previewed, outlasts the session and deploys as one revision', async () => {
   for (const kind of [/^Service/, /^Compliance rule/, /^Generator/, /^Detector/])
     await addStarter(kind);
-  await editorOf(page).fill(
+  await replaceText(editorOf(page), 
     'summary: All\nif: "{{collector.system.cpu_count}} > 0"\ngroups: [any]\n',
   );
   await page.getByRole('button', { name: /^node-info\.tpl/ }).click();
   await page.getByRole('heading', { name: 'store/generators/templates/node-info.tpl' }).waitFor();
-  await editorOf(page).fill('first\n{% if %}\n');
+  await replaceText(editorOf(page), 'first\n{% if %}\n');
   await problems().getByText('store/generators/templates/node-info.tpl:2').waitFor();
-  await editorOf(page).fill('os = {{ collector.system.os.name | upper }}\n');
+  await replaceText(editorOf(page), 'os = {{ collector.system.os.name | upper }}\n');
   await draftSaved();
 
   await page.evaluate(
@@ -134,7 +134,7 @@ test('a draft of several files is previewed, outlasts the session and deploys as
 test("a colleague's deployment blocks the draft until both changes are merged", async () => {
   const text = (await deployedText(CHECK)) ?? '';
   await load(page, `${url}/packs/editor?file=${CHECK}`);
-  await editorOf(page).fill(text.replace('Memory usage', 'My title'));
+  await replaceText(editorOf(page), text.replace('Memory usage', 'My title'));
   await draftSaved();
   const { revision: base } = await api.packs.files.query({ scope });
   const changes = [{ path: CHECK, text: text.replace('for: 5m', 'for: 9m') }];
@@ -159,7 +159,7 @@ test('an inherited file opens as an override, whose secret the draft does not ke
   await load(page, `${url}/packs/editor?file=redis/parameters.yaml`);
   await page.getByText('editing it creates an override').waitFor();
   // The comment makes the request larger than most procedures accept.
-  await editorOf(page).fill(`password: hunter2\n# ${'x'.repeat(70_000)}\n`);
+  await replaceText(editorOf(page), `password: hunter2\n# ${'x'.repeat(70_000)}\n`);
   await draftSaved();
   await page.reload();
   await problems().getByText('Drafts do not store secrets.').waitFor();
@@ -172,7 +172,7 @@ test('an inherited file opens as an override, whose secret the draft does not ke
 
 test('PromQL is completed in a rule file and in Explore, which loads the editor on focus', async () => {
   await addStarter(/^Metric rule/);
-  await editorOf(page).fill('groups:\n  - name: a\n    rules:\n      - expr: avg(');
+  await replaceText(editorOf(page), 'groups:\n  - name: a\n    rules:\n      - expr: avg(');
   await page.keyboard.type('memory_phys_u');
   await completion(/^memory_phys_used/).waitFor();
   await page.keyboard.press('Tab');

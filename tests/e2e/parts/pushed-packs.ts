@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { load, navigate } from '../support/browser';
 import { consoleApi } from '../support/console-api';
 import type { Launched } from '../support/launched';
-import { deployDraft, editorOf } from '../support/pack-editor';
+import { deployDraft, editorOf, replaceText } from '../support/pack-editor';
 import { currentSite } from '../support/site';
 import { goTo, until } from '../support/visitor';
 
@@ -72,12 +72,12 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await page.getByLabel('Pack', { exact: true }).fill('linux');
   await page.getByLabel('Name', { exact: true }).fill('ours');
   await click('Add to draft');
-  await editorOf(page).fill(CHECK);
+  await replaceText(editorOf(page), CHECK);
   expect(await deployDraft(page, 'We want it')).toBe(1);
   await page.getByText('All nodes run the deployed revision.').waitFor();
 
   await page.getByRole('link', { name: 'Edit' }).click();
-  await editorOf(page).fill(CHECK.replace('< 0', '<'));
+  await replaceText(editorOf(page), CHECK.replace('< 0', '<'));
   // The error is reported while typing, and by the node if validation is skipped.
   await page.getByRole('button', { name: 'linux/checks/ours.yaml:2' }).waitFor();
   await page.getByText('Fix the errors first.').waitFor();
@@ -94,10 +94,10 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await page.getByText('All nodes run the deployed revision.').waitFor();
 
   await page.getByRole('link', { name: 'Edit' }).click();
-  await editorOf(page).fill(CHECK.replace('Ours', 'Ours, in waves'));
+  await replaceText(editorOf(page), CHECK.replace('Ours', 'Ours, in waves'));
   await click('Preview changes');
   await page.getByText('No status changes').waitFor();
-  await editorOf(page).fill(CHECK.replace('Ours', 'In waves').replace('<', '>'));
+  await replaceText(editorOf(page), CHECK.replace('Ours', 'In waves').replace('<', '>'));
   await click('Preview changes');
   await page.getByText(/^Check linux\.ours.*ok → critical/).waitFor();
   await page.getByText('Test on a node').click();
@@ -105,7 +105,7 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await here.getByRole('button', { name: 'Evaluate' }).click();
   await here.getByText('critical_if').waitFor();
   await here.getByText('{{collector.memory.memtotal}}', { exact: true }).waitFor();
-  await editorOf(page).fill(CHECK.replace('Ours', 'In waves'));
+  await replaceText(editorOf(page), CHECK.replace('Ours', 'In waves'));
   // A monitoring change is deployed at once unless waves are requested.
   expect(await page.getByLabel('Gradual rollout').inputValue()).toBe('');
   await deployDraft(page, 'Step by step', '1, 10%, all');
@@ -128,7 +128,7 @@ test('UI edits are compared with the source folder', async () => {
   const card = page.getByRole('region', { name: 'From a1b2c3d4e5f6 of our-packs' });
   await card.getByText('matches the source').waitFor();
   await page.getByRole('row', { name: path }).getByRole('link', { name: 'Edit' }).click();
-  await editorOf(page).fill('As we want it.\n');
+  await replaceText(editorOf(page), 'As we want it.\n');
   await deployDraft(page, 'It was wrong');
   await card.getByText('1 file modified on this server').waitFor();
   await card.getByText('− As in git.').waitFor();

@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { openBrowser } from '../support/browser';
+import { replaceText } from '../support/pack-editor';
 import { goTo, openPalette } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
@@ -53,7 +54,7 @@ test('the Lab evaluates on the node, offers completions and marks errors', async
   await field.press('Enter');
   await page.getByText('True').first().waitFor();
   await page.getByText('collector memory').first().waitFor();
-  await field.fill('1 +');
+  await replaceText(field, '1 +');
   await field.press('Enter');
   const wrong = page.getByRole('main').getByRole('alert');
   await wrong.getByText('Invalid expression').waitFor();

@@ -19,3 +19,9 @@ export async function deployDraft(page: Page, reason: string, waves = ''): Promi
   const row = page.getByRole('table', { name: 'History' }).getByRole('row', { name: reason });
   return Number(await row.getByRole('rowheader').first().innerText());
 }
+
+/** Selects with the keyboard, because CodeMirror learns too late of the selection that `fill` sets. */
+export async function replaceText(editor: Locator, text: string): Promise<void> {
+  await editor.press('ControlOrMeta+a');
+  await editor.page().keyboard.insertText(text);
+}
