@@ -31,7 +31,7 @@ export async function previewPacks(
     changes.some(({ path }) => /^[^/]+\/roles\//.test(path)) ||
     detectors.some((each) => mayChangeGroups(each, deps.groups));
   const doubts = movesGroups
-    ? ['groups and roles: indirect effects are known only after deployment']
+    ? ['effects on checks, rules and templates that use the changed groups or services']
     : [];
   return {
     faults: [],

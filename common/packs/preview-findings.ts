@@ -1,3 +1,4 @@
+import { grouped } from '@/common/base/grouped';
 import { stateLabel } from '@/common/compliance/compliance';
 import type { FleetPreview, PackPreview, PreviewedDetector, PreviewedRule } from './pack-preview';
 
@@ -6,6 +7,8 @@ export interface Outcome {
   readonly tone: 'ok' | 'warning' | 'critical' | 'unknown' | 'pending';
   readonly summary: string;
   readonly detail: string;
+  /** The detail contains measurements, so it does not separate nodes. */
+  readonly isMeasured?: boolean;
   readonly changes: PreviewedRule['changes'];
 }
 
@@ -34,19 +37,34 @@ const DETECTOR_RESULTS: Readonly<Record<PreviewedDetector['result'], readonly [T
 
 /** Groups nodes by definition and outcome, so that one difference does not split all groups. */
 export function previewFindings({ answers }: Pick<FleetPreview, 'answers'>): PreviewFinding[] {
-  const subjects = new Map<string, Map<string, Outcome & { nodes: string[] }>>();
-  for (const { nodes, preview } of answers) {
-    for (const [subject, outcome] of outcomesOf(preview)) {
-      const outcomes = subjects.get(subject) ?? new Map<string, Outcome & { nodes: string[] }>();
-      const key = JSON.stringify(outcome);
-      const names = [...(outcomes.get(key)?.nodes ?? []), ...nodes.map(({ name }) => name)];
-      subjects.set(subject, outcomes.set(key, { ...outcome, nodes: names.sort() }));
-    }
-  }
-  return [...subjects].map(([subject, outcomes]) => ({
+  const rows = answers.flatMap(({ nodes, preview }) =>
+    outcomesOf(preview).map(([subject, result]) => ({
+      subject,
+      result,
+      names: nodes.map(({ name }) => name),
+    })),
+  );
+  return [...grouped(rows, ({ subject }) => subject)].map(([subject, own]) => ({
     subject,
-    outcomes: [...outcomes.values()].sort((a, b) => b.nodes.length - a.nodes.length),
+    outcomes: [...grouped(own, ({ result }) => keyOf(result)).values()]
+      .flatMap(combined)
+      .sort((a, b) => b.nodes.length - a.nodes.length),
   }));
+}
+
+function keyOf(result: Outcome): string {
+  return JSON.stringify(result.isMeasured ? { ...result, detail: '' } : result);
+}
+
+function combined(
+  rows: readonly { readonly result: Outcome; readonly names: readonly string[] }[],
+): PreviewFinding['outcomes'] {
+  const [first] = rows;
+  if (first === undefined) return [];
+  const { result, names } = first;
+  const isShared = rows.every((row) => row.result.detail === result.detail);
+  const detail = isShared ? result.detail : `${result.detail} (on ${names[0]})`;
+  return [{ ...result, detail, nodes: rows.flatMap((row) => row.names).sort() }];
 }
 
 function outcomesOf(preview: PackPreview): (readonly [subject: string, Outcome])[] {
@@ -56,7 +74,8 @@ function outcomesOf(preview: PackPreview): (readonly [subject: string, Outcome])
     ...detectors.map((each) => [`Detector ${each.detector}`, detectorOutcome(each)] as const),
     ...checks.map(({ check, before, after, output }) => {
       const tone = after === 'absent' ? 'pending' : after;
-      return [`Check ${check}`, outcome(tone, transition(before, after), output)] as const;
+      const result = outcome(tone, transition(before, after), output);
+      return [`Check ${check}`, { ...result, isMeasured: true }] as const;
     }),
     ...rules.map((each) => [ruleSubject(each), ruleOutcome(each)] as const),
     ...unknown.map((what) => ['Not previewed', outcome('unknown', what)] as const),

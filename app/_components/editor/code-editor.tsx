@@ -1,6 +1,7 @@
 'use client';
 import type { Extension } from '@codemirror/state';
 import { type ReactElement, useEffect, useLayoutEffect, useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
 import { cx } from '@/app/_lib/cx';
 import type { Editor, EditorOptions, LineProblem } from './create-editor';
 
@@ -34,7 +35,8 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
       ({ createEditor }) => {
         if (!isMounted || frame.current === null) return;
         created = createEditor(frame.current, () => latest.current);
-        setEditor(created);
+        // Removes the text area at once, so that the field is never shown twice.
+        flushSync(() => setEditor(created));
       },
       () => undefined,
     );

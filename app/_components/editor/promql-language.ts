@@ -1,3 +1,4 @@
+import type { Completion } from '@codemirror/autocomplete';
 import type { Extension } from '@codemirror/state';
 import {
   type CompleteStrategy,
@@ -29,7 +30,7 @@ export function promqlCompletion({ metrics, nodes }: MetricNames): CompleteStrat
       .flatMap(({ labels }) => Object.entries(labels))
       .map(([label, values]) => ({ label: asLabelName(label), values }));
   }
-  return newCompleteStrategy({
+  const strategy = newCompleteStrategy({
     remote: {
       metricNames: async () => (await metrics()).map(({ metric }) => asMetricName(metric)),
       metricMetadata: async () =>
@@ -51,4 +52,17 @@ export function promqlCompletion({ metrics, nodes }: MetricNames): CompleteStrat
       flags: async () => ({}),
     },
   });
+  return {
+    async promQL(context) {
+      const found = await strategy.promQL(context);
+      return found && { ...found, options: found.options.map(withVisibleHelp) };
+    },
+  };
+}
+
+/** The library shows help only for the selected entry, and none is selected at first. */
+function withVisibleHelp(option: Completion): Completion {
+  return typeof option.info === 'string' && option.info !== ''
+    ? { ...option, detail: option.info }
+    : option;
 }

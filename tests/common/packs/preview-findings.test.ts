@@ -14,7 +14,7 @@ function answer(name: string, result: 'matched' | 'not-matched', output: string)
   return { nodes: [{ nodeId: name, name }], preview };
 }
 
-test('nodes are grouped for each definition, whatever their other results', () => {
+test('nodes are grouped for each definition, whatever their measurements', () => {
   const answers = [
     answer('db-1', 'not-matched', '1'),
     answer('web-2', 'matched', '1'),
@@ -30,10 +30,7 @@ test('nodes are grouped for each definition, whatever their other results', () =
     },
     {
       subject: 'Check shop.load',
-      outcomes: [
-        { summary: 'ok (new)', detail: '1', nodes: ['db-1', 'web-2'] },
-        { summary: 'ok (new)', detail: '2', nodes: ['web-1'] },
-      ],
+      outcomes: [{ summary: 'ok (new)', detail: '1 (on db-1)', nodes: ['db-1', 'web-1', 'web-2'] }],
     },
   ]);
 });

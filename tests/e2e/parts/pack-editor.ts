@@ -89,7 +89,8 @@ test('keys, paths and functions are completed, and each error is shown at its li
 test('a draft of several files is previewed, outlasts the session and deploys as one revision', async () => {
   for (const kind of [/^Service/, /^Compliance rule/, /^Generator/, /^Detector/])
     await addStarter(kind);
-  await replaceText(editorOf(page), 
+  await replaceText(
+    editorOf(page),
     'summary: All\nif: "{{collector.system.cpu_count}} > 0"\ngroups: [any]\n',
   );
   await page.getByRole('button', { name: /^node-info\.tpl/ }).click();
