@@ -3,6 +3,7 @@
 // Covers: app/status, app/(dashboard)/monitors, app/(dashboard)/status-page
 // Covers: app/(dashboard)/reports, app/(dashboard)/checks, app/(dashboard)/nodes
 // Covers: app/(dashboard)/compliance, server/history
+// Covers: app/_components/editor, agent/preview, public/schemas
 import { describe } from 'vitest';
 import { createAdmin } from './support/first-admin';
 import { launch } from './support/launched';
@@ -14,4 +15,5 @@ setUpSite(launch, createAdmin);
 describe('deployed packs', () => import('./parts/pushed-packs'));
 describe('daily jobs', () => import('./parts/daily-jobs'));
 describe('new service', () => import('./parts/new-service'));
+describe('pack editor', () => import('./parts/pack-editor'));
 describe('audits', () => import('./parts/audits'));

@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { openBrowser } from '../support/browser';
+import { replaceText } from '../support/pack-editor';
 import { goTo, openPalette } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
@@ -42,15 +43,18 @@ test('a group expression shows its node count and error position while typing', 
 
 test('the Lab evaluates on the node, offers completions and marks errors', async () => {
   const { page, faults } = await open('/lab');
-  const field = page.getByRole('combobox', { name: 'Expression' });
+  const field = page.locator('.cm-content[aria-label=Expression]');
   await field.pressSequentially('{{collector.memory.phys');
-  await page.getByRole('listbox', { name: 'Completions' }).waitFor();
+  await page
+    .getByRole('option', { name: /^collector\.memory\.phys/ })
+    .first()
+    .waitFor();
   await field.press('Tab');
   await field.pressSequentially(' >= 0');
   await field.press('Enter');
   await page.getByText('True').first().waitFor();
   await page.getByText('collector memory').first().waitFor();
-  await field.fill('1 +');
+  await replaceText(field, '1 +');
   await field.press('Enter');
   const wrong = page.getByRole('main').getByRole('alert');
   await wrong.getByText('Invalid expression').waitFor();
