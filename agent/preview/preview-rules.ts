@@ -41,6 +41,7 @@ export async function previewRules(
         rules,
         rule: name,
         ...(type === generatedFile.name && { isGenerator: true }),
+        ...allowance(other),
         before: one?.state ?? 'absent',
         after: other?.state ?? 'absent',
         reason: (other?.reason ?? '').slice(0, TEXT_LENGTH),
@@ -48,6 +49,15 @@ export async function previewRules(
       },
     ];
   });
+}
+
+function allowance(rule: PlannedRule | undefined): Pick<PreviewedRule, 'allowCommand'> {
+  const { allowCommand = '', refusal } = rule?.fix ?? {};
+  // An audit-only rule has another reason.
+  const isBlocked = rule?.planned.some((change) => change.refusal === refusal);
+  return isBlocked && allowCommand !== '' && allowCommand.length <= DIFF_LENGTH
+    ? { allowCommand }
+    : {};
 }
 
 function previewedChange(
@@ -66,7 +76,7 @@ function previewedChange(
 }
 
 function textOf(rule: PlannedRule | undefined): string {
-  return JSON.stringify([rule?.state, rule?.reason, rule?.differences, rule?.planned]);
+  return JSON.stringify([rule?.state, rule?.mode, rule?.reason, rule?.differences, rule?.planned]);
 }
 
 async function planned(

@@ -124,7 +124,10 @@ export type AppliedChange = Omit<PlannedChange, 'refusal'>;
 
 /** A rule's status and planned changes, in order. */
 export interface PlannedRule
-  extends Pick<RuleResult, 'name' | 'title' | 'type' | 'state' | 'reason' | 'differences'> {
+  extends Pick<
+    RuleResult,
+    'name' | 'title' | 'type' | 'mode' | 'state' | 'reason' | 'differences'
+  > {
   /** Its file: `linux.passwd`. */
   readonly rules: string;
   readonly planned: readonly PlannedChange[];

@@ -68,6 +68,8 @@ export const ruleEdit = z.discriminatedUnion('does', [
 
 export type RuleEdit = z.infer<typeof ruleEdit>;
 
+export type DeployedRuleMode = RuleReference & Pick<RuleModeEntry, 'group' | 'mode'>;
+
 /** A rule's definition on the server. */
 export interface RuleSource {
   readonly scope: string;

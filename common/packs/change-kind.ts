@@ -13,3 +13,8 @@ export function modifiesHosts(path: string, packsWithRules?: ReadonlySet<string>
   if (pack !== undefined) return packsWithRules?.has(pack) ?? true;
   return !MONITORING_FILE.test(path);
 }
+
+/** Deploying or previewing such a file needs the enforce permission. */
+export function definesRules(path: string): boolean {
+  return /^[^/]+\/(?:(?:compliance|generators|install[eo]rs)\/|rule-modes\.yaml$)/.test(path);
+}

@@ -30,6 +30,8 @@ const previewedRule = z.object({
   rules: name,
   rule: name,
   isGenerator: z.boolean().optional(),
+  /** For an enforced rule that the host does not allow: the command that does. */
+  allowCommand: machineText(8_000).optional(),
   before: z.enum([...COMPLIANCE_STATES, 'absent']),
   after: z.enum([...COMPLIANCE_STATES, 'absent']),
   reason: machineText(1_000),

@@ -9,6 +9,7 @@ export const PACK_SCHEMA_NAMES = [
   'detector',
   'role',
   'compliance',
+  'rule-modes',
   'generator',
   'dashboard',
   'metric-rules',
@@ -48,6 +49,7 @@ export function schemaNameOf(path: string): PackSchemaName | undefined {
   const [, ...parts] = path.split('/');
   const { is } = roleOf(parts.join('/'));
   if (is === 'parameters') return 'parameters';
+  if (is === 'modes') return 'rule-modes';
   if (is === 'manifest') return parts[0]?.startsWith('pack.') ? 'pack' : undefined;
   return is === 'definition' || is === 'server' ? BY_FOLDER.get(parts[0] ?? '') : undefined;
 }

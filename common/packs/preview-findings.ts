@@ -10,6 +10,7 @@ export interface Outcome {
   /** The detail contains measurements, so it does not separate nodes. */
   readonly isMeasured?: boolean;
   readonly changes: PreviewedRule['changes'];
+  readonly allowCommand?: PreviewedRule['allowCommand'];
 }
 
 /** A definition with its distinct outcomes, the most common first. */
@@ -105,13 +106,18 @@ function ruleSubject({ rules, rule, isGenerator }: PreviewedRule): string {
   return isGenerator ? `Generator ${rules}` : `Rule “${rule}” in ${rules}`;
 }
 
-function ruleOutcome({ before, after, reason, changes, isGenerator }: PreviewedRule): Outcome {
+function ruleOutcome(rule: PreviewedRule): Outcome {
+  const { before, after, reason, changes, isGenerator, allowCommand } = rule;
   const label = (state: PreviewedRule['after']): string => {
     if (state === 'not-eligible') return 'not applicable';
     return isGenerator && state === 'drifted' ? 'file differs' : stateLabel(state);
   };
   const tone = isGenerator && after === 'drifted' ? 'warning' : (RULE_TONES[after] ?? 'pending');
-  return { ...outcome(tone, transition(label(before), label(after)), reason), changes };
+  return {
+    ...outcome(tone, transition(label(before), label(after)), reason),
+    changes,
+    allowCommand,
+  };
 }
 
 function transition(before: string, after: string): string {

@@ -171,6 +171,7 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
       }),
     }),
   },
+  'rule-modes': { mode: "Replaces the mode of the rule's file." },
   generator: {
     ...DEFINITION,
     if: IF,

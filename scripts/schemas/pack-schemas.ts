@@ -1,10 +1,12 @@
 // JSON Schemas of pack files, derived from the schemas that agents parse them with.
+
 import { z } from 'zod';
 import { generatorSchema } from '@/agent/compliance/generators/read-generator';
 import { RULE_TYPES } from '@/agent/compliance/rule-types';
 import { packManifest } from '@/common/base/pack';
 import { parameterDefinition } from '@/common/base/parameter';
 import { OWN_RULES, ownRuleFile } from '@/common/compliance/read-compliance';
+import { ruleModeEntries } from '@/common/compliance/rule-modes';
 import { ownDashboard } from '@/common/metrics/read-dashboard';
 import { ruleFile } from '@/common/metrics/rules/rule-file';
 import { nativeCheck } from '@/common/monitoring/check-schema';
@@ -32,6 +34,7 @@ const SCHEMAS: Readonly<Record<PackSchemaName, () => JsonSchema>> = {
   detector: () => definition(convert(ownDetector)),
   role: () => definition(convert(ownRole)),
   compliance: () => definition(complianceSchema()),
+  'rule-modes': () => convert(ruleModeEntries),
   generator: () => definition(convert(generatorSchema(undefined))),
   dashboard: () => definition(convert(ownDashboard)),
   'metric-rules': () => convert(ruleFile),

@@ -20,8 +20,8 @@ import type { CollectorService } from '@/server/monitoring/collectors/collector-
 import type { MonitorServices } from '@/server/monitors/monitors-module';
 import type { DraftService } from '@/server/packs/drafts/draft-service';
 import type { CustomCheckService } from '@/server/packs/forms/custom-check-service';
-import type { RuleFormService } from '@/server/packs/forms/rule-form-service';
 import type { HostAccessService } from '@/server/packs/forms/host-access-service';
+import type { RuleFormService } from '@/server/packs/forms/rule-form-service';
 import type { ServiceFormService } from '@/server/packs/forms/service-form-service';
 import type { ThresholdService } from '@/server/packs/forms/threshold-service';
 import type { WatchService } from '@/server/packs/forms/watch-service';

@@ -1,9 +1,8 @@
+import { definesRules } from '@/common/packs/change-kind';
 import type { FileDifference } from '@/common/packs/pack-revision';
 import { packOfParameters } from '@/common/packs/parameters/parameter-overrides';
 import type { Actor } from '@/server/platform/actor';
 import { authorise } from '@/server/platform/policy';
-
-const RULES = /^[^/]+\/(?:(?:compliance|generators|install[eo]rs)\/|rule-modes\.yaml$)/;
 
 /**
  * Rules, generators and their parameters can modify hosts, so enforcing them requires an extra
@@ -18,7 +17,7 @@ export function authoriseRules(
   ruled: ReadonlySet<string>,
 ): void {
   const isOfRules = ({ path }: Pick<FileDifference, 'path'>) =>
-    RULES.test(path) || ruled.has(packOfParameters(path) ?? '');
+    definesRules(path) || ruled.has(packOfParameters(path) ?? '');
   if (!changed.some(isOfRules)) return;
   const call = { path: 'packs.push', type: 'mutation' } as const;
   authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, nowMs);

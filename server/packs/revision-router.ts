@@ -176,6 +176,9 @@ export const revisionRouter = router({
   /** List the rule types with their parameters. */
   ruleTypes: operatorProcedure.query(({ ctx }) => ctx.services.ruleForms.types()),
 
+  /** List the modes of single rules that are deployed to all nodes. */
+  ruleModes: viewerProcedure.query(({ ctx }) => ctx.services.ruleForms.modes()),
+
   /** Get a rule's file, values and modes; null if it is defined only on hosts. */
   ruleSource: operatorProcedure
     .input(ruleReference)

@@ -228,6 +228,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'packs.edit': 'operator',
   'packs.explain': 'operator',
   'packs.draftRule': 'operator',
+  'packs.ruleModes': 'viewer',
   'packs.ruleSource': 'operator',
   'packs.ruleTypes': 'operator',
   'packs.files': 'operator',

@@ -55,7 +55,11 @@ async function describeStep(step: Step, commands: Commands, plan: Plan): Promise
   for (const words of commands)
     planned.push(await describeChange(step, postCommand(words), undefined, plan.deps));
   const { state, reason, differences } = result;
-  const described = { rules: file.key, name, title, type: rule.type.name, differences, planned };
+  const mode = file.modeOf(name);
+  const described = {
+    ...{ rules: file.key, name, title, type: rule.type.name, differences, planned },
+    ...(mode !== file.compiled.definition.mode && { mode }),
+  };
   if (step.planned.length > 0) {
     const isHeld = step.waiver !== undefined || (step.isEnforced && !step.isDue);
     return {

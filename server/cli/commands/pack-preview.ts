@@ -60,12 +60,13 @@ function changesOf(preview: PackPreview): string[] {
     ...checks.map(({ check, before, after, output }) =>
       `  check ${check}: ${before} → ${after} ${output}`.trimEnd(),
     ),
-    ...rules.flatMap(({ rules: file, rule, before, after, reason, changes }) => [
+    ...rules.flatMap(({ rules: file, rule, before, after, reason, changes, allowCommand }) => [
       `  rule ${file}, ${rule}: ${stateLabel(before)} → ${stateLabel(after)} ${reason}`.trimEnd(),
       ...changes.flatMap(({ text, diff, refusal }) => [
         `    ${text}${refusal === '' ? '' : ` (blocked: ${refusal})`}`,
         ...(diff === '' ? [] : diff.split('\n').map((line) => `      ${line}`)),
       ]),
+      ...(allowCommand ? [`    to allow it on the host: ${allowCommand}`] : []),
     ]),
     ...unknown.map((what) => `  unknown: ${what}`),
   ];

@@ -3,6 +3,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { didYouMean } from '@/common/base/nearest';
 import type {
+  DeployedRuleMode,
   EnteredRule,
   RuleDraft,
   RuleEdit,
@@ -17,9 +18,11 @@ import { GLOBAL_SCOPE, type PackFileChange, scopeOfZone } from '@/common/packs/p
 import { frozenBy } from '@/common/packs/rollout-policy';
 import type { Database } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
+import { revisionOf } from '../commit-revision';
 import { manifestChange } from '../form-writer';
 import { textsOf } from '../pack-editor';
 import type { RevisionService } from '../revision-service';
+import { findTexts } from '../revision-store';
 import { readPolicy } from '../rollouts/rollout-store';
 import { shippedPacks } from '../shipped-packs';
 import { groupCondition, RuleDocument } from './rule-document';
@@ -34,6 +37,8 @@ export interface RuleFormDeps {
 
 export interface RuleFormService {
   types(): readonly RuleTypeForm[];
+  /** The modes of single rules that are deployed to all nodes. */
+  modes(): Promise<DeployedRuleMode[]>;
   /** Null for a rule that is defined only on hosts. */
   source(rule: RuleReference): Promise<RuleSource | null>;
   /** Computes and validates an edit, which takes effect only when pushed. */
@@ -70,6 +75,21 @@ export function createRuleFormService(deps: RuleFormDeps): RuleFormService {
   const { database } = deps;
   return {
     types: () => RULE_TYPES,
+
+    async modes() {
+      const { files } = await revisionOf(database, GLOBAL_SCOPE);
+      const own = files.filter(({ path }) => path.split('/')[1] === RULE_MODES_FILE);
+      const texts = await findTexts(
+        database,
+        own.map(({ sha256 }) => sha256),
+      );
+      return own.flatMap(({ path, sha256 }) =>
+        modesIn(texts.get(sha256) ?? '').map(({ file, ...entry }) => ({
+          rules: `${path.split('/')[0]}.${file}`,
+          ...entry,
+        })),
+      );
+    },
 
     async source(reference) {
       const found = await findRule(database, reference);

@@ -1,4 +1,3 @@
-import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
 import { RuleNumbers } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
@@ -9,6 +8,7 @@ import {
   scoreOf,
   scorePercent,
 } from '@/common/compliance/compliance-view';
+import { ModeBadges } from './mode-badges';
 import { RuleLink } from './rule-link';
 
 interface RuleTableProps {
@@ -62,7 +62,7 @@ function Row({ row, head }: { readonly row: RuleRow; readonly head: RulesHead | 
         </span>
       </Td>
       <Td label="Mode">
-        <Badge>{head?.mode ?? 'audit'}</Badge>
+        <ModeBadges rules={rules} rule={rule} fileMode={head?.mode ?? 'audit'} />
       </Td>
     </tr>
   );

@@ -7,7 +7,10 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useHasGrant } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import { FileDifference } from '@/app/(dashboard)/packs/revisions/_components/file-difference';
+import {
+  differenceOf,
+  FileDifference,
+} from '@/app/(dashboard)/packs/revisions/_components/file-difference';
 import { PushPreview } from '@/app/(dashboard)/packs/revisions/_components/push-preview';
 import {
   DEFAULT_WAVES,
@@ -36,6 +39,7 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
   const saving = useMutation(
     packs.push.mutationOptions({
       onSuccess: async () => {
+        void queries.invalidateQueries(packs.ruleModes.queryFilter());
         await queries.invalidateQueries(packs.ruleSource.queryFilter());
         onDeployed(draft);
       },
@@ -57,16 +61,9 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
       {mayDeploy && <PushPreview draft={{ scope, base, changes }} disabled={false} isAutomatic />}
       <Disclosure summary="YAML">
         <div className="flex flex-col gap-3 pt-2">
-          {changes.map(({ path, text: after }) => {
-            const change = before[path] ? 'changed' : 'added';
-            const file = { path, before: before[path] ?? '', after };
-            return (
-              <FileDifference
-                key={path}
-                file={{ ...file, change: after === null ? 'removed' : change }}
-              />
-            );
-          })}
+          {changes.map(({ path, text }) => (
+            <FileDifference key={path} file={differenceOf(path, before[path] || null, text)} />
+          ))}
         </div>
       </Disclosure>
       <TextField

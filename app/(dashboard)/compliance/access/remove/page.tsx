@@ -1,5 +1,6 @@
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
+import { PermissionNotice } from '@/app/_components/missing-permission';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
@@ -41,6 +42,7 @@ export default async function RemoveAccessPage({
         trail={ACCESS_TRAIL}
         note="Deploys enforced rules to all Linux nodes, including those that join later."
       />
+      <PermissionNotice grant="enforce" action="Removing access" />
       <RemovalForm account={account} keys={offered} selected={key === undefined ? [] : [key]} />
     </>
   );

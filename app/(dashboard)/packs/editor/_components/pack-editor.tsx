@@ -2,11 +2,13 @@
 import { Plus } from 'lucide-react';
 import { parseAsString, useQueryStates } from 'nuqs';
 import { type ReactElement, useState } from 'react';
+import { PermissionNotice } from '@/app/_components/missing-permission';
 import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import type { FunctionDoc } from '@/common/expression/function-table';
 import type { NodeRow } from '@/common/fleet/node';
+import { definesRules } from '@/common/packs/change-kind';
 import type { EditorDraft } from '@/common/packs/editor-draft';
 import { ScopeChoice } from '../../_components/scope-choice';
 import { DeployCard } from './deploy-card';
@@ -46,6 +48,9 @@ export function PackEditor(props: PackEditorProps): ReactElement {
     void setParams({ file, new: null, pack: null });
   }
 
+  const hasRules =
+    ['rule', 'generator'].includes(params.new ?? '') ||
+    [path ?? '', ...workspace.pending.map((file) => file.path)].some(definesRules);
   const problemList = <ProblemList validation={validation} onOpen={open} />;
   return (
     <>
@@ -67,6 +72,9 @@ export function PackEditor(props: PackEditorProps): ReactElement {
           </>
         }
       />
+      {hasRules && (
+        <PermissionNotice grant="enforce" action="Previewing and deploying rules and generators" />
+      )}
       {!workspace.isSaved && workspace.error !== '' && (
         <FormError>
           Your latest changes are not saved. Keep this page open; saving is retried. If you were

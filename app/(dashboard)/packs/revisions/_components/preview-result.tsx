@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import { CodeLine } from '@/app/_components/ui/code-line';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { WarningList } from '@/app/_components/ui/warning-list';
@@ -52,7 +53,7 @@ export function PreviewResult({ preview }: { readonly preview: FleetPreview }): 
 }
 
 function OutcomeRow(outcome: Outcome & { readonly nodes: readonly string[] }): ReactElement {
-  const { tone, summary, detail, changes, nodes } = outcome;
+  const { tone, summary, detail, changes, nodes, allowCommand } = outcome;
   return (
     <div className="flex items-start gap-2">
       <StatusIcon kind={tone} className="mt-0.5" />
@@ -65,6 +66,12 @@ function OutcomeRow(outcome: Outcome & { readonly nodes: readonly string[] }): R
         {changes.map((change) => (
           <Change key={change.text} {...change} />
         ))}
+        {allowCommand !== undefined && (
+          <>
+            <p className="text-warning">To allow this change, run on each of these hosts:</p>
+            <CodeLine wrapped text={allowCommand} copyLabel="Copy the allow command" />
+          </>
+        )}
       </div>
     </div>
   );
