@@ -31,7 +31,7 @@ export function ComplianceHistoryView({ past }: { readonly past: PastCompliance 
         </p>
         <RuleNumbers counts={counts} />
       </Card>
-      <RuleTable rows={rows} files={files} />
+      <RuleTable rows={rows} files={files} isPast />
     </HistoryFrame>
   );
 }

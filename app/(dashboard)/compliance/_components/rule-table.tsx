@@ -14,10 +14,12 @@ import { RuleLink } from './rule-link';
 interface RuleTableProps {
   readonly rows: readonly RuleRow[];
   readonly files: readonly RulesHead[];
+  /** The modes of single rules are not recorded. */
+  readonly isPast?: boolean;
 }
 
 /** All rules across the fleet, least compliant first. */
-export function RuleTable({ rows, files }: RuleTableProps) {
+export function RuleTable({ rows, files, isPast = false }: RuleTableProps) {
   const heads = new Map(files.map((file) => [file.id, file]));
   return (
     <Card flush title="Rules" note="least compliant first">
@@ -27,12 +29,17 @@ export function RuleTable({ rows, files }: RuleTableProps) {
             <Th>Rule</Th>
             <Th>Nodes</Th>
             <Th numeric>Compliant</Th>
-            <Th>Mode</Th>
+            {!isPast && <Th>Mode</Th>}
           </tr>
         </thead>
         <tbody>
           {rows.map((row) => (
-            <Row key={`${row.rules} ${row.rule}`} row={row} head={heads.get(row.rules)} />
+            <Row
+              key={`${row.rules} ${row.rule}`}
+              row={row}
+              head={heads.get(row.rules)}
+              isPast={isPast}
+            />
           ))}
         </tbody>
       </Table>
@@ -40,7 +47,13 @@ export function RuleTable({ rows, files }: RuleTableProps) {
   );
 }
 
-function Row({ row, head }: { readonly row: RuleRow; readonly head: RulesHead | undefined }) {
+interface RowProps {
+  readonly row: RuleRow;
+  readonly head: RulesHead | undefined;
+  readonly isPast: boolean;
+}
+
+function Row({ row, head, isPast }: RowProps) {
   const { rules, rule, counts } = row;
   const score = scoreOf(counts);
   const percent = scorePercent(score);
@@ -61,9 +74,11 @@ function Row({ row, head }: { readonly row: RuleRow; readonly head: RulesHead | 
           {formatCount(score.kept)} of {formatCount(score.counted)}
         </span>
       </Td>
-      <Td label="Mode">
-        <ModeBadges rules={rules} rule={rule} fileMode={head?.mode ?? 'audit'} />
-      </Td>
+      {!isPast && (
+        <Td label="Mode">
+          <ModeBadges rules={rules} rule={rule} fileMode={head?.mode ?? 'audit'} />
+        </Td>
+      )}
     </tr>
   );
 }
