@@ -33,7 +33,7 @@ export async function queryStatusPage<Data>(
     address,
     permissionFix: 'Allow the agent to connect.',
     async ask(signal) {
-      const outcome = await ask(signal).catch(async (error: unknown) => {
+      const outcome = await ask(signal, address).catch(async (error: unknown) => {
         const kind = error instanceof ServiceError ? error.kind : undefined;
         const fix = `Metrics need the URL of its status page. ${setParameterFix(pack, 'url', 'http://…')}`;
         if (kind === 'silent' && (await wasProxied(context, server, address)))
