@@ -52,7 +52,7 @@ export function createComplianceStore(database: Database) {
           read: (sql) => countByRule(sql, nowMs, {}),
         }),
       );
-      return rows.filter(({ rules }) => !filter.rulesOnly || !parseGeneratorId(rules));
+      return filter.rulesOnly ? rows.filter(({ rules }) => !parseGeneratorId(rules)) : rows;
     },
 
     /** The descriptions of rule files. */

@@ -18,6 +18,7 @@ export const hostAccessRouter = router({
   /**
    * Deploy rules that lock or delete an account and revoke keys on all Linux nodes. Requires the
    * `enforce` permission. Fails if a node that is not in `acceptLockout` may lose its last administrator.
+   * A deleted account cannot be restored.
    */
   remove: adminProcedure
     .input(

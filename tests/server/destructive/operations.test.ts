@@ -7,6 +7,7 @@ import { COMMANDS } from '@/server/cli/command-list';
 import { saveTexts } from '@/server/packs/revision-store';
 import { runHere } from '../../agent/cli/run-here';
 import { type ConsoleRig, startConsoleRig, writeTexts } from '../../support/console-rig';
+import { admin } from '../../support/test-server';
 import { addDocument } from '../fleet/groups/reported-documents';
 import { addNodes } from '../fleet/nodes/fleet';
 import { cardOf } from '../monitoring/reported';
@@ -76,6 +77,9 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
   /** The built-in check in the release from which its override was copied. */
   const OLD_CHECK = read('packs/linux/checks/memory.yaml').replace('attempts: 3', 'attempts: 2');
   const BEFORE = {
+    'offboarding/pack.yaml': manifest.replace('custom', 'offboarding'),
+    'offboarding/compliance/lock-ada.yaml':
+      'summary: Lock\nrules: [{ user: { name: ada, locked: true } }]\n',
     'custom/pack.yaml': manifest,
     'custom/checks/a.yaml': 'summary: A\npassive: true\n',
     'custom/roles/c.yaml': 'summary: C\nname: c\nport: 80\n',
@@ -89,6 +93,9 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
 
   /** The words of a command with a preview, or a call. */
   type Action = (() => string[]) | { readonly call: () => Promise<unknown> };
+
+  /** Changing a rule file needs the permission. */
+  const enforcer = () => rig.server.as({ ...admin, grants: ['enforce'] });
 
   const CASES: Readonly<Record<string, Action>> = {
     'server packs push': () => ['push', folder],
@@ -150,7 +157,7 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
         }),
     },
     'api packs.restore': {
-      call: () => rig.api.packs.restore({ scope, base, reason: 'A', revision: 0 }),
+      call: () => enforcer().packs.restore({ scope, base, reason: 'A', revision: 0 }),
     },
     'api packs.removeCheck': { call: () => rig.api.packs.removeCheck({ name: 'a', kind: 'node' }) },
     'api packs.saveWatch': {
@@ -162,6 +169,9 @@ describe('a rollback undoes, and a preview lists the same files as', () => {
     },
     'api packs.removeWatch': { call: () => rig.api.packs.removeWatch({ name: 'b' }) },
     'api packs.removeService': { call: () => rig.api.packs.removeService({ name: 'c' }) },
+    'api hostAccess.endRemoval': {
+      call: () => enforcer().hostAccess.endRemoval({ rules: 'offboarding.lock-ada' }),
+    },
     'api monitors.save': {
       call: () =>
         rig.api.monitors.save({

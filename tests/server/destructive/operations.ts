@@ -27,7 +27,7 @@ export const OPERATIONS = {
       users.remove, tokens.revoke, channels.remove, channels.save, routes.remove,
       zones.remove, packs.setSecret, packs.removeSecret, monitors.setSecrets, kv.put,
       kv.delete, statusPage.removeIncident, agentBuilds.remove, provisioning.applyFiles,
-      dashboards.remove`,
+      dashboards.remove, hostAccess.remove`,
     server: `devices remove, tokens revoke, join-token revoke, builds remove, packs secrets set,
       packs secrets remove, monitors set-secret, config apply`,
     agent: `kv-store put, kv-store delete, agent rekey, raft recover, gossip zone key retire,
@@ -66,7 +66,7 @@ export const OPERATIONS = {
   }),
   /** Changes hosts or runs what the caller chooses, under permissions and tests of its own. */
   hostChange: operations({
-    api: `compliance.enforce, compliance.fix, hostAccess.remove, exec.start, exec.cancel, patches.start,
+    api: `compliance.enforce, compliance.fix, exec.start, exec.cancel, patches.start,
       patches.cancel, patches.resume, patches.retry, patches.release`,
     server: `patch run, patch cancel, patch resume, patch retry, patch release, call`,
     agent: `compliance launch, compliance undo, exec, executors exec, lock, deploy, agent upgrade,

@@ -8,5 +8,9 @@ const TABS = [
 const ADMIN_TABS = [...TABS, { href: '/compliance/access', label: 'Access' }];
 
 export function ComplianceTabs({ isAdmin }: { readonly isAdmin: boolean }): ReactElement {
-  return <PageTabs label="Compliance" tabs={isAdmin ? ADMIN_TABS : TABS} />;
+  return (
+    <div className="print:hidden">
+      <PageTabs label="Compliance" tabs={isAdmin ? ADMIN_TABS : TABS} />
+    </div>
+  );
 }

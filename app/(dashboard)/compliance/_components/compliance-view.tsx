@@ -88,7 +88,13 @@ export function ComplianceView({ first, firstGroup, firstSwitch, user }: Complia
             )}
             <ExportButton group={group} />
             {mayEdit && (
-              <ButtonLink href="/compliance/new" prefetch={false} variant="primary" icon={Plus}>
+              <ButtonLink
+                href="/compliance/new"
+                prefetch={false}
+                variant="primary"
+                icon={Plus}
+                className="print:hidden"
+              >
                 New rule
               </ButtonLink>
             )}
@@ -145,7 +151,9 @@ function FilteredRules({ overview, isMatrix }: FilteredRulesProps) {
   );
   return (
     <>
-      <RuleFilters />
+      <div className="print:hidden">
+        <RuleFilters />
+      </div>
       {rows.length > 0 ? (
         found
       ) : (

@@ -30,7 +30,8 @@ interface RuleMatrixProps {
   readonly group: string;
 }
 
-const RULE_COLUMN = 'sticky left-0 w-36 min-w-36 bg-surface px-4 font-normal sm:w-96 sm:min-w-96';
+const RULE_COLUMN =
+  'sticky left-0 w-36 min-w-36 bg-surface px-4 font-normal sm:w-96 sm:min-w-96 print:static print:w-64 print:min-w-0';
 
 /** Compliance matrix with one row per rule and one column per node. */
 export function RuleMatrix({ rules, group }: RuleMatrixProps) {
@@ -56,7 +57,7 @@ export function RuleMatrix({ rules, group }: RuleMatrixProps) {
       actions={pointed !== undefined && <PointedCell pointed={pointed} nodes={nodes} />}
     >
       <div className="isolate max-h-[75vh] overflow-auto print:max-h-none">
-        <table className="w-full border-separate border-spacing-0 text-left text-small">
+        <table className="w-full border-separate border-spacing-0 text-left text-small print:table-fixed">
           <caption className="sr-only">Rule results by node</caption>
           <NodeHeaders nodes={nodes} />
           <tbody>
@@ -73,7 +74,7 @@ export function RuleMatrix({ rules, group }: RuleMatrixProps) {
 
 function NodeHeaders({ nodes }: Pick<ComplianceMatrix, 'nodes'>) {
   return (
-    <thead className="sticky top-0 z-10 bg-surface">
+    <thead className="sticky top-0 z-10 bg-surface print:static">
       <tr className="*:border-b *:border-line *:py-2 *:align-bottom">
         <th scope="col" className={`${RULE_COLUMN} z-10 text-ink-3`}>
           Rule
@@ -86,7 +87,7 @@ function NodeHeaders({ nodes }: Pick<ComplianceMatrix, 'nodes'>) {
                 href={`/nodes/${id}/compliance`}
                 prefetch={false}
                 title={name}
-                className="max-h-40 min-h-6 w-[24px] shrink-0 rotate-180 truncate leading-[24px] text-ink-2 [writing-mode:vertical-rl] hover:underline"
+                className="max-h-40 min-h-6 w-[24px] shrink-0 rotate-180 truncate leading-[24px] text-ink-2 [writing-mode:vertical-rl] hover:underline print:min-w-0 print:shrink"
               >
                 {name}
               </Link>
@@ -130,13 +131,15 @@ const MatrixRow = memo(function MatrixRow({ row, nodes, onPoint }: MatrixRowProp
       <th scope="row" title={row.rules} className={`${RULE_COLUMN} text-ink-2`}>
         <RuleLink rules={row.rules} rule={row.rule} title={row.title} />
       </th>
-      <td className="pr-4 pl-0">
+      <td className="px-0">
         <svg
           role="img"
           aria-label={`Failing on ${failing.map(({ name }) => name).join(', ') || 'no node'}`}
+          viewBox={`0 0 ${nodes.length * CELL.width} ${CELL.height}`}
+          preserveAspectRatio="none"
           width={nodes.length * CELL.width}
           height={CELL.height}
-          className="block"
+          className="block print:max-w-full"
           onPointerMove={({ currentTarget, clientX }) => {
             const { left } = currentTarget.getBoundingClientRect();
             onPoint(row, Math.floor((clientX - left) / CELL.width));

@@ -21,7 +21,7 @@ const ACTIONS = [
 const EFFECTS = {
   lock: 'Locks the password and expires the account, which also stops key logins, and ends its sessions and processes. Files stay, and it can be unlocked.',
   delete:
-    'Ends its sessions and processes, and deletes the account with its key files, sudo entries and jobs. The home directory stays. The account cannot be restored.',
+    'Ends its sessions and processes, and deletes the account with its key files, sudo entries and jobs. The home directory stays.',
 };
 
 interface RemovalFormProps {

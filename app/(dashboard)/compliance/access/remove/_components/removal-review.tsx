@@ -79,6 +79,9 @@ export function RemovalReview({
           </div>
         )}
         <WarningList warnings={blockers} />
+        {removal.account?.action === 'delete' && (
+          <WarningList warnings={['A deleted account cannot be restored.']} />
+        )}
         <Disclosure summary="Drafted rules">
           {draft.changes.map(({ path, text }) => (
             <CodeLine
