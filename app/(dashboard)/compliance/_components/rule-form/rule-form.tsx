@@ -128,7 +128,7 @@ export function RuleForm(props: RuleFormProps): ReactElement {
             error={errors.why}
             onChange={({ target }) => change({ why: target.value })}
           />
-          <FormError>{refused.rest?.message ?? drafting.data?.errors.join(' ')}</FormError>
+          <FormError>{refused.rest?.message ?? (drafting.data?.errors.join(' ') || undefined)}</FormError>
           <div>
             <Button type="submit" variant="primary" busy={drafting.isPending}>
               Review

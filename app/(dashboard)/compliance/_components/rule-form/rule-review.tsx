@@ -46,7 +46,9 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
     }),
   );
   const form = useRef<HTMLFormElement>(null);
-  useEffect(() => form.current?.scrollIntoView({ block: 'nearest' }), []);
+  useEffect(() => {
+    form.current?.scrollIntoView({ block: 'nearest' });
+  }, []);
   if (changes.length === 0) return <p>No changes.</p>;
 
   function submit(event: FormEvent): void {

@@ -1,5 +1,6 @@
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
+import { PermissionNotice } from '@/app/_components/missing-permission';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
@@ -30,6 +31,7 @@ export default async function RemovalStatusPage({
         note="A node confirms once it has checked its own files and found the access gone."
         actions={<ButtonLink href={REMOVALS}>All removals</ButtonLink>}
       />
+      <PermissionNotice grant="enforce" action="Ending a removal" />
       {ids.map((rules) => (
         <RemovalCard key={rules} rules={rules} />
       ))}

@@ -31,7 +31,7 @@ export function RuleChangeDialog(props: RuleChangeDialogProps): ReactElement {
       <div className="flex flex-col gap-4 p-4">
         <PermissionNotice grant="enforce" action="Changing a rule" />
         {data === undefined && error === null && <Skeleton className="h-32" />}
-        <FormError>{error?.message ?? faults}</FormError>
+        <FormError>{error?.message ?? (faults || undefined)}</FormError>
         {data && !faults && (
           <RuleReview draft={data} reason={title} note={note} onDeployed={onDeployed} />
         )}
