@@ -73,7 +73,7 @@ export default async function DashboardLayout({ children }: { children: ReactNod
           </main>
           <BottomNavigation />
         </div>
-        <ShellWindows role={user.role} />
+        <ShellWindows role={user.role} userId={user.id} />
       </div>
     </SummaryProvider>
   );

@@ -17,6 +17,7 @@ import { noResponseLink } from './no-response-link';
 import { pageSocket } from './page-socket';
 import { requestReauth } from './reauth';
 import { reauthLink } from './reauth-link';
+import { holdPageForInput } from './session-end';
 import { isSigningOut } from './sign-out';
 import { signedOutLink } from './signed-out-link';
 
@@ -101,7 +102,7 @@ async function redirectIfSignedOut(): Promise<void> {
   try {
     await authSettled();
     const user = await apiClient().auth.me.query();
-    if (user === null) goToLogin();
+    if (user === null && (isSigningOut() || !holdPageForInput())) goToLogin();
   } catch {
     // The server is unreachable, so the session state is unknown. The page shows the outage.
   } finally {

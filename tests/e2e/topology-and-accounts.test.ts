@@ -160,6 +160,25 @@ describe('a session that is ended elsewhere', () => {
     expect(new URL(other.url()).pathname).toBe('/login');
     await other.context().close();
   });
+
+  test('keeps what was entered in a form until its user signs in again', async () => {
+    const { page: other } = await openPage(browser, launched.url);
+    await other.goto(`${launched.url}/login?next=/cluster/services`);
+    await signIn(other, ada.email, ada.password);
+    const name = other.getByLabel('Name', { exact: true });
+    await open(other.getByRole('button', { name: 'New service' }), name);
+    await name.fill('shop');
+    const { page } = await revisit({ browser, launched, session }, '/settings/account');
+    await page.getByRole('button', { name: 'Revoke other sessions' }).click();
+    const notice = other.getByRole('dialog', { name: 'Your session has ended' });
+    const opened = other.context().waitForEvent('page');
+    await notice.getByRole('link', { name: 'Sign in' }).click();
+    await signIn(await opened, ada.email, ada.password);
+    await other.bringToFront();
+    await notice.waitFor({ state: 'detached' });
+    expect(await name.inputValue()).toBe('shop');
+    await other.context().close();
+  });
 });
 
 describe('single sign-on', () => {

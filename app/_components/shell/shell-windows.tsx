@@ -4,6 +4,7 @@ import { useRouter } from 'next/navigation';
 import { useHotkey, useHotkeyListener } from '@/app/_lib/hotkeys';
 import { pause, pausedAtMs, resume } from '@/app/_lib/live-store';
 import { useReauthRequested } from '@/app/_lib/reauth';
+import { useIsSessionEnded } from '@/app/_lib/session-end';
 import type { Role } from '@/common/admin/user';
 import { PLACES, type Section } from './sections';
 import { openShellWindow, useShellWindow } from './shell-window';
@@ -17,11 +18,16 @@ const ReauthDialog = dynamic(
   () => import('../account/reauth-dialog').then((module) => module.ReauthDialog),
   { ssr: false },
 );
+const SessionEndedDialog = dynamic(
+  () => import('../account/session-ended-dialog').then((module) => module.SessionEndedDialog),
+  { ssr: false },
+);
 
 /** Global shortcuts and their dialogs. */
-export function ShellWindows({ role }: { role: Role }) {
+export function ShellWindows({ role, userId }: { role: Role; userId: string }) {
   const opened = useShellWindow();
   const proofWanted = useReauthRequested();
+  const isSessionEnded = useIsSessionEnded();
   useHotkeyListener();
   useHotkey('mod+k', 'Search', () => openShellWindow('palette'));
   useHotkey('/', 'Filter this page', focusFilter);
@@ -39,6 +45,7 @@ export function ShellWindows({ role }: { role: Role }) {
       {opened === 'copy' && <CopyWindow />}
       {opened === 'keys' && <KeyList />}
       {proofWanted && <ReauthDialog />}
+      {isSessionEnded && <SessionEndedDialog userId={userId} />}
     </>
   );
 }
