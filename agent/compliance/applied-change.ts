@@ -32,3 +32,13 @@ async function wasPrivate({ change, before }: JournalEntry, files: FileReader): 
   const former = before.is === 'file' ? { ...change, rights: before.rights } : change;
   return (await isPrivate(change, files)) || isPrivate(former, files);
 }
+
+/** What a change wrote, if the file still has exactly that content. */
+export async function presentContent(
+  { change }: JournalEntry,
+  files: FileReader,
+): Promise<string | undefined> {
+  if (change.is !== 'file') return undefined;
+  const present = await files.text(change.path).catch(() => undefined);
+  return present === change.content ? change.content : undefined;
+}

@@ -9,7 +9,7 @@ import type { Log } from '@/common/base/log';
 import type { AppliedChange } from '@/common/compliance/compliance';
 import { reportedGeneratorId } from '@/common/compliance/generator-id';
 import { OWNER_DIRECTORY, readAllowlist } from './allowlist';
-import { appliedChange } from './applied-change';
+import { appliedChange, presentContent } from './applied-change';
 import { type BudgetLimits, ChangeBudget } from './change-budget';
 import { ChangeJournal } from './change-journal';
 import { compileRules } from './compiled-rules';
@@ -108,24 +108,25 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     fleet?.onChange(() => stateWriter.retry());
     return stateWriter;
   };
+  const generators = keeping(
+    {
+      kind: 'generators',
+      compile: (file, pack) => compileGenerator(file, pack, evaluator.language, nodes),
+    },
+    (report, events, before) => {
+      const reported = events.map((event) => ({
+        ...event,
+        rules: reportedGeneratorId(event.rules),
+      }));
+      options.onRun(report, reported, before);
+    },
+  );
   return {
     compliance: keeping({
       kind: 'compliance',
       compile: (file) => compileRules(file, evaluator.language),
     }),
-    generators: keeping(
-      {
-        kind: 'generators',
-        compile: (file, pack) => compileGenerator(file, pack, evaluator.language, nodes),
-      },
-      (report, events, before) => {
-        const reported = events.map((event) => ({
-          ...event,
-          rules: reportedGeneratorId(event.rules),
-        }));
-        options.onRun(report, reported, before);
-      },
-    ),
+    generators,
     enforcer,
     machine,
     turn,
@@ -133,7 +134,16 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     waivers: { compliance: kinds.compliance.waiverOf, generators: kinds.generators.waiverOf },
     passes,
     outstanding: () => passes.outstanding(),
-    appliedChange: async (id) => appliedChange(journal.find(id), machine.files, passes.deps.states),
+    async appliedChange(id) {
+      const entry = journal.find(id);
+      const applied = await appliedChange(entry, machine.files, passes.deps.states);
+      const isGenerated = generators
+        .definitions()
+        .some((each) => entry.rule.startsWith(`${each.id}: `));
+      const content =
+        isGenerated && !applied.isPrivate && (await presentContent(entry, machine.files));
+      return typeof content === 'string' ? { ...applied, content } : applied;
+    },
   };
 }
 

@@ -120,7 +120,10 @@ export interface PlannedChange {
 }
 
 /** A change that a rule made. */
-export type AppliedChange = Omit<PlannedChange, 'refusal'>;
+export interface AppliedChange extends Omit<PlannedChange, 'refusal'> {
+  /** Of a world-readable generated file that has not changed since. */
+  readonly content?: string;
+}
 
 /** A rule's status and planned changes, in order. */
 export interface PlannedRule

@@ -14,6 +14,8 @@ export const reportedChange = z.object({
   diff: machineText(REPORTED_DIFF_LENGTH),
   /** The file is not world-readable, so its diff stays on the node. */
   isPrivate: z.boolean(),
+  /** Of a world-readable generated file that has not changed since. */
+  content: machineText(REPORTED_DIFF_LENGTH).exactOptional(),
 });
 
 export type ReportedChange = z.infer<typeof reportedChange>;

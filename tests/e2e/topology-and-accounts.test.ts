@@ -15,7 +15,7 @@ import { personApi } from './support/person-api';
 import { seedCluster } from './support/seeded-cluster';
 import { currentSite, setUpSite } from './support/site';
 import { totpOf } from './support/totp';
-import { goTo } from './support/visitor';
+import { goTo, open, revisit } from './support/visitor';
 
 let launched: Launched;
 let browser: Browser;

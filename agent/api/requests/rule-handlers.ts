@@ -39,8 +39,13 @@ export function ruleHandlers(operations: RuleOperations) {
 }
 
 /** Omits private text from a reported change, because more users can read it on the server. */
-function reportedChange({ text, diff, isPrivate }: AppliedChange): ReportedChange {
-  return { text: cut(text), isPrivate, diff: isPrivate ? '' : cut(diff, REPORTED_DIFF_LENGTH) };
+function reportedChange({ text, diff, isPrivate, content }: AppliedChange): ReportedChange {
+  return {
+    ...(content !== undefined && { content: cut(content, REPORTED_DIFF_LENGTH) }),
+    text: cut(text),
+    isPrivate,
+    diff: isPrivate ? '' : cut(diff, REPORTED_DIFF_LENGTH),
+  };
 }
 
 function reportedPlan(plan: readonly PlannedRule[]): ReportedPlan {

@@ -113,3 +113,17 @@ test('a secret is never an argument, and one in a deployed file is not used', as
     a: expect.stringContaining('is in a pack file'),
   });
 });
+
+test('only an unchanged, readable generated file is shown whole', async () => {
+  const generators = { b: { text: 'public' }, c: { text: `key=${REFERENCE}` } };
+  rig.deploy({ rules: { web: [write('a', 'rule\n')] }, generators, parameters: stored() });
+  await rig.wait();
+  const events = [...rig.open.compliance.history(), ...rig.open.generators.history()];
+  const contents = async () =>
+    (
+      await Promise.all(events.flatMap(({ changes }) => changes).map(rig.open.appliedChange))
+    ).flatMap(({ content }) => content ?? []);
+  expect(await contents()).toEqual(['public']);
+  rig.machine.put('/etc/b', 'edited');
+  expect(await contents()).toEqual([]);
+});

@@ -9,6 +9,7 @@ import { parseGeneratorId } from '@/common/compliance/generator-id';
 import type { GeneratorChange, GeneratorRow } from '@/common/compliance/generator-view';
 import { RuleLink } from '../../../compliance/_components/rule-link';
 import { AppliedChanges } from '../../../compliance/[rules]/[rule]/_components/applied-changes';
+import { CurrentContent } from './current-content';
 
 /** A generator's output path, nodes and last change. */
 export function GeneratorCard({ generator }: { readonly generator: GeneratorRow }): ReactElement {
@@ -75,6 +76,7 @@ function LastChange({ change }: { readonly change: GeneratorChange }): ReactElem
     <>
       <RelativeTime atMs={atMs} /> on <NodeLink nodeId={nodeId} nodeName={nodeName} />
       {maySeeDiff && <AppliedChanges nodeId={nodeId} changes={changes} />}
+      {maySeeDiff && <CurrentContent {...change} />}
     </>
   );
 }
