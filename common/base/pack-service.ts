@@ -23,7 +23,19 @@ const PORT_EXPECTED =
 const PORT_PARAMETER = /^\{\{\s*parameters\.([\w-]+)\s*\}\}$/;
 
 export const portNumber = z.int().min(1).max(65_535);
-const port = z.union([portNumber, z.string().regex(PORT_PARAMETER, PORT_EXPECTED)], PORT_EXPECTED);
+/** As written in a file, where it may have quotes. */
+export const writtenPort = z.union(
+  [
+    portNumber,
+    z
+      .string()
+      .regex(/^\d{1,5}$/)
+      .transform(Number)
+      .pipe(portNumber),
+  ],
+  'expected a port from 1 to 65535',
+);
+const port = z.union([writtenPort, z.string().regex(PORT_PARAMETER, PORT_EXPECTED)], PORT_EXPECTED);
 
 /** @returns undefined for a literal port */
 export function portParameter(declared: number | string): string | undefined {

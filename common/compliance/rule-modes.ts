@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { line } from '@/common/base/definition-schema';
+import { GROUP_NAME_FORM, isGroupName } from '@/common/expression/group-set/group-set';
 import { COMPLIANCE_MODES, type ComplianceMode } from './compliance';
 
 export const RULE_MODES_FILE = 'rule-modes.yaml';
@@ -9,7 +10,10 @@ const RULE_MODES_MAX = 2_000;
 export const ruleModeEntry = z.strictObject({
   file: line.min(1).max(200).describe('The rule file in this pack, without .yaml.'),
   rule: line.min(1).max(200).describe('The name of the rule.'),
-  group: line.min(1).max(200).optional().describe('Default: all nodes.'),
+  group: line
+    .refine(isGroupName, `expected ${GROUP_NAME_FORM}`)
+    .optional()
+    .describe('Default: all nodes.'),
   mode: z.enum(COMPLIANCE_MODES),
 });
 

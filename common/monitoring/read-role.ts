@@ -6,7 +6,7 @@ import {
   line,
   summary,
 } from '@/common/base/definition-schema';
-import { portNumber, serviceName } from '@/common/base/pack-service';
+import { serviceName, writtenPort } from '@/common/base/pack-service';
 import { createPath, pathText } from '@/common/expression/path';
 import { ROLE_NEEDS_MAX } from './role';
 
@@ -44,7 +44,7 @@ export const ownRole = z.strictObject({
   summary,
   group: line.max(1_024).optional(),
   name: serviceName.exactOptional(),
-  port: portNumber.exactOptional(),
+  port: writtenPort.exactOptional(),
   healthy_if: expression.optional(),
   /** Accepts a single value instead of a list. */
   needs: z.preprocess(

@@ -193,6 +193,7 @@ test.each([
   ['- { file: sshd, rule: No empty password, mode: audit }', 'warnings', 'has no rule named'],
   ['- { file: sshd, rule: a, mode: enforced }', 'faults', 'rule-modes.yaml:1:'],
   ['- { file: sshd, rule: a, groups: [a], mode: audit }', 'faults', 'did you mean group'],
+  ['- { file: sshd, rule: a, group: a & b, mode: audit }', 'faults', 'group: expected'],
   ['sshd: enforce', 'faults', 'expected a list'],
 ])('a mistake in rule-modes.yaml is reported: %s', async (text, kind, message) => {
   const changes = [{ path: 'baseline/rule-modes.yaml', text }];

@@ -127,7 +127,7 @@ test('a role with only a port passes while something listens, and replaces a det
 });
 
 test('a role with a condition is advertised on its port without a socket', async () => {
-  const node = startNode({ web: { summary: 'A', port: 80, healthy_if: true } });
+  const node = startNode({ web: { summary: 'A', port: '80', healthy_if: true } });
   expect(await node.see('not-eligible')).toEqual(['site.web passing [::]:80']);
 });
 
