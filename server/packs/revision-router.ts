@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { PACK_NAME_FORM } from '@/common/base/pack';
-import { ruleEdit, ruleReference } from '@/common/compliance/rule-form';
 import { customCheck, customCheckName } from '@/common/monitoring/custom-check';
 import { enteredService } from '@/common/monitoring/entered-service';
 import { thresholdEdit } from '@/common/monitoring/threshold';
@@ -17,6 +16,7 @@ import {
 } from '@/common/packs/pack-revision';
 import { packSecret, packSecretKey } from '@/common/packs/parameters/pack-secret';
 import { parameterScope } from '@/common/packs/parameters/parameter-scope';
+import { ruleEdit, ruleReference } from '@/common/packs/rule-form';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
 const ofScope = z.strictObject({ scope: packScope });

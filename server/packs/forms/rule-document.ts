@@ -6,7 +6,7 @@ import {
   type RuleDefinition,
   readCompliance,
 } from '@/common/compliance/read-compliance';
-import type { EnteredRule, RuleSource, RuleTypeForm } from '@/common/compliance/rule-form';
+import type { EnteredRule, RuleSource, RuleTypeForm } from '@/common/packs/rule-form';
 import { commandsValue, fieldText, fieldValue } from './rule-field-text';
 import { setKeepingComments } from './set-keeping-comments';
 

@@ -1,6 +1,6 @@
 import { AppError } from '@/common/base/errors';
-import type { RuleField } from '@/common/compliance/rule-form';
 import { splitArguments } from '@/common/monitoring/plugin-arguments';
+import type { RuleField } from '@/common/packs/rule-form';
 
 const PLAIN_WORD = /^[\w@%+=:,./{}-]+$/;
 

@@ -2,6 +2,11 @@ import { stringify } from 'yaml';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { didYouMean } from '@/common/base/nearest';
+import { RULE_MODES_FILE, type RuleModeEntry } from '@/common/compliance/rule-modes';
+import type { PackTexts } from '@/common/packs/edits/pack-edit';
+import { roleOf } from '@/common/packs/pack-file-role';
+import { GLOBAL_SCOPE, type PackFileChange, scopeOfZone } from '@/common/packs/pack-revision';
+import { frozenBy } from '@/common/packs/rollout-policy';
 import type {
   DeployedRuleMode,
   EnteredRule,
@@ -10,12 +15,7 @@ import type {
   RuleReference,
   RuleSource,
   RuleTypeForm,
-} from '@/common/compliance/rule-form';
-import { RULE_MODES_FILE, type RuleModeEntry } from '@/common/compliance/rule-modes';
-import type { PackTexts } from '@/common/packs/edits/pack-edit';
-import { roleOf } from '@/common/packs/pack-file-role';
-import { GLOBAL_SCOPE, type PackFileChange, scopeOfZone } from '@/common/packs/pack-revision';
-import { frozenBy } from '@/common/packs/rollout-policy';
+} from '@/common/packs/rule-form';
 import type { Database } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
 import { revisionOf } from '../commit-revision';

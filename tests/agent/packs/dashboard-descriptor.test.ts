@@ -39,7 +39,7 @@ test('a panel needs only its content; other fields have defaults', () => {
 
 test.each([
   ['title: T\n', /panels/],
-  [panel('series: []'), /panels\.0\.series: .*>=1/],
+  [panel('series: []'), /panels\.0\.series: expected at least 1 in the list/],
   [panel('series: [{ metric: memory }]'), /expected a collector and its keys/],
   [panel('series: [{ metric: memory.x, colour: red }]'), /a dashboard has no colour/],
   [panel('kind: pie, series: [{ metric: memory.x }]'), /panels\.0\.kind: .*line.*bar/],

@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { ComplianceMode } from '@/common/compliance/compliance';
-import type { RuleReference } from '@/common/compliance/rule-form';
+import type { RuleReference } from '@/common/packs/rule-form';
 
 interface ModeBadgesProps extends RuleReference {
   readonly fileMode: ComplianceMode;

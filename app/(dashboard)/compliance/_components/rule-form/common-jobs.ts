@@ -1,4 +1,4 @@
-import type { EnteredRule } from '@/common/compliance/rule-form';
+import type { EnteredRule } from '@/common/packs/rule-form';
 
 export interface RuleJob extends Pick<EnteredRule, 'type'> {
   readonly label: string;

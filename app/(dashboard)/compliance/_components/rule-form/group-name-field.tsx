@@ -1,6 +1,6 @@
 import type { ComponentProps, ReactElement } from 'react';
 import { GroupSetField } from '@/app/_components/group-set-field';
-import { enteredRule } from '@/common/compliance/rule-form';
+import { enteredRule } from '@/common/packs/rule-form';
 
 type GroupNameFieldProps = Omit<ComponentProps<typeof GroupSetField>, 'validate' | 'name'>;
 

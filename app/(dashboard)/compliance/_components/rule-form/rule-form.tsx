@@ -17,7 +17,7 @@ import type {
   RuleField,
   RuleSource,
   RuleTypeForm,
-} from '@/common/compliance/rule-form';
+} from '@/common/packs/rule-form';
 import { GroupNameField } from './group-name-field';
 import { RuleReview } from './rule-review';
 import { SchemaField } from './schema-field';
@@ -128,7 +128,9 @@ export function RuleForm(props: RuleFormProps): ReactElement {
             error={errors.why}
             onChange={({ target }) => change({ why: target.value })}
           />
-          <FormError>{refused.rest?.message ?? (drafting.data?.errors.join(' ') || undefined)}</FormError>
+          <FormError>
+            {refused.rest?.message ?? (drafting.data?.errors.join(' ') || undefined)}
+          </FormError>
           <div>
             <Button type="submit" variant="primary" busy={drafting.isPending}>
               Review

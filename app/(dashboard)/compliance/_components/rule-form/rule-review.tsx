@@ -17,7 +17,7 @@ import {
   rolloutOf,
   WavesField,
 } from '@/app/(dashboard)/packs/revisions/_components/waves-field';
-import type { RuleDraft } from '@/common/compliance/rule-form';
+import type { RuleDraft } from '@/common/packs/rule-form';
 
 interface RuleReviewProps {
   readonly draft: RuleDraft;

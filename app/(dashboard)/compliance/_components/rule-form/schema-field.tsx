@@ -2,7 +2,7 @@ import type { ChangeEvent, ReactElement } from 'react';
 import { SelectField } from '@/app/_components/ui/select-field';
 import { TextArea } from '@/app/_components/ui/text-area';
 import { TextField } from '@/app/_components/ui/text-field';
-import type { RuleField } from '@/common/compliance/rule-form';
+import type { RuleField } from '@/common/packs/rule-form';
 
 interface SchemaFieldProps {
   readonly field: RuleField;

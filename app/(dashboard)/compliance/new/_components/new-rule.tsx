@@ -3,7 +3,7 @@ import { parseAsString, useQueryState } from 'nuqs';
 import type { ReactElement } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
-import type { RuleTypeForm } from '@/common/compliance/rule-form';
+import type { RuleTypeForm } from '@/common/packs/rule-form';
 import { COMMON_JOBS, type RuleJob } from '../../_components/rule-form/common-jobs';
 import { RuleForm } from '../../_components/rule-form/rule-form';
 

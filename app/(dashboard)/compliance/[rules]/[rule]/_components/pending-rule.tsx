@@ -7,7 +7,7 @@ import { EmptyState } from '@/app/_components/ui/empty-state';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
-import type { RuleReference } from '@/common/compliance/rule-form';
+import type { RuleReference } from '@/common/packs/rule-form';
 import { RuleActions } from './rule-controls';
 
 /** A deployed rule that no node has reported yet. */

@@ -7,7 +7,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { useTRPC } from '@/app/_lib/trpc';
 import { RuleReview } from '@/app/(dashboard)/compliance/_components/rule-form/rule-review';
-import type { RuleEdit } from '@/common/compliance/rule-form';
+import type { RuleEdit } from '@/common/packs/rule-form';
 
 export interface RuleChange {
   readonly edit: RuleEdit;

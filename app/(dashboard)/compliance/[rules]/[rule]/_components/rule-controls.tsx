@@ -7,7 +7,7 @@ import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { useTRPC } from '@/app/_lib/trpc';
 import { parseGeneratorId } from '@/common/compliance/generator-id';
-import type { RuleReference, RuleSource } from '@/common/compliance/rule-form';
+import type { RuleReference, RuleSource } from '@/common/packs/rule-form';
 import { editorPath } from './editor-path';
 import { type RuleChange, RuleChangeDialog } from './rule-change-dialog';
 import { RuleModes } from './rule-modes';

@@ -5,7 +5,7 @@ import { Card } from '@/app/_components/ui/card';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { GroupNameField } from '@/app/(dashboard)/compliance/_components/rule-form/group-name-field';
 import type { ComplianceMode } from '@/common/compliance/compliance';
-import type { RuleReference, RuleSource } from '@/common/compliance/rule-form';
+import type { RuleReference, RuleSource } from '@/common/packs/rule-form';
 import type { RuleChange } from './rule-change-dialog';
 
 interface RuleModesProps {

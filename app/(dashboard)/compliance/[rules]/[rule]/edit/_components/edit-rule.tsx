@@ -6,7 +6,7 @@ import type {
   RuleReference,
   RuleSource,
   RuleTypeForm,
-} from '@/common/compliance/rule-form';
+} from '@/common/packs/rule-form';
 
 interface EditRuleProps {
   readonly reference: RuleReference;

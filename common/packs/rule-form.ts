@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { machineText } from '@/common/base/text';
-import type { PackEditDraft } from '@/common/packs/pack-revision';
-import { COMPLIANCE_MODES, type ComplianceMode } from './compliance';
-import type { RuleModeEntry } from './rule-modes';
+import { COMPLIANCE_MODES, type ComplianceMode } from '@/common/compliance/compliance';
+import type { RuleModeEntry } from '@/common/compliance/rule-modes';
+import type { PackEditDraft } from './pack-revision';
 
 /** `list` has one item per line, and `mapping` one `NAME: VALUE` per line. */
 export type RuleFieldKind = 'text' | 'lines' | 'number' | 'boolean' | 'choice' | 'list' | 'mapping';
