@@ -59,6 +59,8 @@ export interface ClusterFacts {
   hasEvent(kind: string): Value;
   isLeader(): Value;
   complianceState(rule: string): Value;
+  /** `passing` or `failing`, on this node. */
+  serviceHealth(name: string): Value;
   /** @param mode rule file mode: `audit`, `enforce` or `all` */
   driftedRules(mode: string): Value;
   failedHandlers(): Value;

@@ -8,3 +8,4 @@ service:
   units: [redis-server, redis, valkey-server, valkey]
   programs: [redis-server, valkey-server]
   port: "{{parameters.port}}"
+  loopback_only: redis.loopback_only

@@ -31,6 +31,7 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
       name: "Name in DNS. Default: the pack's name.",
       check: "The pack's check that reports whether the service responds.",
       units: 'Its systemd units.',
+      loopback_only: "A collector's fact that says why the service refuses other hosts.",
       programs: 'Process names. Their listening TCP sockets give the address.',
       port: 'A port, a parameter such as "{{parameters.port}}", or a list in order of preference.',
     }),

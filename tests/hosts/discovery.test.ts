@@ -72,8 +72,16 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
     expect(await resolved()).toEqual([]);
   });
 
-  test('resolves from another host once it listens on the network', async () => {
-    for (const host of [first, second]) await sh(host, LISTEN_EVERYWHERE);
+  test('is not advertised while protected mode refuses other hosts', async () => {
+    await sh(first, LISTEN_EVERYWHERE);
+    expect(await sh(second, `redis-cli -h ${first.address} ping 2>&1 || true`)).toContain('DENIED');
+    await expect.poll(diagnosis).toContain('cache-1: protected mode refuses');
+    expect(await resolved()).toEqual([]);
+  });
+
+  test('resolves from another host once it accepts clients from the network', async () => {
+    for (const host of [first, second])
+      await sh(host, `echo 'protected-mode no' >>/etc/redis/redis.conf\n${LISTEN_EVERYWHERE}`);
     await expect.poll(resolved).toEqual([first.address, second.address].sort());
     await expect.poll(exclusions).toEqual({ 'cache-1': null, 'cache-2': null });
   });
@@ -106,10 +114,7 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
   test('stays in DNS when it listens only on its own address', async () => {
     await sh(
       first,
-      LISTEN_EVERYWHERE.replace('0.0.0.0', first.address).replace(
-        '\n',
-        ` && echo 'protected-mode no' >>/etc/redis/redis.conf\n`,
-      ),
+      LISTEN_EVERYWHERE.replace('0.0.0.0', first.address),
     );
     // Two results are enough to remove it.
     expect(await sh(first, 'sleep 25; opsbro collectors show redis')).toMatch(/connected_clients/);

@@ -9,7 +9,13 @@ export async function findBoundAddress(
   host: Host,
   address: ServiceAddress,
 ): Promise<string | undefined> {
-  if ('path' in address || !isThisMachine(address.host)) return undefined;
+  const all = await listeningAddresses(host, address);
+  return all.find((bound) => !isThisMachine(bound) && !/^fe[89ab]\w:/.test(bound));
+}
+
+/** The addresses on which a local port is open; none for a remote service or a Unix socket. */
+export async function listeningAddresses(host: Host, address: ServiceAddress): Promise<string[]> {
+  if ('path' in address || !isThisMachine(address.host)) return [];
   const isListening = (line: string): boolean => stateOf(line) === LISTENING;
   const lines = [
     ...(await socketLines(host, '/proc/net/tcp', isListening)),
@@ -18,6 +24,5 @@ export async function findBoundAddress(
   return lines
     .flatMap((line) => parseSocketLine(line, isBigEndian(host.arch)) ?? [])
     .filter(({ port }) => port === address.port)
-    .map((socket) => socket.address.replace(/^::ffff:(?=\d+\.)/, ''))
-    .find((bound) => !isThisMachine(bound) && !/^fe[89ab]\w:/.test(bound));
+    .map((socket) => socket.address.replace(/^::ffff:(?=\d+\.)/, ''));
 }

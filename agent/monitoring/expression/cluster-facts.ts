@@ -1,3 +1,4 @@
+import type { RoleDescriptor } from '@/common/monitoring/role';
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { KvStore } from '@/agent/cluster/kv/kv-store';
 import type { ZoneContact } from '@/agent/cluster/zone-contact';
@@ -52,6 +53,7 @@ interface KnownAgent {
       stateOf(rule: string): string | undefined;
       reports(): readonly ComplianceReport[];
     };
+    readonly roles?: { services(): readonly RoleDescriptor[] };
     readonly generators?: { reports(): readonly ComplianceReport[] };
     readonly enforcement: {
       readonly waivers: { compliance(rules: string, rule: string): string | undefined };
@@ -113,6 +115,7 @@ export function clusterFacts(
       agent.modules?.find('raft')?.isLeader ?? new Missing('Raft is not running on this agent'),
     complianceState: (rule) =>
       agent.monitoring?.compliance.stateOf(rule) ?? new Missing(`rule ${rule} not found`),
+    serviceHealth: (name) => serviceHealth(agent.monitoring?.roles?.services() ?? [], name),
     driftedRules: (mode) => driftedRules(agent.monitoring?.compliance.reports() ?? [], mode),
     rules: (mode, packs, hasGenerators = false) =>
       listRules(agent, { mode, packs, hasGenerators }, ruleItems),
@@ -136,6 +139,12 @@ export function clusterFacts(
         fromJson(Object.fromEntries(store.list(prefix).map(({ key, value }) => [key, value]))),
       ),
   };
+}
+
+function serviceHealth(services: readonly RoleDescriptor[], name: string): Value {
+  const found = services.find((service) => service.name === name || service.id === name);
+  if (found === undefined) return new Missing(`this node has no service ${name}`);
+  return found.health === 'unknown' ? new Missing(found.reason) : found.health;
 }
 
 /** The files with only their rules of that mode. */

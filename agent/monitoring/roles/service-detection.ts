@@ -115,12 +115,14 @@ export class ServiceDetection {
     const parameters = parameterScope(pack);
     const endpoints = findEndpoints(listeners, socketSigns(pack, service));
     const report = withLatestState(latest, endpoints.length > 0);
-    const found = await roleHealth(role, contextOf(parameters, [report]), [report]);
+    const context = contextOf(parameters, [report]);
+    const found = await roleHealth(role, context, [report]);
     // A service that listens must not be withdrawn because the agent's own login fails.
     const isUnknown = !['ok', 'warning', 'critical'].includes(report.state) && !endpoints.length;
     const reason = clipped(`${report.id} is ${report.state}: ${report.output}`, 1_024);
     const health = isUnknown ? ({ health: 'unknown', reason } as const) : found;
-    return { role, parameters, checks: [report.id], endpoints, ...health };
+    const status = withoutRefusedClients({ endpoints, ...health }, service, context);
+    return { role, parameters, checks: [report.id], ...status };
   }
 
   #discover(pack: DetectingPack, contextOf: ContextOf): DetectedRole[] {
@@ -164,6 +166,19 @@ export class ServiceDetection {
     this.#roles.set(key, role);
     return role;
   }
+}
+
+/** A service that refuses other hosts is reachable only on loopback, wherever it listens. */
+function withoutRefusedClients(
+  status: FoundStatus,
+  { loopback_only: source }: PackService,
+  { scope }: EvaluationContext,
+): FoundStatus {
+  const reason = source && scope.lookup(createPath('collector', source.split('.')));
+  const port = status.endpoints?.[0]?.port;
+  if (typeof reason !== 'string' || reason === '' || port === undefined) return status;
+  const endpoints = [{ address: '127.0.0.1', port }];
+  return { ...status, endpoints, reason: status.reason || clipped(reason, 1_024) };
 }
 
 function socketSigns({ parameters }: DetectingPack, { port, programs }: PackService): SocketSigns {

@@ -151,6 +151,16 @@ export const CLUSTER_FUNCTIONS = [
     ask: (given, { cluster }) => cluster.keyValues(given.prefix),
   }),
   defineFunction({
+    name: 'service_health',
+    group: 'gossip',
+    summary: 'The health of a service on this node, as discovery sees it.',
+    parameters: [{ name: 'name', kind: 'text', help: "The service's name or its role's ID." }],
+    returns: 'passing or failing; missing if it is unknown or the node lacks the service',
+    examples: [["service_health('shop')", "'passing'"]],
+    needs: 'host',
+    ask: (given, { cluster }) => cluster.serviceHealth(given.name),
+  }),
+  defineFunction({
     name: 'compliance_get_state_of_rule',
     group: 'gossip',
     summary: 'The status of a compliance rule on this node.',

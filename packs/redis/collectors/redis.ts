@@ -16,6 +16,7 @@ import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-pa
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { infoData } from '../info-data';
+import { isProtected, PROTECTED } from '../protected-mode';
 import { type Info, parseInfo } from '../protocol/info';
 import { commandText, parseReplies, type Reply } from '../protocol/resp';
 import { writeProblem } from '../write-refusals';
@@ -35,6 +36,7 @@ export default defineCollector({
     ),
     problem: optional(fact('Reason the service is unavailable.')),
     limited: LIMITED,
+    loopback_only: optional(fact('Reason that it refuses clients on other hosts.')),
     latency_ms: optional(gauge('ms', 'Time to connect and receive the response.')),
     product: optional(fact('Redis or Valkey.')),
     directory: optional(fact('Data directory of a local server whose last save failed.')),
@@ -106,7 +108,7 @@ export default defineCollector({
           const answer = await exchange({ to, request, isWhole, signal: limit });
           const reply = parseReplies(answer).at(-1);
           if (reply === undefined || 'refusal' in reply) {
-            return refused(parseReplies(answer), login !== '');
+            return refused(parseReplies(answer), login !== '', to !== address);
           }
           const latencyMs = host.nowMs() - begunMs;
           const info = parseInfo(reply.text);
@@ -114,6 +116,7 @@ export default defineCollector({
           const data = {
             ...infoData(info, { rate, wallMs: host.wallMs() }),
             write_problem: writeProblem(info, { host, memory }),
+            ...(login === '' && (await isProtected(host, to, info, limit)) && { loopback_only: PROTECTED }),
           };
           const directory =
             data.persistence_ok === 0 ? directoryOf(host, address, info) : undefined;
@@ -178,12 +181,16 @@ function isEnd(replies: readonly Reply[], wanted: number): boolean {
   return replies.some((reply) => 'refusal' in reply && /^(?:DENIED|ERR max)/.test(reply.refusal));
 }
 
-/** The first error is the cause of the others. */
-export function refused(replies: readonly Reply[], hasPassword: boolean): MissingConfiguration {
+/**
+ * The first error is the cause of the others.
+ * @param lacksLoopback the server listens only on the address that refused
+ */
+export function refused(replies: readonly Reply[], hasPassword: boolean, lacksLoopback = false): MissingConfiguration {
   const first = replies.find((reply) => 'refusal' in reply);
   const refusal = first === undefined || !('refusal' in first) ? '' : first.refusal;
   const message = `Redis denied access: ${refusal.slice(0, 200)}`;
   if (/^DENIED/.test(refusal)) {
+    if (lacksLoopback) throw new ServiceError('broken', `it is not on loopback, and ${PROTECTED}`);
     return missingConfiguration(
       message,
       'Bind Redis to an address that the agent can use, or give it a password.',

@@ -84,13 +84,11 @@ function checkPath(name: string): string {
   return `${CUSTOM_PACK}/checks/${name}-listens.yaml`;
 }
 
-/** `ports` includes UDP, and `details.tcp` has at most 256 sockets. */
 function checkText({ name, group, port }: EnteredService): string {
-  const tcp = 'collector.openports.details.tcp';
   const check = {
     summary: `${name} listens on port ${port}`,
     ...(group.trim() !== '' && { if_group: group.trim() }),
-    critical_if: `${port} not in {{collector.openports.ports}} or (len({{${tcp}}}) < 256 and ${port} not in {{${tcp}.*.port}})`,
+    critical_if: `service_health('${name}') == 'failing'`,
     ok_output: `${name} listens on TCP port ${port}`,
     critical_output: `${name} is not listening on TCP port ${port}`,
     attempts: 3,

@@ -106,6 +106,13 @@ test.each([
   expect(node.checks.runner.report('answers').state).toBe('ok');
 });
 
+test('a service that refuses other hosts is listed on loopback, with the reason', async () => {
+  const node = startNode();
+  const shown = await node.see({ ...UP, loopback_only: 'protected mode' }, on('0.0.0.0', 6379));
+  expect(shown).toEqual(['redis passing 127.0.0.1:6379']);
+  expect(node.roles.descriptor('redis').reason).toBe('protected mode');
+});
+
 test('a service whose first result is a failure is not advertised', async () => {
   const shown = await startNode().see(DOWN, on('0.0.0.0', 6379));
   expect(shown).toEqual(['redis failing 0.0.0.0:6379']);
