@@ -7,6 +7,7 @@ import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import {
+  type ComplianceMode,
   type ComplianceReport,
   type ComplianceState,
   type PlannedRule,
@@ -199,6 +200,10 @@ export class Compliance {
 
   definitions(): readonly CompiledRules[] {
     return [...this.#entries.values()].map(({ compiled }) => compiled);
+  }
+
+  modeOf(id: string, rule: string): ComplianceMode | undefined {
+    return this.#entries.get(id)?.modeOf(rule);
   }
 
   /** The rules that are enforced on this host, each with the ID of its file. */

@@ -1,5 +1,6 @@
 import type { Draft } from '@/agent/packs/pack-store';
 import type { PackTree } from '@/agent/packs/pack-tree';
+import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
 import type { PackPreview, PreviewedDetector } from '@/common/packs/pack-preview';
 import type { PackFileChange } from '@/common/packs/pack-revision';
 import { type CheckPreviewDeps, previewChecks } from './preview-checks';
@@ -8,6 +9,8 @@ import { previewRules, type RulePreviewDeps } from './preview-rules';
 
 export interface PreviewDeps extends CheckPreviewDeps, RulePreviewDeps {
   readonly present: PackTree;
+  /** May inspect the host, so it is used only for rules that are already loaded. */
+  readonly ownEvaluator?: RulePreviewDeps['evaluator'];
 }
 
 const ITEMS_MAX = 500;
@@ -25,7 +28,11 @@ export async function previewPacks(
   const ofThose = ({ packs }: PackTree) => packs.filter(({ name }) => touched.has(name));
   const [before, after] = [ofThose(deps.present), ofThose(tree)];
   const { checks, unknown } = await previewChecks(before, after, deps);
-  const rules = await previewRules(deps.present.packs, tree.packs, touched, deps);
+  const isOnlyModes = changes.every(
+    ({ path }) => path === `${path.split('/')[0]}/${RULE_MODES_FILE}`,
+  );
+  const evaluator = (isOnlyModes && deps.ownEvaluator) || deps.evaluator;
+  const rules = await previewRules(deps.present.packs, tree.packs, touched, { ...deps, evaluator });
   const detectors = await previewDetectors(before, after, deps);
   const movesGroups =
     changes.some(({ path }) => /^[^/]+\/roles\//.test(path)) ||

@@ -35,11 +35,12 @@ export async function previewRules(
   return [...new Set([...will.keys(), ...was.keys()])].flatMap((key): PreviewedRule[] => {
     const [one, other] = [was.get(key), will.get(key)];
     if (textOf(one) === textOf(other)) return [];
-    const { rules = '', name = '', type } = other ?? one ?? {};
+    const { rules = '', name = '', title, type } = other ?? one ?? {};
     return [
       {
         rules,
         rule: name,
+        ...(title && { title }),
         ...(type === generatedFile.name && { isGenerator: true }),
         ...allowance(other),
         before: one?.state ?? 'absent',

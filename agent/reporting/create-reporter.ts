@@ -81,7 +81,9 @@ function rulesOf(compliance: Monitoring['compliance']) {
   const definitions = new Map(compliance.definitions().map((each) => [each.id, each]));
   return compliance.reports().flatMap((report) => {
     const compiled = definitions.get(report.id);
-    return compiled === undefined ? [] : [rulesDescriptorOf(report, compiled)];
+    return compiled === undefined
+      ? []
+      : [rulesDescriptorOf(report, compiled, (rule) => compliance.modeOf(report.id, rule))];
   });
 }
 

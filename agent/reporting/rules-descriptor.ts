@@ -1,5 +1,5 @@
 import type { CompiledRules } from '@/agent/compliance/compiled-rules';
-import type { ComplianceReport, RuleEvent } from '@/common/compliance/compliance';
+import type { ComplianceMode, ComplianceReport, RuleEvent } from '@/common/compliance/compliance';
 import {
   REPORTED_DIFFERENCES_MAX,
   REPORTED_TEXT_LENGTH,
@@ -13,6 +13,7 @@ import { DOCUMENT_LENGTH_MAX } from '@/common/protocol/node-document';
 export function rulesDescriptorOf(
   { id, pack, level, path, mode, intervalMs, rules, ...report }: ComplianceReport,
   compiled: Pick<CompiledRules, 'rules' | 'services'>,
+  modeOf?: (rule: string) => ComplianceMode | undefined,
 ): RulesDescriptor {
   return fitting({
     id,
@@ -25,10 +26,12 @@ export function rulesDescriptorOf(
     ...(compiled.services?.size && { services: [...compiled.services].sort() }),
     rules: compiled.rules.map(({ definition: { name, title, why }, type, version, target }) => {
       const found = rules.find((rule) => rule.name === name);
+      // A rule that has not run yet has no result.
+      const own = found?.mode ?? modeOf?.(name) ?? mode;
       return {
         name,
         ...(title && { title }),
-        ...(found?.mode && { mode: found.mode }),
+        ...(own !== mode && { mode: own }),
         ...(found?.secrets && { secrets: [...found.secrets] }),
         ...(target && { target: cut(target) }),
         why,

@@ -1,9 +1,13 @@
 import type { ReportedRule } from '@/common/compliance/reported-rules';
 
 /** Expected and actual values, and why the difference was not remediated. */
-export function Evidence({ differences, reason }: Pick<ReportedRule, 'differences' | 'reason'>) {
+export function Evidence({
+  differences,
+  reason,
+  state,
+}: Pick<ReportedRule, 'differences' | 'reason' | 'state'>) {
   if (differences.length === 0 && reason === '')
-    return <span className="text-ink-3">compliant</span>;
+    return <span className="text-ink-3">{state === 'compliant' ? 'compliant' : 'none'}</span>;
   return (
     <div className="flex flex-col gap-1.5 [overflow-wrap:anywhere]">
       {differences.map(({ what, expected, found }) => (

@@ -52,7 +52,10 @@ export const packService = z.strictObject({
   /** The names of its processes, whose listening ports are the service's. */
   programs: z.array(z.string().min(1).max(64)).max(16).default([]),
   /** A collector's fact that says why it refuses other hosts, such as `redis.loopback_only`. */
-  loopback_only: z.string().regex(/^\w+(?:\.\w+)+$/, 'expected a collector and its key').exactOptional(),
+  loopback_only: z
+    .string()
+    .regex(/^\w+(?:\.\w+)+$/, 'expected a collector and its key')
+    .exactOptional(),
   /** Its usual TCP ports, in order of preference. */
   port: z.preprocess((value) => [value].flat(), z.array(port).max(8)).default([]),
 });

@@ -29,6 +29,7 @@ const previewedDetector = z.object({
 const previewedRule = z.object({
   rules: name,
   rule: name,
+  title: name.optional(),
   isGenerator: z.boolean().optional(),
   /** For an enforced rule that the host does not allow: the command that does. */
   allowCommand: machineText(8_000).optional(),

@@ -102,8 +102,8 @@ export function detectorOutcome({
   return outcome(tone, parts.join('; '), reason);
 }
 
-function ruleSubject({ rules, rule, isGenerator }: PreviewedRule): string {
-  return isGenerator ? `Generator ${rules}` : `Rule “${rule}” in ${rules}`;
+function ruleSubject({ rules, rule, title = rule, isGenerator }: PreviewedRule): string {
+  return isGenerator ? `Generator ${rules}` : `Rule “${title}” in ${rules}`;
 }
 
 function ruleOutcome(rule: PreviewedRule): Outcome {

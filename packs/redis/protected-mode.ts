@@ -36,6 +36,7 @@ export async function isProtected(
 /** False if CONFIG is renamed or denied. */
 async function isSettingOn(to: ServiceAddress, signal: AbortSignal): Promise<boolean> {
   const request = commandText('CONFIG', 'GET', 'protected-mode');
-  const isWhole = (answer: Buffer): boolean => /(?:^-.*|^\*0|\n(?:yes|no))\r\n$/.test(String(answer));
+  const isWhole = (answer: Buffer): boolean =>
+    /(?:^-.*|^\*0|\n(?:yes|no))\r\n$/.test(String(answer));
   return /\nyes\r\n$/.test(String(await exchange({ to, request, isWhole, signal })));
 }

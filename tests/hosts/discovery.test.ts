@@ -112,10 +112,7 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
   });
 
   test('stays in DNS when it listens only on its own address', async () => {
-    await sh(
-      first,
-      LISTEN_EVERYWHERE.replace('0.0.0.0', first.address),
-    );
+    await sh(first, LISTEN_EVERYWHERE.replace('0.0.0.0', first.address));
     // Two results are enough to remove it.
     expect(await sh(first, 'sleep 25; opsbro collectors show redis')).toMatch(/connected_clients/);
     expect(await resolved()).toHaveLength(2);

@@ -79,7 +79,11 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
     'preview-packs': (asked) => {
       const around = { ...deps.monitoring.planning(), evaluator: evaluators.reserved };
       return withDraft(asked, (draft) =>
-        previewPacks(asked.changes, draft, { ...around, present: packs() }),
+        previewPacks(asked.changes, draft, {
+          ...around,
+          present: packs(),
+          ownEvaluator: evaluators.own,
+        }),
       );
     },
     'pack-impact': async (asked) => {

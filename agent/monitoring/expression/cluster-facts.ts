@@ -1,4 +1,3 @@
-import type { RoleDescriptor } from '@/common/monitoring/role';
 import type { Membership } from '@/agent/cluster/gossip/membership';
 import type { KvStore } from '@/agent/cluster/kv/kv-store';
 import type { ZoneContact } from '@/agent/cluster/zone-contact';
@@ -8,6 +7,7 @@ import type { ClusterFacts } from '@/common/expression/host-facts';
 import { fromJson } from '@/common/expression/json';
 import { Missing, Unknown, type Value } from '@/common/expression/values';
 import { MEMBER_STATES, type MemberView } from '@/common/fleet/member';
+import type { RoleDescriptor } from '@/common/monitoring/role';
 import { ruleItems, violationItems } from './rule-items';
 
 /** The groups of a node, by name. */

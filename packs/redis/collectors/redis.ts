@@ -116,7 +116,8 @@ export default defineCollector({
           const data = {
             ...infoData(info, { rate, wallMs: host.wallMs() }),
             write_problem: writeProblem(info, { host, memory }),
-            ...(login === '' && (await isProtected(host, to, info, limit)) && { loopback_only: PROTECTED }),
+            ...(login === '' &&
+              (await isProtected(host, to, info, limit)) && { loopback_only: PROTECTED }),
           };
           const directory =
             data.persistence_ok === 0 ? directoryOf(host, address, info) : undefined;
@@ -185,7 +186,11 @@ function isEnd(replies: readonly Reply[], wanted: number): boolean {
  * The first error is the cause of the others.
  * @param lacksLoopback the server listens only on the address that refused
  */
-export function refused(replies: readonly Reply[], hasPassword: boolean, lacksLoopback = false): MissingConfiguration {
+export function refused(
+  replies: readonly Reply[],
+  hasPassword: boolean,
+  lacksLoopback = false,
+): MissingConfiguration {
   const first = replies.find((reply) => 'refusal' in reply);
   const refusal = first === undefined || !('refusal' in first) ? '' : first.refusal;
   const message = `Redis denied access: ${refusal.slice(0, 200)}`;

@@ -92,6 +92,8 @@ export class RuleDocument {
     ];
     const changed = changes.filter(([was, is]) => was !== is);
     for (const [, , place, value] of changed) setKeepingComments(this.#document, place, value());
+    if (this.file.rules.length === 1 && this.file.summary === before.title)
+      setKeepingComments(this.#document, ['summary'], values.title);
     return changed.length === 0 ? this.#text : this.#print();
   }
 

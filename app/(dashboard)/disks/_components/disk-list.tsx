@@ -88,7 +88,12 @@ function DiskRow({ disk }: { readonly disk: DiskForecast }): ReactElement {
           <span className="font-medium">{node}</span> {mount}
         </Link>
       </RowTh>
-      <Td label="Full in">{fullInText(disk)}</Td>
+      <Td
+        label="Full in"
+        className={(disk.fullInMs ?? Infinity) < DAY_MS ? 'font-medium text-warning' : undefined}
+      >
+        {fullInText(disk)}
+      </Td>
       <Td label="Used">
         {formatValue(usedPercent, 'percent')}
         <Meter percent={usedPercent} className="max-w-32" />

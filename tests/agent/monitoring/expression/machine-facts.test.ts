@@ -33,6 +33,7 @@ const cluster: ClusterFacts = {
   handlers: () => fromJson([{ name: 'mail.mail', failed: true, detail: 'refused' }]),
   agentProblems: () => [],
   collectorOutages: () => fromJson([{ name: 'redis', problem: 'password required' }]),
+  serviceHealth: () => 'passing',
   failedHandlers: () => ['mail.mail: connect ECONNREFUSED 127.0.0.1:25'],
   isHostingDriverActive: () => false,
   keyValue: (key) => (key === 'web/weight' ? '10' : new Missing(`key ${key} not found`)),

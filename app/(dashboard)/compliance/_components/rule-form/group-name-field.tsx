@@ -5,7 +5,7 @@ import { enteredRule } from '@/common/packs/rule-form';
 type GroupNameFieldProps = Omit<ComponentProps<typeof GroupSetField>, 'validate' | 'name'>;
 
 export function GroupNameField(props: GroupNameFieldProps): ReactElement {
-  return <GroupSetField name="group" placeholder="web" validate={nameError} {...props} />;
+  return <GroupSetField name="group" placeholder="group name" validate={nameError} {...props} />;
 }
 
 function nameError(text: string): string | undefined {

@@ -2,6 +2,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { type FormEvent, type ReactElement, useEffect, useRef, useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
+import { DialogFooter } from '@/app/_components/ui/dialog';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -79,7 +80,10 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
       />
       <WavesField waves={waves} onChange={setWaves} />
       <FormError>{saving.error?.message}</FormError>
-      <div className="flex flex-wrap items-center gap-3">
+      <DialogFooter>
+        {!mayDeploy && (
+          <span className="text-small text-ink-3">This needs the “Enforce rules” permission.</span>
+        )}
         <Button
           type="submit"
           variant="primary"
@@ -88,10 +92,7 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
         >
           Deploy
         </Button>
-        {!mayDeploy && (
-          <span className="text-small text-ink-3">This needs the “Enforce rules” permission.</span>
-        )}
-      </div>
+      </DialogFooter>
     </form>
   );
 }

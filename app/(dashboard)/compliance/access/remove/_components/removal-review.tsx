@@ -68,8 +68,9 @@ export function RemovalReview({
               <Names nodes={lockedOut} />
             </p>
             <p className="text-ink-2">
-              No other account there is known to have both SSH access and full root rights. Give
-              another account access first.
+              No other account there is known to have both SSH access and full root rights; sudo
+              that asks for a password does not count for an account without one. Give another
+              account access first.
             </p>
             <CheckField
               label="I have another way into these nodes"
