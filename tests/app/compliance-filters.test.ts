@@ -25,3 +25,12 @@ test.each<[Partial<RuleFilter>, string[]]>([
   const rows = filterRules(overview, { q: '', result: 'all', mode: 'all', ...filter });
   expect(rows.map(({ rule }) => rule)).toEqual(expected);
 });
+
+test("a rule's own modes replace or add to its file's", () => {
+  const modes = [
+    { rules: 'site.ssh', rule: 'broken', mode: 'audit' },
+    { rules: 'site.motd', rule: 'silent', group: 'web', mode: 'enforce' },
+  ];
+  const rows = filterRules(overview, { q: '', result: 'all', mode: 'enforce' }, modes);
+  expect(rows.map(({ rule }) => rule)).toEqual(['good', 'silent']);
+});

@@ -143,7 +143,8 @@ interface FilteredRulesProps {
 
 function FilteredRules({ overview, isMatrix }: FilteredRulesProps) {
   const filter = useRuleFilter();
-  const rows = filterRules(overview, filter);
+  const { data: modes } = useQuery(useTRPC().packs.ruleModes.queryOptions());
+  const rows = filterRules(overview, filter, modes);
   const found = isMatrix ? (
     <RuleMatrix rules={rows} group={filter.group} />
   ) : (

@@ -4,6 +4,7 @@ import type {
   RuleRow,
   RuleStatusName,
 } from '@/common/compliance/compliance-view';
+import type { DeployedRuleMode } from '@/common/packs/rule-form';
 
 /** The statuses of which a rule must have one on some node. */
 const WANTED = {
@@ -22,13 +23,16 @@ export interface RuleFilter {
 export function filterRules(
   { rows, files }: Pick<ComplianceOverview, 'rows' | 'files'>,
   { q, result, mode }: RuleFilter,
+  ruleModes: readonly DeployedRuleMode[] = [],
 ): RuleRow[] {
   const heads = new Map(files.map((file) => [file.id, file]));
   const words = q.toLowerCase().split(/\s+/);
   return rows.filter((row) => {
     const head = heads.get(row.rules);
     const text = [row.rules, row.rule, row.title, head?.summary].join(' ').toLowerCase();
-    const isMode = mode === 'all' || mode === head?.mode;
+    const own = ruleModes.filter(({ rules, rule }) => rules === row.rules && rule === row.rule);
+    const general = own.find(({ group }) => group === undefined)?.mode ?? head?.mode;
+    const isMode = mode === 'all' || mode === general || own.some((entry) => entry.mode === mode);
     return isMode && hasResult(row, result) && words.every((word) => text.includes(word));
   });
 }
