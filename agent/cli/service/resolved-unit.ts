@@ -37,7 +37,8 @@ RemainAfterExit=yes
 # A bridge without ports is equivalent where the kernel has no dummy driver.
 ExecStart=sh -c 'ip link add ${RESOLVED_LINK} type dummy || ip link add ${RESOLVED_LINK} type bridge'
 ExecStart=ip address add ${LINK_ADDRESS} dev ${RESOLVED_LINK}
-ExecStart=ip link set ${RESOLVED_LINK} up
+# Without ARP, a bridge drops packets silently, as a dummy interface does.
+ExecStart=ip link set ${RESOLVED_LINK} arp off up
 ExecStart=resolvectl default-route ${RESOLVED_LINK} no
 ExecStart=resolvectl llmnr ${RESOLVED_LINK} no
 ExecStart=resolvectl mdns ${RESOLVED_LINK} no
