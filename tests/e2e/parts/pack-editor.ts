@@ -121,7 +121,7 @@ test('a draft of several files is previewed, outlasts the session and deploys as
   await detector.getByText('matches; assigns any').waitFor();
   await detector.getByText(`1 node: ${hostname()}`).waitFor();
   await finding('Generator store.node-info').getByText('os = LINUX', { exact: true }).waitFor();
-  await finding('Rule “passwd-permissions” in store.accounts').waitFor();
+  await finding('Rule “Only root can change /etc/passwd” in store.accounts').waitFor();
 
   const revision = await deployDraft(page, 'Add the store');
   const [newest] = await api.packs.history.query({ scope });
