@@ -19,6 +19,7 @@ export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set([
   'isexecutable',
   'isnewerthan',
   'lsdir',
+  'service_health',
 ]);
 
 /** The collectors of release 1. Every later one is replaceable. */
