@@ -28,7 +28,9 @@ export async function isProtected(
     return last.isProtected;
   const addresses = await listeningAddresses(host, to);
   const isOpen = addresses.some((address) => !isLoopbackEndpoint({ address }));
-  const found = isOpen && (await isSettingOn(to, signal));
+  const found = isOpen && (await isSettingOn(to, signal).catch(() => undefined));
+  // The server has responded to INFO, so a failure here must not report it as down.
+  if (found === undefined) return last?.run === run && last?.isProtected === true;
   known.set(host, { run, atMs, isProtected: found });
   return found;
 }
