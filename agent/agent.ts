@@ -198,7 +198,7 @@ export class Agent {
   /** @param why the reason recorded in the timeline, such as `SIGTERM` */
   async stop(why: string): Promise<void> {
     const { uplink, clock, log } = this.#deps;
-    this.modules.stop();
+    const modulesStopped = this.modules.stop();
     this.#runner.stop();
     this.monitoring.stop();
     this.#reporter.stop();
@@ -218,6 +218,7 @@ export class Agent {
     const announced = isRestart ? this.cluster.announceRestart() : undefined;
     await this.reactions.stop();
     await Promise.all([uplink.stop(), Promise.resolve(announced).then(() => this.cluster.stop())]);
+    await modulesStopped;
     log.info('agent stopped', { why });
   }
 

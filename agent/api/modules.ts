@@ -1,4 +1,6 @@
+import { existsSync, rmSync } from 'node:fs';
 import type { Cluster } from '@/agent/cluster/cluster';
+import { catalogPath } from '@/agent/cluster/dns/catalog-path';
 import { EXEC_DISABLED, EXEC_DISABLED_CODE, EXEC_TOPIC } from '@/agent/cluster/exec/exec-topic';
 import type { KeyValues } from '@/agent/cluster/kv/key-values';
 import type { ZonePeers } from '@/agent/cluster/zone-peers';
@@ -40,6 +42,8 @@ export interface ModuleDeps {
 interface ModuleDefinition {
   /** The setting that turns it on. */
   readonly setting: string;
+  /** A file that must not be used once the module is off. */
+  cachePath?(dataDirectory: string): string;
   isEnabled(config: AgentConfig, zone: ZoneModules): boolean;
   start(deps: ModuleDeps & { zoneModules(): ZoneModules }): Promise<AgentModule>;
 }
@@ -65,6 +69,7 @@ const MODULES = {
   },
   dns: {
     setting: 'dns.enabled',
+    cachePath: catalogPath,
     isEnabled: ({ dns }, zone) => dns.enabled ?? zone.dns,
     start: async (deps) => (await import('@/agent/cluster/dns/dns-module')).startDns(deps),
   },
@@ -112,9 +117,9 @@ export class Modules {
     await this.#reconcile();
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.#isActive = false;
-    for (const name of NAMES) this.#stop(name);
+    await Promise.all(NAMES.map((name) => this.#stop(name)));
   }
 
   /** Starts and stops the modules that the host's configuration leaves to the zone. */
@@ -240,14 +245,26 @@ export class Modules {
       );
     }
     this.#starting.delete(name);
-    if (!this.#shouldRun(name)) this.#stop(name);
+    if (!this.#shouldRun(name)) await this.#stop(name);
   }
 
-  #stop(name: ModuleName): void {
+  #removeCache(name: ModuleName): void {
+    const definition: ModuleDefinition = MODULES[name];
+    const path = definition.cachePath?.(this.#deps.config.dataDirectory);
+    try {
+      if (path !== undefined && existsSync(path)) rmSync(path);
+    } catch (error) {
+      this.#deps.log.warn('failed to remove a cache', { path, reason: messageOf(error) });
+    }
+  }
+
+  async #stop(name: ModuleName): Promise<void> {
     this.#retries.get(name)?.();
     this.#errors.delete(name);
-    this.#running.get(name)?.stop();
-    if (!this.#running.delete(name) || !this.#isActive) return;
-    this.#deps.log.part(name.toLowerCase()).info('module stopped');
+    const stopped = this.#running.get(name)?.stop();
+    if (this.#isActive) this.#removeCache(name);
+    if (this.#running.delete(name) && this.#isActive)
+      this.#deps.log.part(name.toLowerCase()).info('module stopped');
+    await stopped;
   }
 }

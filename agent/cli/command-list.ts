@@ -22,6 +22,7 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   'agent service-update': () => import('./commands/agent/service-update'),
   'agent service-remove': () => import('./commands/agent/service-remove'),
   'agent dns-connect': () => import('./commands/agent/dns-connect'),
+  'agent dns-standby': () => import('./commands/agent/dns-standby'),
   'agent dns-disconnect': () => import('./commands/agent/dns-disconnect'),
   'agent upgrade': () => import('./commands/agent/upgrade'),
   'agent uninstall': () => import('./commands/agent/uninstall'),

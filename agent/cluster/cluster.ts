@@ -125,11 +125,14 @@ export class Cluster {
     return this.#status;
   }
 
+  get isStarting(): boolean {
+    return this.#status === NOT_STARTED || this.#status === RESTARTING;
+  }
+
   /** @throws {AppError} CONFLICT with the reason why gossip is off */
   requireGossip(): LiveMembership {
     if (this.#live !== undefined) return this.#live;
-    const isStarting = this.#status === NOT_STARTED || this.#status === RESTARTING;
-    const reasonCode = isStarting ? GOSSIP_STARTING : undefined;
+    const reasonCode = this.isStarting ? GOSSIP_STARTING : undefined;
     throw new AppError('CONFLICT', this.#status.reason, { reasonCode });
   }
 

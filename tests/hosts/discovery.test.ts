@@ -7,6 +7,8 @@ import { type HostsServer, startHostsServer } from './support/hosts-server';
 import { type Network, openNetwork } from './support/network';
 
 const INSTALL = 'DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends';
+const STOP = 'systemctl stop opsbro-agent';
+const START = 'systemctl start opsbro-agent';
 const LISTEN_EVERYWHERE = `sed -i 's/^bind .*/bind 0.0.0.0/' /etc/redis/redis.conf
   systemctl restart redis-server`;
 
@@ -105,11 +107,41 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
     expect([...answers]).toEqual([[first.address, second.address].sort().join()]);
   });
 
-  test("a lookup waits for the client's own agent instead of failing at once", async () => {
-    const script = `systemctl stop opsbro-agent
-      timeout 2 resolvectl query -4 redis.service.opsbro; echo "exit $?"
-      systemctl start opsbro-agent`;
-    expect(await sh(app, script)).toContain('exit 124');
+  test.each([
+    ['restarts', 'systemctl restart opsbro-agent'],
+    ['is down for longer than any timeout', `${STOP}; sleep 25; ${START}`],
+    ['is killed', 'systemctl kill -s KILL opsbro-agent; sleep 3'],
+    ['restarts repeatedly', 'for n in 1 4 7; do systemctl restart opsbro-agent; sleep $n; done'],
+    [
+      'has an invalid configuration',
+      `mkdir -p /etc/opsbro; cd /etc/opsbro; touch agent.yaml; cp -p agent.yaml /root; echo '[' >>agent.yaml
+      systemctl restart opsbro-agent; sleep 12; cp -p /root/agent.yaml .; ${START}`,
+    ],
+  ])("no lookup fails while the client's own agent %s", async (_title, fault) => {
+    const script = `rm -f /run/recovered
+      (${fault}
+        opsbro agent wait-initialized --timeout 300
+        timeout 180 sh -c 'while systemctl -q is-active opsbro-dns-standby; do sleep 1; done'
+        sleep 2; touch /run/recovered) >/dev/null 2>&1 &
+      until [ -e /run/recovered ]; do
+        echo "resolvectl $(resolvectl query -4 redis.service.opsbro | grep -cwF -e ${first.address} -e ${second.address})"
+        echo "glibc $(getent ahostsv4 redis.service.opsbro | grep -c STREAM)"
+        echo "node $(getent ahostsv4 cache-1.node.opsbro | grep -c STREAM)"
+        sleep 0.1
+      done 2>&1 | sort -u`;
+    expect((await sh(app, script)).trim()).toBe('glibc 2\nnode 1\nresolvectl 2');
+    expect(await sh(app, 'systemctl show -P ActiveState opsbro-dns-standby')).toContain('inactive');
+    expect(await sh(app, 'resolvectl status opsbro-dns')).toContain('Server: 127.0.0.1:6766');
+  });
+
+  test("is removed if it stopped while the client's own agent was down", async () => {
+    await sh(app, STOP);
+    await sh(second, 'systemctl stop redis-server');
+    await expect.poll(exclusions).toMatchObject({ 'cache-2': 'failing' });
+    expect(await resolved()).toHaveLength(2);
+    await sh(app, START);
+    await expect.poll(resolved).toEqual([first.address]);
+    await sh(second, 'systemctl start redis-server');
     await expect.poll(resolved).toHaveLength(2);
   });
 

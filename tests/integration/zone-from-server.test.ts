@@ -84,7 +84,7 @@ class GossipingAgent {
     const choice = this.#choice;
     const clock = systemClock;
     this.#between?.stop();
-    this.modules?.stop();
+    void this.modules?.stop();
     const modules = new Modules({
       ...{ clock, random: systemRandom(), log, cluster },
       config: { dataDirectory, ...resolveModules([{ dns: this.dns }]) },
@@ -118,7 +118,7 @@ class GossipingAgent {
   /** Simulates a crash. */
   async die(): Promise<void> {
     this.#between?.stop();
-    this.modules?.stop();
+    await this.modules?.stop();
     await Promise.all([this.cluster.stop(), this.machine.stop()]);
   }
 

@@ -12,7 +12,7 @@
 #   /etc/opsbro/allowlist.yaml        only with --allow-remediation
 #   /var/lib/opsbro                   key, server address, logs and unsent reports
 #   a service, opsbro-agent           for systemd, OpenRC or System V init
-#   a service, opsbro-dns             only with --connect-dns
+#   units named opsbro-dns*           only with --connect-dns
 # It is safe to run again: it repairs an incomplete installation and keeps the node key.
 # "opsbro agent uninstall" removes everything.
 set -eu

@@ -9,11 +9,11 @@ export const RESOLVED_LINK = 'opsbro-dns';
  * scope, the kernel does not choose it as the source of ordinary traffic.
  */
 const LINK_ADDRESS = '169.254.67.66/32 scope site';
-/**
- * Nothing answers here, and packets to it end at the interface. As a second server, it makes
- * systemd-resolved retry while the agent restarts; with one server, lookups fail at once.
- */
-const SILENT_SERVER = '169.254.67.67';
+export const STANDBY_NAME = 'opsbro-dns-standby';
+/** The second server, which systemd-resolved uses once the agent fails to answer. */
+export const STANDBY_SERVER = '127.0.67.66:6765';
+export const RESOLVED_HEADER =
+  '# Written by "opsbro agent dns-connect". Remove it with "opsbro agent dns-disconnect".';
 
 export type DnsEndpoint = Pick<ModuleConfig['dns'], 'address' | 'port' | 'domain'>;
 
@@ -25,10 +25,11 @@ export type DnsEndpoint = Pick<ModuleConfig['dns'], 'address' | 'port' | 'domain
  */
 export function resolvedUnit({ address, port, domain }: DnsEndpoint): string {
   const server = socketAddressText(loopbackOf(address), port);
-  return `# Written by "opsbro agent dns-connect". Remove it with "opsbro agent dns-disconnect".
+  return `${RESOLVED_HEADER}
 [Unit]
 Description=Route .${domain} from systemd-resolved to the OpsBro agent
-After=systemd-resolved.service
+Wants=${STANDBY_NAME}.socket
+After=systemd-resolved.service ${STANDBY_NAME}.socket
 PartOf=systemd-resolved.service
 
 [Service]
@@ -37,7 +38,6 @@ RemainAfterExit=yes
 # A bridge without ports is equivalent where the kernel has no dummy driver.
 ExecStart=sh -c 'ip link add ${RESOLVED_LINK} type dummy || ip link add ${RESOLVED_LINK} type bridge'
 ExecStart=ip address add ${LINK_ADDRESS} dev ${RESOLVED_LINK}
-# Without ARP, a bridge drops packets silently, as a dummy interface does.
 ExecStart=ip link set ${RESOLVED_LINK} arp off up
 ExecStart=resolvectl default-route ${RESOLVED_LINK} no
 ExecStart=resolvectl llmnr ${RESOLVED_LINK} no
@@ -46,7 +46,7 @@ ExecStart=resolvectl dnssec ${RESOLVED_LINK} no
 ExecStart=resolvectl dnsovertls ${RESOLVED_LINK} no
 ExecStart=resolvectl domain ${RESOLVED_LINK} ~${domain}
 # The server comes last, so that it never receives queries for other domains.
-ExecStart=resolvectl dns ${RESOLVED_LINK} ${server} ${SILENT_SERVER}
+ExecStart=resolvectl dns ${RESOLVED_LINK} ${server} ${STANDBY_SERVER}
 ExecStopPost=-ip link delete ${RESOLVED_LINK}
 
 [Install]

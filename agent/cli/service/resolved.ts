@@ -1,8 +1,24 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { socketAddressText } from '@/agent/config/socket-address';
 import { AppError, messageOf } from '@/common/base/errors';
 import { type Machine, runOrThrow } from '@/common/node/machine';
+import { placeFile, removeFile } from '@/common/node/place-file';
 import { systemdService } from '@/common/node/systemd-service';
-import { type DnsEndpoint, RESOLVED_LINK, resolvedUnit } from './resolved-unit';
+import {
+  type DnsEndpoint,
+  RESOLVED_LINK,
+  resolvedUnit,
+  STANDBY_NAME,
+  STANDBY_SERVER,
+} from './resolved-unit';
+import { SERVICE_NAME } from './service-definition';
+import { STANDBY_SOCKET, standbyService } from './standby-units';
+
+const SOCKET_FILE = `/etc/systemd/system/${STANDBY_NAME}.socket`;
+const STANDBY_FILE = `/etc/systemd/system/${STANDBY_NAME}.service`;
+
+type DnsServer = Pick<DnsEndpoint, 'address' | 'port'>;
 
 /**
  * Routes the agent's domain from systemd-resolved to the agent, now and at boot. Idempotent.
@@ -25,27 +41,79 @@ export async function connectResolved(
       `systemd-resolved is not running on this host. Configure its resolver to forward .${dns.domain} to port ${dns.port} instead.`,
     );
   }
+  const standby = standbyFiles(machine);
   const isCurrent =
-    service.isInstalled() && readFileSync(machine.path(service.file), 'utf8') === unit;
+    [...standby, [service.file, unit] as const].every(
+      ([file, text]) => readUnit(machine, file) === text,
+    ) && (await succeeds('systemctl', 'start', `${STANDBY_NAME}.socket`));
   if (isCurrent && (await succeeds('resolvectl', 'query', probeName))) return service.file;
-  await service.remove();
+  await disconnectResolved(machine);
   await refuseDisruption(machine, dns.domain);
   try {
+    for (const [file, text] of standby) placeFile(machine.path(file), text, 0o644);
     await service.install(unit);
+    await runOrThrow(machine, 'systemctl', 'start', `${STANDBY_NAME}.socket`);
     await runOrThrow(machine, 'resolvectl', 'query', probeName);
   } catch (error) {
-    await service.remove();
+    await disconnectResolved(machine);
     throw new AppError(
       'INVALID',
-      `Failed to connect systemd-resolved, and rolled back: ${messageOf(error)}. This needs systemd 246 or later, "ip" and permission to create an interface; see "journalctl -u ${RESOLVED_LINK}".`,
+      `Failed to connect systemd-resolved, and rolled back: ${messageOf(error)}. This needs systemd 246 or later, "ip" and permission to create an interface; see "journalctl -u '${RESOLVED_LINK}*'".`,
     );
   }
   return service.file;
 }
 
 /** @returns the deleted files; empty if it was not connected */
-export function disconnectResolved(machine: Machine): Promise<readonly string[]> {
-  return systemdService(machine, RESOLVED_LINK).remove();
+export async function disconnectResolved(machine: Machine): Promise<readonly string[]> {
+  const removed = await systemdService(machine, RESOLVED_LINK).remove();
+  const standby = [SOCKET_FILE, STANDBY_FILE].filter((file) => existsSync(machine.path(file)));
+  if (standby.length === 0) return removed;
+  const units = standby.map((file) => basename(file));
+  await machine.run('systemctl', ['stop', ...units]);
+  for (const file of standby) removeFile(machine.path(file));
+  await runOrThrow(machine, 'systemctl', 'daemon-reload');
+  await machine.run('systemctl', ['reset-failed', ...units]);
+  return [...removed, ...standby];
+}
+
+/** Call before the agent's unit is replaced, which may change its program or data directory. */
+export function updateStandby(machine: Machine, agentUnit: string): void {
+  const path = machine.path(STANDBY_FILE);
+  if (existsSync(path)) placeFile(path, standbyService(agentUnit), 0o644);
+}
+
+/** Where systemd-resolved queries the agent; undefined if it is not connected. */
+export function connectedServer(machine: Machine): DnsServer | undefined {
+  const unit = readUnit(machine, systemdService(machine, RESOLVED_LINK).file);
+  const [, address, port] = /^ExecStart=resolvectl dns \S+ \[?(\S+?)\]?:(\d+) /m.exec(unit) ?? [];
+  return address === undefined ? undefined : { address, port: Number(port) };
+}
+
+/**
+ * systemd-resolved keeps a server until it fails or is removed. With a name, the standby counts as
+ * another server, so this removes the one in use without ever leaving the agent as the only one.
+ */
+export async function returnToAgent(machine: Machine, server: DnsServer): Promise<boolean> {
+  const agent = socketAddressText(server.address, server.port);
+  for (const standby of [`${STANDBY_SERVER}#standby`, STANDBY_SERVER]) {
+    const { code } = await machine.run('resolvectl', ['dns', RESOLVED_LINK, agent, standby]);
+    if (code !== 0) return false;
+  }
+  return true;
+}
+
+function standbyFiles(machine: Machine): ReadonlyMap<string, string> {
+  const agentUnit = readUnit(machine, systemdService(machine, SERVICE_NAME).file);
+  return new Map([
+    [SOCKET_FILE, STANDBY_SOCKET],
+    [STANDBY_FILE, standbyService(agentUnit)],
+  ]);
+}
+
+function readUnit(machine: Machine, file: string): string {
+  const path = machine.path(file);
+  return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }
 
 async function refuseDisruption(machine: Machine, domain: string): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Machine } from '@/common/node/machine';
 import { systemdService } from '@/common/node/systemd-service';
-import { disconnectResolved } from './resolved';
+import { disconnectResolved, updateStandby } from './resolved';
 import { SERVICE_NAME } from './service-definition';
 import type { ServiceManager } from './service-manager';
 import { systemdUnit } from './systemd-unit';
@@ -11,7 +11,11 @@ export function systemd(machine: Machine): ServiceManager {
     ...service,
     kind: 'systemd',
     name: 'systemd',
-    install: (definition) => service.install(systemdUnit(definition)),
+    async install(definition) {
+      const unit = systemdUnit(definition);
+      updateStandby(machine, unit);
+      await service.install(unit);
+    },
     remove: async () => [...(await disconnectResolved(machine)), ...(await service.remove())],
   };
 }

@@ -1,8 +1,9 @@
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer, type Socket } from 'node:net';
+import { createServer, type ListenOptions, type Socket } from 'node:net';
 import type { Clock } from '@/common/base/clock';
 import type { DnsResponder } from './dns-responder';
-import { listenOnUdp } from './udp-sockets';
+import { listenOnUdp, respondOn } from './udp-sockets';
 
 const CONNECTIONS_MAX = 128;
 const IDLE_MS_MAX = 10_000;
@@ -25,6 +26,30 @@ export async function listenForDns(
     port,
     clock,
   );
+  return addTcp(responder, { port, host: address }, closeUdp, clock);
+}
+
+/**
+ * Serves the IPv4 sockets that a service manager has opened.
+ * @returns a function that closes this process's copies
+ */
+export function serveInheritedSockets(
+  responder: DnsResponder,
+  udpFd: number,
+  tcpFd: number,
+  clock: Clock,
+): Promise<() => void> {
+  const udp = respondOn(createSocket('udp4'), (message) => responder.respond(message, 'udp'));
+  udp.bind({ fd: udpFd });
+  return addTcp(responder, { fd: tcpFd }, () => udp.close(), clock);
+}
+
+async function addTcp(
+  responder: DnsResponder,
+  endpoint: ListenOptions | { readonly fd: number },
+  closeUdp: () => void,
+  clock: Clock,
+): Promise<() => void> {
   const connections = new Set<Socket>();
   const tcp = createServer((socket) => {
     connections.add(socket.once('close', () => connections.delete(socket)));
@@ -37,7 +62,7 @@ export async function listenForDns(
     for (const socket of connections) socket.destroy();
   };
   try {
-    await once(tcp.listen(port, address), 'listening');
+    await once(tcp.listen(endpoint), 'listening');
   } catch (error) {
     close();
     throw error;

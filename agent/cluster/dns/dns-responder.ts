@@ -1,8 +1,9 @@
 import { isIP } from 'node:net';
 import dns, { type Answer, type DecodedPacket, type OptAnswer, type Question } from 'dns-packet';
 import type { Random } from '@/common/base/random';
+import type { SavedCatalog } from './catalog-file';
 import { addressesOf, srvTargets } from './entry-records';
-import type { NameEntry, NameTable } from './name-table';
+import { type NameEntry, NameTable } from './name-table';
 
 export type DnsTransport = 'udp' | 'tcp';
 
@@ -27,7 +28,7 @@ interface Result {
 /** Builds authoritative DNS responses from a name table. It never recurses. */
 export class DnsResponder {
   readonly counters = { queries: 0, malformed: 0 };
-  readonly #ttl: number;
+  #ttl: number;
   readonly #random: Random;
   readonly #cache = new Map<string, Buffer>();
   #table: NameTable | undefined;
@@ -43,6 +44,12 @@ export class DnsResponder {
     this.#selfId = selfId;
     this.#table = table;
     this.#cache.clear();
+  }
+
+  setCatalog(catalog: SavedCatalog | undefined): void {
+    const ports = new Map(Object.entries(catalog?.ports ?? {}));
+    this.#ttl = catalog?.ttlSeconds ?? this.#ttl;
+    this.use(catalog && new NameTable(catalog.nodes, catalog.domain, ports), catalog?.selfId);
   }
 
   /** @returns undefined if the message must be dropped */

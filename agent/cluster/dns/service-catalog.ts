@@ -11,7 +11,7 @@ import {
 } from '@/common/fleet/service-members';
 
 export interface CatalogNode {
-  readonly member: MemberMetadata;
+  readonly member: Pick<MemberMetadata, 'id' | 'name' | 'hostname' | 'zone' | 'groups' | 'roles'>;
   /** IP addresses without ports. */
   readonly addresses: readonly string[];
   readonly gossipPort: number;
@@ -43,7 +43,7 @@ export interface CatalogOptions {
 }
 
 /** The time for the members of the previous run to respond after a start. */
-const REMEMBERED_MS = 30_000;
+export const REMEMBERED_MS = 30_000;
 
 /** `unseen`: remembered from before this agent's start, and not suspected by anyone. */
 export function presenceOf(
@@ -68,8 +68,9 @@ export function buildCatalog(
       const sockets = member.addresses.flatMap((address) => parseSocketAddress(address) ?? []);
       const addresses = [...new Set(sockets.map(({ host }) => host))];
       const isUp = view.state !== 'dead';
+      const { id, name, hostname, zone, groups, roles } = member;
       return {
-        member,
+        member: { id, name, hostname, zone, groups, roles },
         addresses,
         gossipPort: sockets[0]?.port ?? 0,
         isUp,

@@ -64,15 +64,18 @@ function open(respond: Respond, address: string, port: number): Socket {
       isBound ? done(null, host, family) : process.nextTick(done, null, host, family),
   });
   let isBound = false;
+  return respondOn(socket, respond).bind(port, address, () => {
+    isBound = true;
+  });
+}
+
+export function respondOn(socket: Socket, respond: Respond): Socket {
   socket.on('message', (message, from) => {
     const response = respond(message);
     if (response !== undefined && from.port !== 0) socket.send(response, from.port, from.address);
   });
   // A failed send affects one client, which retries.
-  socket.on('error', () => undefined);
-  return socket.bind(port, address, () => {
-    isBound = true;
-  });
+  return socket.on('error', () => undefined);
 }
 
 function localAddresses(withIpv6: boolean): ReadonlySet<string> {

@@ -44,7 +44,7 @@ export const OPERATIONS = {
       packs policy unfreeze, packs rollout edit, service-install, service-uninstall,
       service-remove`,
     agent: `agent allow, agent parameters remove, agent parameters set, agent service-install,
-      agent dns-connect, agent dns-disconnect,
+      agent dns-connect, agent dns-disconnect, agent dns-standby,
       agent service-remove, agent service-update, packs parameters set, packs publish,
       gossip zone change, zone change, gossip zone key master, zone key master`,
   }),

@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
 import { type ModuleDeps, Modules } from '@/agent/api/modules';
+import { catalogPath } from '@/agent/cluster/dns/catalog-path';
 import type { RpcHandler } from '@/agent/cluster/peer-rpc';
 import { resolveModules } from '@/agent/config/module-settings';
 import { FakeClock } from '../../../support/fake-clock';
@@ -55,7 +56,20 @@ test.each([
   expect(modules.status().filter(({ state }) => state !== 'off')).toMatchObject([
     { name, state: 'running', counters: { malformed: 3 } },
   ]);
-  modules.stop();
+  await modules.stop();
+});
+
+test('the saved DNS names are removed once DNS is off, so that no standby serves them', async () => {
+  const dataDirectory = mkdtempSync(join(tmpdir(), 'opsbro-modules-'));
+  onTestFinished(() => rmSync(dataDirectory, { recursive: true, force: true }));
+  writeFileSync(catalogPath(dataDirectory), '{}');
+  const config = { dataDirectory, ...resolveModules([]) };
+  const modules = new Modules({ config, peers: { serve: () => undefined } });
+  await modules.applyZoneModules();
+  await modules.stop();
+  expect(existsSync(catalogPath(dataDirectory))).toBe(true);
+  await modules.start();
+  expect(existsSync(catalogPath(dataDirectory))).toBe(false);
 });
 
 function modulesWithRaft(raft: { enabled?: boolean }): Modules {
@@ -69,8 +83,8 @@ function modulesWithRaft(raft: { enabled?: boolean }): Modules {
     cluster: { serve },
     peers: { serve, zone: 'default', selfId: memberIdOf(1) },
   } as unknown as ModuleDeps);
-  onTestFinished(() => {
-    modules.stop();
+  onTestFinished(async () => {
+    await modules.stop();
     rmSync(dataDirectory, { recursive: true, force: true });
   });
   return modules;

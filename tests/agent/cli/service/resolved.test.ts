@@ -1,8 +1,16 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { connectResolved } from '@/agent/cli/service/resolved';
+import { connectedServer, connectResolved } from '@/agent/cli/service/resolved';
 import { resolvedUnit } from '@/agent/cli/service/resolved-unit';
 import { systemd } from '@/agent/cli/service/systemd';
 import type { CommandResult } from '@/common/node/machine';
@@ -11,6 +19,8 @@ import { type RecordedMachine, recordedMachine } from './recorded-machine';
 const DNS = { address: '127.0.0.1', port: 6766, domain: 'opsbro' };
 const NAME = 'web-1.node.opsbro';
 const FILE = '/etc/systemd/system/opsbro-dns.service';
+const AGENT = '/etc/systemd/system/opsbro-agent.service';
+const STANDBY = '/etc/systemd/system/opsbro-dns-standby';
 const FAILS = { code: 1, output: 'failed' };
 
 let folder: string;
@@ -18,6 +28,7 @@ let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'opsbro-resolved-'));
   mkdirSync(join(folder, 'etc/systemd/system'), { recursive: true });
+  writeFileSync(join(folder, AGENT), 'ExecStart=/usr/bin/opsbro agent start --data /var/lib/a\n');
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -37,7 +48,7 @@ test('the unit gives its own interface the server, after limiting it to the doma
   expect(calls?.[0]).toBe('default-route opsbro-dns no');
   expect(calls?.slice(-2)).toEqual([
     'domain opsbro-dns ~opsbro',
-    'dns opsbro-dns 127.0.0.1:6766 169.254.67.67',
+    'dns opsbro-dns 127.0.0.1:6766 127.0.67.66:6765',
   ]);
 });
 
@@ -47,6 +58,7 @@ test('connecting again interrupts nothing', async () => {
   await connectResolved(again, DNS, NAME);
   expect(again.commands).toEqual([
     'systemctl is-active --quiet systemd-resolved.service',
+    'systemctl start opsbro-dns-standby.socket',
     `resolvectl query ${NAME}`,
   ]);
 });
@@ -84,26 +96,34 @@ test.each([
   expect(existsSync(join(folder, FILE))).toBe(false);
 });
 
-test.each(['systemctl restart opsbro-dns.service', `resolvectl query ${NAME}`])(
-  'the change is rolled back if "%s" fails',
-  async (command) => {
-    const machine = host({ [command]: FAILS });
-    await expect(connectResolved(machine, DNS, NAME)).rejects.toThrow('rolled back');
-    expect(machine.commands).toContain('systemctl disable --now --quiet opsbro-dns.service');
-    expect(existsSync(join(folder, FILE))).toBe(false);
-  },
-);
+test.each([
+  'systemctl restart opsbro-dns.service',
+  'systemctl start opsbro-dns-standby.socket',
+  `resolvectl query ${NAME}`,
+])('the change is rolled back if "%s" fails', async (command) => {
+  const machine = host({ [command]: FAILS });
+  await expect(connectResolved(machine, DNS, NAME)).rejects.toThrow('rolled back');
+  expect(machine.commands).toContain('systemctl disable --now --quiet opsbro-dns.service');
+  expect(readdirSync(join(folder, 'etc/systemd/system'))).toEqual(['opsbro-agent.service']);
+});
 
 test("removing the agent's service disconnects systemd-resolved", async () => {
   const machine = host();
   await connectResolved(machine, DNS, NAME);
-  expect(await systemd(machine).remove()).toEqual([FILE]);
+  expect(await systemd(machine).remove()).toEqual([
+    FILE,
+    `${STANDBY}.socket`,
+    `${STANDBY}.service`,
+    AGENT,
+  ]);
   expect(machine.commands).toContain('systemctl disable --now --quiet opsbro-dns.service');
 });
 
 test('a wildcard address is reached on loopback, and any other is refused', () => {
-  expect(resolvedUnit({ ...DNS, address: '0.0.0.0' })).toContain(' 127.0.0.1:6766 169.254.67.67\n');
-  expect(resolvedUnit({ ...DNS, address: '::' })).toContain(' [::1]:6766 169.254.67.67\n');
+  expect(resolvedUnit({ ...DNS, address: '0.0.0.0' })).toContain(
+    ' 127.0.0.1:6766 127.0.67.66:6765\n',
+  );
+  expect(resolvedUnit({ ...DNS, address: '::' })).toContain(' [::1]:6766 127.0.67.66:6765\n');
   expect(() => resolvedUnit({ ...DNS, address: '192.0.2.7' })).toThrow('Set dns.address');
 });
 
@@ -115,4 +135,24 @@ test('a host without any server is connected if it has no fallback servers eithe
     [`busctl get-property ${manager} FallbackDNS`]: { output: 'a(iiay) 0\n' },
   });
   expect(await connectResolved(machine, DNS, 'a.node.opsbro')).toContain('opsbro-dns.service');
+});
+
+test("the standby follows the agent's program and data directory", async () => {
+  const machine = host();
+  await connectResolved(machine, DNS, NAME);
+  await systemd(machine).install({
+    words: ['/opt/my node', 'a.mjs', 'agent', 'start', '--data', '/srv/a "b"', '--config', '/c'],
+    environment: {},
+    dataDirectory: '/srv/a "b"',
+    confinement: { is: 'free' },
+  });
+  expect(readFileSync(join(folder, `${STANDBY}.service`), 'utf8')).toContain(
+    'ExecStart="/opt/my node" a.mjs agent dns-standby --data "/srv/a \\"b\\""\n',
+  );
+});
+
+test.each(['127.0.0.1', '::1'])('the standby finds an agent on %s', async (address) => {
+  expect(connectedServer(host())).toBeUndefined();
+  await connectResolved(host(), { ...DNS, address, port: 53 }, NAME);
+  expect(connectedServer(host())).toEqual({ address, port: 53 });
 });

@@ -1,4 +1,7 @@
 import { Resolver } from 'node:dns/promises';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { startDns } from '@/agent/cluster/dns/dns-module';
 import { seededRandom } from '@/common/base/random';
@@ -21,9 +24,12 @@ async function start(agentVersion = '0.3.0') {
   const gossip = { members: () => views, self: views[0] };
   const requests = new Map();
   const port = await freePort();
+  const dataDirectory = mkdtempSync(join(tmpdir(), 'opsbro-dns-'));
+  onTestFinished(() => rmSync(dataDirectory, { recursive: true, force: true }));
   const module = await startDns({
     ...{ clock, random: seededRandom(1), log: new QuietLog() },
     config: {
+      dataDirectory,
       dns: { address: '127.0.0.1', port, domain: 'opsbro', ttl: 0, ports: { [ROLE]: 80 } },
     },
     cluster: { membership: gossip, requireGossip: () => ({ gossip }) },
