@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import type { Environment } from '@/agent/platform/env';
 import { nodeIdOf } from '@/agent/uplink/server-api/node-id';
 import { type CallServer, serverCall } from '@/agent/uplink/server-api/server-call';
@@ -5,8 +6,8 @@ import type { AlertMatcher } from '@/common/alerting/alert-matcher';
 import type { IncidentPage, IncidentRow } from '@/common/alerting/incident';
 import type { SilenceRow } from '@/common/alerting/silence-view';
 import { AppError } from '@/common/base/errors';
-import { isUrl } from '@/common/base/parse-url';
 import type { NodeMaintenance, NodeRow } from '@/common/fleet/node';
+import { findCredentials } from '@/common/node/remote/credentials';
 import { systemClock } from '@/common/node/system-clock';
 import { nodeAlertRequest } from '@/common/protocol/node-alerts';
 import type { CommandTools } from './define-command';
@@ -60,8 +61,10 @@ export interface AlertClient {
  * With a token, calls the server with the token's permissions. Otherwise calls it through the local
  * agent, with a node's permissions on itself.
  */
-export function openAlertClient(tools: Pick<CommandTools, 'environment' | 'agent'>): AlertClient {
-  const call = serverByToken(tools.environment);
+export function openAlertClient(
+  tools: Pick<CommandTools, 'environment' | 'agent' | 'agentData'>,
+): AlertClient {
+  const call = serverByToken(tools.environment, tools.agentData);
   return call === undefined ? nodeClient(tools) : tokenClient(call, tools);
 }
 
@@ -133,7 +136,8 @@ const NEEDS_TOKEN = 'This needs a server and an API token.';
 const SILENCE_NEEDS_TOKEN = `${NEEDS_TOKEN} Without them, a node can only silence itself entirely, starting now.`;
 
 function needsToken(reason = NEEDS_TOKEN): AppError {
-  const help = 'Set OPSBRO_TOKEN and OPSBRO_URL, or use "opsbro server call" on the server host.';
+  const help =
+    'Set OPSBRO_TOKEN and OPSBRO_URL, run "opsbro login", or use "opsbro server call" on the server host.';
   return new AppError('FORBIDDEN', `${reason} ${help}`);
 }
 
@@ -184,16 +188,11 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
 }
 
 /**
- * Uses `OPSBRO_TOKEN` and `OPSBRO_URL`. Both are read only from the environment, because command
- * lines are visible to all local users.
- * @returns undefined without a token
+ * @returns undefined without a token, or if `--data` selects an agent instead of the stored login
  * @throws {AppError} INVALID if the URL is missing or would expose the token
  */
-function serverByToken({ opsbro }: Environment): CallServer | undefined {
-  const { TOKEN: token, URL: url } = opsbro;
-  if (token === undefined) return undefined;
-  if (url === undefined || !/^https?:\/\//.test(url) || !isUrl(url)) {
-    throw new AppError('INVALID', 'Set OPSBRO_URL to the server address when using a token.');
-  }
-  return serverCall(url, token);
+function serverByToken({ remote = {} }: Environment, data?: string): CallServer | undefined {
+  const usesLogin = data === undefined && existsSync(remote.loginFile ?? '');
+  const credentials = remote.token !== undefined || usesLogin ? findCredentials(remote) : undefined;
+  return credentials && serverCall(credentials);
 }

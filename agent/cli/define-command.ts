@@ -7,6 +7,8 @@ import type { Output } from './output';
 export interface CommandTools {
   readonly out: Output;
   readonly environment: Environment;
+  /** The value of `--data`. */
+  readonly agentData?: string | undefined;
   readonly currentDirectory: string;
   /** The directory of built-in packs. */
   readonly packsDirectory: string;

@@ -141,6 +141,7 @@ async function runCommand(
   const code = await command.run({
     ...around,
     ...parsed,
+    agentData: data,
     commands: loadCommands,
     async agent() {
       const { findAgent } = await import('./find-agent');

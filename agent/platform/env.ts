@@ -1,7 +1,10 @@
+import { type RemoteSettings, readRemoteSettings } from '@/common/node/remote/remote-settings';
+
 /** The environment variables that the agent and CLI use. */
 export interface Environment {
   /** `OPSBRO_SERVER` as `SERVER`, and so on. */
   readonly opsbro: Readonly<Record<string, string>>;
+  readonly remote?: RemoteSettings;
   /** See no-color.org: set and not empty. */
   readonly noColor: boolean;
 }
@@ -13,7 +16,11 @@ export function readEnvironment(): Environment {
     const [, key] = /^OPSBRO_(.+)$/.exec(name) ?? [];
     if (key !== undefined && value !== undefined && value !== '') opsbro[key] = value;
   }
-  return { opsbro, noColor: (process.env.NO_COLOR ?? '') !== '' || process.env.TERM === 'dumb' };
+  return {
+    opsbro,
+    remote: readRemoteSettings(process.env),
+    noColor: (process.env.NO_COLOR ?? '') !== '' || process.env.TERM === 'dumb',
+  };
 }
 
 /** Hides `OPSBRO_JOIN` from expressions and child processes. */

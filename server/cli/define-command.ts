@@ -1,6 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { type CommandDefinition, commandDefiner } from '@/common/node/cli/command';
-import type { ConsoleClient } from '@/server/api/console/console-client';
+import type { ApiClient, ConsoleClient } from '@/server/api/console/console-client';
 import type { Actor } from '@/server/platform/actor';
 import type { CliLocations, LocationOptions } from './cli-locations';
 import type { CliOutput } from './cli-output';
@@ -14,8 +14,12 @@ export interface CliTools {
   readonly projectDirectory: string;
   /** The caller, as named in the audit log. */
   readonly actor: Actor;
+  /** Set if the command acts on a remote server, with a token. */
+  readonly remoteUrl?: string;
+  /** A client for the selected server. */
+  client(options: LocationOptions): ApiClient;
   /** A client for the server of the selected data directory. */
-  client(options: LocationOptions): ConsoleClient;
+  consoleClient(options: LocationOptions): ConsoleClient;
 }
 
 export interface JsonOption {

@@ -1,6 +1,7 @@
 import { userInfo } from 'node:os';
 import { env } from 'node:process';
 import { userDataDirectory } from '@/common/node/install-layout.mjs';
+import { type RemoteSettings, readRemoteSettings } from '@/common/node/remote/remote-settings';
 import { type InstalledService, readInstalledService } from './installed-service';
 
 export interface CliEnvironment {
@@ -9,6 +10,7 @@ export interface CliEnvironment {
   readonly databaseUrl: string | undefined;
   readonly backupDirectory?: string | undefined;
   readonly service?: InstalledService | undefined;
+  readonly remote?: RemoteSettings;
   /** The invoking user, even under sudo, for the audit log. */
   readonly user: string;
 }
@@ -19,6 +21,7 @@ export function readCliEnvironment(): CliEnvironment {
     databaseUrl: env.DATABASE_URL || undefined,
     backupDirectory: env.OPSBRO_BACKUP_DIRECTORY || undefined,
     service: readInstalledService(),
+    remote: readRemoteSettings(env),
     user: env.SUDO_USER || userInfo().username,
   };
 }

@@ -43,6 +43,7 @@ export const jsonOption = flag('Print JSON, for scripts.');
 /** The options of every command that acts on an existing server. */
 export const SERVER_OPTIONS = {
   data: text('dir', 'Data directory of the server.').optional(),
+  remote: flag('Use OPSBRO_URL or the stored login, even on a server host.'),
   json: jsonOption,
 };
 

@@ -4,12 +4,14 @@ import { AppError, messageOf } from '@/common/base/errors';
 import { declareSyntax, readValues, usageSentence } from '@/common/node/cli/command-parser';
 import { consoleActor } from '@/server/api/console/console-actor';
 import { consoleFailure, createConsoleClient } from '@/server/api/console/console-client';
+import { chooseServer, HOST_COMMANDS } from './choose-server';
 import { createCliLocations } from './cli-locations';
 import type { CliOutput } from './cli-output';
 import { COMMANDS, TOPICS } from './command-list';
 import type { CliTools } from './define-command';
 import type { CliEnvironment } from './env';
 import { ExitError } from './exit-error';
+import { createRemoteClient } from './remote-client';
 
 export interface ServerProgramDeps {
   readonly out: CliOutput;
@@ -62,16 +64,19 @@ export function createProgram({
   clock,
 }: ServerProgramDeps): Command {
   const places = createCliLocations(environment, projectDirectory);
+  const consoleClient: CliTools['consoleClient'] = (options) =>
+    createConsoleClient(places.serverDirectory(options), environment.user);
   const tools: CliTools = {
     out,
     places,
     projectDirectory,
     clock,
     actor: consoleActor(environment.user),
-    client: (options) => createConsoleClient(places.serverDirectory(options), environment.user),
+    client: consoleClient,
+    consoleClient,
   };
   const program = new Command('opsbro server')
-    .description('Manage the OpsBro server on this host.')
+    .description('Manage the server on this host, or a remote one after "opsbro login".')
     .addHelpText('after', EXAMPLES)
     .exitOverride()
     .configureOutput({
@@ -82,9 +87,15 @@ export function createProgram({
     });
   for (const command of COMMANDS) {
     const parser = declareSyntax(parserAt(program, command.path.split(' ')), command);
-    parser.action(() =>
-      command.run({ ...tools, ...readValues(command, parser.opts(), parser.args) }),
-    );
+    if (HOST_COMMANDS.has(command.path))
+      parser.addHelpText('after', '\nThis command runs only on the server host.');
+    parser.action(async () => {
+      const values = readValues(command, parser.opts(), parser.args);
+      const credentials = await chooseServer(command.path, values.options, environment, tools);
+      if (credentials === undefined) return command.run({ ...tools, ...values });
+      const client = createRemoteClient(credentials, clock, out);
+      return command.run({ ...tools, ...values, remoteUrl: credentials.url, client: () => client });
+    });
   }
   return program;
 }

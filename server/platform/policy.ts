@@ -63,16 +63,23 @@ function checkScope(
   if (policy.proven) {
     throw new AppError(
       'FORBIDDEN',
-      'API tokens cannot perform this action. Sign in to the dashboard.',
+      'API tokens cannot perform this action. Use the dashboard, or the opsbro command as root on the server host.',
     );
   }
   // A token does not inherit its owner's extra grants; each needs an explicit scope.
   if (policy.grant !== undefined && !source.scopes.includes(policy.grant)) {
-    throw new AppError('FORBIDDEN', `The token "${source.name}" lacks the scope ${policy.grant}.`);
+    throw missingScope(source.name, policy.grant);
   }
   const area = path.split('.', 1)[0] ?? '';
   const right = type === 'mutation' ? 'write' : 'read';
   const names = [...STANDARD_AREAS].find((pair) => pair.includes(area)) ?? [area];
   if (['*', ...names].some((name) => source.scopes.includes(`${name}:${right}`))) return;
-  throw new AppError('FORBIDDEN', `The token "${source.name}" lacks the scope ${area}:${right}.`);
+  throw missingScope(source.name, `${area}:${right}`);
+}
+
+function missingScope(tokenName: string, scope: string): AppError {
+  return new AppError(
+    'FORBIDDEN',
+    `The token "${tokenName}" lacks the scope ${scope}. Create one that has it in Settings → API tokens.`,
+  );
 }

@@ -27,7 +27,7 @@ async function open() {
 
 function say(text: string, mayOrder = true): Promise<string> {
   const by = { id: 'U0ADA', mayOrder };
-  return replyToUser(text, { agent, by, server: serverCall(server.url, token) });
+  return replyToUser(text, { agent, by, server: serverCall({ url: server.url, token }) });
 }
 
 test('an authorised user can acknowledge a fleet alert from Slack', async () => {

@@ -9,6 +9,10 @@ import { REQUIREMENT_TAGS, skipReason } from './requirement-tags.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 
+// A command under test must never reach the developer's own server.
+for (const name of ['OPSBRO_URL', 'OPSBRO_TOKEN', 'OPSBRO_PIN']) delete process.env[name];
+process.env.OPSBRO_LOGIN_FILE = '/dev/null/login.json';
+
 function failure(file: string, name: string) {
   return { file, name, state: 'failed' as const, durationMs: 0, reason: undefined };
 }

@@ -119,7 +119,7 @@ export class SlackBot {
     const { serverToken } = this.#deps.choice;
     if (serverToken === undefined) return undefined;
     const { serverUrl } = this.#deps.agent.info().uplink;
-    return serverUrl === null ? undefined : serverCall(serverUrl, serverToken);
+    return serverUrl === null ? undefined : serverCall({ url: serverUrl, token: serverToken });
   }
 
   async #answer({ user, channel, thread, text }: WrittenToBot): Promise<void> {

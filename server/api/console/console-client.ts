@@ -1,4 +1,10 @@
-import { createTRPCClient, getUntypedClient, httpLink, TRPCClientError } from '@trpc/client';
+import {
+  createTRPCClient,
+  getUntypedClient,
+  httpLink,
+  type TRPCClient,
+  TRPCClientError,
+} from '@trpc/client';
 import superjson from 'superjson';
 import { AppError } from '@/common/base/errors';
 import type { AppRouter } from '../app-router';
@@ -6,9 +12,16 @@ import { consolePath } from './console-path';
 import {
   CONSOLE_PATHS,
   CONSOLE_USER_HEADER,
-  type ConsoleRequest,
+  type ConsoleResponse,
   callConsole,
 } from './console-request';
+
+/** The API as commands use it, over the console socket or with a token. */
+export interface ApiClient {
+  readonly api: TRPCClient<AppRouter>;
+  /** Calls a query or mutation by path. */
+  call(path: string, input: unknown): Promise<unknown>;
+}
 
 export type ConsoleClient = ReturnType<typeof createConsoleClient>;
 
@@ -19,32 +32,15 @@ export type ConsoleClient = ReturnType<typeof createConsoleClient>;
  */
 export function createConsoleClient(directory: string, user: string) {
   const socketPath = consolePath(directory);
-  const headers = { [CONSOLE_USER_HEADER]: user };
-  const api = createTRPCClient<AppRouter>({
-    links: [
-      httpLink({
-        url: 'http://console/trpc',
-        transformer: superjson,
-        headers,
-        fetch: (url, init) => fetchBySocket(socketPath, String(url), init as FetchInit),
-      }),
-    ],
-  });
-
+  const headers = { [CONSOLE_USER_HEADER]: user, 'content-type': 'application/json' };
   return {
-    api,
-
-    /** Calls a query or mutation by path. */
-    async call(path: string, input: unknown): Promise<unknown> {
-      const untyped = getUntypedClient(api);
-      try {
-        return await untyped.query(path, input);
-      } catch (error) {
-        // Safe to retry, because mutations run only on POST.
-        if (!isMutation(error)) throw error;
-        return await untyped.mutation(path, input);
-      }
-    },
+    ...createApiClient((path, body) =>
+      callConsole(socketPath, {
+        path: `/trpc/${path}`,
+        headers,
+        ...(body !== undefined && { method: 'POST', body }),
+      }),
+    ),
 
     /**
      * The server's PID.
@@ -67,9 +63,39 @@ export function createConsoleClient(directory: string, user: string) {
   };
 }
 
-function isMutation(error: unknown): boolean {
-  if (!(error instanceof TRPCClientError)) return false;
-  return (error.data as { code?: string } | undefined)?.code === 'METHOD_NOT_SUPPORTED';
+/** @param send posts the body of a mutation to a procedure's path, or gets a query */
+export function createApiClient(
+  send: (path: string, body: string | undefined) => Promise<ConsoleResponse>,
+): ApiClient {
+  const link = httpLink<AppRouter>({
+    url: 'http://server',
+    transformer: superjson,
+    async fetch(url, init) {
+      const { pathname, search } = new URL(String(url));
+      const sent = init?.method === 'POST' ? String(init.body ?? '') : undefined;
+      const { status, body } = await send(`${pathname.slice(1)}${search}`, sent);
+      return new Response(body, { status });
+    },
+  });
+  const api = createTRPCClient<AppRouter>({ links: [link] });
+  return {
+    api,
+    async call(path, input) {
+      const untyped = getUntypedClient(api);
+      // A mutation's input may be secret, and a proxy logs a query's. So POST comes first.
+      try {
+        return await untyped.mutation(path, input);
+      } catch (error) {
+        if (errorData(error).code !== 'METHOD_NOT_SUPPORTED') throw error;
+        return await untyped.query(path, input);
+      }
+    },
+  };
+}
+
+/** The codes of an error that the server returned. */
+export function errorData(error: unknown): { readonly code?: string } {
+  return (error instanceof TRPCClientError && error.data) || {};
 }
 
 /** Converts a failed call to the server's error message, or to a "no server" error. */
@@ -77,23 +103,4 @@ export function consoleFailure(error: unknown): unknown {
   if (!(error instanceof TRPCClientError)) return error;
   if (AppError.is(error.cause)) return error.cause;
   return new AppError('CONFLICT', error.message, { cause: error });
-}
-
-interface FetchInit {
-  readonly method?: string;
-  readonly body?: string;
-  readonly headers?: Readonly<Record<string, string>>;
-}
-
-async function fetchBySocket(socketPath: string, url: string, init: FetchInit): Promise<Response> {
-  const { pathname, search } = new URL(url);
-  const { method = 'GET', body, headers = {} } = init;
-  const request: ConsoleRequest = {
-    path: `${pathname}${search}`,
-    method,
-    headers,
-    ...(body === undefined ? {} : { body }),
-  };
-  const answer = await callConsole(socketPath, request);
-  return new Response(answer.body, { status: answer.status });
 }

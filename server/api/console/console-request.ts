@@ -47,13 +47,13 @@ function unreachable(socketPath: string, error: NodeJS.ErrnoException): AppError
   if (error.code === 'EACCES' || error.code === 'EPERM') {
     return new AppError(
       'FORBIDDEN',
-      `The server at ${socketPath} belongs to another user; run this as that user or as root.`,
+      `The server at ${socketPath} belongs to another user; run this as that user or as root, or use a token with "opsbro login URL".`,
       { cause: error },
     );
   }
   return new AppError(
     'UNREACHABLE',
-    `No server is running at ${socketPath}; start it, or set its data directory with --data.`,
+    `No server is running at ${socketPath}; start it, or set its data directory with --data. For a server on another host, run "opsbro login URL" and add --remote.`,
     { cause: error },
   );
 }

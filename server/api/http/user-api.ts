@@ -40,15 +40,20 @@ export const userWire = {
 const BASE_PATH = '/api/trpc/';
 /** Calls that carry whole packs or values. Unauthorised callers are rejected before unpacking. */
 const LARGE_CALLS = new Set([
+  'dashboards.save',
   'kv.put',
   'monitors.import',
   'monitors.removeMany',
   'monitors.setPaused',
+  'monitors.setSecrets',
   'packs.check',
+  'packs.edit',
   'packs.explain',
   'packs.preview',
   'packs.push',
   'packs.saveDraft',
+  'packs.setSecret',
+  'provisioning.applyFiles',
 ]);
 /** A reconnecting page repeats all its requests. */
 const FRAME_BYTES_MAX = 256 * 1024;

@@ -39,7 +39,10 @@ const OPTIONS = {
 
 const BACKUP_OPTIONS = {
   ...OPTIONS,
-  to: text('file', 'Output file. Default: the backup directory.').optional(),
+  to: text(
+    'file',
+    'Output file, on the server host only. Default: the backup directory.',
+  ).optional(),
   keys: z
     .boolean()
     .default(true)
@@ -84,7 +87,9 @@ async function backup(tools: CliTools, options: BackupOptions): Promise<void> {
     (await byServer(tools, options)) ?? (await backUpDirectly(tools, options));
   out.done();
   if (options.json) return out.json({ file, sizeBytes, keys: options.keys });
-  out.line(`Wrote ${file}, ${formatBytes(sizeBytes)}.`);
+  out.line(
+    `Wrote ${file}${tools.remoteUrl ? ' on the server host' : ''}, ${formatBytes(sizeBytes)}.`,
+  );
   if (options.keys) {
     out.line(
       'It contains the server keys, which allow impersonating this server. Store it securely.',
@@ -107,7 +112,7 @@ function assertWritable(file: string): void {
 
 async function runningPid(tools: CliTools, options: Options): Promise<number | undefined> {
   try {
-    return await tools.client(options).pid();
+    return await tools.consoleClient(options).pid();
   } catch (error) {
     if (isNotListening(error)) return undefined;
     throw error;
@@ -118,10 +123,10 @@ async function runningPid(tools: CliTools, options: Options): Promise<number | u
 async function byServer(tools: CliTools, options: BackupOptions): Promise<Written | undefined> {
   const { out } = tools;
   const client = tools.client(options);
-  if ((await runningPid(tools, options)) === undefined) return undefined;
+  if (!tools.remoteUrl && (await runningPid(tools, options)) === undefined) return undefined;
+  const { directory } = await client.api.backups.state.query();
   out.step('the server is writing the backup');
   const { name, sizeBytes } = await client.api.backups.create.mutate({ withKeys: options.keys });
-  const { directory } = await client.api.backups.state.query();
   const made = join(directory, name);
   if (options.to === undefined) return { file: made, sizeBytes };
   const file = resolve(options.to);

@@ -37,8 +37,8 @@ export const BUILD_COMMANDS = [
     summary: 'Publish a signed build for agent upgrades.',
     options: SERVER_OPTIONS,
     arguments: { directory: z.string().describe('Directory that "opsbro builds sign" signed.') },
-    async run({ options, arguments: { directory }, client, places, out }) {
-      const { api, pid } = client(options);
+    async run({ options, arguments: { directory }, consoleClient, places, out }) {
+      const { api, pid } = consoleClient(options);
       // Copy nothing unless a server is running.
       await pid();
       const build = await withUpload(places.serverDirectory(options), directory, (upload) =>

@@ -20,7 +20,7 @@ export const CREATE_ADMIN_COMMANDS = [
     arguments: { email: z.string().describe('Email address of the account.') },
     async run({ options, arguments: { email }, ...tools }) {
       const password = (await readPassword(options.passwordFile)).replace(/\r?\n$/, '');
-      const client = tools.client(options);
+      const client = tools.consoleClient(options);
       const link = await client.setUpLink();
       if (link === undefined) {
         throw new AppError(

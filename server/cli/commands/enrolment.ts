@@ -134,4 +134,5 @@ async function showKeys(tools: CliTools, options: Options): Promise<void> {
     keys.map((key) => [key.fingerprint, key.state, new Date(key.createdMs).toISOString()]),
   );
   tools.out.line(`Agents still on an old key: ${agentsOnOldKey}.`);
+  if (tls.spkiPin !== '') tools.out.line(`Certificate pin: ${tls.spkiPin}`);
 }

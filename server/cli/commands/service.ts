@@ -68,7 +68,7 @@ async function install(
   requireSystemd(machine);
   const service = systemdService(machine, SERVER_SERVICE);
   const data = resolve(options.data);
-  const client = tools.client({ data });
+  const client = tools.consoleClient({ data });
   const serverPid = () => client.pid().catch(() => undefined);
 
   const existingPid = await serverPid();

@@ -3,6 +3,7 @@ import type { ServerHealth } from '@/common/admin/server-health';
 import { formatVersion } from '@/common/base/commit';
 import { AppError } from '@/common/base/errors';
 import { formatBytes } from '@/common/base/format';
+import { errorData } from '@/server/api/console/console-client';
 import type { LocationOptions } from '../cli-locations';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
 import { SERVER_OPTIONS } from '../options';
@@ -47,36 +48,39 @@ async function status(
 ): Promise<void> {
   const { out } = tools;
   const client = tools.client(options);
-  const [pid, health, backups] = [
-    await client.pid(),
-    await client.api.health.server.query(),
-    await client.api.backups.state.query(),
-  ];
+  const pid = tools.remoteUrl ? null : await tools.consoleClient(options).pid();
+  const health = await client.api.health.server.query();
+  // Only an admin's token may read it.
+  const backups = await client.api.backups.state.query().catch((error: unknown) => {
+    if (errorData(error).code === 'FORBIDDEN') return null;
+    throw error;
+  });
   const { problems } = health;
   if (options.json) out.json({ pid, health, backups, problems });
-  else printStatus(out, pid, health, backups.lastOkMs);
+  else printStatus(out, tools.remoteUrl ?? `pid ${pid}`, health, backups?.lastOkMs);
   if (options.check && problems.length > 0)
     throw new AppError('CONFLICT', `The server needs attention: ${problems[0]}`);
 }
 
 function printStatus(
   out: CliTools['out'],
-  pid: number,
+  location: string,
   health: ServerHealth,
-  last: number | null,
+  last: number | null | undefined,
 ): void {
   const state = health.state === 'ok' ? 'ok' : health.state.toUpperCase();
   const { database, ingest } = health;
-  out.line(`OpsBro ${formatVersion(health.version, health.commit)}, pid ${pid}: ${state}`);
+  out.line(`OpsBro ${formatVersion(health.version, health.commit)}, ${location}: ${state}`);
   for (const problem of health.problems) out.line(`  problem: ${problem}`);
   const size = database.sizeBytes === null ? '' : `, ${formatBytes(database.sizeBytes)}`;
   out.line(`  database: ${database.version}${size}`);
   out.line(`  agents connected: ${ingest.agentsConnected}, samples ingested: ${ingest.samples}`);
+  if (last === undefined) return;
   out.line(`  last backup: ${last === null ? 'none yet' : new Date(last).toISOString()}`);
 }
 
 async function setUpLink(tools: CliTools, options: Options): Promise<void> {
-  const link = await tools.client(options).setUpLink();
+  const link = await tools.consoleClient(options).setUpLink();
   if (link === undefined) {
     throw new AppError(
       'CONFLICT',

@@ -28,7 +28,7 @@ export const TOKEN_COMMANDS = [
   }),
   defineCommand({
     path: 'tokens list',
-    summary: 'List the API tokens of all accounts.',
+    summary: 'List your API tokens or, as an admin, those of all accounts.',
     options: SERVER_OPTIONS,
     arguments: {},
     run: (given) => list(given, given.options),
@@ -74,7 +74,9 @@ async function create(tools: CliTools, name: string, options: CreateOptions): Pr
 }
 
 async function list(tools: CliTools, options: Options): Promise<void> {
-  const tokens = await tools.client(options).api.tokens.list.query({ all: true });
+  const { api } = tools.client(options);
+  const all = (await api.auth.me.query())?.role === 'admin';
+  const tokens = await api.tokens.list.query({ all });
   if (options.json) return tools.out.json(tokens);
   tools.out.table(
     ['id', 'name', 'owner', 'scopes', 'expires', 'status'],

@@ -45,7 +45,7 @@ test('the CLI puts all nodes with a role into maintenance', async () => {
   // It starts by the caller's clock, shortly before the server evaluates it.
   rig.clock.jumpWall(Date.now() + HOUR / 2 - rig.clock.wallMs());
   const token = await apiToken(server, ['*:read', 'silences:write']);
-  const environment = { opsbro: { TOKEN: token, URL: server.url } } as unknown as Environment;
+  const environment = { remote: { token, url: server.url } } as unknown as Environment;
   const door = openAlertClient({
     environment,
     agent: () => Promise.reject(new Error('no agent is asked')),

@@ -56,7 +56,7 @@ export const OPERATIONS = {
       enrolment.rotateServerKey, zones.rotateKey, zones.forceKey`,
     server: `keys rotate`,
     agent: `alerts unack, alerts unsilence, monitoring forget, agent rotate-key, gossip leave,
-      leave, raft remove`,
+      leave, raft remove, login, logout`,
   }),
   /** Overwrites only an output that the caller names, or with a flag such as --erase. */
   optIn: operations({

@@ -62,7 +62,8 @@ describe('a token', () => {
     expect((await call('nodes.overview', bearer(reads))).status).toBe(200);
     expect(await call('users.list', bearer(reads))).toMatchObject({
       status: 403,
-      message: 'The token "ci" lacks the scope users:read.',
+      message:
+        'The token "ci" lacks the scope users:read. Create one that has it in Settings → API tokens.',
     });
     const all = await create(browser, { scopes: ['*:read', '*:write'] });
     const body = JSON.stringify({ json: wanted });

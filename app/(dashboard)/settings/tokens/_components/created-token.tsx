@@ -5,7 +5,7 @@ import { CodeLine } from '@/app/_components/ui/code-line';
 import { Dialog, DialogFooter } from '@/app/_components/ui/dialog';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { StatusIcon } from '@/app/_components/ui/status';
-import { clientExample, curlExample } from './prepare-example';
+import { clientExample, curlExample, loginExample } from './prepare-example';
 
 interface CreatedTokenProps {
   readonly token: string;
@@ -15,10 +15,12 @@ interface CreatedTokenProps {
   readonly onClose: () => void;
 }
 
+const EXAMPLES = { curl: curlExample, client: clientExample, login: loginExample };
+
 /** Shows a new token once, with a usage example. */
 export function CreatedToken({ token, scopes, pin, onClose }: CreatedTokenProps) {
-  const [kind, setKind] = useState<'curl' | 'client'>('curl');
-  const example = kind === 'curl' ? curlExample : clientExample;
+  const [kind, setKind] = useState<keyof typeof EXAMPLES>('curl');
+  const example = EXAMPLES[kind];
   return (
     <Dialog title="Your new token" onClose={onClose} className="sm:max-w-xl">
       <div className="flex flex-col gap-4 p-4">
@@ -37,6 +39,7 @@ export function CreatedToken({ token, scopes, pin, onClose }: CreatedTokenProps)
               options={[
                 { value: 'curl', label: 'curl' },
                 { value: 'client', label: 'TypeScript' },
+                { value: 'login', label: 'Command line' },
               ]}
             />
           </div>
@@ -46,8 +49,10 @@ export function CreatedToken({ token, scopes, pin, onClose }: CreatedTokenProps)
             copyLabel="Copy example"
           />
           <p className="text-small text-ink-3">
-            The example reads the token from OPSBRO_TOKEN to keep it out of process lists and shell
-            history.
+            {kind === 'login'
+              ? 'The command asks for the token'
+              : 'The example reads the token from OPSBRO_TOKEN'}{' '}
+            to keep it out of process lists and shell history.
           </p>
         </div>
         <DialogFooter>

@@ -20,3 +20,7 @@ export function curlExample(target: CallTarget, scopes: readonly string[]): stri
 export function clientExample(target: CallTarget, scopes: readonly string[]): string {
   return clientText(target, probeFor(scopes));
 }
+
+export function loginExample({ origin, pin }: CallTarget): string {
+  return `opsbro login '${origin}'${pin === null ? '' : ` --pin '${pin}'`}`;
+}
