@@ -79,6 +79,11 @@ export const revisionRouter = router({
     .input(validatedDraft)
     .mutation(({ ctx, input }) => ctx.services.revisions.preview(input, ctx.actor)),
 
+  /** Get a draft's files as the server shows them, with placeholders for secrets. Stores nothing. */
+  mask: operatorProcedure
+    .input(packDraft)
+    .mutation(({ ctx, input }) => ctx.services.revisions.mask(input)),
+
   /** Validate a draft and return errors with line numbers. */
   check: operatorProcedure
     .input(packDraft)

@@ -120,6 +120,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       };
     },
 
+    /** @throws {AppError} INVALID for a malformed file, whose secrets could not be found */
+    async mask(draft: PackDraft): Promise<PackDraft['changes']> {
+      await validateTexts(database, draft);
+      return (await maskDraft(database, deps, draft)).changes;
+    },
+
     unmatched: async (scope: string): Promise<string[]> =>
       findUnmatchedSettings(database, scope, (await filesWithTexts(database, scope)).files),
 

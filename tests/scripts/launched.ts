@@ -72,8 +72,8 @@ export class Launched implements AsyncDisposable {
 
 /** A production environment, without the caller's `OPSBRO_` variables or `NODE_ENV`. */
 export function bareEnvironment(): NodeJS.ProcessEnv {
-  const { PATH = '', HOME = '' } = process.env;
-  return { PATH, HOME, NODE_ENV: 'production' };
+  const { PATH = '', HOME = '', OPSBRO_LOGIN_FILE } = process.env;
+  return { PATH, HOME, OPSBRO_LOGIN_FILE, NODE_ENV: 'production' };
 }
 
 /** Polls, so that load slows a test down instead of failing it. */

@@ -221,6 +221,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'nodes.watch': 'viewer',
   'packs.catalogue': 'viewer',
   'packs.check': 'operator',
+  'packs.mask': 'operator',
   'packs.differences': 'operator',
   'packs.draft': 'operator',
   'packs.saveDraft': 'operator',

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { systemClock } from '@/common/node/system-clock';
 import { openConsoleServer } from '@/server/api/console/console-server';
 import type { CliOutput } from '@/server/cli/cli-output';
+import type { CliEnvironment } from '@/server/cli/env';
 import { runServerProgram } from '@/server/cli/program';
 import { quietLog } from './test-database';
 import { admin, startTestServer, type TestServer } from './test-server';
@@ -19,6 +20,7 @@ export interface CommandResult {
 /** A server without nodes, and its command line. */
 export interface ConsoleRig extends AsyncDisposable {
   readonly server: TestServer;
+  readonly data: string;
   readonly api: ReturnType<TestServer['as']>;
   run(...words: string[]): Promise<CommandResult>;
   /** Creates a folder with these files. */
@@ -38,8 +40,12 @@ export function writeTexts(folder: string, files: Texts): void {
 }
 
 /** Runs `opsbro server` in this process. */
-export async function runServerCommand(
-  data: string,
+export function runServerCommand(data: string, words: readonly string[]): Promise<CommandResult> {
+  return runServerCommandIn({}, [...words, '--data', data]);
+}
+
+export async function runServerCommandIn(
+  environment: Partial<CliEnvironment>,
   words: readonly string[],
 ): Promise<CommandResult> {
   const stdout: string[] = [];
@@ -52,9 +58,9 @@ export async function runServerCommand(
     step: () => undefined,
     done: () => undefined,
   };
-  const code = await runServerProgram([...words, '--data', data], {
+  const code = await runServerProgram(words, {
     out,
-    environment: { data: undefined, databaseUrl: undefined, user: 'root' },
+    environment: { data: undefined, databaseUrl: undefined, user: 'root', ...environment },
     projectDirectory: '/nowhere',
     clock: systemClock,
   });
@@ -76,6 +82,7 @@ export async function startConsoleRig(): Promise<ConsoleRig> {
   const api = server.as(admin);
   const rig: ConsoleRig = {
     server,
+    data,
     api,
     run: (...words) => runServerCommand(data, words),
     folder(files = {}) {

@@ -49,6 +49,7 @@ const LARGE_CALLS = new Set([
   'packs.check',
   'packs.edit',
   'packs.explain',
+  'packs.mask',
   'packs.preview',
   'packs.push',
   'packs.saveDraft',

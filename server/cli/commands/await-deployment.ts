@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MINUTE_MS } from '@/common/base/duration';
-import { AppError } from '@/common/base/errors';
+import { AppError, messageOf } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import type { NodeConvergence } from '@/common/packs/node-convergence';
 import type { PackNodeRow } from '@/common/packs/pack-revision';
@@ -59,6 +59,8 @@ export async function awaitDeployment<Result extends { readonly revision: number
   try {
     if (planOf(options) !== undefined && !shouldWait(options)) return;
     progress = await poll(tools, options, result.revision);
+  } catch (error) {
+    throw pollFailure(tools, result.revision, error);
   } finally {
     // A script needs the saved revision even if the server has stopped responding.
     if (options.json) tools.out.json({ ...result, nodes: progress?.nodes });
@@ -72,6 +74,12 @@ export async function awaitDeployment<Result extends { readonly revision: number
   if (!options.json && nodes.length > 0) for (const line of linesOf(nodes)) tools.out.line(line);
   requireApplied(nodes);
   if (shouldWait(options)) requireConverged(progress);
+}
+
+/** A pipeline must not mistake a lost connection or an expired token for a refused push. */
+function pollFailure({ remoteUrl }: CliTools, revision: number, error: unknown): unknown {
+  const message = `Revision ${revision} is saved, but its result is unknown. ${messageOf(error)}`;
+  return remoteUrl ? new ExitError(EXIT_UNCONFIRMED, message) : error;
 }
 
 async function poll(
@@ -172,7 +180,7 @@ function requireConverged({ nodes, rollout }: Progress): void {
   if (rollout !== undefined && isOpen(rollout.state))
     throw new ExitError(
       EXIT_UNCONFIRMED,
-      'Timed out before the rollout ended. Progress: opsbro packs rollout status',
+      `Timed out before the rollout ended. ${rollout.reason && `${rollout.reason} `}Progress: opsbro packs rollout status`,
     );
   if (nodes.length === 0 || inState(nodes, 'converged').length < nodes.length)
     throw new ExitError(EXIT_UNCONFIRMED, message);

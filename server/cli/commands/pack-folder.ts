@@ -1,7 +1,13 @@
 import { AppError } from '@/common/base/errors';
 import { readPackFolder } from '@/common/node/pack-folder';
 import { roleOf } from '@/common/packs/pack-file-role';
-import type { FileDifference, PackDraft, TextDifference } from '@/common/packs/pack-revision';
+import type {
+  FileDifference,
+  PackDraft,
+  PackFileText,
+  TextDifference,
+} from '@/common/packs/pack-revision';
+import { SECRET_PLACEHOLDER } from '@/common/packs/parameters/pack-secret';
 import type { ConsoleClient } from '@/server/api/console/console-client';
 import type { CliOutput } from '../cli-output';
 import { pulledPaths } from './pull-record';
@@ -15,6 +21,8 @@ export interface PlannedFile extends Pick<FileDifference, 'path' | 'change'> {
 export interface PushPlan {
   readonly draft: PackDraft & { readonly codeFiles: string[] };
   readonly files: readonly PlannedFile[];
+  /** The deployed texts, by path. */
+  readonly present: ReadonlyMap<string, string>;
   /** There is nothing to push. */
   readonly isDeployed?: true;
 }
@@ -33,28 +41,27 @@ export async function planPush(
 ): Promise<PushPlan> {
   const { revision: base, sourced, files: stored } = await api.packs.files.query({ scope });
   const { files: wanted, skipped, codeFiles } = readPackFolder(folder);
-  if (skipped.length > 0) {
-    out?.line(
-      `Skipped, because only definitions and text files can be pushed: ${skipped.join(', ')}.`,
-    );
-  }
-  for (const { path } of wanted) {
-    if (roleOf(path.slice(path.indexOf('/') + 1)).is === 'not-loaded')
-      out?.line(`Warning: ${path}: not loaded. Move it to a folder such as checks or compliance.`);
-  }
+  if (out !== undefined) printNotices(out, wanted, skipped);
   const present = new Map(stored.map(({ path, text }) => [path, text]));
   const texts = new Map(wanted.map(({ path, text }) => [path, text]));
   const changes = [
     ...wanted.filter(({ path, text }) => present.get(path) !== text),
     ...stored.filter(({ path }) => !texts.has(path)).map(({ path }) => ({ path, text: null })),
   ];
-  if (changes.length === 0) {
+  const isSame =
+    allowsDeployed && (await differOnlyByMasks(api, { scope, base, changes }, present));
+  if (changes.length === 0 || isSame) {
     // After a restore, nodes that run a lost revision need the same files under a higher number.
     const nodes = await api.packs.nodes.query({ scope });
     const settled = allowsDeployed ? ['applied', 'partial'] : ['applied'];
     if (nodes.every(({ status, revision }) => settled.includes(status) || revision < base)) {
       if (allowsDeployed)
-        return { draft: { scope, base, changes, codeFiles }, files: [], isDeployed: true };
+        return {
+          draft: { scope, base, changes: [], codeFiles },
+          present,
+          files: [],
+          isDeployed: true,
+        };
       throw new AppError('CONFLICT', `${folder} is already deployed.`);
     }
   }
@@ -74,7 +81,38 @@ export async function planPush(
       isServerEdit: edited.has(path),
     }),
   );
-  return { draft: { scope, base, changes, codeFiles }, files };
+  return { draft: { scope, base, changes, codeFiles }, present, files };
+}
+
+function printNotices(
+  out: CliOutput,
+  wanted: readonly PackFileText[],
+  skipped: readonly string[],
+): void {
+  if (skipped.length > 0) {
+    out.line(
+      `Skipped, because only definitions and text files can be pushed: ${skipped.join(', ')}.`,
+    );
+  }
+  for (const { path } of wanted) {
+    if (roleOf(path.slice(path.indexOf('/') + 1)).is === 'not-loaded')
+      out.line(`Warning: ${path}: not loaded. Move it to a folder such as checks or compliance.`);
+  }
+}
+
+/** A file that holds a secret never equals the server's copy, which has a placeholder. */
+async function differOnlyByMasks(
+  api: ConsoleClient['api'],
+  draft: PackDraft,
+  present: PushPlan['present'],
+): Promise<boolean> {
+  const { changes } = draft;
+  if (
+    changes.length === 0 ||
+    changes.some(({ path }) => !present.get(path)?.match(SECRET_PLACEHOLDER))
+  )
+    return false;
+  return (await api.packs.mask.mutate(draft)).every(({ path, text }) => present.get(path) === text);
 }
 
 const VERBS = { added: 'add', changed: 'overwrite', removed: 'remove' } as const;

@@ -1,16 +1,28 @@
 import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
+import { unifiedDiff } from '@/common/base/unified-diff';
 import { stateLabel } from '@/common/compliance/compliance';
 import { type FleetPreview, isNoChange, type PackPreview } from '@/common/packs/pack-preview';
 import { detectorOutcome } from '@/common/packs/preview-findings';
+import type { ApiClient } from '@/server/api/console/console-client';
 import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../define-command';
-import { fileLines, planPush, replaceRefusal } from './pack-folder';
+import { fileLines, type PushPlan, planPush, replaceRefusal } from './pack-folder';
 
 interface Options extends LocationOptions, JsonOption {
   readonly scope: string;
   readonly skipValidation: boolean;
+  readonly diff: boolean;
+  readonly strict: boolean;
 }
+
+const NO_CHANGES: FleetPreview = {
+  answers: [],
+  silent: [],
+  faults: [],
+  storedFaults: [],
+  warnings: [],
+};
 
 /** `packs preview`: what a push would change, node by node; nothing is applied. */
 export async function previewFolder(
@@ -19,23 +31,53 @@ export async function previewFolder(
   options: Options,
 ): Promise<void> {
   const { api } = client(options);
-  const { scope, json, skipValidation } = options;
-  const plan = await planPush({ api, ...(!json && { out }) }, folder, scope);
-  const preview = await api.packs.preview.mutate({ ...plan.draft, skipValidation });
+  const { scope, json, skipValidation, diff, strict } = options;
+  const plan = await planPush({ api, ...(!json && { out }) }, folder, scope, diff || strict);
+  const preview = plan.isDeployed
+    ? NO_CHANGES
+    : await api.packs.preview.mutate({ ...plan.draft, skipValidation });
   const refusal = replaceRefusal(plan);
-  if (json) out.json({ ...preview, files: plan.files, needsReplace: refusal !== undefined });
-  else {
-    const lines = [
-      ...fileLines(plan.files),
-      ...linesOf(preview),
-      ...preview.warnings.map((warning) => `Warning: ${warning}`),
-      ...preview.storedFaults.map((fault) => `Warning: already deployed: ${fault}`),
-      ...(refusal === undefined ? [] : [`A push without --replace would be refused. ${refusal}`]),
-    ];
-    for (const line of lines) out.line(line);
-  }
-  if (preview.faults.length > 0)
-    throw new AppError('INVALID', ['A push would be rejected:', ...preview.faults].join('\n'));
+  // The secrets of an invalid file cannot be found.
+  const patch = diff && preview.faults.length === 0 ? await diffText(api, plan) : undefined;
+  if (json)
+    out.json({ ...preview, files: plan.files, needsReplace: refusal !== undefined, diff: patch });
+  else for (const line of previewLines(plan, preview, patch, strict)) out.line(line);
+  const faults = [...preview.faults, ...(strict ? strictFaults(preview, refusal) : [])];
+  if (faults.length > 0)
+    throw new AppError('INVALID', ['A push would be rejected:', ...faults].join('\n'));
+}
+
+async function diffText(api: ApiClient['api'], { draft, present }: PushPlan): Promise<string> {
+  const { scope, base, changes } = draft;
+  const masked = changes.length === 0 ? [] : await api.packs.mask.mutate({ scope, base, changes });
+  return masked
+    .flatMap(({ path, text }) => unifiedDiff(path, present.get(path) ?? '', text ?? '') || [])
+    .join('\n');
+}
+
+function strictFaults({ answers }: FleetPreview, refusal: string | undefined): string[] {
+  const onNodes = new Set(answers.flatMap(({ preview }) => preview.faults));
+  return [...onNodes, ...(refusal === undefined ? [] : [refusal])];
+}
+
+function previewLines(
+  plan: PushPlan,
+  preview: FleetPreview,
+  patch: string | undefined,
+  isStrict: boolean,
+): string[] {
+  const { isDeployed, draft, files } = plan;
+  // With --strict, it is part of the error.
+  const refusal = isStrict ? undefined : replaceRefusal(plan);
+  if (isDeployed) return [`No changes. Revision ${draft.base} of ${draft.scope} is deployed.`];
+  return [
+    ...fileLines(files),
+    ...(patch ? ['', ...patch.split(/\r?\n/), ''] : []),
+    ...linesOf(preview),
+    ...preview.warnings.map((warning) => `Warning: ${warning}`),
+    ...preview.storedFaults.map((fault) => `Warning: already deployed: ${fault}`),
+    ...(refusal === undefined ? [] : [`A push without --replace would be refused. ${refusal}`]),
+  ];
 }
 
 function linesOf({ answers, silent }: FleetPreview): string[] {

@@ -54,7 +54,14 @@ export const PACK_COMMANDS = [
     path: 'packs preview',
     summary:
       'List the files that a push changes, and its effect on every node. Exits 1 if they are invalid.',
-    options: { ...SCOPED_OPTIONS, skipValidation },
+    options: {
+      ...SCOPED_OPTIONS,
+      skipValidation,
+      diff: flag('Show a unified diff, without secret parameters. An unchanged folder exits 0.'),
+      strict: flag(
+        'Also exit 1 if a node would reject it, or a push needs --replace. An unchanged folder exits 0.',
+      ),
+    },
     arguments: { folder: z.string().describe('Folder of packs.') },
     run: (given) => previewFolder(given, given.arguments.folder, given.options),
   }),
@@ -109,6 +116,8 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
     if (!options.json) tools.out.line(`No changes. Revision ${base} of ${scope} is deployed.`);
     return awaitDeployment(tools, options, { scope, revision: base, base, files });
   }
+  // A token that cannot follow the deployment must not start it.
+  if (tools.remoteUrl && shouldWait(options)) await api.rollouts.list.query({ scope });
   const source = sourceOf(folder);
   const printed = options.json ? [] : await warnOfOldAgents(tools, options, draft);
   const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout, skipValidation });

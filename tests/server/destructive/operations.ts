@@ -82,7 +82,7 @@ export const OPERATIONS = {
       checks.heartbeat, collectors.run, compliance.waive, compliance.pause,
       compliance.resume, dashboards.addPanel, demo.trigger, demonstration.wish,
       devices.test, enrolment.create, enrolment.approve, lab.evaluate, metrics.write,
-      metrics.copyHistory, monitors.import, monitors.test, packs.preview, packs.check,
+      metrics.copyHistory, monitors.import, monitors.test, packs.preview, packs.check, packs.mask,
       packs.explain, packs.recheck, packs.edit, packs.draftRule, packs.createCheck, packs.createService, rollouts.pause, rollouts.resume,
       rollouts.approve, silences.create, statusPage.createIncident, tokens.create,
       users.invite, users.resetLink, users.unlock, zones.create`,
