@@ -36,6 +36,7 @@ const { metafile } = await build({
   entryPoints: {
     main: 'server/main.ts',
     cli: 'server/cli/cli.ts',
+    'print-outline': 'server/cli/print-outline.ts',
     'pglite-worker': 'server/db/pglite-worker.ts',
     'transfer-program': 'server/db/transfer/transfer-program.ts',
   },
@@ -53,6 +54,10 @@ const { metafile } = await build({
   logLevel: 'warning',
 });
 writeFileSync(`${fresh}/LICENSES.txt`, bundledLicences(Object.keys(metafile.inputs)));
+writeFileSync(
+  `${fresh}/commands.json`,
+  execFileSync(process.execPath, [`${fresh}/print-outline.mjs`]),
+);
 execFileSync(process.execPath, [`${fresh}/pglite-worker.mjs`, `${fresh}/empty-database`], {
   stdio: ['ignore', 'ignore', 'inherit'],
 });

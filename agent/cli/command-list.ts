@@ -160,6 +160,8 @@ export const COMMANDS: Readonly<Record<string, () => Promise<{ readonly default:
   completion: () => import('./commands/completion'),
 };
 
-export function loadCommands(): Promise<Command[]> {
-  return Promise.all(Object.values(COMMANDS).map(async (load) => (await load()).default));
+/** @param depthMax the most words in a path; loading fewer commands is faster */
+export function loadCommands(depthMax = Number.POSITIVE_INFINITY): Promise<Command[]> {
+  const wanted = Object.entries(COMMANDS).filter(([path]) => path.split(' ').length <= depthMax);
+  return Promise.all(wanted.map(async ([, load]) => (await load()).default));
 }

@@ -1,128 +1,195 @@
+import {
+  type CommandOutline,
+  listedBelow,
+  outlineGroup,
+  shortSummary,
+} from '@/common/node/cli/command-outline';
+
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];
 
-interface CompletedCommand {
-  readonly path: string;
-  readonly summary: string;
-  readonly options: readonly { readonly flag: string; readonly help: string }[];
-}
+/** Commands whose argument is completed with `opsbro GROUP list --names`, and that group. */
+const NAME_SOURCES: Readonly<Record<string, string>> = {
+  'collectors show': 'collectors',
+  'collectors run': 'collectors',
+  'collectors wait-ok': 'collectors',
+  'packs show': 'packs',
+  'packs overload': 'packs',
+};
 
-/** Commands that take a collector name, completed from the running agent. */
-const TAKES_COLLECTOR = ['collectors show', 'collectors run', 'collectors wait-ok'];
-/** Commands whose first argument is a pack name, completed from the pack files. */
-const TAKES_PACK = ['packs show', 'packs overload'];
-const PACK_NAMES = 'opsbro packs list --names 2>/dev/null';
-const COLLECTOR_NAMES = 'opsbro collectors list --names 2>/dev/null';
+/** What may follow a command or group. Each field becomes a shell variable. */
+type Candidates = {
+  /** Subcommands, or the choices of an argument. */
+  readonly operands: readonly string[];
+  readonly flags: readonly string[];
+  /** The flags that have a value. */
+  readonly valued: readonly string[];
+  /** Such as `--state=alive`. */
+  readonly choices: readonly string[];
+  /** See `NAME_SOURCES`. */
+  readonly lister: readonly string[];
+};
+
+/** Joins a word and its description in a shell's format. */
+type Describe = (word: string, summary: string) => string;
 
 /**
- * Generates the shell completion script for `opsbro` from the commands, so it is never out of date.
+ * Generates the completion script for `opsbro`. In every shell, `_opsbro_at` sets the `Candidates`
+ * of a command path, and `_opsbro` follows the typed words to the longest path. File names are
+ * offered where there are no candidates.
  */
-export function completionScript(shell: Shell, commands: readonly CompletedCommand[]): string {
+export function completionScript(shell: Shell, outlines: readonly CommandOutline[]): string {
   const write = { bash: bashScript, zsh: zshScript, fish: fishScript }[shell];
-  return write(commands);
+  return write(outlines);
 }
 
-function bashScript(commands: readonly CompletedCommand[]): string {
+function candidateTable(
+  outlines: readonly CommandOutline[],
+  describe: Describe,
+): [string, Candidates][] {
+  const typable = outlines.filter((one) => !one.isHidden || one.isGroup || one.aliasFor);
+  return [outlineGroup('', ''), ...typable].map((outline) => {
+    const { path, options } = outline;
+    const subcommands = listedBelow(outlines, outline).flatMap((below) => {
+      const name = below.path.slice(path.length).trim();
+      return name.includes(' ') ? [] : describe(name, shortSummary(below.summary));
+    });
+    const lister = NAME_SOURCES[path];
+    const candidates: Candidates = {
+      operands: [...subcommands, ...outline.choices],
+      flags: [...options, { flag: '--help', help: 'Show help.' }].map(({ flag, help }) =>
+        describe(flag, shortSummary(help)),
+      ),
+      valued: options.filter(({ hasValue }) => hasValue).map(({ flag }) => flag),
+      choices: options.flatMap(({ flag, choices }) => choices.map((one) => `${flag}=${one}`)),
+      lister: lister === undefined ? [] : [lister],
+    };
+    return [`opsbro ${path}`.trim(), candidates];
+  });
+}
+
+/** For bash and zsh. `_opsbro_find` receives the words before the cursor. */
+function lookupFunctions(outlines: readonly CommandOutline[], describe: Describe): string {
+  const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
+  const cases = candidateTable(outlines, describe).map(([path, candidates]) => {
+    const lists = Object.entries(candidates).map(
+      ([name, words]) => `${name}=(${words.map(quote).join(' ')})`,
+    );
+    return `    ${quote(path)}) ${lists.join('; ')} ;;`;
+  });
+  return `_opsbro_at() {
+  case "$1" in
+${cases.join('\n')}
+    *) return 1 ;;
+  esac
+}
+_opsbro_find() {
+  local found='' word
+  _opsbro_at opsbro
+  for word in "$@"; do
+    case "$word" in help | -D | --debug | --no-color) continue ;; esac
+    _opsbro_at "opsbro$found $word" || break
+    found="$found $word"
+  done
+  case "$found $*" in ' packs '*' --scope'*) _opsbro_at "opsbro server$found" || true ;; esac
+}`;
+}
+
+function bashScript(outlines: readonly CommandOutline[]): string {
   return `# opsbro completion bash > /etc/bash_completion.d/opsbro
+${lookupFunctions(outlines, (word) => word)}
 _opsbro() {
-  local word="\${COMP_WORDS[COMP_CWORD]}" path="\${COMP_WORDS[1]:-} \${COMP_WORDS[2]:-}" words=""
-  if [ "$COMP_CWORD" -eq 1 ]; then
-    words="${topics(commands).join(' ')}"
-  elif [ "$COMP_CWORD" -eq 2 ] && [[ "$word" != -* ]]; then
-    case "\${COMP_WORDS[1]}" in
-${topics(commands)
-  .filter((topic) => verbs(commands, topic).length > 0)
-  .map((topic) => `      ${topic}) words="${verbs(commands, topic).join(' ')}" ;;`)
-  .join('\n')}
-      completion) words="${SHELLS.join(' ')}" ;;
-    esac
+  local word="\${COMP_WORDS[COMP_CWORD]}" previous="\${COMP_WORDS[COMP_CWORD-1]}" one
+  local -a operands flags valued choices lister offered=()
+  _opsbro_find "\${COMP_WORDS[@]:1:COMP_CWORD-1}"
+  # Bash splits --flag=value into three words.
+  [[ "$word" != = ]] || word=''
+  [[ "$previous" != = ]] || previous="\${COMP_WORDS[COMP_CWORD-2]}"
+  if [[ " \${valued[*]} " == *" $previous "* ]]; then
+    for one in "\${choices[@]}"; do [[ "$one" != "$previous="* ]] || offered+=("\${one#*=}"); done
   elif [[ "$word" == -* ]]; then
-    case "$path" in
-${commands.map(({ path, options }) => `      "${startOf(path)}"*) words="${options.map(({ flag }) => flag).join(' ')}" ;;`).join('\n')}
-    esac
+    offered=("\${flags[@]}")
+  elif [[ -n "\${lister[*]}" ]]; then
+    while read -r one; do offered+=("$one"); done < <(opsbro "$lister" list --names 2>/dev/null)
   else
-    case "$path" in
-      ${TAKES_COLLECTOR.map((path) => `"${path}"`).join(' | ')}) words="$(${COLLECTOR_NAMES})" ;;
-      ${TAKES_PACK.map((path) => `"${path}"`).join(' | ')}) words="$(${PACK_NAMES})" ;;
-${deepPaths(commands)
-  .map(([start, last]) => `      "${start}") words="${last.join(' ')}" ;;`)
-  .join('\n')}
-    esac
+    offered=("\${operands[@]}")
   fi
-  COMPREPLY=($(compgen -W "$words" -- "$word"))
+  COMPREPLY=()
+  for one in "\${offered[@]}"; do [[ "$one" != "$word"* ]] || COMPREPLY+=("$one"); done
 }
-complete -F _opsbro opsbro`;
+complete -o default -F _opsbro opsbro`;
 }
 
-function zshScript(commands: readonly CompletedCommand[]): string {
+function zshScript(outlines: readonly CommandOutline[]): string {
   return `#compdef opsbro
 # opsbro completion zsh > "\${fpath[1]}/_opsbro"
-autoload -U +X bashcompinit && bashcompinit
-${bashScript(commands).split('\n').slice(1).join('\n')}`;
+${lookupFunctions(outlines, (word, summary) => `${word}:${summary}`)}
+_opsbro() {
+  local previous="$words[CURRENT-1]"
+  local -a operands flags valued choices lister offered
+  _opsbro_find "\${(@)words[2,CURRENT-1]}"
+  compset -P 1 '--*=' && previous="\${IPREFIX%=}"
+  if [[ " $valued " == *" $previous "* ]]; then
+    offered=(\${\${(M)choices:#$previous=*}#*=})
+  elif [[ "$PREFIX" == -* ]]; then
+    offered=($flags)
+  elif (( $#lister )); then
+    offered=($(opsbro $lister list --names 2>/dev/null))
+  else
+    offered=($operands)
+  fi
+  if (( $#offered )); then _describe opsbro offered; else _files; fi
+}
+# Loaded from fpath, this file is the body of the first call.
+if [[ "$zsh_eval_context[-1]" == loadautofunc ]]; then _opsbro; else compdef _opsbro opsbro; fi`;
 }
 
-function fishScript(commands: readonly CompletedCommand[]): string {
-  const lines = ['# opsbro completion fish > ~/.config/fish/completions/opsbro.fish'];
-  lines.push('complete -c opsbro -f');
-  for (const topic of topics(commands)) {
-    const { summary = `${topic} commands` } = commands.find(({ path }) => path === topic) ?? {};
-    lines.push(`complete -c opsbro -n __fish_use_subcommand -a ${topic} -d ${quoted(summary)}`);
-  }
-  lines.push(...commands.flatMap(fishLines));
-  lines.push(
-    `complete -c opsbro -n '__fish_seen_subcommand_from completion' -a ${quoted(SHELLS.join(' '))}`,
-  );
-  return lines.join('\n');
-}
-
-function fishLines({ path, summary, options }: CompletedCommand): string[] {
-  const words = path.split(' ');
-  const lines = words.slice(1).map((word, index) => {
-    const seen = fishSeen(words.slice(0, index + 1));
-    return `complete -c opsbro -n ${seen} -a ${word} -d ${quoted(summary)}`;
+function fishScript(outlines: readonly CommandOutline[]): string {
+  const quote = (text: string): string => `'${text.replace(/['\\]/g, '\\$&')}'`;
+  const table = candidateTable(outlines, (word, summary) => `${word}\t${summary}`);
+  const cases = table.map(([path, candidates]) => {
+    const lists = Object.entries(candidates).map(([name, words]) =>
+      ['set', name, ...words.map(quote)].join(' '),
+    );
+    return `    case ${quote(path)}; ${lists.join('; ')}`;
   });
-  const here = fishSeen(words);
-  for (const { flag, help } of options) {
-    lines.push(`complete -c opsbro -n ${here} -l ${flag.slice(2)} -d ${quoted(help)}`);
-  }
-  const names = TAKES_PACK.includes(path) ? PACK_NAMES : COLLECTOR_NAMES;
-  if ([...TAKES_PACK, ...TAKES_COLLECTOR].includes(path)) {
-    lines.push(`complete -c opsbro -n ${here} -a ${quoted(`(${names})`)}`);
-  }
-  return lines;
-}
-
-function fishSeen(words: readonly string[]): string {
-  return quoted(words.map((word) => `__fish_seen_subcommand_from ${word}`).join('; and '));
-}
-
-function topics(commands: readonly CompletedCommand[]): string[] {
-  return [...new Set(commands.map(({ path }) => path.split(' ')[0] ?? path))];
-}
-
-function verbs(commands: readonly CompletedCommand[], topic: string): string[] {
-  const all = commands.flatMap(({ path }) => {
-    const [noun, verb] = path.split(' ');
-    return noun === topic && verb !== undefined ? [verb] : [];
-  });
-  return [...new Set(all)];
-}
-
-/** The two-word prefixes of three-word commands, each with its possible last words. */
-function deepPaths(commands: readonly CompletedCommand[]): [string, string[]][] {
-  const found = new Map<string, string[]>();
-  for (const { path } of commands) {
-    const last = path.split(' ')[2];
-    if (last !== undefined) found.set(startOf(path), [...(found.get(startOf(path)) ?? []), last]);
-  }
-  return [...found];
-}
-
-/** The first two words of a command path. */
-function startOf(path: string): string {
-  return path.split(' ', 2).join(' ');
-}
-
-function quoted(text: string): string {
-  return `'${text.replace(/'/g, "'\\''")}'`;
+  return `# opsbro completion fish > ~/.config/fish/completions/opsbro.fish
+function _opsbro_at --no-scope-shadowing
+  switch $argv[1]
+${cases.join('\n')}
+    case '*'; return 1
+  end
+  return 0
+end
+function _opsbro
+  set -l operands; set -l flags; set -l valued; set -l choices; set -l lister; set -l offered
+  set -l typed (commandline -opc)
+  set -l current (commandline -ct)
+  set -l found ''
+  _opsbro_at opsbro
+  for word in $typed[2..]
+    contains -- $word help -D --debug --no-color; and continue
+    _opsbro_at "opsbro$found $word"; or break
+    set found "$found $word"
+  end
+  string match -q -- ' packs * --scope*' "$found $typed"; and _opsbro_at "opsbro server$found"
+  if contains -- $typed[-1] $valued
+    set offered (string replace -f -- "$typed[-1]=" '' $choices '')
+  else if set -l flag (string match -r -- '^--[^=]+=' "$current")
+    set offered (string match -- "$flag*" $choices '')
+    set -q offered[1]; or set offered $flag(__fish_complete_path (string replace -- $flag '' $current))
+  else if string match -q -- '-*' "$current"
+    set offered $flags
+  else if set -q lister[1]
+    set offered (opsbro $lister list --names 2>/dev/null)
+  else
+    set offered $operands
+  end
+  if set -q offered[1]
+    printf '%s\\n' $offered
+  else
+    __fish_complete_path "$current"
+  end
+end
+complete -c opsbro -f -a '(_opsbro)'`;
 }

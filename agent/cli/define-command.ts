@@ -1,6 +1,7 @@
 import type { LocalClient } from '@/agent/api/local/local-client';
 import type { Environment } from '@/agent/platform/env';
 import { type CommandDefinition, commandDefiner } from '@/common/node/cli/command';
+import type { CommandOutline } from '@/common/node/cli/command-outline';
 import type { Output } from './output';
 
 /** The dependencies of every command. A command never prints or exits directly. */
@@ -10,8 +11,8 @@ export interface CommandTools {
   readonly currentDirectory: string;
   /** The directory of built-in packs. */
   readonly packsDirectory: string;
-  /** All commands, for listings. */
-  commands(): Promise<readonly Command[]>;
+  /** All commands and groups, including the server's. */
+  commands(): Promise<readonly CommandOutline[]>;
   /**
    * Connects to the local agent.
    * @throws {AppError} UNREACHABLE with instructions to start one
@@ -37,8 +38,3 @@ export type Command = CommandDefinition<Given, ExitCode | undefined>;
 
 /** A command's path is also its file's path under `commands/`. `CommonOptions` are added. */
 export const defineCommand = commandDefiner<Given, ExitCode | undefined>();
-
-/** The same command by another path. */
-export function aliasOf(command: Command, path: string): Command {
-  return { ...command, path };
-}

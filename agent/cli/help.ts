@@ -1,69 +1,84 @@
 import { version } from '@/agent/platform/version';
-import { describeOption } from '@/common/node/cli/option-form';
+import { type CommandOutline, listedBelow, shortSummary } from '@/common/node/cli/command-outline';
 import { COMMAND_GROUPS } from './command-groups';
-import { COMMANDS, loadCommands } from './command-list';
-import type { Command } from './define-command';
+import { wordsForServer } from './forwarded-commands';
 import type { Output } from './output';
 
 type HelpOutput = Pick<Output, 'line' | 'paint'>;
 
-const WORDS_WIDTH = 28;
+/** What the overview lists, in this order. It must fit one screen. */
+const MAIN_COMMANDS: readonly string[] = [
+  'start',
+  'server',
+  'login',
+  'nodes',
+  'monitors',
+  'alerts',
+  'packs',
+  'patch',
+  'state',
+  'agent',
+  'monitoring',
+  'collectors',
+  'detectors',
+  'roles',
+  'compliance',
+  'generators',
+  'gossip',
+  'zone',
+];
 
-/**
- * Prints the page of a command group, or the overview for any other topic.
- * @param topic such as `packs`, or `packs parameters`
- * @param hasServer whether the server commands are installed
- */
-export async function printHelp(out: HelpOutput, topic: string, hasServer: boolean): Promise<void> {
-  const group = Object.entries(COMMAND_GROUPS).find(([name]) => name === topic.split(' ')[0])?.[1];
-  if (group === undefined) return printOverview(out, hasServer);
-  out.line(`${out.paint('bold', `opsbro ${topic}`)}: ${group.summary}`);
-  out.line();
-  for (const command of await loadCommands()) {
-    if (command.path.startsWith(`${topic} `)) out.line(`  ${describe(command, out)}`);
-  }
-  if (hasServer && topic === 'patch')
-    out.line(`  ${row(out, 'patch run …', 'Patch the fleet. See "opsbro server patch --help".')}`);
-  if (hasServer && topic === 'packs') {
-    out.line(`  ${row(out, 'packs push …', 'Deploy packs. See "opsbro server packs --help".')}`);
-  }
-  if (!topic.includes(' ')) {
-    out.line();
-    out.line('Examples:');
-    for (const example of group.examples) out.line(`  opsbro ${example}`);
-  }
-  out.line();
-  out.line('Run "opsbro COMMAND --help" for options. Listings support --json.');
-}
-
-function printOverview(out: HelpOutput, hasServer: boolean): void {
-  const entry = (name: string, summary: string) =>
-    out.line(`  ${out.paint('cyan', name.padEnd(12))} ${summary}`);
+/** Prints the main top-level commands, or all of them. */
+export function printOverview(
+  out: HelpOutput,
+  outlines: readonly CommandOutline[],
+  extent: 'main' | 'all',
+): void {
+  const listed = outlines.filter(({ path, isHidden }) => !isHidden && !path.includes(' '));
+  const main = MAIN_COMMANDS.flatMap((name) => listed.filter(({ path }) => path === name));
+  const others = listed
+    .filter((outline) => !main.includes(outline))
+    .sort((one, other) => (one.path < other.path ? -1 : 1));
   out.line(`${out.paint('bold', `opsbro ${version}`)}: monitoring, discovery and compliance.`);
   out.line();
-  if (hasServer) {
-    entry('start', 'Run the server, the dashboard and a local agent.');
-    entry('server', 'Manage the server: users, tokens, backups.');
+  for (const section of extent === 'all' ? [main, others] : [main]) {
+    for (const { path, summary } of section)
+      out.line(`  ${out.paint('cyan', path.padEnd(11))} ${shortSummary(summary)}`);
+    out.line();
   }
-  const groups = Object.entries(COMMAND_GROUPS);
-  for (const [name, { summary, isMinor }] of groups) if (!isMinor) entry(name, summary);
-  out.line();
-  const others = [
-    ...groups.filter(([, { isMinor }]) => isMinor).map(([name]) => name),
-    ...Object.keys(COMMANDS).filter((path) => !path.includes(' ')),
-  ];
-  const lines = `Other: ${others.sort().join(', ')}`.match(/\S.{0,71}(?= |$)/g) ?? [];
-  for (const [at, line] of lines.entries()) out.line(at === 0 ? line : `       ${line}`);
+  if (extent === 'main') out.line(`Run "opsbro help --all" for ${others.length} more commands.`);
   out.line('Run "opsbro COMMAND --help" for subcommands, options and examples.');
 }
 
-function describe({ path, arguments: given, summary }: Command, out: HelpOutput): string {
-  const names = Object.entries(given).map(([name, schema]) =>
-    describeOption(schema).isOptional ? `[${name.toUpperCase()}]` : name.toUpperCase(),
-  );
-  return row(out, [path, ...names].join(' '), summary);
+/** Prints the page of a group such as `packs` or `packs parameters`. */
+export function printGroup(
+  out: HelpOutput,
+  outlines: readonly CommandOutline[],
+  group: CommandOutline,
+): void {
+  const commands = listedBelow(outlines, group).filter(({ isGroup }) => !isGroup);
+  const width = Math.max(...commands.map((command) => usage(command).length));
+  const row = (command: CommandOutline): string =>
+    `${out.paint('cyan', usage(command).padEnd(width))}  ${command.summary}`;
+  const forwarded = commands.filter(({ path }) => wordsForServer(path.split(' ')) !== undefined);
+  const sections = {
+    Commands: commands.filter((command) => !forwarded.includes(command)).map(row),
+    'Commands for the fleet, through the server': forwarded.map(row),
+    Examples: (COMMAND_GROUPS[group.path]?.examples ?? []).map((example) => `opsbro ${example}`),
+  };
+  out.line(`${out.paint('bold', `opsbro ${group.path}`)}: ${group.summary}`);
+  out.line();
+  for (const [title, lines] of Object.entries(sections)) {
+    if (lines.length === 0) continue;
+    out.line(`${title}:`);
+    for (const line of lines) out.line(`  ${line}`);
+    out.line();
+  }
+  const onServer = outlines.find(({ path }) => path === `server ${group.path}`);
+  if (onServer !== undefined) out.line(`See also "opsbro ${onServer.path}": ${onServer.summary}`);
+  out.line('Run "opsbro COMMAND --help" for options. Listings support --json.');
 }
 
-function row(out: HelpOutput, words: string, summary: string): string {
-  return `${out.paint('cyan', words.padEnd(WORDS_WIDTH))} ${summary}`;
+function usage(command: CommandOutline): string {
+  return [command.path, ...command.arguments].join(' ');
 }

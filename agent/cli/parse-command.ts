@@ -12,7 +12,7 @@ export const COMMON_OPTIONS = {
 } satisfies OptionShape;
 
 const SHOWN =
-  'A join string is a secret, and command lines are visible to all users of this host. Create a new one, and pass it on standard input or with --join-file.';
+  'A join string is a secret, and command lines are visible to all users of this host. Create a new one, and pass it to "opsbro agent join" on standard input or with --join-file.';
 
 export interface ParsedCommand {
   readonly options: Readonly<Record<string, unknown>> & CommonOptions;

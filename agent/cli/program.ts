@@ -3,10 +3,11 @@ import { isContainerAgent } from '@/agent/platform/container';
 import { readEnvironment } from '@/agent/platform/env';
 import { SYSTEM_DATA_DIRECTORY } from '@/agent/platform/system-paths';
 import { AppError, messageOf } from '@/common/base/errors';
-import { nearest } from '@/common/base/nearest';
+import type { CommandOutline } from '@/common/node/cli/command-outline';
 import { isWindows } from '@/common/node/is-windows';
-import { COMMANDS, loadCommands } from './command-list';
+import { COMMANDS } from './command-list';
 import type { Command } from './define-command';
+import { wordsForServer } from './forwarded-commands';
 import { withCurrentSpelling } from './original-spelling';
 import { createOutput, type Output, type OutputStreams } from './output';
 import { UsageError } from './usage-error';
@@ -64,34 +65,8 @@ type Surroundings = ProgramPaths & {
   readonly out: Output;
 };
 
-/** Pack commands that act on the server, as does any command with `--scope`. */
-const SERVER_PACKS = [
-  'push',
-  'preview',
-  'pull',
-  'history',
-  'nodes',
-  'policy',
-  'record',
-  'rollback',
-  'rollout',
-  'secrets',
-];
-
-/** Patch commands that act on the fleet. */
-const SERVER_PATCH = ['pending', 'run', 'runs', 'show', 'cancel', 'resume', 'retry', 'release'];
-
-/** The arguments for the server program; undefined for agent commands. */
-function wordsForServer([first = '', ...rest]: readonly string[]): readonly string[] | undefined {
-  if (first === 'server') return rest;
-  if (first === 'patch' && SERVER_PATCH.includes(rest[0] ?? '')) return [first, ...rest];
-  const isScoped = rest.some((word) => word === '--scope' || word.startsWith('--scope='));
-  const isForServer = SERVER_PACKS.includes(rest[0] ?? '') || isScoped;
-  return first === 'packs' && isForServer ? [first, ...rest] : undefined;
-}
-
 async function dispatch(words: readonly string[], around: Surroundings): Promise<number> {
-  const [first = '', second = ''] = words;
+  const [first = ''] = words;
   const forServer = wordsForServer(words);
   if (forServer !== undefined) {
     const { runServerCommand } = await import('./run-server-command');
@@ -102,20 +77,17 @@ async function dispatch(words: readonly string[], around: Surroundings): Promise
     return runLauncher(around.serverProgram, words.slice(1));
   }
   if (first === '' || first === 'help' || first === '--help' || first === '-h')
-    return help(around, second);
+    return help(around, words.slice(1));
   if (first === '--version' || first === '-V') return dispatch(['version'], around);
   const path = [4, 3, 2, 1]
     .map((count) => words.slice(0, count).join(' '))
     .find((candidate) => Object.hasOwn(COMMANDS, candidate));
-  if (path === undefined) {
-    const end = words.findIndex((word) => word.startsWith('-'));
-    const topic = words.slice(0, end === -1 ? words.length : end).join(' ');
-    if (isTopic(topic)) return help(around, topic);
-    throw new UsageError(unknownCommand(first, second));
-  }
-  const command = (await COMMANDS[path]?.())?.default;
-  if (command === undefined) throw new UsageError(unknownCommand(first, second));
-  return runCommand(command, words.slice(path.split(' ').length), around);
+  const command = (await COMMANDS[path ?? '']?.())?.default;
+  if (command !== undefined)
+    return runCommand(command, words.slice(command.path.split(' ').length), around);
+  if (isTopic(beforeOptions(words).join(' '))) return help(around, words);
+  const { unknownCommand } = await import('./unknown-command');
+  throw new UsageError(unknownCommand(words, await loadOutlines(around)));
 }
 
 async function runCommand(
@@ -141,7 +113,7 @@ async function runCommand(
   const code = await command.run({
     ...around,
     ...parsed,
-    commands: loadCommands,
+    commands: () => loadOutlines(around),
     async agent() {
       const { findAgent } = await import('./find-agent');
       return findAgent({ ...around, data });
@@ -150,29 +122,34 @@ async function runCommand(
   return code ?? 0;
 }
 
-async function help(around: Surroundings, topic: string): Promise<number> {
-  if (topic === 'server') return dispatch(['server'], around);
-  if (topic === 'start') return dispatch(['start', '--help'], around);
-  const { out, serverProgram } = around;
-  const { printHelp } = await import('./help');
-  await printHelp(out, topic, serverProgram !== undefined);
+/** Prints the help of the command or group that the words name, or else the overview. */
+async function help(around: Surroundings, words: readonly string[]): Promise<number> {
+  const { findOutline } = await import('@/common/node/cli/command-outline');
+  const { printGroup, printOverview } = await import('./help');
+  const outlines = await loadOutlines(around, beforeOptions(words).length === 0 ? 1 : undefined);
+  const found = findOutline(outlines, words) ?? findOutline(outlines, ['server', ...words]);
+  if (found === undefined || (found.path === 'server' && words[0] !== 'server'))
+    printOverview(around.out, outlines, words.includes('--all') ? 'all' : 'main');
+  else if (isTopic(found.path)) printGroup(around.out, outlines, found);
+  else return dispatch([...found.path.split(' '), '--help'], around);
   return 0;
+}
+
+async function loadOutlines(
+  { serverProgram }: ProgramPaths,
+  depthMax?: number,
+): Promise<CommandOutline[]> {
+  const { outlineProgram, readServerOutline } = await import('./program-outline');
+  return outlineProgram(readServerOutline(serverProgram), depthMax);
+}
+
+function beforeOptions(words: readonly string[]): readonly string[] {
+  const end = words.findIndex((word) => word.startsWith('-'));
+  return end === -1 ? words : words.slice(0, end);
 }
 
 function isTopic(word: string): boolean {
   return Object.keys(COMMANDS).some((path) => path.startsWith(`${word} `));
-}
-
-function unknownCommand(first: string, second: string): string {
-  const paths = Object.keys(COMMANDS);
-  const wanted = second === '' || second.startsWith('-') ? first : `${first} ${second}`;
-  const near = nearest(wanted, paths) ?? nearest(first, new Set([...paths.map(topicOf), 'server']));
-  const suggestion = near === undefined ? '' : ` Did you mean "opsbro ${near}"?`;
-  return `Unknown command "${wanted}".${suggestion} See "opsbro --help".`;
-}
-
-function topicOf(path: string): string {
-  return path.split(' ')[0] ?? path;
 }
 
 function isSentence(error: unknown): boolean {

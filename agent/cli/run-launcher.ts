@@ -1,5 +1,23 @@
 import { pathToFileURL } from 'node:url';
 import { AppError } from '@/common/base/errors';
+import type { CommandOutline } from '@/common/node/cli/command-outline';
+
+/** The launcher parses these options itself. A test compares them with its help. */
+export const LAUNCHER_OUTLINE: CommandOutline = {
+  path: 'start',
+  summary: 'Run the server, the dashboard and a local agent.',
+  arguments: [],
+  choices: [],
+  options: [
+    { flag: '--port', help: 'Port to listen on.' },
+    { flag: '--host', help: 'Address to listen on.' },
+    { flag: '--data', help: 'Data directory.' },
+    { flag: '--name', help: 'Node name of this machine.' },
+    { flag: '--agent', help: 'Local agent.', choices: ['on', 'off', 'existing'] },
+    { flag: '--demo', help: 'Number of demo agents to add.' },
+    { flag: '--open', help: 'Open the dashboard in a browser.', hasValue: false },
+  ].map((option) => ({ hasValue: true, choices: [], ...option })),
+};
 
 interface Launcher {
   launch(args: readonly string[]): void;

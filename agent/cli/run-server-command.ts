@@ -14,7 +14,7 @@ export async function runServerCommand(
   if (program === undefined) {
     throw new AppError(
       'UNREACHABLE',
-      'Only the agent is installed here. Run this command on the server host.',
+      'Only the agent is installed here. Run this command on the server host, or install the full OpsBro package.',
     );
   }
   process.argv = [process.execPath, program, ...words];

@@ -1,8 +1,10 @@
 import type { Command } from 'commander';
 import { loadCommands } from '@/agent/cli/command-list';
 import { COMMON_OPTIONS, createParser } from '@/agent/cli/parse-command';
+import type { CommandSyntax } from '@/common/node/cli/command';
 import { systemClock } from '@/common/node/system-clock';
 import { createCliOutput } from '@/server/cli/cli-output';
+import { COMMANDS } from '@/server/cli/command-list';
 import { createProgram } from '@/server/cli/program';
 import { code, prose, table } from './markdown';
 
@@ -17,13 +19,28 @@ export async function cliReference(): Promise<string[]> {
   });
   return [
     '## Agent commands',
-    ...agent.flatMap((command) => describe(createParser(command), `opsbro ${command.path}`)),
+    ...agent
+      .filter(({ isHidden }) => !isHidden)
+      .flatMap((command) => describe(createParser(command), `opsbro ${command.path}`)),
     '## Server commands',
     ...describe(server, 'opsbro server'),
+    '## Aliases',
+    'These names work, but help and completion do not list them.',
+    table(
+      ['Alias', 'Command'],
+      [...aliasRows(agent, 'opsbro'), ...aliasRows(COMMANDS, 'opsbro server')],
+    ),
   ];
 }
 
+function aliasRows(commands: readonly CommandSyntax[], program: string): string[][] {
+  return commands
+    .filter(({ aliasFor }) => aliasFor !== undefined)
+    .map(({ path, aliasFor }) => [code(`${program} ${path}`), code(`${program} ${aliasFor}`)]);
+}
+
 function describe(command: Command, path: string): string[] {
+  const visible = command.createHelp().visibleCommands(command);
   const rows = [
     ...command.registeredArguments.map((argument) => {
       const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
@@ -37,6 +54,8 @@ function describe(command: Command, path: string): string[] {
     `### ${path}`,
     prose(command.description()),
     table(['Argument or option', 'Description'], rows),
-    ...command.commands.flatMap((child) => describe(child, `${path} ${child.name()}`)),
+    ...command.commands
+      .filter((child) => visible.includes(child))
+      .flatMap((child) => describe(child, `${path} ${child.name()}`)),
   ];
 }

@@ -1,3 +1,8 @@
+import {
+  type CommandOutline,
+  outlineCommand,
+  outlineGroup,
+} from '@/common/node/cli/command-outline';
 import { BACKUP_COMMANDS } from './commands/backup';
 import { BUILD_COMMANDS } from './commands/builds';
 import { CALL_COMMANDS } from './commands/call';
@@ -66,7 +71,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'join-token': 'Manage join tokens.',
   keys: 'Manage server identity keys.',
   builds: 'Publish signed builds for agent upgrades.',
-  monitors: 'Manage monitors.',
+  monitors: 'List and manage monitors of URLs, ports and heartbeats.',
   parents: 'Manage the parents of nodes and monitors.',
   devices: 'Manage SNMP devices.',
   packs: 'Deploy packs to nodes.',
@@ -78,5 +83,10 @@ export const TOPICS: Readonly<Record<string, string>> = {
   config: 'Manage alerting and the status page as files.',
   dashboards: 'Manage custom dashboards.',
   report: 'Show reports.',
-  compliance: 'Pause or resume changes on all nodes.',
+  compliance: 'Export results, and pause or resume changes on all nodes.',
 };
+
+export function outlineServerCommands(): CommandOutline[] {
+  const groups = Object.entries(TOPICS).map(([path, summary]) => outlineGroup(path, summary));
+  return [...COMMANDS.map(outlineCommand), ...groups];
+}

@@ -95,7 +95,8 @@ function parserAt(program: Command, path: readonly string[]): Command {
   if (name === undefined) return program;
   const parent = parserAt(program, path.slice(0, -1));
   const known = parent.commands.find((child) => child.name() === name);
-  return known ?? parent.command(name).description(TOPICS[path.join(' ')] ?? '');
+  const hidden = COMMANDS.some((command) => command.isHidden && command.path === path.join(' '));
+  return known ?? parent.command(name, { hidden }).description(TOPICS[path.join(' ')] ?? '');
 }
 
 /** The longest command path that the arguments match, such as `opsbro server users list`. */

@@ -1,4 +1,4 @@
-import { aliasOf } from '../define-command';
+import { aliasOf } from '@/common/node/cli/command';
 import command from './gossip/join';
 
 export default aliasOf(command, 'join');

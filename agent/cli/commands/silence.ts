@@ -1,4 +1,4 @@
-import { aliasOf } from '../define-command';
+import { aliasOf } from '@/common/node/cli/command';
 import command from './alerts/silence';
 
 export default aliasOf(command, 'silence');

@@ -1,11 +1,12 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
 import type { CommandSyntax, CommandValues, OptionShape } from './command';
-import { describeOption } from './option-form';
+import { describeOption, kebab, optionFlag } from './option-form';
 
 /** Adds a command's summary, arguments and options to its parser. */
 export function declareSyntax(parser: Command, syntax: CommandSyntax): Command {
-  parser.description(syntax.summary).allowExcessArguments(false);
+  const alias = syntax.aliasFor === undefined ? '' : ` Alias of "${syntax.aliasFor}".`;
+  parser.description(`${syntax.summary}${alias}`).allowExcessArguments(false);
   for (const [name, schema] of Object.entries(syntax.arguments)) {
     const { isOptional, help } = describeOption(schema);
     const words = isList(schema) ? `${name}...` : name;
@@ -43,13 +44,8 @@ function isList(schema: z.ZodType): boolean {
 
 function createOption(name: string, schema: z.ZodType): Option {
   const { kind, help, placeholder } = describeOption(schema);
-  const flag = `--${kebab(name)}`;
-  if (kind === 'flag') {
-    return new Option(
-      schema.safeParse(undefined).data === true ? `--no-${kebab(name)}` : flag,
-      help,
-    );
-  }
+  const flag = optionFlag(name, schema);
+  if (kind === 'flag') return new Option(flag, help);
   const value = placeholder ?? (kind === 'list' ? 'setting' : name.toLowerCase());
   const option = new Option(`${flag} <${value}>`, help);
   if (kind === 'list') {
@@ -88,8 +84,4 @@ export function usageSentence(message: string): string {
     .replace(/\n\(Did you mean (.+)\?\)$/, '; did you mean $1?');
   const text = plain.charAt(0).toUpperCase() + plain.slice(1);
   return /[.?]$/.test(text) ? text : `${text}.`;
-}
-
-function kebab(name: string): string {
-  return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }

@@ -9,6 +9,10 @@ export interface CommandSyntax<Options = OptionShape, Arguments = OptionShape> {
   /** Such as `collectors show`. */
   readonly path: string;
   readonly summary: string;
+  /** It runs, but help, completion and the reference do not list it. */
+  readonly isHidden?: boolean;
+  /** The path of the command that this one is another name for. */
+  readonly aliasFor?: string | undefined;
   /** camelCase here, `--kebab-case` on the command line. A flag that defaults to true is `--no-…`. */
   readonly options: Options;
   /** In the order of the command line. */
@@ -37,4 +41,9 @@ export function commandDefiner<Tools, Result>() {
   return <const Options extends OptionShape, const Arguments extends OptionShape>(
     command: CommandDefinition<Tools, Result, Options, Arguments>,
   ) => command as unknown as CommandDefinition<Tools, Result>;
+}
+
+/** The same command by another path, which is hidden. */
+export function aliasOf<Command extends CommandSyntax>(command: Command, path: string): Command {
+  return { ...command, path, isHidden: true, aliasFor: command.path };
 }

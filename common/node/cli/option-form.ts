@@ -30,3 +30,14 @@ export function describeOption(schema: z.ZodType): OptionForm {
     choices: inner instanceof z.ZodEnum ? inner.options.map(String) : [],
   };
 }
+
+/** `--dry-run` for `dryRun`, and `--no-start` for a flag that defaults to true. */
+export function optionFlag(name: string, schema: z.ZodType): string {
+  const isNegated =
+    describeOption(schema).kind === 'flag' && schema.safeParse(undefined).data === true;
+  return `--${isNegated ? 'no-' : ''}${kebab(name)}`;
+}
+
+export function kebab(name: string): string {
+  return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}

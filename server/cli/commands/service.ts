@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import type { ValuesOf } from '@/common/node/cli/command';
+import { aliasOf, type ValuesOf } from '@/common/node/cli/command';
 import { type Machine, systemMachine } from '@/common/node/machine';
 import { requireRoot } from '@/common/node/require-root';
 import { systemdService } from '@/common/node/systemd-service';
@@ -55,7 +55,7 @@ export const SERVICE_COMMANDS = [
     run: (given) => install(given, given.options, given.projectDirectory),
   }),
   uninstallCommand,
-  { ...uninstallCommand, path: 'service-remove', summary: 'Alias of service-uninstall.' },
+  aliasOf(uninstallCommand, 'service-remove'),
 ];
 
 async function install(

@@ -3,9 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { COMMANDS } from '@/agent/cli/command-list';
+import { COMMANDS, loadCommands } from '@/agent/cli/command-list';
 import { startCommand } from '@/agent/cli/find-agent';
-import { printHelp } from '@/agent/cli/help';
 import { buildCommit } from '@/scripts/lib/build-commit.mjs';
 import manifest from '../../../package.json' with { type: 'json' };
 import { freePort } from '../api/http-port/port-rig';
@@ -75,18 +74,12 @@ test('an invalid data directory gives an error message', async () => {
 });
 
 describe('help', () => {
-  test('lists every command group without arguments', async () => {
-    const { code, stdout } = await built.runProcess([]);
+  test('lists every command group with --all', async () => {
+    const { code, stdout } = await built.runProcess(['help', '--all']);
     expect(code).toBe(0);
-    for (const path of Object.keys(COMMANDS)) expect(stdout).toContain(` ${path.split(' ')[0]}`);
+    for (const { path } of (await loadCommands()).filter(({ isHidden }) => !isHidden))
+      expect(stdout).toContain(`\n  ${path.split(' ')[0]} `);
     expect(stdout).not.toContain('  server ');
-  });
-
-  test('mentions the server if one is installed', async () => {
-    const lines: string[] = [];
-    const out = { line: (text = '') => lines.push(text), paint: (_: string, text: string) => text };
-    await printHelp(out, '', true);
-    expect(lines.join('\n')).toMatch(/^ {2}server +Manage the server/m);
   });
 
   test('a topic lists its commands', async () => {
@@ -135,6 +128,7 @@ describe('usage errors exit with 2 and a suggestion', () => {
       ['agent', 'join', 'ops1.abc.def.ghi@h:1'],
       'A join string is a secret, and command lines are visible',
     ],
+    [['join', 'ops1.abc.def.ghi@h:1'], 'pass it to "opsbro agent join"'],
     [['agent', 'print', 'colour'], 'what: expected one of id, public-key'],
     [
       ['collectors', 'wait-ok', 'x', '--timeout', 'soon'],

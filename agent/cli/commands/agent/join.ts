@@ -12,7 +12,8 @@ import { requireDataMount } from '../../service/data-mount';
 
 export default defineCommand({
   path: 'agent join',
-  summary: 'Enrol this node with a join string from a file or standard input.',
+  summary:
+    'Enrol this node with a server, using a join string. To join other agents, use "gossip join".',
   options: {
     joinFile: z
       .string()

@@ -1,4 +1,4 @@
-import { aliasOf } from '../../define-command';
+import { aliasOf } from '@/common/node/cli/command';
 import exec from '../exec';
 
 export default aliasOf(exec, 'executors exec');

@@ -1,4 +1,4 @@
-import { aliasOf } from '../../../../define-command';
+import { aliasOf } from '@/common/node/cli/command';
 import command from '../../../zone/key/retire';
 
 export default aliasOf(command, 'gossip zone key retire');
