@@ -38,6 +38,6 @@ export function readMasterKey(path: string | undefined, who: string): Signer {
   }
   throw new AppError(
     'INVALID',
-    `${path} is not a master key: expected an Ed25519 private key in PEM form, as written by "opsbro gossip zone key master --master-key FILE".`,
+    `${path} is not a master key: expected an Ed25519 private key in PEM form, as written by "opsbro zone key master --master-key FILE".`,
   );
 }

@@ -4,11 +4,10 @@ export const STREAM_FAILURES = {
   refused: 'connection refused',
   timeout: 'request timed out',
   unreachable: 'no route to host',
-  keyless:
-    'without a zone key, gossip is limited to this host; run "opsbro gossip zone key import"',
+  keyless: 'without a zone key, gossip is limited to this host; run "opsbro zone key import"',
   /** A stream encrypted with an unknown key is closed without a response. */
   unanswered:
-    'the peer does not respond to this zone key; run "opsbro gossip zone key import" with its key',
+    'the peer does not respond to this zone key; run "opsbro zone key import" with its key',
 } as const;
 
 export type StreamFailure = keyof typeof STREAM_FAILURES;

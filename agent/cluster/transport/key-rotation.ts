@@ -27,7 +27,7 @@ export function useNextKey(entries: readonly KeyEntry[]): readonly KeyEntry[] {
   if (next?.state !== 'accept') {
     throw new AppError(
       'CONFLICT',
-      'No new key found. Run "opsbro gossip zone key accept" on every node first.',
+      'No new key found. Run "opsbro zone key accept" on every node first.',
     );
   }
   return entries.map((entry) => {
@@ -46,7 +46,7 @@ export function retireFormerKeys(entries: readonly KeyEntry[]): readonly KeyEntr
   if (!entries.some(isFormer)) {
     throw new AppError(
       'CONFLICT',
-      'No previous key found. Run "opsbro gossip zone key use" on every node first.',
+      'No previous key found. Run "opsbro zone key use" on every node first.',
     );
   }
   return entries.map((entry, place) =>

@@ -335,7 +335,7 @@ describe('a failed join reports its cause', () => {
   test('with a missing or different key', async () => {
     const keyless = await rig.start('web-1');
     expect((await keyless.api.joinMembers('192.0.2.7')).reason).toMatch(
-      /without a zone key.*"opsbro gossip zone key import".*, at 192\.0\.2\.7:6768$/,
+      /without a zone key.*"opsbro zone key import".*, at 192\.0\.2\.7:6768$/,
     );
     const strangers = ['web-2', 'web-3'].map((name) => rig.create(name));
     for (const { dataDirectory, cluster } of strangers) {

@@ -56,7 +56,7 @@ function byZoneAndName(one: DetectedMember, other: DetectedMember): number {
 
 /** Agents with another key receive the request but cannot decrypt it. */
 function whyNone({ isSealed, zone }: ClusterStatus): string {
-  const remedy = 'install the key with "opsbro gossip zone key import".';
+  const remedy = 'install the key with "opsbro zone key import".';
   return isSealed
     ? `No agent responded. None is running, or they use a different key for zone ${zone}; ${remedy}`
     : `No agent on this host responded. Discovery on other hosts requires the key for zone ${zone}: ${remedy}`;

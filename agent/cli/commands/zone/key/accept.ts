@@ -29,7 +29,7 @@ export default defineCommand({
         return acceptKey(entries, { zone, bytes, state: 'accept' });
       });
       if (options.json) out.json(changed);
-      else printStep(out, changed, 'opsbro gossip zone key use');
+      else printStep(out, changed, 'opsbro zone key use');
       return 0;
     });
   },

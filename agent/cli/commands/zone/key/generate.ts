@@ -38,7 +38,7 @@ export default defineCommand({
           : 'The key applies at the next agent start.',
       );
       out.line('Copy the file to every other node and run:');
-      out.line(`  opsbro gossip zone key import --zone ${placed.zone} --key-file ${placed.file}`);
+      out.line(`  opsbro zone key import --zone ${placed.zone} --key-file ${placed.file}`);
       return 0;
     });
   },

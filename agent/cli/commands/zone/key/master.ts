@@ -45,7 +45,7 @@ export default defineCommand({
       if (options.masterKey !== undefined) {
         out.line(`${options.masterKey}: master key. Do not store it on the nodes.`);
         out.line('On every other node in the zone, run:');
-        out.line(`  opsbro gossip zone key master --zone ${zone} --public ${half}`);
+        out.line(`  opsbro zone key master --zone ${zone} --public ${half}`);
       }
       return 0;
     });

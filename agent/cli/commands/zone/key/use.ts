@@ -15,7 +15,7 @@ export default defineCommand({
     return negativeResult(out, async () => {
       const changed = await changeZoneKey(given, useNextKey);
       if (options.json) out.json(changed);
-      else printStep(out, changed, 'opsbro gossip zone key retire');
+      else printStep(out, changed, 'opsbro zone key retire');
       return 0;
     });
   },

@@ -92,7 +92,7 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
           <EmptyState icon={BellOff} title="No silences">
             Create a silence to suppress notifications during maintenance. History is still
             recorded, and problems that remain when it expires send notifications. From a script:{' '}
-            <code className="font-mono text-small">opsbro silence --for 30m -- reason</code>
+            <code className="font-mono text-small">opsbro alerts silence --for 30m -- reason</code>
           </EmptyState>
         ) : (
           <SilenceTable silences={silences} mayAct={mayAct} onChanged={() => void refetch()} />

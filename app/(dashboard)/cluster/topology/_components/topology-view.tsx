@@ -39,7 +39,7 @@ function StandaloneCluster() {
           other’s address. Agents on different hosts need the same zone key.
         </p>
         <div className="mt-3 flex max-w-xl flex-col gap-2">
-          <CodeLine text="opsbro gossip zone key generate" copyLabel="Copy command" />
+          <CodeLine text="opsbro zone key generate" copyLabel="Copy command" />
           <CodeLine text="opsbro gossip join 192.0.2.7" copyLabel="Copy command" />
         </div>
       </EmptyState>

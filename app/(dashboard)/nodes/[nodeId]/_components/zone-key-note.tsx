@@ -6,7 +6,7 @@ export function ZoneKeyNote() {
       the new key, usually within seconds. If a relay-only node is offline, the old key stays valid
       for up to three days; Cluster → Topology and zones → Zones lists that node and lets you force
       the rotation. Manually installed keys must be rotated manually: see{' '}
-      <code className="font-mono">opsbro gossip zone key --help</code>.
+      <code className="font-mono">opsbro zone key --help</code>.
     </p>
   );
 }
