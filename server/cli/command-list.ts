@@ -3,6 +3,7 @@ import {
   outlineCommand,
   outlineGroup,
 } from '@/common/node/cli/command-outline';
+import { ANSIBLE_COMMANDS } from './commands/ansible-inventory';
 import { BACKUP_COMMANDS } from './commands/backup';
 import { BUILD_COMMANDS } from './commands/builds';
 import { CALL_COMMANDS } from './commands/call';
@@ -46,6 +47,7 @@ export const COMMANDS: readonly Command[] = [
   ...BUILD_COMMANDS,
   ...NODE_COMMANDS,
   ...DISCOVERY_COMMANDS,
+  ...ANSIBLE_COMMANDS,
   ...MONITOR_COMMANDS,
   ...PARENT_COMMANDS,
   ...DEVICE_COMMANDS,

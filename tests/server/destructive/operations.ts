@@ -89,6 +89,7 @@ export const OPERATIONS = {
     server: `status, setup-link, audit verify, check, move, copy-samples, users create-admin,
       users list, users reset-link, users unlock, tokens create, tokens list, tokens scopes,
       join-token create, join-token list, keys show, builds publish, builds list,
+      ansible-inventory,
       nodes, services, monitors list, monitors import, monitors pause, monitors resume, parents list,
       devices list, devices add, devices ports, packs preview, packs history, packs nodes,
       packs overload, packs copy, packs parameters get, packs secrets list, packs record,
