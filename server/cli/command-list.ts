@@ -1,3 +1,9 @@
+import {
+  type CommandOutline,
+  outlineCommand,
+  outlineGroup,
+} from '@/common/node/cli/command-outline';
+import { ANSIBLE_COMMANDS } from './commands/ansible-inventory';
 import { BACKUP_COMMANDS } from './commands/backup';
 import { BUILD_COMMANDS } from './commands/builds';
 import { CALL_COMMANDS } from './commands/call';
@@ -41,6 +47,7 @@ export const COMMANDS: readonly Command[] = [
   ...BUILD_COMMANDS,
   ...NODE_COMMANDS,
   ...DISCOVERY_COMMANDS,
+  ...ANSIBLE_COMMANDS,
   ...MONITOR_COMMANDS,
   ...PARENT_COMMANDS,
   ...DEVICE_COMMANDS,
@@ -66,7 +73,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   'join-token': 'Manage join tokens.',
   keys: 'Manage server identity keys.',
   builds: 'Publish signed builds for agent upgrades.',
-  monitors: 'Manage monitors.',
+  monitors: 'List and manage monitors of URLs, ports and heartbeats.',
   parents: 'Manage the parents of nodes and monitors.',
   devices: 'Manage SNMP devices.',
   packs: 'Deploy packs to nodes.',
@@ -78,5 +85,10 @@ export const TOPICS: Readonly<Record<string, string>> = {
   config: 'Manage alerting and the status page as files.',
   dashboards: 'Manage custom dashboards.',
   report: 'Show reports.',
-  compliance: 'Pause or resume changes on all nodes.',
+  compliance: 'Export results, and pause or resume changes on all nodes.',
 };
+
+export function outlineServerCommands(): CommandOutline[] {
+  const groups = Object.entries(TOPICS).map(([path, summary]) => outlineGroup(path, summary));
+  return [...COMMANDS.map(outlineCommand), ...groups];
+}
