@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createConsoleClient } from '@/server/api/console/console-client';
 import { LabServer } from '../lab/lab-server';
-import { PROJECT } from '../scripts/launched';
+import { PROJECT, until } from '../scripts/launched';
 import { type CommandResult, writeTexts } from '../support/console-rig';
 import { makeCertificate } from '../support/test-certificate';
 import { AgentProcess } from './agent-process';
@@ -73,9 +73,9 @@ beforeAll(async () => {
   });
   const { tls } = await api.enrolment.keys.query();
   variables = { OPSBRO_URL: url, OPSBRO_TOKEN: token, OPSBRO_PIN: tls.spkiPin };
-  await expect
-    .poll(() => api.packs.nodes.query({ scope }))
-    .toMatchObject([{ isLive: true }, { isLive: true }]);
+  const areLive = async () =>
+    (await api.packs.nodes.query({ scope })).every(({ isLive }) => isLive);
+  await until('both agents report', areLive);
 });
 
 afterAll(async () => {
@@ -137,7 +137,10 @@ test('the correction waits for an approval, also across a restart of the server'
   await api.rollouts.setPolicy.mutate({ ...policy, needsApproval: true });
   setCheck('0 > 2');
   const unapproved = await sh('TIMEOUT=2s ./deploy.sh deploy packs');
-  expect(unapproved).toMatchObject({ code: 4, stderr: expect.stringContaining('approv') });
+  expect(unapproved).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('rollout approve 4'),
+  });
 
   const repeated = sh('./deploy.sh deploy packs 2>progress');
   await expect.poll(() => readFileSync(at('progress'), 'utf8')).toContain('Waiting');

@@ -9,6 +9,7 @@ import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../define-command';
 import { ExitError } from '../exit-error';
 import { duration, flag } from '../options';
+import { scopeFlag } from './pack-folder';
 import { type PlanOptions, planOf } from './rollout';
 
 export const WAIT_OPTIONS = {
@@ -112,9 +113,20 @@ async function poll(
       out.done();
       return progress;
     }
-    if (waits && !options.json) out.step(`Waiting for convergence: ${countsOf(progress.nodes)}`);
+    if (waits && !options.json) out.step(waitingText(progress));
     await sleep(pollMs(elapsedMs));
   }
+}
+
+function waitingText({ nodes, rollout }: Progress): string {
+  if (rollout?.state === 'waiting') return `Waiting for approval of revision ${rollout.revision}`;
+  return `Waiting for convergence: ${countsOf(nodes)}`;
+}
+
+function nextStep({ state, revision, scope }: RolloutView): string {
+  return state === 'waiting'
+    ? `A second user must approve it: opsbro packs rollout approve ${revision}${scopeFlag(scope)}`
+    : 'Progress: opsbro packs rollout status';
 }
 
 function pollMs(elapsedMs: number): number {
@@ -180,7 +192,7 @@ function requireConverged({ nodes, rollout }: Progress): void {
   if (rollout !== undefined && isOpen(rollout.state))
     throw new ExitError(
       EXIT_UNCONFIRMED,
-      `Timed out before the rollout ended. ${rollout.reason && `${rollout.reason} `}Progress: opsbro packs rollout status`,
+      `Timed out before the rollout ended. ${nextStep(rollout)}`,
     );
   if (nodes.length === 0 || inState(nodes, 'converged').length < nodes.length)
     throw new ExitError(EXIT_UNCONFIRMED, message);

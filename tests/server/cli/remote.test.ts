@@ -78,7 +78,11 @@ describe('with a token', () => {
   test('the status omits what it may not read', async () => {
     const token = await apiToken(server, ['health:read']);
     const { stdout } = await run('status --json', { ...variables, token });
-    expect(JSON.parse(stdout)).toMatchObject({ pid: null, backups: null, problems: [] });
+    expect(JSON.parse(stdout)).toMatchObject({
+      pid: null,
+      backups: null,
+      health: { version: '0.0.0-test' },
+    });
   });
 
   test.each([
