@@ -47,6 +47,7 @@ function describe(command: Command, path: string): string[] {
       return [code(argument.required ? `<${name}>` : `[${name}]`), argument.description];
     }),
     ...command.options
+      .filter((option) => option.name() !== 'remote')
       .filter((option) => !option.hidden && !Object.hasOwn(COMMON_OPTIONS, option.name()))
       .map((option) => [code(option.flags), command.createHelp().optionDescription(option)]),
   ];

@@ -23,6 +23,9 @@ export const nodeRouter = router({
   /** List nodes. */
   list: viewerProcedure.input(nodeQuery).query(({ ctx, input }) => ctx.services.nodes.list(input)),
 
+  /** List all admitted nodes that have an agent, with their zones, groups and addresses. */
+  inventory: viewerProcedure.query(({ ctx }) => ctx.services.nodes.inventory()),
+
   /** Get fleet totals, nodes and problems. By default, above 500 nodes only the 200 most severe are listed. With `attention: 'nodes'`, that list has only the problems of nodes and checks, including acknowledged and suppressed ones. */
   overview: viewerProcedure
     .input(overviewQuery.nullish())

@@ -14,6 +14,7 @@ import { differences } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { findInventory } from './inventory-queries';
 import { findNodesByHealth, findRowDetails, type HealthMoment } from './node-health-queries';
 import type { EditedNode, NewNode, NodeStore } from './node-store';
 
@@ -53,6 +54,8 @@ function nodeQueries(deps: NodeServiceDeps) {
       const counts = await nodes.counts(moment.nowMs);
       return { rows: rows.map(await findRowDetails(database, rows, moment)), total, counts };
     },
+
+    inventory: async () => findInventory(database, await momentOf(deps)),
 
     byHealth: async () => findNodesByHealth(database, await momentOf(deps)),
 

@@ -11,6 +11,9 @@ export const roleRouter = router({
     .input(z.strictObject({ detected: z.boolean().default(false) }).optional())
     .query(({ ctx, input }) => ctx.services.roles.list(input?.detected ?? false)),
 
+  /** List the services of each node, whatever their health. */
+  byNode: viewerProcedure.query(({ ctx }) => ctx.services.roles.byNode()),
+
   /** Get a service's definitions and its health on each node, by its name or a role's ID. */
   get: viewerProcedure
     .input(z.strictObject({ role, page }))

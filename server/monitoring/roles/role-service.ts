@@ -45,6 +45,14 @@ export function createRoleService({ roles, clock, ask }: RoleServiceDeps) {
         .slice(0, ROLES_MAX);
     },
 
+    async byNode(): Promise<{ nodeId: string; services: string[] }[]> {
+      const nodes = grouped(await roles.candidates(clock.wallMs()), ({ nodeId }) => nodeId);
+      return [...nodes].map(([nodeId, own]) => ({
+        nodeId,
+        services: [...new Set(own.map(({ service }) => service))].sort(),
+      }));
+    },
+
     /** @throws {AppError} NOT_FOUND */
     async get(idOrName: string, page: number): Promise<RolePage> {
       const { name, members } = await find(idOrName);

@@ -28,7 +28,7 @@ beforeEach(() => rig.server.database.query('DELETE FROM "Node"'));
 afterAll(() => rig[Symbol.asyncDispose]());
 
 /** Runs a command in the manual's example directory. A warning fails the test. */
-async function run(line: string): Promise<string> {
+async function run(line: string, variables = {}): Promise<string> {
   const [program, ...words] = line.split(' ');
   const { stdout, stderr } = await promisify(execFile)(program, words, {
     cwd: 'examples/ansible',
@@ -37,6 +37,7 @@ async function run(line: string): Promise<string> {
       HOME: home,
       LC_ALL: 'C.UTF-8',
       OPSBRO_DATA: dirname(home),
+      ...variables,
     },
     maxBuffer: 2 ** 26,
   });
@@ -112,15 +113,14 @@ test.each([
   expect((await rig.run('ansible-inventory', '--no-address')).stdout).not.toContain('ansible_host');
 });
 
-test('a role that the server resolves to another service is an error', async () => {
+test('a role is listed under the name that each node gives it', async () => {
   await addFleet([{ id: 'a' }, { id: 'b' }]);
   await rig.server.database.query(
     `UPDATE "NodeDocument" SET json = json - 'name' WHERE "nodeId" = 'b'`,
   );
-  expect(await rig.run('ansible-inventory')).toEqual({
-    code: 1,
-    stdout: '',
-    stderr: expect.stringContaining('only some nodes name it redis'),
+  expect(JSON.parse((await rig.run('ansible-inventory')).stdout)).toMatchObject({
+    service_redis: { hosts: ['a'] },
+    service_redis_service: { hosts: ['b'] },
   });
 });
 
@@ -179,9 +179,9 @@ describe.skipIf(!hasAnsible)('Ansible', { timeout: 180_000 }, () => {
 
   test('fails instead of using a partial inventory', async () => {
     await addFleet([{ id: 'a' }]);
-    for (let at = 0; at < 500; at++) await addService('a', `app${at}`);
-    expect(await rig.run('ansible-inventory')).toMatchObject({ code: 1, stdout: '' });
-    await expect(run('ansible-playbook report.yaml')).rejects.toThrow(/at\s+most\s+500\s+services/);
+    const OPSBRO_TOKEN = await apiToken(rig.server, ['nodes:read']);
+    const remote = { OPSBRO_DATA: home, OPSBRO_URL: rig.server.url, OPSBRO_TOKEN };
+    await expect(run('ansible-playbook report.yaml', remote)).rejects.toThrow(/scope\s+roles:read/);
   });
 
   test('lists all of 2,001 nodes', async () => {

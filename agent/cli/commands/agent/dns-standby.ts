@@ -18,6 +18,7 @@ const [UDP_FD, TCP_FD] = [3, 4];
 export default defineCommand({
   path: 'agent dns-standby',
   summary: "Answer DNS queries from the agent's last names while it is down. Started by systemd.",
+  isHidden: true,
   options: {},
   arguments: {},
   async run({ options, out }) {
