@@ -12,7 +12,7 @@ export const ruleModeEntry = z.strictObject({
   rule: line.min(1).max(200).describe('The name of the rule.'),
   group: line
     .refine(isGroupName, `expected ${GROUP_NAME_FORM}`)
-    .optional()
+    .exactOptional()
     .describe('Default: all nodes.'),
   mode: z.enum(COMPLIANCE_MODES),
 });

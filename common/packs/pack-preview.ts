@@ -29,10 +29,10 @@ const previewedDetector = z.object({
 const previewedRule = z.object({
   rules: name,
   rule: name,
-  title: name.optional(),
-  isGenerator: z.boolean().optional(),
+  title: name.exactOptional(),
+  isGenerator: z.boolean().exactOptional(),
   /** For an enforced rule that the host does not allow: the command that does. */
-  allowCommand: machineText(8_000).optional(),
+  allowCommand: machineText(8_000).exactOptional(),
   before: z.enum([...COMPLIANCE_STATES, 'absent']),
   after: z.enum([...COMPLIANCE_STATES, 'absent']),
   reason: machineText(1_000),
@@ -43,7 +43,7 @@ const previewedRule = z.object({
       /** Empty unless the file is world-readable. */
       diff: machineText(8_000),
       /** For a generator with a diff: what its template renders. */
-      rendered: machineText(8_000).optional(),
+      rendered: machineText(8_000).exactOptional(),
       /** Why the change would be blocked; otherwise empty. */
       refusal: machineText(1_000),
     }),
@@ -55,7 +55,7 @@ export const packPreview = z.object({
   /** Errors for which the node would reject the draft. */
   faults: list(machineText(2_000)),
   /** Absent if none changes, or if the agent is too old to preview detectors. */
-  detectors: list(previewedDetector).optional(),
+  detectors: list(previewedDetector).exactOptional(),
   checks: list(previewedCheck),
   rules: list(previewedRule),
   /** Effects that cannot be predicted, with reasons. */

@@ -100,7 +100,10 @@ export function createRuleFormService(deps: RuleFormDeps): RuleFormService {
         ...{ scope, base, path, isBuiltIn: shippedPacks().has(path) },
         ...document.describe(form),
         fileMode: document.file.mode,
-        modes: ownModes(found).map(({ group, mode }) => ({ group, mode })),
+        modes: ownModes(found).map(({ group, mode }) => ({
+          ...groupField(group),
+          mode,
+        })),
       };
     },
 
@@ -204,6 +207,10 @@ function isOwn({ file, rule }: FoundRule, entry: RuleModeEntry): boolean {
   return entry.file === file && entry.rule === rule;
 }
 
+function groupField(group: string | undefined): Pick<RuleModeEntry, 'group'> {
+  return group === undefined ? {} : { group };
+}
+
 function ownModes(found: FoundRule): RuleModeEntry[] {
   return modesIn(found.texts.get(found.modesPath) ?? '').filter((entry) => isOwn(found, entry));
 }
@@ -214,7 +221,10 @@ function changed(found: FoundRule, edit: Exclude<RuleEdit, { does: 'create' }>):
   if (edit.does === 'set-mode') {
     const group = edit.group || undefined;
     const isDefault = group === undefined && edit.mode === document.file.mode;
-    const added = edit.mode === null || isDefault ? [] : [{ file, rule, group, mode: edit.mode }];
+    const added =
+      edit.mode === null || isDefault
+        ? []
+        : [{ file, rule, ...groupField(group), mode: edit.mode }];
     const text = withModes(modes, (entry) => isOwn(found, entry) && entry.group === group, added);
     return { found, changes: [{ path: modesPath, text }], isEnforced: edit.mode !== 'audit' };
   }
