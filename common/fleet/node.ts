@@ -136,7 +136,10 @@ export interface NodeMaintenance {
 /** Summary of a node. */
 export interface NodeRow {
   readonly id: string;
-  /** Its worst problem that needs attention, or else its worst handled one. */
+  /**
+   * Its worst problem that needs attention, or else its worst handled one. The state of a healthy
+   * node is `healthy`, never `ok`.
+   */
   readonly health: Health;
   /** The states in which every check is acknowledged or suppressed. Absent if there is none. */
   readonly handledCheckStates?: readonly HealthState[];

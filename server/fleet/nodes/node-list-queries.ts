@@ -29,7 +29,9 @@ export async function searchNodes(
   const isListed = ids === undefined ? 'TRUE' : `id = ANY($${wanted.push(ids)}::text[])`;
   const usesHealth = sort === 'health' || health !== undefined;
   const nodes = usesHealth ? await rankedNodesSql(sql, wanted, moment) : '"Node"';
-  const ranks = HEALTH_ORDER.flatMap((one, rank) => (labelOf(one) === health ? rank : []));
+  // `ok` is the state of a check. A node without problems is `healthy`.
+  const label = health === 'ok' ? 'healthy' : health;
+  const ranks = HEALTH_ORDER.flatMap((one, rank) => (labelOf(one) === label ? rank : []));
   const matches = `${MATCHES} AND ${inGroups} AND ${isListed} AND ${agentsOnly ? HAS_AGENT : 'TRUE'}
     AND ${health === undefined ? 'TRUE' : `health IN (${ranks.join()})`}`;
   const counted = await sql.query<{ total: number }>(

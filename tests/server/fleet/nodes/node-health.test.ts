@@ -172,6 +172,12 @@ test.each(['down', 'silenced', 'maintenance', 'no-data'])(
   },
 );
 
+test('filtering by ok lists the healthy nodes', async () => {
+  const { rows } = await api().nodes.list({ health: 'ok' });
+  expect(rows).not.toEqual([]);
+  expect(rows).toEqual((await api().nodes.list({ health: 'healthy' })).rows);
+});
+
 test('the list sorts by health', async () => {
   const { rows } = await api().nodes.list({ sort: 'health', descending: true });
   expect(rows.map(({ id }) => id)).toEqual(CASES.map((_, at) => idOf(at)));
