@@ -28,7 +28,7 @@ const UNTRUSTED = `This host does not trust the build's key. Run "opsbro agent a
 
 /**
  * Asks each target whether it allows the run, and orders those that do.
- * @throws {AppError} INVALID for no targets, too many, or an unknown canary
+ * @throws {AppError} INVALID for no targets, too many, or an unknown or ambiguous canary
  */
 export async function planRun(plan: PatchPlan, deps: PlanDeps): Promise<PatchPreview> {
   const { database, data, clock } = deps;
@@ -151,9 +151,11 @@ function upgradeOf({ refusals, version, upgradeKeys }: PatchStatus, wanted: stri
 
 function withCanaryFirst(candidates: readonly Candidate[], name: string): readonly Candidate[] {
   const included = candidates.filter(({ isLeftOut }) => !isLeftOut);
-  const canary = included.find((one) =>
+  const [canary, other] = included.filter((one) =>
     name === '' ? one.packages.length > 0 : [one.name, one.nodeId].includes(name),
   );
+  if (name !== '' && other !== undefined)
+    throw new AppError('INVALID', `Several hosts are named ${name}. Use the canary's node ID.`);
   if (canary !== undefined) return [canary, ...included.filter((one) => one !== canary)];
   if (name === '') return included;
   throw new AppError('INVALID', `The canary ${name} is not among the hosts that can be updated.`);

@@ -110,6 +110,12 @@ describe('a run', () => {
     await expect(fleet.start({ canary: 'a' })).rejects.toThrow('The canary a is not among');
   });
 
+  test('refuses a canary name that two hosts have', async () => {
+    await open({ a: [], b: [] });
+    await database.prisma.node.updateMany({ data: { name: 'twin' } });
+    await expect(fleet.start({ canary: 'twin' })).rejects.toThrow('Several hosts are named twin.');
+  });
+
   test('names a package that no host has', async () => {
     await open({ a: [], b: [] });
     fleet.nodes.a.absent = ['opnessl', 'nginx'];
