@@ -27,6 +27,7 @@ import { createExecService } from './fleet/exec/exec-service';
 import { openMembershipModule } from './fleet/membership/membership-module';
 import { createDocumentStore } from './fleet/nodes/document-store';
 import { openNodeModule } from './fleet/nodes/node-module';
+import { createNodeResolver } from './fleet/nodes/node-resolver';
 import { createNodeStore } from './fleet/nodes/node-store';
 import { openZoneModule } from './fleet/zones/zone-module';
 import { openHistoryModule } from './history/history-module';
@@ -34,6 +35,7 @@ import type { AgentSessions } from './ingest/agent-sessions';
 import { openEnrolmentModule } from './ingest/enrolment/enrolment-module';
 import { openIngestModule } from './ingest/ingest-module';
 import { openRulesModule } from './metric-rules/rules-module';
+import { isFixedSourceId } from './metrics/fixed-source-id';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
 import type { ListenAddress } from './metrics/graphite/lines/open-line-port';
 import { openMetricsModule } from './metrics/metrics-module';
@@ -225,6 +227,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     health,
     membership,
     nodes,
+    resolveNodeRefs: createNodeResolver(database, isFixedSourceId),
     past: history,
     queryRules,
     requests,

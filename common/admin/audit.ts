@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Json } from '@/common/base/json';
+import { auditTargetRef } from '@/common/base/node-ref';
 
 /** An entry of the append-only audit log. */
 export interface AuditRow {
@@ -47,7 +48,7 @@ export const auditQuery = z.strictObject({
   text: word.optional(),
   actorId: word.optional(),
   action: word.optional(),
-  target: word.optional(),
+  target: auditTargetRef.optional(),
 });
 
 export type AuditQuery = z.infer<typeof auditQuery>;

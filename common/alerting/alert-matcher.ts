@@ -3,6 +3,8 @@ import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { SEVERITIES, SUBJECT_KINDS } from './alert';
 
+export const MATCHER_NODES_MAX = 500;
+
 /** Pack-qualified names, or a wildcard for a whole pack. */
 const packNames = (example: string, pack: string) =>
   z
@@ -20,7 +22,7 @@ export const alertMatcher = z.strictObject({
   /** A group set expression over the node's groups: `web & !zone::lan`. */
   group: machineText(GROUP_SET_LIMITS.length).default(''),
   /** Match only these nodes. */
-  nodeIds: z.array(machineText(64, 1)).max(500).default([]),
+  nodeIds: z.array(machineText(64, 1)).max(MATCHER_NODES_MAX).default([]),
   /** Match nodes with one of these roles: `web.shop`, or `web.*` for a whole pack. */
   roles: packNames('role such as web.shop', 'web'),
   /** `linux.memory`, or all of a pack: `linux.*`. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
+import { nodeRef } from '@/common/base/node-ref';
 import { PARAMETER_NAME_FORM } from '@/common/base/parameter';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
@@ -20,7 +21,7 @@ const filter = {
   query: machineText(128).default(''),
   /** A group set expression; empty for every node. */
   group: machineText(GROUP_SET_LIMITS.length).default(''),
-  nodeId: machineText(64, 1).optional(),
+  nodeId: nodeRef.optional(),
   /** `linux.memory` */
   check: machineText(200, 1).optional(),
   severities: z.array(z.enum(SEVERITIES)).max(SEVERITIES.length).default([]),
@@ -71,7 +72,7 @@ export const noiseQuery = z.strictObject({ days: z.number().int().min(1).max(90)
 /** Simulate a check's past problems with different values. */
 export const backtestRequest = z.strictObject({
   check: machineText(200, 1),
-  nodeId: machineText(64, 1).optional(),
+  nodeId: nodeRef.optional(),
   /** Only nodes in this group; a zone is written `zone:lyon`. */
   group: machineText(200, 1).optional(),
   /** Replay only this mount's samples. The actual problems still cover all mounts. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
+import { nodeRef } from '@/common/base/node-ref';
 import { SEVERITIES } from './alert';
 import { alertMatcher } from './alert-matcher';
 import { incidentId } from './alert-query';
@@ -66,7 +67,7 @@ export type OverrideEdit = z.infer<typeof overrideEdit>;
 /** A hypothetical alert and a week. */
 export const weekRequest = z.strictObject({
   severity: z.enum(SEVERITIES).default('critical'),
-  nodeId: z.string().min(1).max(255).optional().describe('A node ID or name.'),
+  nodeId: nodeRef.optional(),
   group: alertMatcher.shape.group,
   check: alertMatcher.shape.checks
     .unwrap()

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
+import { nodeRefOrEmpty } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 
 /** Limits a waiver to a year, so that its reason is reviewed. */
@@ -17,7 +18,7 @@ export const waiverEdit = z.strictObject({
   /** Empty for all rules in the file. */
   rule: machineText(200).default(''),
   /** Empty for all nodes. */
-  nodeId: machineText(64).default(''),
+  nodeId: nodeRefOrEmpty.default(''),
   /** Applies to members of this group; empty for all nodes. */
   group: machineText(128).default(''),
   reason: machineText(1_000, 3),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import type { ExecTarget } from './exec';
@@ -10,7 +11,7 @@ export const targetExpression = machineText(GROUP_SET_LIMITS.length, 1);
 
 /** Targets are IDs, so that the run affects exactly the nodes that were previewed. */
 export const execStart = z.strictObject({
-  nodeIds: z.array(machineText(64, 1)).min(1).max(EXEC_LIMITS.targets),
+  nodeIds: z.array(nodeRef).min(1).max(EXEC_LIMITS.targets),
   words: commandTask.shape.words,
   batchSize: z.int().min(1).max(EXEC_LIMITS.targets).default(50),
   stopOnFailure: z.boolean().default(false),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { nodeRef } from '@/common/base/node-ref';
 import { groupName } from './desired-state';
 
 /** Maximum nodes per request. */
@@ -10,7 +10,7 @@ export const ASSIGNED_GROUPS_MAX = 64;
 export const groupAssignment = z.strictObject({
   group: groupName,
   nodeIds: z
-    .array(machineText(64, 1))
+    .array(nodeRef)
     .min(1)
     .max(ASSIGNMENT_NODES_MAX, `Select at most ${ASSIGNMENT_NODES_MAX} nodes at once.`),
 });

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { HEALTH_LABELS } from '@/common/base/health';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { NODE_SORTS, NODE_STATUSES, OVERVIEW_SORTS } from './node';
@@ -14,7 +15,7 @@ export const nodeQuery = z.strictObject({
   /** A handling, or a health state without one. */
   health: z.enum(HEALTH_LABELS).optional(),
   /** Only these nodes. */
-  ids: z.array(machineText(64, 1)).max(200).optional(),
+  ids: z.array(nodeRef).max(200).optional(),
   /** Omit SNMP devices. */
   agentsOnly: z.boolean().optional(),
   sort: z.enum(NODE_SORTS).default('name'),

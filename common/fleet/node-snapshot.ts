@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
+import { nodeRef } from '@/common/base/node-ref';
 
 /**
  * Node snapshot categories. Each maps keys to text, such as `disk_warning` to `85 (core)`. Only
@@ -29,7 +29,7 @@ export const SNAPSHOT_RETENTION_MS = 400 * 86_400_000;
 
 /** A node at the current or a past time. */
 export const nodeMoment = z.strictObject({
-  nodeId: machineText(64, 1),
+  nodeId: nodeRef,
   atMs: moment.optional(),
 });
 

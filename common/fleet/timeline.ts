@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { zoneName } from './member';
@@ -117,7 +118,7 @@ export function kindsOf(topics: readonly TimelineTopic[]): readonly TimelineKind
 
 /** Timeline filters. Omitted fields match everything. */
 export const timelineFilter = z.strictObject({
-  nodeId: machineText(64, 1).optional(),
+  nodeId: nodeRef.optional(),
   /** Only membership events: joins, failures and leaves. */
   about: z.literal('cluster').optional(),
   topics: z.array(z.enum(TIMELINE_TOPICS)).max(TIMELINE_TOPICS.length).optional(),

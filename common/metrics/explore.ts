@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Unit } from '@/common/base/metric';
 import { moment } from '@/common/base/moment';
+import { nodeRefOrEmpty } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import type { Range } from './range';
 import { TARGETS_MAX } from './target-limit';
@@ -12,7 +13,7 @@ export const nodeChoice = z.strictObject({
   /** A group set expression; empty for all. */
   group: machineText(1_024).default(''),
   /** Restricts the selection to one node; empty for all. */
-  nodeId: machineText(64).default(''),
+  nodeId: nodeRefOrEmpty.default(''),
 });
 
 export type NodeChoice = z.infer<typeof nodeChoice>;

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type Labels, labels, type MetricKind, type Unit } from '@/common/base/metric';
+import { sourceRefOrEmpty } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 
 /** Selects a node's series by metric and a subset of labels. */
@@ -12,7 +13,7 @@ export type SeriesSelector = z.infer<typeof seriesSelector>;
 
 export const rangeQuery = z
   .strictObject({
-    nodeId: machineText(64),
+    nodeId: sourceRefOrEmpty,
     select: z.array(seriesSelector).min(1).max(64),
     fromMs: z.number().min(0),
     toMs: z.number().min(0),

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { CHECK_STATES } from '@/common/base/check-state';
+import { nodeRefOrEmpty } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 
@@ -23,7 +24,7 @@ export const checkFilter = z.strictObject({
   pack: machineText(64).optional(),
   /** `linux.memory` */
   check: machineText(200).optional(),
-  nodeId: machineText(64).optional(),
+  nodeId: nodeRefOrEmpty.optional(),
   /** Case-insensitive search in the check ID, node name, host name and problem output. */
   query: machineText(128).default(''),
   silent: z.enum(STALE_FILTERS).default('any'),

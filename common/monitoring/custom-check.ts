@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { parseDuration } from '@/common/base/duration';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { groupSetText } from './group-set-text';
 
@@ -40,7 +41,7 @@ export const customCheck = z
         .max(16),
       group: groupSetText.default(''),
       /** Runs the check on this node only. */
-      nodeId: machineText(64, 1).optional(),
+      nodeId: nodeRef.optional(),
       /** Compares 100 minus the value, such as CPU usage instead of idle time. */
       complement: z.boolean().optional(),
       /** Whether nodes without the value are skipped instead of unknown. */

@@ -15,7 +15,7 @@ const thresholdScope = z.strictObject({
     .default(''),
   nodeId: z
     .string()
-    .regex(/^[\w.-]{0,255}$/)
+    .regex(/^[^\p{Cc}\p{Cs}]{0,255}$/u, 'expected a node ID or name')
     .default(''),
   /** A mount point, or any item of a check with `for_each`. */
   mount: z

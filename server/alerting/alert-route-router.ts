@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { alertMatcher } from '@/common/alerting/alert-matcher';
 import { alertingId } from '@/common/alerting/channel';
 import { overrideEdit, weekRequest } from '@/common/alerting/route-view';
 import {
@@ -8,7 +7,7 @@ import {
   router,
   viewerProcedure,
 } from '@/server/platform/trpc/init';
-import { routeInput, routePreviewInput } from './input-aliases';
+import { matcherInput, routeInput, routePreviewInput } from './input-aliases';
 
 export const routeRouter = router({
   /** Routes in evaluation order. */
@@ -59,6 +58,6 @@ export const routeRouter = router({
 
   /** List what a matcher names, but the fleet does not have. */
   unmatched: viewerProcedure
-    .input(z.strictObject({ matcher: alertMatcher }))
+    .input(z.strictObject({ matcher: matcherInput }))
     .query(({ ctx, input }) => ctx.services.routes.unmatched(input.matcher)),
 });

@@ -2,15 +2,22 @@
 // formats keep the original names. If a request has both, the standard name wins.
 
 import { z } from 'zod';
+import { alertMatcher, MATCHER_NODES_MAX } from '@/common/alerting/alert-matcher';
 import { incidentQuery } from '@/common/alerting/alert-query';
 import { alertRoute, channelTermsInput } from '@/common/alerting/alert-route';
 import { channelEdit, channelTest } from '@/common/alerting/channel';
 import { routeEdit, routeRequest } from '@/common/alerting/route-view';
 import { silenceEdit } from '@/common/alerting/silence';
 import { duration } from '@/common/base/definition-schema';
+import { matcherNodeRef } from '@/common/base/node-ref';
+
+export const matcherInput = alertMatcher.extend({
+  nodeIds: z.array(matcherNodeRef).max(MATCHER_NODES_MAX).default([]),
+});
 
 export const routeInput = routeEdit
   .extend({
+    matcher: matcherInput,
     continue: z.boolean().optional().describe('Continue matching later routes. Overrides goesOn.'),
     groupWaitMs: alertRoute.shape.gatherMs
       .unwrap()
@@ -33,6 +40,7 @@ export const incidentQueryInput = incidentQuery
 
 export const silenceInput = silenceEdit
   .extend({
+    matcher: matcherInput,
     startsMs: silenceEdit.shape.startsMs.optional().describe('Default: now.'),
     durationMs: silenceEdit.shape.durationMs.optional(),
     duration: duration(60_000)

@@ -88,15 +88,9 @@ function concernsNodes({ check = '', nodeId, group }: WeekRequest): boolean {
 }
 
 async function nodesOf(sql: Sql, { nodeId, group }: WeekRequest): Promise<readonly WatchedNode[]> {
-  let nodes: readonly WatchedNode[];
-  if (nodeId === undefined) nodes = await findActiveNodes(sql);
-  else {
-    nodes = await findNodes(
-      sql,
-      (await new FleetNames(sql).resolve({ nodeIds: [nodeId] })).nodeIds,
-    );
-    if (nodes.length === 0) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
-  }
+  const nodes = await (nodeId === undefined ? findActiveNodes(sql) : findNodes(sql, [nodeId]));
+  if (nodeId !== undefined && nodes.length === 0)
+    throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
   if (group.trim() === '') return nodes;
   const isSelected = compileGroupSet(readGroupSet(group));
   const selected = nodes.filter(({ groups }) => isSelected(new Set(groups)));

@@ -34,6 +34,7 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { BackupService } from '@/server/platform/backups/backup-service';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { ResolveNodeRefs } from '@/server/platform/trpc/node-refs';
 import type { ProvisioningService } from '@/server/provisioning/provisioning-service';
 import type { StatusPageServices } from '@/server/status-page/status-page-module';
 import type { appRouter } from './app-router';
@@ -84,6 +85,7 @@ export interface Services
   readonly queryRules: QueryRuleService;
   readonly requests: RequestService;
   readonly received: SampleReceiver;
+  readonly resolveNodeRefs: ResolveNodeRefs;
   readonly revisions: RevisionService;
   readonly packDrafts: DraftService;
   readonly packEditor: PackEditor;

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { COMPLIANCE_GROUPINGS } from '@/common/compliance/compliance-view';
 import { fleetPause } from '@/common/compliance/fleet-pause';
@@ -11,7 +12,7 @@ import {
   viewerProcedure,
 } from '@/server/platform/trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = nodeRef;
 const name = machineText(200, 1);
 const onNode = z.strictObject({ nodeId, rules: name });
 const rulesOnly = z.boolean().optional().describe('Leave out generators, as the dashboard does.');

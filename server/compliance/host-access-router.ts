@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { accessRemoval } from '@/common/compliance/access/access-removal';
 import { adminProcedure, router } from '@/server/platform/trpc/init';
@@ -24,7 +25,7 @@ export const hostAccessRouter = router({
     .input(
       accessRemoval.extend({
         reason: z.string().trim().min(1, 'Enter a reason for the revision history.').max(500),
-        acceptLockout: z.array(machineText(64, 1)).max(100_000).default([]),
+        acceptLockout: z.array(nodeRef).max(100_000).default([]),
       }),
     )
     .mutation(({ ctx, input }) => ctx.services.hostAccess.remove(input, ctx.actor)),

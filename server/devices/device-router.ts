@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { nodeRef } from '@/common/base/node-ref';
 import { itemName } from '@/common/monitoring/check';
 import { deviceEdit, deviceTest } from '@/common/monitoring/devices/device';
 import { POLL_LIMITS } from '@/common/monitoring/devices/device-reading';
@@ -10,7 +10,7 @@ import {
   viewerProcedure,
 } from '@/server/platform/trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = nodeRef;
 
 export const deviceRouter = router({
   /** List SNMP devices with their status. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { nodeMoment } from '@/common/fleet/node-snapshot';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
@@ -36,7 +37,7 @@ export const historyRouter = router({
    * fewer than two such peers.
    */
   peers: viewerProcedure
-    .input(z.strictObject({ nodeId: machineText(64, 1), check: machineText(200, 1).optional() }))
+    .input(z.strictObject({ nodeId: nodeRef, check: machineText(200, 1).optional() }))
     .query(({ ctx, input }) => ctx.services.past.peers(input)),
 
   /**

@@ -1,6 +1,6 @@
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { nodeRef, sourceRef } from '@/common/base/node-ref';
 import { catalogueQuery, exploreQuery } from '@/common/metrics/explore';
 import { describeFunctions } from '@/common/metrics/graphite/function-table';
 import { rangeQuery, seriesSelector } from '@/common/metrics/range';
@@ -17,7 +17,7 @@ import { batchOf } from './prometheus/series-batch';
 import { promqlInstant, promqlRange, queryInstant, queryRange } from './prometheus/typed-queries';
 
 const RULE_FILE_LENGTH_MAX = 262_144;
-const nodeId = machineText(64, 1);
+const nodeId = sourceRef;
 
 export const metricRouter = router({
   /** Query series over a time range, in buckets. */
@@ -50,7 +50,7 @@ export const metricRouter = router({
 
   /** Read the last day's raw samples from a node's local store. */
   detail: viewerProcedure
-    .input(z.strictObject({ nodeId, ...storedQuery.shape }))
+    .input(z.strictObject({ nodeId: nodeRef, ...storedQuery.shape }))
     .query(({ ctx, input: { nodeId: asked, ...query } }) =>
       requestNodeSamples(ctx.services.requests.ask, asked, query),
     ),

@@ -1,11 +1,11 @@
 import { isNodeless, sourcesMatching, traitsOf } from '@/common/alerting/problem-sources';
-import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 import { compileGroupSet } from '@/common/expression/group-set/group-set';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { isSameItem } from '@/common/monitoring/item-name';
 import type { Sql } from '@/server/db/database';
 import { isDefinedRoleSql } from '@/server/db/document-sql';
+import { type NamedNode, NodeNames } from '@/server/fleet/nodes/node-names';
 
 /** What a silence, route or override selects. */
 export interface Selectors {
@@ -16,10 +16,7 @@ export interface Selectors {
   readonly items?: readonly string[];
 }
 
-interface NamedNode {
-  readonly id: string;
-  readonly name: string;
-  readonly hostname: string;
+interface FleetNode extends NamedNode {
   readonly memberOf: readonly string[];
 }
 
@@ -36,6 +33,7 @@ const CANDIDATES_MAX = 500;
 export class FleetNames {
   readonly #sql: Sql;
   readonly #lists = new Map<string, Promise<unknown>>();
+  #index: Promise<NodeNames> | undefined;
 
   constructor(sql: Sql) {
     this.#sql = sql;
@@ -46,14 +44,9 @@ export class FleetNames {
    * @throws {AppError} INVALID for a name that several nodes have
    */
   async resolve<Given extends Selectors>(given: Given): Promise<Given> {
-    const nodeIds = given.nodeIds?.map(async (typed) => {
-      const ids = (await this.nodesNamed(typed)).map(({ id }) => id);
-      if (ids.length < 2) return ids[0] ?? typed;
-      throw new AppError(
-        'INVALID',
-        `Several nodes are named ${typed}. Use an ID: ${ids.slice(0, 10).join(', ')}.`,
-      );
-    });
+    const nodeIds = given.nodeIds?.map(
+      async (typed) => (await this.#nodeNames()).idOf(typed) ?? typed,
+    );
     const items = given.items?.map(async (typed) => {
       const known = await this.#names('Item');
       return known.includes(typed)
@@ -68,13 +61,8 @@ export class FleetNames {
   }
 
   /** By ID, else by name, else by host name. */
-  async nodesNamed(typed: string): Promise<NamedNode[]> {
-    const [nodes, lower] = [await this.#nodes(), typed.toLowerCase()];
-    for (const field of ['id', 'name', 'hostname'] as const) {
-      const found = nodes.filter((node) => node[field].toLowerCase() === lower);
-      if (found.length > 0) return found;
-    }
-    return [];
+  async nodesNamed(typed: string): Promise<readonly NamedNode[]> {
+    return (await this.#nodeNames()).matching(typed);
   }
 
   /** A sentence for each selector that currently matches nothing. */
@@ -138,7 +126,12 @@ export class FleetNames {
     return known.some(matches) ? [] : [notFound(kind, typed, known)];
   }
 
-  #nodes(): Promise<readonly NamedNode[]> {
+  #nodeNames(): Promise<NodeNames> {
+    this.#index ??= this.#nodes().then((nodes) => new NodeNames(nodes));
+    return this.#index;
+  }
+
+  #nodes(): Promise<readonly FleetNode[]> {
     return this.#list('SELECT id, name, hostname, "memberOf" FROM "Node" ORDER BY id');
   }
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { nodeRef } from '@/common/base/node-ref';
 import { IMPORT_TEXT_LENGTH_MAX } from '@/common/monitoring/import-limits';
 import { monitorName, monitorNames } from '@/common/monitoring/monitor';
 import {
@@ -26,7 +26,7 @@ export const monitorRouter = router({
 
   /** List the monitors that would lack a probing node without this node. */
   dependingOn: viewerProcedure
-    .input(z.strictObject({ nodeId: machineText(64, 1) }))
+    .input(z.strictObject({ nodeId: nodeRef }))
     .query(({ ctx, input }) => ctx.services.monitors.dependingOn(input.nodeId)),
 
   /** Add monitors from lines or CSV, unless a line is invalid. From the JSON of Uptime Kuma or Healthchecks, add those that are supported, and for an admin also the channels. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { PACK_NAME_FORM } from '@/common/base/pack';
 import { customCheck, customCheckName } from '@/common/monitoring/custom-check';
 import { enteredService } from '@/common/monitoring/entered-service';
@@ -86,7 +87,7 @@ export const revisionRouter = router({
 
   /** Evaluate the expressions of a draft file on a node. */
   explain: operatorProcedure
-    .input(packDraft.extend({ path: packFilePath, nodeId: z.string().min(1).max(64) }))
+    .input(packDraft.extend({ path: packFilePath, nodeId: nodeRef }))
     .mutation(({ ctx, input }) => ctx.services.revisions.explain(input)),
 
   /** List packs with versions, node counts and server overrides. */
@@ -124,7 +125,7 @@ export const revisionRouter = router({
 
   /** Record a pack's current inputs on a node, for replay tests. */
   record: operatorProcedure
-    .input(z.strictObject({ nodeId: z.string().min(1).max(64), pack: z.string().min(1).max(64) }))
+    .input(z.strictObject({ nodeId: nodeRef, pack: z.string().min(1).max(64) }))
     .query(({ ctx, input }) => ctx.services.revisions.record(input.nodeId, input.pack)),
 
   /** Validate and deploy file changes, immediately or in waves. */

@@ -179,6 +179,13 @@ test(
     expect(await levels(first)).toEqual(['All nodes', 'Node web-1']);
     expect(await levels(second)).toEqual(['All nodes']);
 
+    // A name edits the entry that was saved with the ID.
+    await set({ nodeId: 'web-1' }, {});
+    expect(await levels('web-1')).toEqual(['All nodes']);
+    await set({ nodeId: 'web-1' }, { disk_size_critical: -1 });
+    expect(await levels(first)).toEqual(['All nodes', 'Node web-1']);
+    await expect(set({ nodeId: 'web-9' }, {}, false)).rejects.toThrow('Node web-9 not found.');
+
     const rows = () => api().metrics.rows({ nodeId: second });
     await expect
       .poll(async () => (await rows()).map(({ metric }) => metric), WAIT)

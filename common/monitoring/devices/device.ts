@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { groupName } from '@/common/fleet/desired-state';
 import type { NodeState } from '@/common/fleet/node';
@@ -25,7 +26,7 @@ export type DeviceSettings = z.output<typeof deviceSettings>;
 
 export const deviceTest = deviceSettings.extend({
   /** An existing device. */
-  nodeId: machineText(64, 1).optional(),
+  nodeId: nodeRef.optional(),
   /** Optional for an existing device whose address and polling nodes are unchanged. */
   credentials: snmpCredentials.optional(),
 });

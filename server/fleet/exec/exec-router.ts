@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { logTask } from '@/common/fleet/exec';
 import { execStart, targetExpression } from '@/common/fleet/exec-view';
@@ -45,7 +46,7 @@ export const execRouter = router({
   logs: operatorProcedure
     .input(
       z.strictObject({
-        nodeId: id,
+        nodeId: nodeRef,
         source: source.default(''),
         lines: lines.default(200),
         search: search.default(''),
@@ -64,6 +65,6 @@ export const execRouter = router({
 
   /** Get the status of a node's optional modules and of its zone's Raft cluster. */
   modules: viewerProcedure
-    .input(z.strictObject({ nodeId: id }))
+    .input(z.strictObject({ nodeId: nodeRef }))
     .query(({ ctx, input }) => ctx.services.exec.modules(input.nodeId)),
 });

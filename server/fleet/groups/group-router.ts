@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
@@ -25,11 +26,11 @@ export const groupRouter = router({
 
   /** Stream the nodes whose groups, detectors or roles changed. */
   watch: viewerProcedure
-    .input(z.strictObject({ nodeIds: z.array(machineText(64, 1)).max(200).optional() }))
+    .input(z.strictObject({ nodeIds: z.array(nodeRef).max(200).optional() }))
     .subscription(({ ctx, input, signal }) => ctx.services.groups.watch(input.nodeIds, signal)),
 
   /** Evaluate a detector on a node and explain the result. */
   explain: viewerProcedure
-    .input(z.strictObject({ nodeId: machineText(64, 1), detector: machineText(200, 1) }))
+    .input(z.strictObject({ nodeId: nodeRef, detector: machineText(200, 1) }))
     .query(({ ctx, input }) => ctx.services.groups.explain(input.nodeId, input.detector)),
 });

@@ -1,9 +1,10 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { KV_LIMITS, kvDeletion, kvKey, kvWrite } from '@/common/fleet/kv';
 import { provenOperatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = nodeRef;
 
 export const kvRouter = router({
   /** List keys by prefix in a node's zone, with truncated values. */

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { nodeRef } from '@/common/base/node-ref';
 import { zoneName } from '@/common/fleet/member';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = nodeRef;
 const ofNode = z.strictObject({ nodeId });
 
 export const membershipRouter = router({

@@ -1,6 +1,6 @@
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { nodeRef } from '@/common/base/node-ref';
 import { groupName } from '@/common/fleet/desired-state';
 import { ASSIGNED_GROUPS_MAX, groupAssignment } from '@/common/fleet/group-assignment';
 import { nodeQuery, overviewQuery } from '@/common/fleet/node-query';
@@ -11,7 +11,7 @@ import {
   viewerProcedure,
 } from '@/server/platform/trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = nodeRef;
 const displayName = z
   .string()
   .trim()

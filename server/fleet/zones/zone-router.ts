@@ -1,10 +1,11 @@
 import { z } from 'zod';
-import { memberId, zoneName } from '@/common/fleet/member';
+import { nodeRef } from '@/common/base/node-ref';
+import { zoneName } from '@/common/fleet/member';
 import { zoneEdit } from '@/common/fleet/zone';
 import { provenAdminProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
 const named = z.strictObject({ name: zoneName });
-const move = z.strictObject({ nodeId: memberId, zone: zoneName });
+const move = z.strictObject({ nodeId: nodeRef, zone: zoneName });
 const switched = named.extend({ isOn: z.boolean() });
 
 export const zoneRouter = router({

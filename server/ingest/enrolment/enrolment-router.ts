@@ -1,7 +1,7 @@
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import { machineText } from '@/common/base/text';
+import { nodeRef } from '@/common/base/node-ref';
 import { newEnrolmentToken } from '@/common/fleet/enrolment';
 import {
   adminProcedure,
@@ -11,7 +11,7 @@ import {
   viewerProcedure,
 } from '@/server/platform/trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = nodeRef;
 const tokenId = z.string().regex(/^[a-z2-7]{8,32}$/);
 const keyId = z.string().regex(/^[\w-]{22}$/);
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { DASHBOARD_TEXT_MAX, dashboardName, targetPanel } from '@/common/metrics/dashboard-view';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
@@ -11,7 +12,7 @@ export const dashboardRouter = router({
 
   /** List the dashboards that apply to a node. */
   ofNode: viewerProcedure
-    .input(z.strictObject({ nodeId: machineText(64, 1) }))
+    .input(z.strictObject({ nodeId: nodeRef }))
     .query(({ ctx, input }) => ctx.services.dashboards.ofNode(input.nodeId)),
 
   /** Get a dashboard. */

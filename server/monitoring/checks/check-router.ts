@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { CHECK_OUTPUT_LENGTH, itemName } from '@/common/monitoring/check';
 import { CHECK_GROUPINGS, checkFilter, checkQuery } from '@/common/monitoring/check-query';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = nodeRef;
 const check = machineText(200, 1);
 const output = machineText(CHECK_OUTPUT_LENGTH);
 const ofNode = z.strictObject({ nodeId, check });

@@ -1,8 +1,9 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = nodeRef;
 const pack = machineText(64).default('');
 
 export const labRouter = router({

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
@@ -23,6 +24,6 @@ export const roleRouter = router({
 
   /** Evaluate a role's health on a node and explain the result. */
   explain: viewerProcedure
-    .input(z.strictObject({ nodeId: machineText(64, 1), role }))
+    .input(z.strictObject({ nodeId: nodeRef, role }))
     .query(({ ctx, input }) => ctx.services.roles.explain(input.nodeId, input.role)),
 });

@@ -1,8 +1,9 @@
 import { z } from 'zod';
+import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
-const ofNode = z.strictObject({ nodeId: machineText(64, 1) });
+const ofNode = z.strictObject({ nodeId: nodeRef });
 
 export const configurationRouter = router({
   /** List the packs in use. */

@@ -18,6 +18,8 @@ import {
   scopeOfZone,
 } from '@/common/packs/pack-revision';
 import type { Database } from '@/server/db/database';
+import type { NodeNames } from '@/server/fleet/nodes/node-names';
+import { findNodeNames } from '@/server/fleet/nodes/node-ref-queries';
 import { listZones } from '@/server/fleet/zones/zone-store';
 import { findDefinitions, parametersOf } from '@/server/monitoring/checks/check-definitions';
 import { isCheckOfDevices } from '@/server/monitoring/document-count-queries';
@@ -249,17 +251,15 @@ async function setThresholds(
   edit: ThresholdEdit,
   by: Actor,
 ): Promise<SavedRevision> {
-  const { zone, group, nodeId: node, mount } = edit.scope;
+  const { zone, group, nodeId: typed, mount } = edit.scope;
   const scope = zone === '' ? GLOBAL_SCOPE : scopeOfZone(zone);
   const info = await findCheck(database, edit.check);
   const fields = await numericFields(editor, scope, info);
   validateValues(edit, fields);
-  await validateScope(database, edit, info);
-  const named = await database.prisma.node.findUnique({
-    where: { id: node },
-    select: { name: true },
-  });
-  const label = overrideLabel({ group, node: named?.name || node, mount });
+  const names = await findNodeNames(database);
+  const [named] = typed === '' ? [] : names.matching(typed);
+  validateScope(edit, info, named !== undefined);
+  const label = overrideLabel({ group, node: named?.name || typed, mount });
   const changes = (files: PackTexts) => {
     const before = files.get(info.path) ?? '';
     const isPlain = label === '';
@@ -270,6 +270,11 @@ async function setThresholds(
           edit.values,
         )
       : before;
+    const written = overridesIn(before, levelOfScope(scope))
+      .filter((one) => isOverrideOf(one, info.pack, info.name))
+      .filter((one) => one.group === group && one.mount === mount)
+      .map((one) => one.node);
+    const node = nodeSelector(typed, written, names);
     const override = {
       check: info.name,
       group,
@@ -289,6 +294,19 @@ async function setThresholds(
   return writeForm({ scope, reason, isForAgents: true, changes }, by);
 }
 
+/**
+ * How an override names its node: as the entry that it replaces does. A new entry keeps a plain
+ * name, which also matches a reinstalled host. Agents do not match host names.
+ * @param written the nodes of the entries with the same check, group and item
+ * @throws {AppError} INVALID for an ambiguous name
+ */
+function nodeSelector(typed: string, written: readonly string[], names: NodeNames): string {
+  if (typed === '' || written.includes(typed)) return typed;
+  const id = names.idOf(typed) ?? typed;
+  const isName = names.matching(id)[0]?.name.toLowerCase() === typed.toLowerCase();
+  return isName && /^[\w.-]+$/.test(typed) && !written.includes(id) ? typed : id;
+}
+
 function validateValues({ check, values }: ThresholdEdit, fields: readonly ParameterField[]): void {
   for (const [name, value] of Object.entries(values)) {
     const field = fields.find((one) => one.name === name);
@@ -300,23 +318,16 @@ function validateValues({ check, values }: ThresholdEdit, fields: readonly Param
   }
 }
 
-async function validateScope(
-  database: Database,
+function validateScope(
   { check, scope, values, enabled }: ThresholdEdit,
   { hasMounts, hasItems }: CheckInfo,
-): Promise<void> {
+  isNodeKnown: boolean,
+): void {
   const { nodeId, mount } = scope;
   if (enabled === null && Object.keys(values).length === 0) return;
   if (mount !== '' && !hasItems)
     throw new AppError('INVALID', `${check} does not check mounts or other items.`);
   if (hasMounts && !/^(?:$|\/|[a-z]:)/i.test(mount))
     throw new AppError('INVALID', `Invalid mount ${mount}: expected a mount point such as /var.`);
-  if (
-    nodeId !== '' &&
-    (await database.prisma.node.count({
-      where: { OR: [{ id: nodeId }, { name: { equals: nodeId, mode: 'insensitive' } }] },
-    })) === 0
-  ) {
-    throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
-  }
+  if (nodeId !== '' && !isNodeKnown) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
 }

@@ -1,11 +1,11 @@
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
+import { sourceRef } from '@/common/base/node-ref';
 import { timelineFilter } from '@/common/fleet/timeline';
 import { router, viewerProcedure } from '../trpc/init';
 
-const nodeId = machineText(64, 1);
+const nodeId = sourceRef;
 
 export const timelineRouter = router({
   /** List timeline events, newest first. `before` is the last ID of the previous page. */

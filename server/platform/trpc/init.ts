@@ -7,6 +7,7 @@ import type { Context } from './context';
 import deprecatedFields from './deprecated-fields.json' with { type: 'json' };
 import { asTrpcError } from './error-codes';
 import { inputErrors } from './input-errors';
+import { type NodeRefField, nodeRefFields, withNodeIds } from './node-refs';
 import { TOO_LARGE } from './request-limits';
 import { transformer } from './transformer';
 
@@ -64,6 +65,18 @@ const addStandardNames = trpc.middleware(async ({ path, next }) => {
   return { ...result, data: withStandardNames(result.data, fields) };
 });
 
+/** Replaces node names in the input with IDs, so that services store and audit only IDs. */
+function resolveNodeNames(schema: z.ZodType) {
+  let fields: readonly NodeRefField[] | undefined;
+  return trpc.middleware(async ({ ctx, input, next }) => {
+    fields ??= nodeRefFields(schema);
+    let resolved = input;
+    for (const field of fields)
+      resolved = await withNodeIds(resolved, field, ctx.services.resolveNodeRefs);
+    return next({ input: resolved });
+  });
+}
+
 export const { router, createCallerFactory } = trpc;
 
 /** For unauthenticated calls, such as the setup state and the current user. */
@@ -75,11 +88,14 @@ export const publicProcedure = trpc.procedure
 
 /** For policies that the predefined procedures below do not cover. */
 export function procedureFor(policy: Policy) {
-  return publicProcedure.meta({ policy }).use(({ ctx, path, type, next }) => {
+  const authorised = publicProcedure.meta({ policy }).use(({ ctx, path, type, next }) => {
     const nowMs = ctx.services.clock.wallMs();
     const actor = authorise(policy, ctx.actor, { path, type }, nowMs);
     return next({ ctx: { actor, user: actor.user } });
   });
+  // A middleware sees the parsed input only if it is added after the schema.
+  const input = (schema: z.ZodType) => authorised.input(schema).use(resolveNodeNames(schema));
+  return { ...authorised, input } as typeof authorised;
 }
 
 export const viewerProcedure = procedureFor({ role: 'viewer' });
