@@ -6,6 +6,7 @@ import {
   type IncidentQuery,
   type IncidentStatus,
 } from '@/common/alerting/alert-query';
+import { NODE_REF_LENGTH_MAX } from '@/common/base/node-ref';
 
 /** Parses `critical,warning`, dropping unknown values. */
 function someOf<T extends string>(all: readonly T[]) {
@@ -31,7 +32,7 @@ export type AlertParams = inferParserType<typeof alertParams>;
 
 const OPEN_SHOWN = 200;
 const HISTORY_SHOWN = 50;
-const LENGTH_MAX = { query: 128, group: 1_024, check: 200, node: 64, after: 128 };
+const LENGTH_MAX = { query: 128, group: 1_024, check: 200, node: NODE_REF_LENGTH_MAX, after: 128 };
 
 export function openQueryOf(params: AlertParams): IncidentQuery {
   return { ...filterOf(params), standings: [...params.standing], limit: OPEN_SHOWN };

@@ -1,9 +1,11 @@
 import { notFound, redirect } from 'next/navigation';
 import { createLoader } from 'nuqs/server';
 import { requireUser } from '@/app/_lib/current-user';
+import { isMissing } from '@/app/_lib/is-missing';
 import { serverApi } from '@/app/_lib/server-api';
 import { pageOfCheck } from '@/common/alerting/problem-sources';
 import { sumOfCounts } from '@/common/base/check-counts';
+import { NODE_REF_LENGTH_MAX } from '@/common/base/node-ref';
 import { checkPageParams, statesQuery } from './_components/check-page-params';
 import { CheckPageView } from './_components/check-page-view';
 
@@ -18,7 +20,7 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
   const check = decodeURIComponent((await params).check).slice(0, 200);
   const user = await requireUser(`/checks/${encodeURIComponent(check)}`);
   const wanted = await readParams(searchParams);
-  const nodeId = wanted.node?.slice(0, 64);
+  const nodeId = wanted.node?.slice(0, NODE_REF_LENGTH_MAX);
   const api = await serverApi();
   const ofNode = nodeId === undefined ? {} : { nodeId };
   const [detail, page, history, availability] = await Promise.all([
@@ -26,7 +28,10 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
     api.checks.list(statesQuery(check, wanted)),
     api.checks.history({ check, limit: HISTORY_SHOWN, ...ofNode }),
     api.checks.availability({ check, ...ofNode }),
-  ]);
+  ]).catch((error: unknown) => {
+    if (isMissing(error)) notFound();
+    throw error;
+  });
   const isKnown =
     detail.definitions.length > 0 || sumOfCounts(detail.counts) + sumOfCounts(detail.silent) > 0;
   if (!isKnown && page.rows.length === 0) {

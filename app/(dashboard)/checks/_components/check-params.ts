@@ -7,6 +7,7 @@ import {
 } from 'nuqs/server';
 import { PROBLEM_STATES } from '@/common/base/check-counts';
 import { CHECK_STATES, type CheckState } from '@/common/base/check-state';
+import { NODE_REF_LENGTH_MAX } from '@/common/base/node-ref';
 import {
   CHECK_GROUPINGS,
   CHECK_SORTS,
@@ -47,7 +48,14 @@ export type CheckChange = Partial<CheckParams>;
 
 const PAGE_SIZE = 100;
 
-const LENGTH_MAX = { query: 128, group: 1_024, pack: 64, check: 200, node: 64, after: 1_024 };
+const LENGTH_MAX = {
+  query: 128,
+  group: 1_024,
+  pack: 64,
+  check: 200,
+  node: NODE_REF_LENGTH_MAX,
+  after: 1_024,
+};
 
 /** Builds the server filter, clamping untrusted URL input to the allowed limits. */
 export function checkFilterOf(params: CheckParams): CheckFilter {

@@ -17,11 +17,11 @@ export async function findAgentNode(nodeId: string): Promise<NodeDetail> {
   return node.deviceState === undefined ? node : redirect(`/nodes/${node.id}`);
 }
 
-/** Cached per request. */
+/** Takes the URL segment, which is an ID or an encoded name. Cached per request. */
 export const lookUpNode = cache(async (nodeId: string): Promise<NodeDetail | undefined> => {
   const api = await serverApi();
   try {
-    return await api.nodes.find({ nodeId });
+    return await api.nodes.find({ nodeId: decodeURIComponent(nodeId) });
   } catch (error) {
     if (isMissing(error)) return undefined;
     throw error;
@@ -30,6 +30,7 @@ export const lookUpNode = cache(async (nodeId: string): Promise<NodeDetail | und
 
 /** Undefined for a node with an agent. Cached per request. */
 export const lookUpDevice = cache(async (nodeId: string): Promise<DeviceDetail | undefined> => {
-  if ((await lookUpNode(nodeId))?.deviceState === undefined) return undefined;
-  return (await serverApi()).devices.get({ nodeId });
+  const node = await lookUpNode(nodeId);
+  if (node?.deviceState === undefined) return undefined;
+  return (await serverApi()).devices.get({ nodeId: node.id });
 });

@@ -15,9 +15,9 @@ export default async function NodePage({ params }: PageProps<'/nodes/[nodeId]'>)
   const api = await serverApi();
   const [device, collectors, availability, problems] = await Promise.all([
     lookUpDevice(nodeId),
-    api.collectors.list({ nodeId }),
-    api.nodes.availability({ nodeId }),
-    api.nodes.problems({ nodeId }),
+    api.collectors.list({ nodeId: node.id }),
+    api.nodes.availability({ nodeId: node.id }),
+    api.nodes.problems({ nodeId: node.id }),
   ]);
   return (
     <>

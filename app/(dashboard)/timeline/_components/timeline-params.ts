@@ -1,4 +1,5 @@
 import { createParser, type inferParserType, parseAsInteger, parseAsString } from 'nuqs/server';
+import { NODE_REF_LENGTH_MAX } from '@/common/base/node-ref';
 import { TIMELINE_TOPICS, type TimelineFilter, type TimelineTopic } from '@/common/fleet/timeline';
 
 /** Parses `rule,push`, dropping unknown values. */
@@ -23,7 +24,7 @@ export type TimelineParams = inferParserType<typeof timelineParams>;
 
 export const NO_FILTER = { kind: null, node: null, group: null, zone: null, from: null, to: null };
 
-const LENGTH_MAX = { node: 64, group: 1_024, zone: 128 };
+const LENGTH_MAX = { node: NODE_REF_LENGTH_MAX, group: 1_024, zone: 128 };
 
 /** Clamps untrusted URL input to the allowed limits. */
 export function filterOf({ kind, node, group, zone, from, to }: TimelineParams): TimelineFilter {

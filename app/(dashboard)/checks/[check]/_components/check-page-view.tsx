@@ -69,7 +69,7 @@ export function CheckPageView(props: CheckPageViewProps) {
   const isOfAgents = page.rows[0]?.deviceState === undefined;
   const { hasThresholds, mayRun } = offersOf(props, isOfAgents);
   const startsOpen = useSearchParams().has('edit');
-  const explained = page.rows.find((row) => row.nodeId === nodeId);
+  const explained = page.rows.find((row) => row.nodeId === nodeId || row.nodeName === nodeId);
   const isPassive = detail.definitions.some(({ card }) => card.way === 'passive');
   return (
     <>
@@ -110,7 +110,7 @@ export function CheckPageView(props: CheckPageViewProps) {
         check={check}
         page={page}
         firstSpans={first.spans}
-        explained={nodeId}
+        explained={explained?.nodeId ?? nodeId}
         onExplain={(node) => void setParams({ node })}
         onAfter={(after) => void setParams({ after })}
         isFurther={params.after !== null}

@@ -7,7 +7,8 @@ import { useActiveTab } from '@/app/_lib/use-active-tab';
 /** Node page tabs. Links preserve the time range. */
 export function NodeTabs({ nodeId, isDevice }: { nodeId: string; isDevice: boolean }) {
   const tabs = isDevice ? DEVICE_TABS : NODE_TABS;
-  const path = usePathname();
+  // The URL may have the node's name instead of its ID.
+  const path = usePathname().replace(/^\/nodes\/[^/]+/, `/nodes/${nodeId}`);
   const kept = keptParams(useSearchParams());
   const container = useActiveTab(path);
   const base = `/nodes/${nodeId}`;

@@ -11,16 +11,16 @@ export const metadata = { title: 'Cluster' };
 export default async function NodeClusterPage({ params }: PageProps<'/nodes/[nodeId]/cluster'>) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/cluster`);
-  await findAgentNode(nodeId);
+  const { id } = await findAgentNode(nodeId);
   const api = await serverApi();
   const [first, events] = await Promise.all([
-    api.membership.evidence({ nodeId }),
-    api.membership.history({ nodeId, limit: EVENTS_SHOWN }),
+    api.membership.evidence({ nodeId: id }),
+    api.membership.history({ nodeId: id, limit: EVENTS_SHOWN }),
   ]);
   return (
     <>
       <NodeCluster first={first} events={events} />
-      <NodeModules nodeId={nodeId} />
+      <NodeModules nodeId={id} />
     </>
   );
 }

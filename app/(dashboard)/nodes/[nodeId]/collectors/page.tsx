@@ -8,12 +8,12 @@ export const metadata = { title: 'Collectors' };
 export default async function CollectorsPage({ params }: PageProps<'/nodes/[nodeId]/collectors'>) {
   const { nodeId } = await params;
   const user = await requireUser(`/nodes/${nodeId}/collectors`);
-  await findAgentNode(nodeId);
+  const { id } = await findAgentNode(nodeId);
   const api = await serverApi();
   return (
     <CollectorTable
-      nodeId={nodeId}
-      first={await api.collectors.list({ nodeId })}
+      nodeId={id}
+      first={await api.collectors.list({ nodeId: id })}
       mayRun={user.role !== 'viewer'}
     />
   );

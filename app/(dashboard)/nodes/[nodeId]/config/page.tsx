@@ -14,6 +14,6 @@ export default async function ConfigPage({ params }: ConfigPageProps) {
   await requireUser(`/nodes/${nodeId}/config`);
   const node = await findAgentNode(nodeId);
   const api = await serverApi();
-  const first = await api.configuration.onNode({ nodeId });
+  const first = await api.configuration.onNode({ nodeId: node.id });
   return <ConfigView node={node} first={first} />;
 }

@@ -8,7 +8,7 @@ export const metadata = { title: 'Containers' };
 export default async function ContainersPage({ params }: { params: Promise<{ nodeId: string }> }) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/containers`);
-  await findAgentNode(nodeId);
+  const { id } = await findAgentNode(nodeId);
   const api = await serverApi();
-  return <NodeContainers nodeId={nodeId} first={await api.collectors.list({ nodeId })} />;
+  return <NodeContainers nodeId={id} first={await api.collectors.list({ nodeId: id })} />;
 }

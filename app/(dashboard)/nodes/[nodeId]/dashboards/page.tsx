@@ -12,7 +12,7 @@ interface NodeDashboardsPageProps {
 export default async function NodeDashboardsPage({ params }: NodeDashboardsPageProps) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/dashboards`);
-  await findNode(nodeId);
+  const { id } = await findNode(nodeId);
   const api = await serverApi();
-  return <NodeDashboards nodeId={nodeId} dashboards={await api.dashboards.ofNode({ nodeId })} />;
+  return <NodeDashboards nodeId={id} dashboards={await api.dashboards.ofNode({ nodeId: id })} />;
 }

@@ -8,7 +8,7 @@ export const metadata = { title: 'Facts' };
 export default async function FactsPage({ params }: PageProps<'/nodes/[nodeId]/facts'>) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/facts`);
-  await findAgentNode(nodeId);
+  const { id } = await findAgentNode(nodeId);
   const api = await serverApi();
-  return <FactTree nodeId={nodeId} first={await api.collectors.list({ nodeId })} />;
+  return <FactTree nodeId={id} first={await api.collectors.list({ nodeId: id })} />;
 }

@@ -8,7 +8,7 @@ export const metadata = { title: 'Processes' };
 export default async function ProcessesPage({ params }: { params: Promise<{ nodeId: string }> }) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/processes`);
-  await findAgentNode(nodeId);
+  const { id } = await findAgentNode(nodeId);
   const api = await serverApi();
-  return <NodeProcesses nodeId={nodeId} first={await api.collectors.list({ nodeId })} />;
+  return <NodeProcesses nodeId={id} first={await api.collectors.list({ nodeId: id })} />;
 }

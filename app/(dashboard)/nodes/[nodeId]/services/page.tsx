@@ -8,7 +8,7 @@ export const metadata = { title: 'Services' };
 export default async function ServicesPage({ params }: { params: Promise<{ nodeId: string }> }) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/services`);
-  await findAgentNode(nodeId);
+  const { id } = await findAgentNode(nodeId);
   const api = await serverApi();
-  return <NodeServices nodeId={nodeId} first={await api.collectors.list({ nodeId })} />;
+  return <NodeServices nodeId={id} first={await api.collectors.list({ nodeId: id })} />;
 }

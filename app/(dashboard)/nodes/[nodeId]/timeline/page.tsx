@@ -10,8 +10,8 @@ export const metadata = { title: 'Timeline' };
 export default async function TimelinePage({ params }: PageProps<'/nodes/[nodeId]/timeline'>) {
   const { nodeId } = await params;
   await requireUser(`/nodes/${nodeId}/timeline`);
-  await findNode(nodeId);
+  const { id } = await findNode(nodeId);
   const api = await serverApi();
-  const first = await api.timeline.list({ nodeId, limit: ENTRIES_SHOWN });
-  return <NodeTimeline nodeId={nodeId} first={first} pageSize={ENTRIES_SHOWN} />;
+  const first = await api.timeline.list({ nodeId: id, limit: ENTRIES_SHOWN });
+  return <NodeTimeline nodeId={id} first={first} pageSize={ENTRIES_SHOWN} />;
 }
