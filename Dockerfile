@@ -5,7 +5,7 @@ WORKDIR /context
 COPY . .
 RUN set -e; \
     if [ -f package.json ]; then rm -f opsbro-*.tgz; npm pack --loglevel=warn; fi; \
-    set -- opsbro-*.tgz; \
+    set -- opsbro-[0-9]*.tgz; \
     if [ "$#" != 1 ] || [ ! -f "$1" ]; then \
       echo "Expected a checkout or one opsbro-VERSION.tgz beside the Dockerfile, found: $*" >&2; exit 1; \
     fi; \

@@ -5,6 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } 
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { bundledLicences } from './lib/bundled-licences.mjs';
 import { clientTypes } from './lib/client-types.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -14,10 +15,11 @@ const fresh = `${target}.new`;
 const DECLARED = ['create-client', 'client-options', 'opsbro-error'];
 
 rmSync(fresh, { recursive: true, force: true });
-await build({
+const { metafile } = await build({
   entryPoints: [join(root, 'server/api/client/create-client.ts')],
   outfile: join(fresh, 'create-client.mjs'),
   bundle: true,
+  metafile: true,
   format: 'esm',
   platform: 'node',
   target: 'node20',
@@ -27,6 +29,7 @@ await build({
   },
   logLevel: 'warning',
 });
+writeFileSync(join(fresh, 'LICENSES.txt'), bundledLicences(Object.keys(metafile.inputs)));
 declare();
 writeManifest();
 rmSync(target, { recursive: true, force: true });

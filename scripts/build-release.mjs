@@ -1,5 +1,5 @@
 // npm run build:release -- [--node PATH]... [--windows-node PATH/node.exe] [--image ARCH]... [--out DIR]
-// Builds the tarball, the agent archives, the .deb, the .rpm, the MSI and the container images,
+// Builds the tarballs, the agent archives, the .deb, the .rpm, the MSI and the container images,
 // and writes SHA256SUMS.
 import { createHash } from 'node:crypto';
 import {
@@ -16,6 +16,7 @@ import { parseArgs } from 'node:util';
 import { command } from './lib/command.mjs';
 import { checkNode, root, setUp } from './lib/set-up.mjs';
 import { run, ScriptError, stage } from './lib/stages.mjs';
+import { packClient } from './package/client-tarball.mjs';
 import { IMAGE_PLATFORMS, saveImage } from './package/image-archive.mjs';
 
 const DEFAULT_OUT = join(root, 'dist/release');
@@ -44,6 +45,7 @@ run(async () => {
   const runtimes = [process.execPath, ...nodes].flatMap((node) => ['--node', resolve(node)]);
   await npm('agent archives', ['run', 'build:agent', '--', 'dist/agent', ...runtimes]);
   await npm('tarball', ['pack', '--pack-destination', out]);
+  await stage('client tarball', () => packClient(out));
   const agent = join(root, 'dist/package/dist/agent');
   const { archive, executables } = JSON.parse(readFileSync(join(agent, 'manifest.json'), 'utf8'));
   for (const { name } of [archive, ...executables])

@@ -57,6 +57,7 @@ const client = {
   ...scripted('client', 'scripts/build-client.mjs', [
     'server/api/client',
     'server/api/openapi/openapi.json',
+    'scripts/lib/bundled-licences.mjs',
     'scripts/lib/client-types.mjs',
   ]),
   after: databaseClient,
