@@ -26,7 +26,7 @@ export const PATH_TABLE = [
   { paths: ['docs/tutorials'], runs: ['tests/docs/tutorials.slow.test.ts'] },
   { paths: ['docs', 'examples'], runs: ['tests/docs/examples.slow.test.ts'] },
   {
-    paths: ['docs/guides/integrations.md'],
+    paths: ['docs/guides/client.md'],
     runs: ['tests/server/api/client/examples.slow.test.ts'],
   },
   {

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import document from '@/server/api/openapi/openapi.json';
 import { apiToken } from '../../../support/api-token';
 import { startTestServer, type TestServer } from '../../../support/test-server';
 import { addNodes } from '../../fleet/nodes/fleet';
@@ -23,9 +24,17 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-const guide = readFileSync('docs/guides/integrations.md', 'utf8');
+const guide = readFileSync('docs/guides/client.md', 'utf8');
 
-describe('the example in the integrations guide', () => {
+test('the client guide lists every subscription', () => {
+  const current = Object.entries(document['x-subscriptions']).filter(
+    ([, one]) => !('deprecated' in one),
+  );
+  const listed = [...guide.matchAll(/^\| `(\w+\.\w+)` \|/gm)].map(([, path]) => path);
+  expect(listed.sort()).toEqual(current.map(([path]) => path).sort());
+});
+
+describe('the example in the client guide', () => {
   test.each([
     ['ts', 'tests/server/api/client/example.ts'],
     ['sh', 'tests/server/api/client/example.sh'],
