@@ -1,4 +1,3 @@
-import { AppError } from '@/common/base/errors';
 import type { CallServer } from './server-call';
 
 interface Found {
@@ -11,11 +10,12 @@ interface Found {
 
 /**
  * @param name a display name, host name or ID
- * @throws {AppError} NOT_FOUND
+ * @throws {AppError} for an unknown or ambiguous name
  */
 export async function nodeIdOf(name: string, call: CallServer): Promise<string> {
+  // Servers before 0.4.0 find a name only by searching.
   const { rows } = await call<Found>('query', 'nodes.list', { query: name, pageSize: 200 });
-  const node = rows.find((one) => [one.id, one.name, one.hostname].includes(name));
-  if (node === undefined) throw new AppError('NOT_FOUND', `Node ${name} not found.`);
-  return node.id;
+  const [node, another] = rows.filter((one) => [one.id, one.name, one.hostname].includes(name));
+  if (node !== undefined && another === undefined) return node.id;
+  return (await call<{ readonly id: string }>('query', 'nodes.find', { nodeId: name })).id;
 }

@@ -1,12 +1,14 @@
 import { chmodSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { openAlertClient } from '@/agent/cli/alert-client';
 import { writeLogin } from '@/common/node/remote/login-file';
 import { HOST_COMMANDS } from '@/server/cli/choose-server';
 import { COMMANDS } from '@/server/cli/command-list';
 import { apiToken } from '@/tests/support/api-token';
 import { type ConsoleRig, runServerCommandIn, startConsoleRig } from '@/tests/support/console-rig';
 import { admin, startTestServer, type TestServer } from '@/tests/support/test-server';
+import { addNodes } from '../fleet/nodes/fleet';
 
 const OTHER_PIN = Buffer.alloc(32, 1).toString('base64');
 const PACK = { 'shop/pack.yaml': 'name: shop\nversion: 1.0.0\nsummary: Shop.\n' };
@@ -73,6 +75,20 @@ describe('with a token', () => {
   test('a large configuration is accepted, as on the console', async () => {
     const folder = local.folder({ 'a.yaml': `${'# A comment.\n'.repeat(7_000)}channels: []\n` });
     expect(await run(`config apply ${folder}`)).toMatchObject({ code: 0, stderr: '' });
+  });
+
+  test('a silence for an ambiguous or unknown name is refused', async () => {
+    await addNodes(
+      server,
+      ['a', 'b'].map((id) => ({ id, name: 'twin', ageMs: 0 })),
+      Date.now(),
+    );
+    const alerts = openAlertClient({ environment: { remote: variables } });
+    const silence = { kind: 'silence', reason: 'Test', durationMs: 60_000, roles: [], checks: [] };
+    await expect(alerts.silence({ ...silence, node: 'twin' })).rejects.toThrow('a, b');
+    await expect(alerts.silence({ ...silence, node: 'twi' })).rejects.toThrow('not found');
+    expect(await alerts.silences()).toEqual([]);
+    await server.database.query('DELETE FROM "Node"');
   });
 
   test('the status omits what it may not read', async () => {
