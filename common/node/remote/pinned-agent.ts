@@ -37,12 +37,15 @@ export class PinnedAgent extends Agent {
   ): null {
     const socket = connect({ ...options, rejectUnauthorized: false });
     // A request's own time limit does not cover a socket that it has not been given yet.
+    const limit = AbortSignal.timeout(CONNECT_MS_MAX);
     const onTimeout = (): void => void socket.destroy(new Error('no response'));
     const onDone = (error: Error | null): void => {
-      socket.setTimeout(0).off('timeout', onTimeout).off('error', onDone);
+      limit.removeEventListener('abort', onTimeout);
+      socket.off('error', onDone);
       done(error, socket);
     };
-    socket.setTimeout(CONNECT_MS_MAX, onTimeout).once('error', onDone);
+    limit.addEventListener('abort', onTimeout);
+    socket.once('error', onDone);
     socket.once('secureConnect', () => {
       const certificate = socket.getPeerX509Certificate();
       if (certificate && certificatePin(certificate) === this.#pin) onDone(null);
