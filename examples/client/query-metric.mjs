@@ -1,8 +1,8 @@
 // Prints the current values of a PromQL query. Scope: metrics:read.
 import { createClient } from 'opsbro-client';
 
-const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '' } = process.env;
-const client = createClient({ url, token });
+const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '', OPSBRO_PIN: pin } = process.env;
+const client = createClient({ url, token, pin });
 
 const query = process.argv[2] ?? 'max by (node) (loadaverage_load1)';
 const { series, warnings } = await client.metrics.instantQuery.query({ query });

@@ -1,8 +1,8 @@
 // Creates or updates an HTTP monitor for each NAME=URL argument. Scope: monitors:write.
 import { createClient } from 'opsbro-client';
 
-const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '' } = process.env;
-const client = createClient({ url, token });
+const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '', OPSBRO_PIN: pin } = process.env;
+const client = createClient({ url, token, pin });
 
 for (const argument of process.argv.slice(2)) {
   const [, name, target] = /^([^=]+)=(.+)$/.exec(argument) ?? [];

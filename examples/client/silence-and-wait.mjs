@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import { createClient } from 'opsbro-client';
 
-const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '' } = process.env;
-const client = createClient({ url, token });
+const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '', OPSBRO_PIN: pin } = process.env;
+const client = createClient({ url, token, pin });
 
 const [nodeId, command, ...words] = process.argv.slice(2);
 if (!nodeId || !command) throw new Error('Usage: silence-and-wait.mjs NODE COMMAND [ARGUMENT]...');

@@ -1,8 +1,8 @@
 // Lists the nodes that are not healthy, and exits with 1 if there are any. Scope: nodes:read.
 import { createClient } from 'opsbro-client';
 
-const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '' } = process.env;
-const client = createClient({ url, token });
+const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '', OPSBRO_PIN: pin } = process.env;
+const client = createClient({ url, token, pin });
 
 const pageSize = 200;
 for (let page = 0; ; page += 1) {

@@ -1,8 +1,8 @@
 // Prints each alert that changes, until Ctrl+C. Scope: alerts:read.
 import { createClient } from 'opsbro-client';
 
-const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '' } = process.env;
-const client = createClient({ url, token });
+const { OPSBRO_URL: url = '', OPSBRO_TOKEN: token = '', OPSBRO_PIN: pin } = process.env;
+const client = createClient({ url, token, pin });
 
 const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());

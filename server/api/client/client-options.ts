@@ -7,7 +7,7 @@ export interface ClientOptions {
    * For a self-signed server: the base64 SHA-256 of its public key, with or without `sha256//`,
    * from Settings → Enrolment. No other key is trusted.
    */
-  readonly pin?: string;
+  readonly pin?: string | undefined;
   /** Alternatively, a PEM file of trusted CA certificates. */
   readonly caFile?: string;
 }

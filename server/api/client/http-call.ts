@@ -95,5 +95,9 @@ function failure(error: unknown, status: number, url: URL): OpsbroError {
 export function unreachable(error: unknown, { origin }: URL): OpsbroError {
   if (error instanceof OpsbroError) return error;
   const reason = error instanceof Error ? error.message : String(error);
-  return new OpsbroError('UNREACHABLE', `Cannot reach ${origin}: ${reason}.`, { cause: error });
+  const isUntrusted = /SELF_SIGNED|UNABLE_TO_(GET|VERIFY)/.test(String(Object(error).code));
+  const fix = isUntrusted ? ' Set the option pin, from Settings → Enrolment, or caFile.' : '';
+  return new OpsbroError('UNREACHABLE', `Cannot reach ${origin}: ${reason}.${fix}`, {
+    cause: error,
+  });
 }

@@ -58,7 +58,7 @@ describe('a server with a self-signed certificate', () => {
 
   test.each([
     ['with another pin', { pin: other }, /does not match the pin/],
-    ['when nothing vouches for it', {}, /self-signed certificate|unable to verify/],
+    ['when nothing vouches for it', {}, /(self-signed certificate|unable to verify).*option pin/],
   ])('receives no token or HTTP data %s', async (_, options, reason) => {
     const client = clientOf(options);
     const message = expect.stringMatching(reason);
