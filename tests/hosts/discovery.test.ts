@@ -9,6 +9,13 @@ import { type Network, openNetwork } from './support/network';
 const INSTALL = 'DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends';
 const STOP = 'systemctl stop opsbro-agent';
 const START = 'systemctl start opsbro-agent';
+const EARLY_LOOKUP = `[Unit]
+After=nss-lookup.target
+[Service]
+ExecStart=getent ahostsv4 redis.service.opsbro
+StandardOutput=file:/run/early
+[Install]
+WantedBy=multi-user.target`;
 const LISTEN_EVERYWHERE = `sed -i 's/^bind .*/bind 0.0.0.0/' /etc/redis/redis.conf
   systemctl restart redis-server`;
 
@@ -165,7 +172,12 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
   test('resolves after a restart of systemd-resolved and after a reboot', async () => {
     await sh(app, 'systemctl restart systemd-resolved');
     await expect.poll(resolved).toHaveLength(2);
+    await sh(
+      app,
+      `printf '${EARLY_LOOKUP}' >/etc/systemd/system/early.service; systemctl enable early`,
+    );
     await app.reboot();
+    await expect.poll(() => sh(app, 'cat /run/early || true')).toContain(first.address);
     await expect.poll(resolved).toHaveLength(2);
   });
 

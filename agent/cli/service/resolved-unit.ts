@@ -28,7 +28,8 @@ export function resolvedUnit({ address, port, domain }: DnsEndpoint): string {
   return `${RESOLVED_HEADER}
 [Unit]
 Description=Route .${domain} from systemd-resolved to the OpsBro agent
-Wants=${STANDBY_NAME}.socket
+Wants=${STANDBY_NAME}.socket nss-lookup.target
+Before=nss-lookup.target
 After=systemd-resolved.service ${STANDBY_NAME}.socket
 PartOf=systemd-resolved.service
 

@@ -58,7 +58,7 @@ export async function connectResolved(
     await disconnectResolved(machine);
     throw new AppError(
       'INVALID',
-      `Failed to connect systemd-resolved, and rolled back: ${messageOf(error)}. This needs systemd 246 or later, "ip" and permission to create an interface; see "journalctl -u '${RESOLVED_LINK}*'".`,
+      `Failed to connect systemd-resolved, and rolled back: ${messageOf(error).replace(/\.$/, '')}. This needs systemd 246 or later, "ip" and permission to create an interface; see "journalctl -u '${RESOLVED_LINK}*'".`,
     );
   }
   return service.file;
@@ -145,7 +145,11 @@ async function mayHaveFallback(machine: Machine): Promise<boolean> {
 /** The global and per-interface values, from lines such as `Link 2 (eth0): 192.0.2.1`. */
 async function readSetting(machine: Machine, setting: 'dns' | 'domain'): Promise<string[]> {
   const { code, output } = await machine.run('resolvectl', [setting]);
-  if (code !== 0) throw new AppError('INVALID', `"resolvectl ${setting}" failed: ${output}`);
+  if (code !== 0)
+    throw new AppError(
+      'INVALID',
+      `"resolvectl ${setting}" failed: ${output}. Try "systemctl restart systemd-resolved" first.`,
+    );
   // Long output is cut at its start, so anything before the first label is ignored.
   const [, ...values] = output.toLowerCase().split(/^(?:global|link \d+ \(.*?\)|delegate \S+):/m);
   return values.flatMap((each) => each.match(/\S+/g) ?? []);
