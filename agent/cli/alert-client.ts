@@ -65,7 +65,15 @@ export function openAlertClient(
   tools: Pick<CommandTools, 'environment' | 'agent' | 'agentData'>,
 ): AlertClient {
   const call = serverByToken(tools.environment, tools.agentData);
-  return call === undefined ? nodeClient(tools) : tokenClient(call, tools);
+  const alternative = call
+    ? 'For another node, use --node.'
+    : 'For the fleet, run "opsbro login URL".';
+  const agent: CommandTools['agent'] = () =>
+    tools.agent().catch((cause: unknown) => {
+      if (!AppError.is(cause) || tools.agentData !== undefined) throw cause;
+      throw new AppError(cause.code, `${cause.message} ${alternative}`, { cause });
+    });
+  return call === undefined ? nodeClient({ agent }) : tokenClient(call, { agent });
 }
 
 function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {

@@ -47,3 +47,6 @@ export const auditTargetRef = declared(
   'Such as route:ID, node:ID or node:NAME.',
   { prefix: 'node:' },
 );
+
+/** The reason code for a name that several nodes have. */
+export const AMBIGUOUS_NODE = 'ambiguous-node';

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '@/common/base/clock';
 import { HOUR_MS, MINUTE_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
@@ -37,7 +38,8 @@ export function createRemoteClient(
       if (!mayPass || clock.nowMs() >= retryUntilMs) throw error;
     }
     out.step('Reconnecting to the server');
-    await new Promise<void>((resolve) => clock.after(RETRY_EVERY_MS, resolve));
+    // The clock's timers would not keep the process alive.
+    await sleep(RETRY_EVERY_MS);
     return send(request, retryUntilMs);
   }
 

@@ -20,8 +20,7 @@ export const HOW_TO_CONNECT = 'Run "opsbro login URL", or set OPSBRO_URL and OPS
  * @throws {AppError} INVALID if they are incomplete or malformed
  */
 export function findCredentials(settings: RemoteSettings): Credentials | undefined {
-  if (settings.token !== undefined && settings.url === undefined)
-    throw new AppError('INVALID', 'Set OPSBRO_URL to the server address when using a token.');
+  requireCompleteVariables(settings);
   const stored = readLogin(settings.loginFile);
   const address = settings.url ?? stored?.url;
   if (address === undefined) return undefined;
@@ -39,6 +38,16 @@ export function findCredentials(settings: RemoteSettings): Credentials | undefin
     tokenSource: settings.token === undefined ? 'login' : 'variable',
     pinSource: settings.pin === undefined ? 'login' : 'variable',
   };
+}
+
+function requireCompleteVariables(settings: RemoteSettings): void {
+  if (settings.token !== undefined && settings.url === undefined)
+    throw new AppError('INVALID', 'Set OPSBRO_URL to the server address when using a token.');
+  if (settings.isTokenEmpty)
+    throw new AppError(
+      'INVALID',
+      'OPSBRO_TOKEN is empty. Set it, or unset it to use a stored login.',
+    );
 }
 
 /**

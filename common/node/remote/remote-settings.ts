@@ -4,6 +4,8 @@ import { isAbsolute, join } from 'node:path';
 export interface RemoteSettings {
   readonly url?: string | undefined;
   readonly token?: string | undefined;
+  /** As for a pipeline's missing secret, which must not fall back to a stored login. */
+  readonly isTokenEmpty?: boolean;
   readonly pin?: string | undefined;
   /** Undefined for a process without a home directory. */
   readonly loginFile?: string | undefined;
@@ -19,6 +21,7 @@ export function readRemoteSettings(
   return {
     url: variables.OPSBRO_URL || undefined,
     token: variables.OPSBRO_TOKEN || undefined,
+    isTokenEmpty: variables.OPSBRO_TOKEN === '',
     pin: variables.OPSBRO_PIN || undefined,
     loginFile: variables.OPSBRO_LOGIN_FILE || (folder && join(folder, 'opsbro', 'login.json')),
   };

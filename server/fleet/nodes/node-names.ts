@@ -1,5 +1,6 @@
 import { AppError } from '@/common/base/errors';
 import { grouped } from '@/common/base/grouped';
+import { AMBIGUOUS_NODE } from '@/common/base/node-ref';
 
 export interface NamedNode {
   readonly id: string;
@@ -29,6 +30,7 @@ export class NodeNames {
     throw new AppError(
       'INVALID',
       `Several nodes are named ${typed}. Use an ID: ${ids.slice(0, 10).join(', ')}.`,
+      { reasonCode: AMBIGUOUS_NODE },
     );
   }
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openAlertClient } from '@/agent/cli/alert-client';
 import { writeLogin } from '@/common/node/remote/login-file';
+import { readRemoteSettings } from '@/common/node/remote/remote-settings';
 import { HOST_COMMANDS } from '@/server/cli/choose-server';
 import { COMMANDS } from '@/server/cli/command-list';
 import { apiToken } from '@/tests/support/api-token';
@@ -168,6 +169,11 @@ describe('a stored login', () => {
     expect((await run('status', storedLogin())).stdout).toContain(server.url);
     const remote = { ...storedLogin(), url: `${server.url}/`, token: `${variables.token}\r\n` };
     expect((await run('status', remote)).code).toBe(0);
+  });
+
+  test('does not replace an empty OPSBRO_TOKEN', async () => {
+    const remote = { ...readRemoteSettings({ OPSBRO_TOKEN: '' }), ...storedLogin() };
+    expect((await run('status', remote)).stderr).toContain('OPSBRO_TOKEN is empty');
   });
 
   test('is never sent to another address', async () => {

@@ -3,6 +3,8 @@ import { notFound, redirect } from 'next/navigation';
 import { cache } from 'react';
 import { isMissing } from '@/app/_lib/is-missing';
 import { serverApi } from '@/app/_lib/server-api';
+import { AppError } from '@/common/base/errors';
+import { AMBIGUOUS_NODE } from '@/common/base/node-ref';
 import type { NodeDetail } from '@/common/fleet/node';
 import type { DeviceDetail } from '@/common/monitoring/devices/device';
 
@@ -23,6 +25,9 @@ export const lookUpNode = cache(async (nodeId: string): Promise<NodeDetail | und
   try {
     return await api.nodes.find({ nodeId: decodeURIComponent(nodeId) });
   } catch (error) {
+    const cause = error instanceof Error ? error.cause : undefined;
+    if (AppError.is(cause) && cause.reasonCode === AMBIGUOUS_NODE)
+      redirect(`/nodes?${new URLSearchParams({ q: decodeURIComponent(nodeId) })}`);
     if (isMissing(error)) return undefined;
     throw error;
   }
