@@ -9,7 +9,8 @@
  * Equivalent to `npm run bench -- fleet`. `--postgres` uses Debian's PostgreSQL instead of the
  * embedded database, and `--profile` writes a server CPU profile to a folder. Exits with 1 if an
  * acknowledged sample is missing. `--minutes 0` ends once the fleet has joined, and `--checkout DIR`
- * runs the server that is built there.
+ * runs the server and records the agent that are built there. `--quiet 1` first measures a minute
+ * without pages.
  *
  * `--victoria` stores the samples in VictoriaMetrics, and `--servers 2` divides the agents between two
  * servers. Both imply `--postgres`.
@@ -46,6 +47,7 @@ import { type ReadBack, readBack } from './fleet/read-back';
 import { recordAgent } from './fleet/record-agent';
 import { readRecording, START_UP_MS } from './fleet/recording';
 import { watchSealing } from './fleet/sealing-watch';
+import { exportSamples } from './fleet/victoria-export';
 import { percentile } from './percentile';
 import { cpuSeconds, memoryBytes, peakBytes } from './process-meter';
 
@@ -56,6 +58,7 @@ const { values } = parseArgs({
     postgres: { type: 'boolean', default: false },
     victoria: { type: 'boolean', default: false },
     servers: { type: 'string', default: '1' },
+    quiet: { type: 'string', default: '0' },
     seal: { type: 'string' },
     limit: { type: 'string', default: 'Infinity' },
     past: { type: 'string', default: '0' },
@@ -76,7 +79,7 @@ const SEAL_GRACE_MS = 2 * MINUTE_MS;
 async function main(): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-fleet-'));
   const file = values.recording ?? cachedRecording();
-  if (!existsSync(file)) await recordAgent(join(work, 'recorded'), file);
+  if (!existsSync(file)) await recordAgent(join(work, 'recorded'), file, values.checkout);
   const recording = readRecording(file);
   say(`${recording.series.length} series per agent`);
   const isShared = values.postgres || values.victoria || Number(values.servers) > 1;
@@ -112,6 +115,7 @@ async function main(): Promise<void> {
     await store.close();
     await database.close();
     report(found);
+    say(`verified after ${seconds(stoppingMs)} s`);
   } finally {
     fleet.kill();
     for (const server of servers) await server.stop();
@@ -122,7 +126,9 @@ async function main(): Promise<void> {
 }
 
 function cachedRecording(): string {
-  const agent = createHash('sha256').update(readFileSync('dist/agent/opsbro.mjs')).digest('hex');
+  const agent = createHash('sha256')
+    .update(readFileSync(join(values.checkout, 'dist/agent/opsbro.mjs')))
+    .digest('hex');
   return `node_modules/.cache/opsbro/fleet-recording-${agent.slice(0, 16)}`;
 }
 
@@ -169,7 +175,7 @@ async function openStore(deps, victoria: TestVictoria | undefined) {
   await ageQueue(deps.database, 60);
   await store.send();
   await victoria.flush();
-  return store;
+  return Object.assign(store, { samples: await exportSamples(victoria.url, deps.database) });
 }
 
 interface Bench {
@@ -206,6 +212,7 @@ async function run(bench: Bench): Promise<void> {
   await watch(bench, async () => isSealDue() || (await isSettled()) || (await isLate()));
   say(`measuring after ${seconds(startedMs)} s`);
   if (sealMs !== undefined) return measureSealing(bench, sealMs);
+  sayLatency('reports without pages', await watch(bench, lasting(Number(values.quiet))));
   for (let left = Number(values.minutes); left > 0; left -= SUMMARY_MINUTES) {
     await measure(bench, lasting(Math.min(left, SUMMARY_MINUTES)));
   }
@@ -287,7 +294,8 @@ async function measure(bench: Bench, isOver: IsOver) {
 async function watch({ pids, fleet, isAtLimit }: Bench, isOver: IsOver): Promise<number[]> {
   const all: number[] = [];
   const startedMs = performance.now();
-  let cpuBefore = pids.map(cpuSeconds);
+  const cpuAtStart = pids.map(cpuSeconds);
+  let cpuBefore = cpuAtStart;
   while (!(await isAtLimit()) && !(await isOver())) {
     const fromMs = performance.now();
     await sleep(LOOK_EVERY_MS);
@@ -309,6 +317,10 @@ async function watch({ pids, fleet, isAtLimit }: Bench, isOver: IsOver): Promise
     say(line.join(', '));
     cpuBefore = cpu;
   }
+  const mean = cpuBefore.map(
+    (spent, at) => ((spent - cpuAtStart[at]) * 100) / Number(seconds(startedMs)),
+  );
+  if (all.length > 0) say(`mean CPU ${mean.map((share) => share.toFixed(1)).join(' / ')} %`);
   return all;
 }
 

@@ -20,7 +20,7 @@ let routineTookMs: number[] = [];
 const pastFromMs = Number(process.argv[3]);
 const recording = readRecording(process.argv[4]);
 /** By then, an agent has reported all its definitions and first results. */
-const JOIN_MS = 3_000;
+const JOIN_MS = 5_000;
 const firstReports = recording.reports.findIndex(
   ({ atMs }) => atMs > recording.reports[0].atMs + JOIN_MS,
 );

@@ -26,11 +26,12 @@ export async function readBack(
   recording: Recording,
 ): Promise<ReadBack> {
   const found: ReadBack = { acknowledged: 0, missing: 0, wrong: 0 };
+  const reports = recording.reports.map(({ atMs, frames }) => ({ atMs, frames, documents: [] }));
   for await (const line of createInterface({ input: createReadStream(file) })) {
     const sent = JSON.parse(line) as Acknowledged;
     if (sent.agent > 0 && sent.agent % PROGRESS_AGENTS === 0)
       console.info(`  ${sent.agent} agents verified, ${found.missing + found.wrong} samples lost`);
-    await compare(database, store, sent, { found, recording });
+    await compare(database, store, sent, { found, recording: { ...recording, reports } });
   }
   return found;
 }

@@ -14,8 +14,8 @@ import { LOOP_MS, START_UP_MS } from './recording';
 const CLOCK = { speedFromMs: 8_000, speed: 20 };
 
 /** Saves everything that a default agent on this host announces and reports. */
-export async function recordAgent(directory: string, file: string): Promise<void> {
-  const server = await startBenchServer(directory);
+export async function recordAgent(directory: string, file: string, checkout = '.'): Promise<void> {
+  const server = await startBenchServer(directory, { checkout });
   const series = new Map();
   const reports = new Map();
   const record = ({ params }) => {
@@ -47,7 +47,7 @@ export async function recordAgent(directory: string, file: string): Promise<void
   const agent = spawn(
     process.execPath,
     [clockFlag(CLOCK), 'dist/agent/opsbro.mjs', 'agent', 'start', '--data', data, ...uplink],
-    { stdio: ['ignore', 'ignore', 'inherit'] },
+    { cwd: checkout, stdio: ['ignore', 'ignore', 'inherit'] },
   );
   await sleep(CLOCK.speedFromMs + (START_UP_MS + LOOP_MS + 30_000) / CLOCK.speed);
   const recording = { series: [...series.values()], reports: [...reports.values()] };
