@@ -5,8 +5,9 @@ import type { Database } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
 import { readRow } from '../storage/journal-row';
 import { findUnsent, isFullBatch, markSent, type QueueRow, receiptName } from './queue-store';
-import { MARKERS, type Part, partName, type WrittenNames } from './series-names';
+import { MARKERS, NAME_LENGTH, type Part, partName, type WrittenNames } from './series-names';
 import type { Points, VictoriaClient } from './victoria-client';
+import { WriteRequest } from './write-request';
 
 interface QueueSenderDeps {
   readonly database: Database;
@@ -43,7 +44,7 @@ export class QueueSender {
   }
 
   async #send(rows: readonly QueueRow[]): Promise<void> {
-    const { database, client, names, log } = this.#deps;
+    const { database, client, log } = this.#deps;
     const receiptAt = rows[0]?.now;
     if (receiptAt === undefined) return;
     const server = database.channel.id;
@@ -60,7 +61,7 @@ export class QueueSender {
         log.error('skipping damaged queue row', { id: Number(row.id), error: messageOf(error) });
       }
     }
-    await client.write(batch.named(await names.activate(batch.newestMs)));
+    for (const [part, columns] of batch.parts) await this.#write(part, columns);
     await client.write([[receiptName(server), { times: [receiptAt.getTime()], values: [1] }]]);
     await markSent(
       database,
@@ -68,17 +69,32 @@ export class QueueSender {
       { server, receiptAt },
     );
   }
+
+  async #write(part: Part, { ids, times, values }: SampleColumns): Promise<void> {
+    const { client, names } = this.#deps;
+    await names.activate(ids, times);
+    const name = Buffer.from(partName(' '.repeat(NAME_LENGTH), part));
+    const request = new WriteRequest(ids.length);
+    for (let at = 0; at < ids.length; at++) {
+      if (!names.copyName(ids[at] as number, name)) continue;
+      request.add(name, times[at] as number, values[at] as number);
+      if (request.isFull) await client.send(request);
+    }
+    await client.send(request);
+  }
 }
 
-/** The samples of several rows, grouped by series. */
+/** The samples of several rows, by part. */
 class Batch {
-  readonly newestMs = new Map<number, number>();
-  readonly #parts = new Map<Part, Map<number, Points>>();
+  readonly parts = new Map<Part, SampleColumns>();
 
   addRow({ part, data }: QueueRow): void {
+    const own = this.#columns(part);
     const add = (id: number, atMs: number, value: number): void => {
-      if (isMarker(value)) this.#add('marker', id, atMs, MARKERS.indexOf(value));
-      else this.#add(part, id, atMs, value);
+      const { ids, times, values } = isMarker(value) ? this.#columns('marker') : own;
+      ids.push(id);
+      times.push(atMs);
+      values.push(isMarker(value) ? MARKERS.indexOf(value) : value);
     };
     readRow(data, {
       frame({ atMs, seriesIds, values }) {
@@ -92,24 +108,13 @@ class Batch {
     });
   }
 
-  *named(names: ReadonlyMap<number, string>): Generator<[string, Points]> {
-    for (const [part, series] of this.#parts) {
-      for (const [id, points] of series) {
-        const name = names.get(id);
-        if (name !== undefined) yield [partName(name, part), points];
-      }
-    }
+  #columns(part: Part): SampleColumns {
+    const columns = this.parts.get(part) ?? { ids: [], times: [], values: [] };
+    this.parts.set(part, columns);
+    return columns;
   }
+}
 
-  #add(part: Part, id: number, atMs: number, value: number): void {
-    if (atMs > (this.newestMs.get(id) ?? 0)) this.newestMs.set(id, atMs);
-    const series = this.#parts.get(part) ?? new Map<number, Points>();
-    if (series.size === 0) this.#parts.set(part, series);
-    const points = series.get(id);
-    if (points === undefined) series.set(id, { times: [atMs], values: [value] });
-    else {
-      points.times.push(atMs);
-      points.values.push(value);
-    }
-  }
+interface SampleColumns extends Points {
+  readonly ids: number[];
 }

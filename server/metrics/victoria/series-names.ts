@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { DAY_MS } from '@/common/base/duration';
+import { grouped } from '@/common/base/grouped';
 import { STALE_MARKER, toStoredValue } from '@/common/metrics/series/stale-marker';
 import type { Sql } from '@/server/db/database';
 import { findSeriesNames, IDS_AT_ONCE, raiseLiveDay } from './series-store';
@@ -19,7 +20,19 @@ export const MARKERS: readonly number[] = [
   ...[Number.NaN, Infinity, -Infinity].map(toStoredValue),
 ];
 
-const CACHED_MAX = 3_000_000;
+export const NAME_LENGTH = 16;
+
+/** A node's series have adjacent IDs. In pages, the garbage collector need not visit each name. */
+const PAGE_BITS = 6;
+const PAGE_SIZE = 2 ** PAGE_BITS;
+/** Holds up to 6 million names in 130 MB. */
+const PAGES_MAX = 100_000;
+
+interface NamePage {
+  /** Zeros for an unknown series. */
+  readonly names: Buffer;
+  readonly liveDays: Int32Array;
+}
 
 export function partName(name: string, part: Part): string {
   return part === 'raw' ? name : `${name}_${part}`;
@@ -30,8 +43,7 @@ export class WrittenNames {
   readonly #sql: Sql;
   readonly #clock: Clock;
   readonly #onReactivated: (nodeId: string) => void;
-  readonly #names = new Map<number, string>();
-  readonly #liveDays = new Map<number, number>();
+  readonly #pages = new Map<number, NamePage>();
 
   constructor(sql: Sql, clock: Clock, onReactivated: (nodeId: string) => void) {
     this.#sql = sql;
@@ -39,38 +51,65 @@ export class WrittenNames {
     this.#onReactivated = onReactivated;
   }
 
-  /**
-   * @param newestMs the time of the newest sample by series ID
-   * @returns names by ID, valid until the next call; unknown series have none
-   */
-  async activate(newestMs: ReadonlyMap<number, number>): Promise<ReadonlyMap<number, string>> {
-    if (this.#names.size > CACHED_MAX) {
-      this.#names.clear();
-      this.#liveDays.clear();
+  /** Loads the names for these samples. They stay available until the next call. */
+  async activate(ids: readonly number[], times: readonly number[]): Promise<void> {
+    if (this.#pages.size > PAGES_MAX) this.#pages.clear();
+    const unknown = new Set(ids.filter((id) => this.#find(id) === undefined));
+    for (const { id, name, liveDay } of await findSeriesNames(this.#sql, [...unknown])) {
+      const { names, liveDays } = this.#page(id);
+      names.write(name, (id % PAGE_SIZE) * NAME_LENGTH, NAME_LENGTH, 'latin1');
+      liveDays[id % PAGE_SIZE] = liveDay;
     }
-    const unknown = [...newestMs.keys()].filter((id) => !this.#names.has(id));
-    for (const { id, name, liveDay } of await findSeriesNames(this.#sql, unknown)) {
-      this.#names.set(id, name);
-      this.#liveDays.set(id, liveDay);
+    for (const [day, due] of grouped(this.#dueDays(ids, times), ([, dueDay]) => dueDay)) {
+      for (const some of slices(due, IDS_AT_ONCE))
+        await this.#mark(
+          some.map(([id]) => id),
+          day,
+        );
     }
-    const due = new Map<number, number[]>();
-    for (const [id, atMs] of newestMs) {
+  }
+
+  /** @returns false for an unknown series */
+  copyName(id: number, target: Uint8Array): boolean {
+    const names = this.#find(id)?.names;
+    if (names === undefined) return false;
+    const start = (id % PAGE_SIZE) * NAME_LENGTH;
+    for (let at = 0; at < NAME_LENGTH; at++) target[at] = names[start + at] as number;
+    return true;
+  }
+
+  /** The new `liveDay` of each series whose stored one is older. */
+  #dueDays(ids: readonly number[], times: readonly number[]): Map<number, number> {
+    const due = new Map<number, number>();
+    for (let at = 0; at < ids.length; at++) {
+      const id = ids[at] as number;
       // Spreads the daily updates over 12 hours. Readers allow a day; see `liveDayOf`.
-      const day = Math.floor((atMs - ((id >>> 9) % 720) * 60_000) / DAY_MS);
-      if (day <= (this.#liveDays.get(id) ?? day)) continue;
-      if (!due.has(day)) due.set(day, []);
-      due.get(day)?.push(id);
+      const day = Math.floor(((times[at] as number) - ((id >>> 9) % 720) * 60_000) / DAY_MS);
+      if (day > (this.#find(id)?.liveDays[id % PAGE_SIZE] ?? day))
+        due.set(id, Math.max(day, due.get(id) ?? day));
     }
-    for (const [day, ids] of due) {
-      for (const some of slices(ids, IDS_AT_ONCE)) await this.#mark(some, day);
-    }
-    return this.#names;
+    return due;
+  }
+
+  /** The page of a known series. */
+  #find(id: number): NamePage | undefined {
+    const page = this.#pages.get(id >>> PAGE_BITS);
+    return page?.names[(id % PAGE_SIZE) * NAME_LENGTH] ? page : undefined;
+  }
+
+  #page(id: number): NamePage {
+    const page = this.#pages.get(id >>> PAGE_BITS) ?? {
+      names: Buffer.alloc(PAGE_SIZE * NAME_LENGTH),
+      liveDays: new Int32Array(PAGE_SIZE),
+    };
+    this.#pages.set(id >>> PAGE_BITS, page);
+    return page;
   }
 
   async #mark(ids: readonly number[], day: number): Promise<void> {
     const yesterday = Math.floor(this.#clock.wallMs() / DAY_MS) - 1;
     const nodeIds = await raiseLiveDay(this.#sql, ids, day, yesterday);
-    for (const id of ids) this.#liveDays.set(id, day);
+    for (const id of ids) this.#page(id).liveDays[id % PAGE_SIZE] = day;
     for (const nodeId of nodeIds) this.#onReactivated(nodeId);
   }
 }

@@ -2,12 +2,10 @@ import { AppError } from '@/common/base/errors';
 import { networkErrorText } from '@/common/node/delivery/network-error-text';
 import { type HttpOptions, ResponseTooLarge, requestUrl } from '@/common/node/http-client';
 import { REMOTE_WRITE_HEADERS, readAuthorization } from '../forwarding/remote-write-target';
-import { packWriteRequest } from '../prometheus/pack-write-request';
-import type { WrittenSeries } from '../prometheus/series-batch';
 import { slices } from './slices';
 import type { VictoriaConfig } from './victoria-config';
+import { METRIC, WriteRequest } from './write-request';
 
-const METRIC = 'opsbro_sample';
 /** Longer than the default `-search.maxQueryDuration`, whose error is more useful. */
 const TIMEOUT_MS = 35_000;
 const RESPONSE_BYTES_MAX = 256_000_000;
@@ -22,8 +20,6 @@ const LIMIT_ERROR = /[^:]{0,200}-search\.max(?!Concurrent|Queue)[^;"]{0,200}/;
 const NAMES_PER_SELECTOR = 20;
 /** Fits the default `-search.maxQueryLen`. */
 const NAMES_PER_QUERY = 400;
-/** Limits how long encoding blocks the event loop. */
-const SAMPLES_PER_WRITE = 10_000;
 
 /** Samples in any order, possibly with repeated times. */
 export interface Points {
@@ -73,13 +69,26 @@ export class VictoriaClient {
     for (const request of this.#requests) request.abort();
   }
 
+  /** For a few samples. */
   async write(series: Iterable<readonly [name: string, points: Points]>): Promise<void> {
-    for (const batch of writeBatches(series)) {
-      await this.#post(`${this.#config.writeUrl}/api/v1/write`, {
-        headers: REMOTE_WRITE_HEADERS,
-        body: Buffer.from(packWriteRequest(batch)),
-      });
+    for (const [name, { times, values }] of series) {
+      const request = new WriteRequest(times.length);
+      for (const [at, atMs] of times.entries()) {
+        request.add(Buffer.from(name), atMs, values[at] as number);
+        if (request.isFull) await this.send(request);
+      }
+      await this.send(request);
     }
+  }
+
+  /** Empties the request. */
+  async send(request: WriteRequest): Promise<void> {
+    if (request.isEmpty) return;
+    const body = request.finish();
+    await this.#post(`${this.#config.writeUrl}/api/v1/write`, {
+      headers: REMOTE_WRITE_HEADERS,
+      body,
+    });
   }
 
   /** Raw samples in [fromMs, toMs) by name. */
@@ -210,24 +219,4 @@ function seconds(ms: number): string {
 
 function selectorsOf(names: readonly string[]): string[] {
   return slices(names, NAMES_PER_SELECTOR).map((some) => `${METRIC}{series=~"${some.join('|')}"}`);
-}
-
-function* writeBatches(series: Iterable<readonly [string, Points]>): Generator<WrittenSeries[]> {
-  const batch: WrittenSeries[] = [];
-  let count = 0;
-  for (const [name, { times, values }] of series) {
-    const labels = [
-      ['__name__', METRIC],
-      ['series', name],
-    ] as const;
-    for (let start = 0; start < times.length; start += SAMPLES_PER_WRITE) {
-      const end = Math.min(times.length, start + SAMPLES_PER_WRITE);
-      batch.push({ labels, times: times.slice(start, end), values: values.slice(start, end) });
-      count += end - start;
-      if (count < SAMPLES_PER_WRITE) continue;
-      count = 0;
-      yield batch.splice(0);
-    }
-  }
-  if (batch.length > 0) yield batch;
 }
