@@ -277,7 +277,7 @@ async function* desiredOf(
   nodeId: string,
   signal: AbortSignal,
 ): AsyncIterable<DesiredState> {
-  using edits = bus.follow('desired', signal, (event) => event.nodeId === nodeId);
+  using edits = bus.follow('desired', signal, (event) => event.nodeId === nodeId, nodeId);
   const first = await nodes.desired(nodeId);
   if (first !== undefined) yield first;
   for await (const _ of edits) {

@@ -73,10 +73,9 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
     async *follow(receiver, signal) {
       let plan: NodePlan | undefined;
       const kinds = ['packs', 'resync', 'zones', 'groups', 'desired', 'pack-use'] as const;
-      using changes = bus.follow(kinds, signal, (event) => {
-        if (event.kind === 'pack-use' && plan?.assignments.length === 0) return false;
-        return !('nodeId' in event) || event.nodeId === '' || event.nodeId === receiver.nodeId;
-      });
+      const isRelevant = ({ kind }: { readonly kind: string }): boolean =>
+        kind !== 'pack-use' || plan?.assignments.length !== 0;
+      using changes = bus.follow(kinds, signal, isRelevant, receiver.nodeId);
       let lastSent = '';
       const nextUpdate = async (isFleetChange: boolean) => {
         const [node] = await findPackNodes(database, receiver.nodeId);

@@ -68,9 +68,7 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
 
   return {
     async *follow(nodeId, self, signal) {
-      using changes = bus.follow(['zones', 'resync'], signal, (event) => {
-        return event.kind === 'resync' || event.nodeId === '' || event.nodeId === nodeId;
-      });
+      using changes = bus.follow(['zones', 'resync'], signal, undefined, nodeId);
       if (await saveSelf(database, nodeId, self)) {
         bus.publish({ kind: 'alerts', what: 'tellers', id: '' });
       }

@@ -85,13 +85,34 @@ export type Bus = ReturnType<typeof createBus>;
 
 /** Delivers events to current subscribers. */
 export function createBus() {
-  /** Indexed by kind, because every report emits an event that the many agent listeners ignore. */
-  const listeners = new Map<LiveEvent['kind'], Set<Listener>>();
+  /**
+   * By kind, and then by node, so that a report's events cost the same in a fleet of any size.
+   * Listeners for all nodes have the empty ID.
+   */
+  const listeners = new Map<LiveEvent['kind'], Map<string, Set<Listener>>>();
   let forward: ((event: LiveEvent) => void) | undefined;
 
   function deliver(event: LiveEvent): void {
     const key = keyOf(event);
-    for (const listener of listeners.get(event.kind) ?? []) listener(key, event);
+    for (const some of listenersOf(event)) for (const listener of some ?? []) listener(key, event);
+  }
+
+  function listenersOf(event: LiveEvent): Iterable<ReadonlySet<Listener> | undefined> {
+    const byNode = listeners.get(event.kind);
+    if (byNode === undefined) return [];
+    return 'nodeId' in event && event.nodeId
+      ? [byNode.get(''), byNode.get(event.nodeId)]
+      : byNode.values();
+  }
+
+  function listen(kind: LiveEvent['kind'], nodeId: string, listener: Listener): void {
+    const byNode = listeners.get(kind) ?? new Map<string, Set<Listener>>();
+    listeners.set(kind, byNode.set(nodeId, (byNode.get(nodeId) ?? new Set()).add(listener)));
+  }
+
+  function unlisten(kind: LiveEvent['kind'], nodeId: string, listener: Listener): void {
+    const some = listeners.get(kind)?.get(nodeId);
+    if (some?.delete(listener) && some.size === 0) listeners.get(kind)?.delete(nodeId);
   }
 
   return {
@@ -110,7 +131,8 @@ export function createBus() {
     },
 
     get listenerCount(): number {
-      return new Set([...listeners.values()].flatMap((some) => [...some])).size;
+      const sets = [...listeners.values()].flatMap((byNode) => [...byNode.values()]);
+      return new Set(sets.flatMap((some) => [...some])).size;
     },
 
     /**
@@ -118,25 +140,25 @@ export function createBus() {
      * only the newest event per node. Use `using` if work precedes the first `next`, to avoid
      * leaking the listener.
      * @param isWanted filters at publication, to avoid waking every reader
+     * @param nodeId omits the events of other nodes
      */
     follow<Kind extends LiveEvent['kind']>(
       kinds: Kind | readonly Kind[],
       signal: AbortSignal | undefined,
       isWanted?: (event: LiveEventOf<Kind>) => boolean,
+      nodeId = '',
     ): AsyncIterable<readonly LiveEventOf<Kind>[]> & Disposable {
       const wanted: readonly Kind[] = typeof kinds === 'string' ? [kinds] : kinds;
       const mailbox = new Mailbox<LiveEventOf<Kind>>(signal, {
         onClose() {
-          for (const kind of wanted) listeners.get(kind)?.delete(listener);
+          for (const kind of wanted) unlisten(kind, nodeId, listener);
         },
       });
       const listener: Listener = (key, event) => {
         const own = event as LiveEventOf<Kind>;
         if (isWanted?.(own) ?? true) mailbox.put(key, own);
       };
-      for (const kind of mailbox.isClosed ? [] : wanted) {
-        listeners.set(kind, (listeners.get(kind) ?? new Set<Listener>()).add(listener));
-      }
+      for (const kind of mailbox.isClosed ? [] : wanted) listen(kind, nodeId, listener);
       return mailbox;
     },
   };
