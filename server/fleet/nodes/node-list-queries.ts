@@ -34,16 +34,16 @@ export async function searchNodes(
   const ranks = HEALTH_ORDER.flatMap((one, rank) => (labelOf(one) === label ? rank : []));
   const matches = `${MATCHES} AND ${inGroups} AND ${isListed} AND ${agentsOnly ? HAS_AGENT : 'TRUE'}
     AND ${health === undefined ? 'TRUE' : `health IN (${ranks.join()})`}`;
-  const counted = await sql.query<{ total: number }>(
-    `SELECT count(*)::int4 AS total FROM ${nodes} WHERE ${matches}`,
-    wanted,
-  );
-  const { rows } = await sql.query<{ id: string }>(
-    `SELECT id FROM ${nodes} WHERE ${matches} ORDER BY ${orderOf(sort, descending)}, lower(name), id
+  const { rows } = await sql.query<{ id: string; total: number }>(
+    `SELECT id, (count(*) OVER ())::int4 AS total FROM ${nodes} WHERE ${matches}
+     ORDER BY ${orderOf(sort, descending)}, lower(name), id
      LIMIT $${wanted.length + 1} OFFSET $${wanted.length + 2}`,
     [...wanted, pageSize, page * pageSize],
   );
-  return { ids: rows.map(({ id }) => id), total: counted.rows[0]?.total ?? 0 };
+  const count = `SELECT count(*)::int4 AS total FROM ${nodes} WHERE ${matches}`;
+  const isPastEnd = rows.length === 0 && page > 0;
+  const [counted] = isPastEnd ? (await sql.query<{ total: number }>(count, wanted)).rows : rows;
+  return { ids: rows.map(({ id }) => id), total: counted?.total ?? 0 };
 }
 
 const MATCHES = `

@@ -8,15 +8,19 @@ import { NodeHealth } from '@/app/_components/ui/node-health';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
+import { useFirstScreen } from '@/app/_lib/use-first-screen';
 import { formatLoad } from '@/common/base/format';
 import { groupsInOrder, type NodeRow, nodeStatus } from '@/common/fleet/node';
 import { CpuUse, DiskUse, MemoryUse } from './vital-use';
 
+const FIRST_SCREEN_CARDS = 5;
+
 /** The list on phones. */
 export function NodeCards({ rows }: { rows: readonly NodeRow[] }) {
+  const shown = useFirstScreen(rows, FIRST_SCREEN_CARDS);
   return (
     <ul className="flex flex-col gap-2 sm:hidden">
-      {rows.map((row) => (
+      {shown.map((row) => (
         <NodeCard key={row.id} row={row} />
       ))}
     </ul>

@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { RowCheckbox } from '@/app/_components/ui/row-checkbox';
 import { Table, Th } from '@/app/_components/ui/table';
 import { useHotkey } from '@/app/_lib/hotkeys';
+import { useFirstScreen } from '@/app/_lib/use-first-screen';
 import type { NodeRow } from '@/common/fleet/node';
 import { type NodeParams, type NodeSort, PAGE_SIZE, sortedBy } from './node-params';
 import { NodeTableRow } from './node-table-row';
@@ -21,9 +22,12 @@ interface NodeTableProps {
   readonly onSort: (change: ReturnType<typeof sortedBy>) => void;
 }
 
+const FIRST_SCREEN_ROWS = 16;
+
 /** The node list on wide screens. */
 export function NodeTable({ rows, total, density, params, selection, onSort }: NodeTableProps) {
   const marked = useMarkedRow(rows);
+  const shown = useFirstScreen(rows, FIRST_SCREEN_ROWS);
   const head = (sort: NodeSort) => ({ sort, params, onSort: () => onSort(sortedBy(sort, params)) });
   return (
     <div className="rounded-lg border border-line bg-surface max-sm:hidden">
@@ -64,7 +68,7 @@ export function NodeTable({ rows, total, density, params, selection, onSort }: N
           </tr>
         </thead>
         <tbody>
-          {rows.map((row, index) => (
+          {shown.map((row, index) => (
             <NodeTableRow
               key={row.id}
               row={row}
