@@ -19,6 +19,8 @@ const SETTINGS = [
   'DateStyle=ISO',
   'bytea_output=hex',
   'client_min_messages=warning',
+  // PostgreSQL overestimates JSON functions, and would compile statements that run for milliseconds.
+  'jit=off',
   // After waiting for a lock, a query must see the holder's writes, such as the journal sequence.
   'default_transaction_isolation=read\\ committed',
 ];
