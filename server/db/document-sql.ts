@@ -1,15 +1,17 @@
 import { ALL_KEYS } from '@/common/protocol/node-document';
 
 /**
- * The documents of all nodes, as a FROM item with the columns of "NodeDocument". Checks, dashboards
- * and packs must be read through it, because most are stored once for many nodes; see
+ * The documents of all nodes, as a FROM item with the columns of "NodeDocument". Checks, dashboards,
+ * detectors and packs must be read through it, because most are stored once for many nodes; see
  * `shared-document-store.ts`. Filter it by values or in a correlated subquery: PostgreSQL cannot
  * push a join condition into it.
  */
 export const DOCUMENTS = `(
   SELECT "nodeId", kind, key, json, at, epoch, sequence FROM "NodeDocument"
   UNION ALL
-  SELECT used."nodeId", used.kind, shared.key, shared.json, used.at, used.epoch, used.sequence
+  SELECT used."nodeId", used.kind, shared.key,
+    CASE WHEN used.states IS NULL THEN shared.json ELSE shared.json || (used.states -> shared.key) END,
+    used.at, used.epoch, used.sequence
   FROM "NodeDocumentSet" used JOIN "SharedDocument" shared ON shared.hash = used.hash
   WHERE shared.key <> ALL(used.replaced))`;
 

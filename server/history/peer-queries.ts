@@ -3,6 +3,7 @@ import { STALE_AFTER_MS } from '@/common/fleet/node';
 import type { Sql } from '@/server/db/database';
 import { OPEN_PROBLEMS } from '@/server/fleet/nodes/handling-queries';
 import { HAS_AGENT, isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { allChecksSql } from '@/server/monitoring/checks/inactive-check-sql';
 import { rolesSql } from '@/server/monitoring/roles/roles-sql';
 
 /** More peers rarely change the result, and each costs a package list. */
@@ -32,7 +33,7 @@ const HEALTHY = `
   FROM (SELECT * FROM "Node" WHERE ${HAS_AGENT} AND ${isLiveSql({ staleBefore: '$3' })}) peer, own
   WHERE peer.id <> own.id AND peer.os = own.os
     AND peer.id NOT IN (SELECT "nodeId" FROM ${OPEN_PROBLEMS} problem WHERE "check" = $2)
-    AND (NOT EXISTS (SELECT FROM "NodeCheck" WHERE "nodeId" = $1 AND "check" = $2)
+    AND (NOT EXISTS (SELECT FROM ${allChecksSql('$2')} c WHERE "nodeId" = $1 AND "check" = $2)
       OR peer.id IN (SELECT "nodeId" FROM "NodeCheck" WHERE "check" = $2 AND applies
         AND state = 'ok' AND "softState" IS NULL))`;
 

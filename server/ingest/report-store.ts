@@ -79,7 +79,11 @@ const SAVE = `
   WHERE node.id = said.id AND node.id = ANY($3::text[])
   RETURNING node.admission`;
 
-/** @returns the reports that are not duplicates */
+/**
+ * Also locks the nodes that report statuses. A status moves between two tables, and another server
+ * may be committing a report of an earlier session.
+ * @returns the reports that are not duplicates
+ */
 export async function claimSequences(
   sql: Sql,
   wave: readonly CheckedReport[],
@@ -88,6 +92,8 @@ export async function claimSequences(
     `INSERT INTO "AgentEpoch" AS known ("nodeId", epoch, received)
      SELECT said.id, said.epoch, int8multirange(int8range(said.sequence, said.sequence, '[]'))
      FROM unnest($1::text[], $2::text[], $3::int8[]) AS said(id, epoch, sequence)
+     WHERE (SELECT count(*) >= 0 FROM (
+       SELECT FROM "Node" WHERE id = ANY($4::text[]) ORDER BY id FOR NO KEY UPDATE) locked)
      ON CONFLICT ("nodeId", epoch) DO UPDATE
      SET received = known.received + excluded.received, "lastAt" = now()
      WHERE NOT known.received @> excluded.received
@@ -96,6 +102,9 @@ export async function claimSequences(
       wave.map(({ nodeId }) => nodeId),
       wave.map(({ report }) => report.epoch),
       wave.map(({ report }) => report.sequence),
+      wave
+        .filter(({ report }) => report.checks.length + report.statuses.length > 0)
+        .map(({ nodeId }) => nodeId),
     ],
   );
   const lastOf = new Map(rows.map(({ nodeId, last }) => [nodeId, Number(last)]));

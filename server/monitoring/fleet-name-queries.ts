@@ -6,6 +6,7 @@ import { isSameItem } from '@/common/monitoring/item-name';
 import type { Sql } from '@/server/db/database';
 import { isDefinedRoleSql } from '@/server/db/document-sql';
 import { type NamedNode, NodeNames } from '@/server/fleet/nodes/node-names';
+import { CHECK_NAMES } from './checks/name-search-queries';
 
 /** What a silence, route or override selects. */
 export interface Selectors {
@@ -20,9 +21,8 @@ interface FleetNode extends NamedNode {
   readonly memberOf: readonly string[];
 }
 
-const NODE_CHECKS = 'SELECT DISTINCT "check" AS name FROM "NodeCheck"';
 const NAMES = {
-  Check: `${NODE_CHECKS} UNION SELECT 'monitors.' || name FROM "Monitor"`,
+  Check: `${CHECK_NAMES} UNION SELECT 'monitors.' || name FROM "Monitor"`,
   Role: `SELECT DISTINCT key AS name FROM "NodeDocument" WHERE ${isDefinedRoleSql('"NodeDocument"')}`,
   Item: `SELECT DISTINCT item ->> 'name' AS name FROM "NodeCheck", jsonb_array_elements(items) item WHERE items IS NOT NULL`,
 } as const;
@@ -114,7 +114,7 @@ export class FleetNames {
     const missing = isListed ? await this.#nameProblem('Check', typed) : [];
     if (missing.length > 0 || !needsNode || !isNodeless(typed)) return missing;
     if (sourcesMatching(typed).some((source) => traitsOf(source).mayNameNode)) return [];
-    const ofNodes = await this.#list<{ name: string }>(NODE_CHECKS);
+    const ofNodes = await this.#list<{ name: string }>(CHECK_NAMES);
     if (ofNodes.some(({ name }) => isNamed(name, typed))) return [];
     return [`${typed} belongs to no node. To match it, select no node, group or role.`];
   }

@@ -5,6 +5,7 @@ import {
 } from '@/common/monitoring/detection';
 import type { GroupDetector } from '@/common/monitoring/group-view';
 import type { Sql } from '@/server/db/database';
+import { DOCUMENTS } from '@/server/db/document-sql';
 
 /** Maximum distinct detectors shown per group. Nodes may define one at different pack levels. */
 const DETECTORS_MAX = 50;
@@ -35,14 +36,14 @@ const GIVING = `
   FROM alike, jsonb_to_recordset(memberships) AS reported("group" text, detector text)
   WHERE reported."group" = $1 AND reported.detector <> ''
   UNION
-  SELECT key FROM "NodeDocument" WHERE kind = 'detector' AND json -> 'groups' ? $1
+  SELECT key FROM ${DOCUMENTS} doc WHERE kind = 'detector' AND json -> 'groups' ? $1
     AND "nodeId" = ANY(ARRAY(SELECT id FROM "Node" ORDER BY id LIMIT ${SAMPLED_NODES}))`;
 
 const DETECTORS = `
   SELECT ${DEFINITION} AS definition,
     count(*) FILTER (WHERE json -> 'gives' ? $1)::int4 AS gives,
     ${DETECTOR_STATES.map((state) => `count(*) FILTER (WHERE json ->> 'state' = '${state}')::int4 AS "${state}"`).join(', ')}
-  FROM "NodeDocument" WHERE kind = 'detector' AND key = ANY($2::text[])
+  FROM (SELECT json FROM ${DOCUMENTS} doc WHERE kind = 'detector' AND key = ANY($2::text[]) OFFSET 0) doc
   GROUP BY ${DEFINITION} ORDER BY gives DESC, count(*) DESC, ${DEFINITION} LIMIT $3`;
 
 type Found = Readonly<Record<DetectorState, number>> & {

@@ -1,5 +1,5 @@
 import { hashOfText } from '@/common/node/text-hash';
-import { ALL_KEYS, type DocumentKind } from '@/common/protocol/node-document';
+import { ALL_KEYS, type DocumentKind, type DocumentOf } from '@/common/protocol/node-document';
 import type { ReportedDocument, ReportedKind } from './reported-document';
 
 /** All documents of one kind, which many nodes have in common. */
@@ -8,10 +8,12 @@ export interface DocumentSet {
   readonly hash: string;
   readonly kind: DocumentKind;
   readonly documents: readonly ReportedDocument[];
+  /** The reporting node's own fields of each document, by key. The hash omits them. */
+  readonly states?: Readonly<Record<string, object>>;
 }
 
-/** The other kinds include a node's state. */
-const SHARED_KINDS: readonly DocumentKind[] = ['check', 'dashboard', 'pack'];
+/** The other kinds consist mostly of a node's state. */
+const SHARED_KINDS: readonly DocumentKind[] = ['check', 'dashboard', 'pack', 'detector'];
 
 export function isSharedKind(kind: DocumentKind): boolean {
   return SHARED_KINDS.includes(kind);
@@ -25,7 +27,20 @@ export function completeSetOf({ kind, documents: all }: ReportedKind): DocumentS
   const documents = all.filter(({ key }) => key !== ALL_KEYS);
   if (documents.length === 0 || documents.length !== listed.size) return undefined;
   if (!documents.every(({ key }) => listed.has(key))) return undefined;
+  if (kind === 'detector') return detectorSet(documents);
   return { hash: hashOfText([kind, ...documents.map(hashOf).sort()].join(' ')), kind, documents };
+}
+
+function detectorSet(reported: readonly ReportedDocument[]): DocumentSet {
+  const split = reported
+    .toSorted((one, other) => (one.key < other.key ? -1 : 1))
+    .map(({ kind, key, content }) => {
+      const { state, reason, gives, sinceMs, ...definition } = content as DocumentOf<'detector'>;
+      return { shared: { kind, key, content: definition }, own: { state, reason, gives, sinceMs } };
+    });
+  const documents = split.map(({ shared }) => shared);
+  const states = Object.fromEntries(split.map(({ shared, own }) => [shared.key, own]));
+  return { hash: hashOfText(JSON.stringify(documents)), kind: 'detector', documents, states };
 }
 
 /** Equal documents of different nodes are usually one object; see `readReported`. */

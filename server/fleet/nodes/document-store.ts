@@ -9,6 +9,7 @@ import {
 import type { Database, Sql } from '@/server/db/database';
 import { DOCUMENTS, isDefinedRoleSql } from '@/server/db/document-sql';
 import { currentEpochs, INCOMING, isNewer, ORIGIN_COLUMNS } from '@/server/platform/report-origin';
+import { DROP_UNLISTED_ENTRIES } from './inactive-store';
 import { byKind, type ReportedDocuments, type ReportedKind } from './reported-document';
 import { markReplaced, shareDocuments } from './shared-document-store';
 
@@ -130,5 +131,6 @@ function dropUnlisted(table: string, key: string, kind: string): string {
 
 const DROP_UNLISTED = `WITH incoming AS (
     SELECT * FROM jsonb_to_recordset($1::jsonb) AS incoming(${ORIGIN_COLUMNS}, kind text, keys text[])
-  ), checks AS (${dropUnlisted('"NodeCheck"', '"check"', "'check'")})
+  ), checks AS (${dropUnlisted('"NodeCheck"', '"check"', "'check'")}),
+  entries AS (${DROP_UNLISTED_ENTRIES})
   ${dropUnlisted('"NodeDocument"', 'key', 'one.kind')}`;

@@ -1,11 +1,12 @@
+import { z } from 'zod';
 import { BoundedCache } from '@/common/base/bounded-cache';
 import { parseJson } from '@/common/base/json';
 import {
   ALL_KEYS,
   allKeys,
+  DOCUMENT_SCHEMAS,
   type DocumentKind,
   type NodeDocument,
-  readDocument,
 } from '@/common/protocol/node-document';
 import type { Origin } from '@/server/platform/report-origin';
 
@@ -60,9 +61,14 @@ function cachedDocumentOf({ kind, key, json }: NodeDocument): ReportedDocument {
   return document;
 }
 
+/** Documents with a node's state miss the cache. */
+const compiled = new Map<DocumentKind, z.ZodType<object>>();
+
 function contentOf(kind: DocumentKind, key: string, json: string): unknown {
   if (key === ALL_KEYS) return allKeys.safeParse(parseJson(json)).data;
-  const content = readDocument(kind, json);
+  const schema = compiled.get(kind) ?? z.compile<z.ZodType<object>>(DOCUMENT_SCHEMAS[kind]);
+  compiled.set(kind, schema);
+  const content = schema.safeParse(parseJson(json)).data;
   if (content === undefined) return undefined;
   return key === ownKey(content) ? content : undefined;
 }

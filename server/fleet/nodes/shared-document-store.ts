@@ -112,22 +112,22 @@ async function lockStored(sql: Sql, reported: readonly ReportedKind[]): Promise<
 async function saveUses(sql: Sql, uses: readonly SetUse[]): Promise<void> {
   if (uses.length === 0) return;
   await saveSets(sql, new Map(uses.map(({ set }) => [set.hash, set])));
-  const rows = uses.map(({ reported: { origin, kind }, set: { hash } }) => {
-    return { ...origin, at: new Date(origin.atMs), kind, hash };
+  const rows = uses.map(({ reported: { origin, kind }, set: { hash, states } }) => {
+    return { ...origin, at: new Date(origin.atMs), kind, hash, states };
   });
   await sql.query(
     `WITH incoming AS (
        SELECT * FROM jsonb_to_recordset($1::jsonb)
-         AS incoming(${ORIGIN_COLUMNS}, at timestamptz, kind text, hash text)
+         AS incoming(${ORIGIN_COLUMNS}, at timestamptz, kind text, hash text, states jsonb)
      ), outdated AS (
        DELETE FROM "NodeDocument" own USING incoming
        WHERE own."nodeId" = ANY($2::text[]) AND own."nodeId" = incoming."nodeId"
          AND own.kind IS NOT DISTINCT FROM incoming.kind AND own.key <> '${ALL_KEYS}'
      )
-     INSERT INTO "NodeDocumentSet" ("nodeId", kind, hash, replaced, at, epoch, sequence)
-     SELECT "nodeId", kind, hash, '{}', at, epoch, sequence FROM incoming
+     INSERT INTO "NodeDocumentSet" ("nodeId", kind, hash, states, replaced, at, epoch, sequence)
+     SELECT "nodeId", kind, hash, states, '{}', at, epoch, sequence FROM incoming
      ON CONFLICT ("nodeId", kind) DO UPDATE SET hash = excluded.hash, replaced = '{}',
-       at = excluded.at, epoch = excluded.epoch, sequence = excluded.sequence`,
+       states = excluded.states, at = excluded.at, epoch = excluded.epoch, sequence = excluded.sequence`,
     [JSON.stringify(rows), rows.map(({ nodeId }) => nodeId)],
   );
 }

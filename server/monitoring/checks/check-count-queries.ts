@@ -72,7 +72,7 @@ function source(filter: CheckFilter, asked: FilterSql, by?: CheckGrouping) {
     const counts = (condition: string) =>
       listOf((rank) => `count(*) FILTER (WHERE c.rank = ${rank} AND ${condition})`);
     const conditions = every([applies(filter), ...ofNode, ...ofCheck]);
-    const from = `"NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"${members} WHERE ${conditions}`;
+    const from = `${asked.checks} c JOIN "Node" n ON n.id = c."nodeId"${members} WHERE ${conditions}`;
     return { from, counted: both(counts, reports()) };
   }
   if (by === 'check' || by === 'pack') {

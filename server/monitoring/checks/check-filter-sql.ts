@@ -5,11 +5,14 @@ import type { SqlValue } from '@/server/db/database';
 import { groupSetSql } from '@/server/db/node-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { LAST_PROBLEM } from './check-row';
+import { allChecksSql } from './inactive-check-sql';
 import { has, type NameMatches } from './name-search-queries';
 
 /** Conditions and parameters for a statement over "NodeCheck" c and "Node" n. */
 export interface FilterSql {
   readonly values: SqlValue[];
+  /** The FROM item for c. */
+  readonly checks: string;
   /** SQL for whether the node is reporting. It adds a parameter on first use. */
   readonly reports: () => string;
   /** Conditions on the node. */
@@ -36,11 +39,13 @@ export function filterSql(filter: CheckFilter, nowMs: number, named: NameMatches
   if (filter.nodeId !== undefined) ofNode.push(`n.id = ${value(filter.nodeId)}`);
   if (filter.silent !== 'any')
     ofNode.push(filter.silent === 'none' ? reports() : `NOT ${reports()}`);
-  if (filter.check !== undefined) ofCheck.push(`c."check" = ${value(filter.check)}`);
+  const check = filter.check === undefined ? undefined : value(filter.check);
+  if (check !== undefined) ofCheck.push(`c."check" = ${check}`);
   if (filter.pack !== undefined) ofCheck.push(`c.pack = ${value(filter.pack)}`);
   if (filter.query !== '') ofCheck.push(textSql(named, value, filter.query));
   if (filter.all) ofCheck.push('TRUE');
-  return { values, reports, ofNode, ofCheck };
+  const checks = filter.all ? allChecksSql(check) : '"NodeCheck"';
+  return { values, checks, reports, ofNode, ofCheck };
 }
 
 export function applies({ all }: CheckFilter): string {

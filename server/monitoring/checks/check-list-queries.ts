@@ -19,12 +19,12 @@ import { findNameMatches } from './name-search-queries';
  */
 export async function searchChecks(sql: Sql, query: CheckQuery, nowMs: number): Promise<CheckPage> {
   const named = await findNameMatches(sql, query.query);
-  const { values, ofNode, ofCheck } = filterSql(query, nowMs, named);
+  const { values, checks, ofNode, ofCheck } = filterSql(query, nowMs, named);
   const conditions = [applies(query), ...ofNode, ...ofCheck];
   if (query.states.length > 0) conditions.push(rankSql(query.states.map(rankOf), values));
   if (query.after !== undefined) conditions.push(afterSql(query.sort, query.after, values));
   const { rows } = await sql.query<StoredCheck>(
-    `SELECT ${CHECK_COLUMNS} FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"
+    `SELECT ${CHECK_COLUMNS} FROM ${checks} c JOIN "Node" n ON n.id = c."nodeId"
      WHERE ${every(conditions)} ORDER BY ${orderSql(query.sort)} LIMIT $${values.push(query.limit + 1)}`,
     values,
   );

@@ -3,6 +3,11 @@ import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 import {
+  hasNewerEntry,
+  type InactiveTable,
+  saveInactive,
+} from '@/server/fleet/nodes/inactive-store';
+import {
   currentEpochs,
   INCOMING,
   isNewer,
@@ -11,6 +16,7 @@ import {
 } from '@/server/platform/report-origin';
 import { storedExplanation } from '../stored-explanation';
 import { STATUS_COLUMNS, toColumns } from './check-columns';
+import { inactiveValues } from './inactive-check-sql';
 
 const COUNTS = CHECK_STATES_BY_RANK.map(
   (_, rank) => `(count(*) FILTER (WHERE c.rank = ${rank}))::int4`,
@@ -44,17 +50,24 @@ export interface ReportedStatuses {
 }
 
 /**
- * Saves check statuses in one statement, except outdated ones and those of removed checks. Each
+ * Saves check statuses in two statements, except outdated ones and those of removed checks. Each
  * node may appear only once.
  */
 export async function saveStatuses(sql: Sql, reported: readonly ReportedStatuses[]): Promise<void> {
-  const some = reported.filter(({ statuses }) => statuses.length > 0);
-  if (some.length === 0) return;
-  const incoming = some.map(({ origin, statuses }) => {
-    const newest = new Map(statuses.map((one) => [one.check, one]));
-    return { ...origin, statuses: [...newest.values()].map(rowOf) };
+  const split = reported.map(({ origin, statuses }) => {
+    const values = new Map<string, readonly unknown[]>();
+    const rows: object[] = [];
+    for (const [check, status] of new Map(statuses.map((one) => [one.check, one]))) {
+      const inactive = inactiveValues(status);
+      if (inactive === undefined) rows.push(rowOf(status));
+      else values.set(check, inactive);
+    }
+    return { origin, values, rows };
   });
-  await sql.query(SAVE, [JSON.stringify(incoming), currentEpochs(some)]);
+  const some = split.filter(({ rows }) => rows.length > 0);
+  const incoming = some.map(({ origin, rows }) => ({ ...origin, statuses: rows }));
+  if (some.length > 0) await sql.query(SAVE, [JSON.stringify(incoming), currentEpochs(some)]);
+  await saveInactive(sql, INACTIVE, split);
 }
 
 function rowOf({ check, explanationJson, ...status }: ReportedCheckStatus): object {
@@ -88,11 +101,23 @@ const newValueOf = (name: string) =>
 const CURRENT = '($2::jsonb ->> excluded."nodeId")';
 
 /** As for documents, the key lists are looked up by node. */
+const NEWER_LIST = `(SELECT json FROM "NodeDocument" list
+  WHERE list."nodeId" = incoming."nodeId" AND list.kind IS NOT DISTINCT FROM 'check'
+    AND list.key = '${ALL_KEYS}'
+    AND NOT ${isNewer({ epoch: 'list.epoch', sequence: 'list.sequence' }, INCOMING)})`;
+
+const INACTIVE: InactiveTable = {
+  kind: 'check',
+  acceptedEntries: `entries - ARRAY(
+    SELECT key FROM jsonb_object_keys(entries) key WHERE NOT ${NEWER_LIST} ? key)`,
+  replaceRows: `replaced AS (DELETE FROM "NodeCheck" own USING incoming
+    WHERE own."nodeId" = ANY($3::text[]) AND own."nodeId" = incoming."nodeId"
+      AND entries ? own."check"
+      AND ${isNewer({ epoch: 'own.epoch', sequence: 'own.sequence' }, INCOMING)})`,
+};
+
 const SAVE = `WITH incoming AS MATERIALIZED (
-    SELECT incoming.*, (SELECT json FROM "NodeDocument" list
-      WHERE list."nodeId" = incoming."nodeId" AND list.kind IS NOT DISTINCT FROM 'check'
-        AND list.key = '${ALL_KEYS}'
-        AND NOT ${isNewer({ epoch: 'list.epoch', sequence: 'list.sequence' }, INCOMING)}) AS "newerList"
+    SELECT incoming.*, ${NEWER_LIST} AS "newerList"
     FROM jsonb_to_recordset($1::jsonb) AS incoming(${ORIGIN_COLUMNS}, statuses jsonb)
   )
   INSERT INTO "NodeCheck" ("nodeId", "check", ${NAMES.join(', ')}, "softSince", epoch, sequence)
@@ -101,7 +126,8 @@ const SAVE = `WITH incoming AS MATERIALIZED (
     incoming.epoch, incoming.sequence
   FROM incoming, jsonb_to_recordset(incoming.statuses)
     AS reported("check" text, ${COLUMNS.map(([name, type]) => `"${name}" ${type}`).join(', ')})
-  WHERE "newerList" IS NULL OR "newerList" ? reported."check"
+  WHERE ("newerList" IS NULL OR "newerList" ? reported."check")
+    AND NOT ${hasNewerEntry('check', 'reported."check"')}
   ON CONFLICT ("nodeId", "check") DO UPDATE
   SET ${NAMES.map(newValueOf).join(', ')},
     "softSince" = CASE WHEN excluded."softAttempt" > "NodeCheck"."softAttempt"

@@ -10,6 +10,7 @@ import { findDefinitions } from './check-definitions';
 import { findHistory, findSpans, type HistoryQuery } from './check-history-queries';
 import { findProblems, searchChecks } from './check-list-queries';
 import { CHECK_COLUMNS, checkRow, type StoredCheck } from './check-row';
+import { allChecksSql } from './inactive-check-sql';
 import { findVitalStates } from './vital-state-queries';
 
 /** A node's check with its stored explanation. */
@@ -59,7 +60,7 @@ export function createCheckStore(database: Database) {
     /** A node's checks, most severe first and inapplicable ones last. */
     async ofNode(nodeId: string): Promise<CheckRow[]> {
       const { rows } = await database.query<StoredCheck>(
-        `SELECT ${CHECK_COLUMNS} FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"
+        `SELECT ${CHECK_COLUMNS} FROM ${allChecksSql()} c JOIN "Node" n ON n.id = c."nodeId"
          WHERE c."nodeId" = $1 ORDER BY c.applies DESC, c.rank, c."check" LIMIT 2000`,
         [nodeId],
       );
@@ -69,7 +70,7 @@ export function createCheckStore(database: Database) {
     /** One check on the given nodes, unordered. */
     async onNodes(check: string, nodeIds: readonly string[]): Promise<CheckRow[]> {
       const { rows } = await database.query<StoredCheck>(
-        `SELECT ${CHECK_COLUMNS} FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"
+        `SELECT ${CHECK_COLUMNS} FROM ${allChecksSql('$1')} c JOIN "Node" n ON n.id = c."nodeId"
          WHERE c."check" = $1 AND c."nodeId" = ANY($2::text[])`,
         [check, nodeIds],
       );
@@ -100,7 +101,7 @@ export function createCheckStore(database: Database) {
     async find(nodeId: string, check: string): Promise<StoredCheckDetail | undefined> {
       const { rows } = await database.query<StoredCheck & { explanation: unknown }>(
         `SELECT ${CHECK_COLUMNS}, c.explanation
-         FROM "NodeCheck" c JOIN "Node" n ON n.id = c."nodeId"
+         FROM ${allChecksSql('$2')} c JOIN "Node" n ON n.id = c."nodeId"
          WHERE c."nodeId" = $1 AND c."check" = $2`,
         [nodeId, check],
       );

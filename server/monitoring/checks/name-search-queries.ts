@@ -1,4 +1,6 @@
+import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
+import { documentKeysSql } from '@/server/db/document-sql';
 
 /** The nodes and checks whose names match a search. */
 export interface NameMatches {
@@ -23,12 +25,16 @@ export function has(column: string, text: string): string {
   return `strpos(lower(${column}), lower(${text})) > 0`;
 }
 
-const FIND = `WITH RECURSIVE named("check") AS (
+/** The names of all reported checks. One that applies nowhere has no row, only a definition. */
+export const CHECK_NAMES = `WITH RECURSIVE named("check") AS (
     (SELECT "check" FROM "NodeCheck" ORDER BY "check" LIMIT 1)
     UNION ALL
     SELECT (SELECT further."check" FROM "NodeCheck" further
             WHERE further."check" > named."check" ORDER BY further."check" LIMIT 1)
     FROM named WHERE named."check" IS NOT NULL)
-  SELECT ARRAY(SELECT id FROM "Node" n
+  SELECT "check" AS name FROM named WHERE "check" IS NOT NULL
+  UNION SELECT key FROM (${documentKeysSql("'check'")}) defined WHERE key <> '${ALL_KEYS}'`;
+
+const FIND = `SELECT ARRAY(SELECT id FROM "Node" n
                WHERE ${has('n.name', '$1')} OR ${has('n.hostname', '$1')}) AS "nodeIds",
-    ARRAY(SELECT "check" FROM named WHERE ${has('"check"', '$1')}) AS checks`;
+    ARRAY(SELECT name FROM (${CHECK_NAMES}) known WHERE ${has('name', '$1')}) AS checks`;

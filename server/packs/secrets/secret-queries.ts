@@ -1,6 +1,7 @@
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { DOCUMENTS } from '@/server/db/document-sql';
+import { ALL_COLLECTORS } from '@/server/monitoring/collectors/collector-store';
 import { deployTargetSql, OPEN } from '../rollouts/rollout-store';
 
 export interface PackUse {
@@ -34,7 +35,7 @@ export async function findPackUse(
        jsonb_path_exists(own.rules, '$[*][*] ? (@.state == "pending")') IS NOT TRUE AS "hasRunRules"
      FROM ${DOCUMENTS} doc, LATERAL (
        SELECT bool_or(state NOT IN ('pending', 'not-eligible')) AS applies, bool_and(state <> 'pending') AS has_run
-       FROM "NodeCollector" WHERE "nodeId" = doc."nodeId" AND status ->> 'pack' = doc.key) runs, LATERAL (
+       FROM ${ALL_COLLECTORS} c WHERE "nodeId" = doc."nodeId" AND status ->> 'pack' = doc.key) runs, LATERAL (
        SELECT jsonb_agg(file.json -> 'rules') AS rules FROM ${DOCUMENTS} file
        WHERE file."nodeId" = doc."nodeId" AND file.kind = 'rules' AND starts_with(file.key, doc.key || '.')) own
      WHERE doc.kind = 'pack' AND doc."nodeId" = ANY($1::text[]) AND doc.key = ANY($2::text[]) ORDER BY 1, 2`,

@@ -16,6 +16,7 @@ import { type Capability, lacks } from '@/common/protocol/capabilities';
 import type { Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql, ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
+import { allChecksSql } from '@/server/monitoring/checks/inactive-check-sql';
 import { watchIn } from '../forms/custom-check-files';
 import { overridesIn } from '../forms/threshold-files';
 import { findRevision, findTexts } from '../revision-store';
@@ -51,7 +52,7 @@ const WATCH_FILE = /^([^/]+)\/watches\/(.+)\.ya?ml$/;
 export async function findOutdatedNodes(sql: Sql, scope: string): Promise<readonly OutdatedNode[]> {
   const { rows } = await sql.query<OutdatedNode>(
     `SELECT id, name, ${ZONE_OF_NODE} AS zone, "memberOf", capabilities, COALESCE(revision, 0) AS revision,
-       ARRAY(SELECT "check" FROM "NodeCheck" WHERE "nodeId" = "Node".id AND NOT applies) AS "inactiveChecks"
+       ARRAY(SELECT "check" FROM ${allChecksSql()} c WHERE "nodeId" = "Node".id AND NOT applies) AS "inactiveChecks"
      FROM "Node" LEFT JOIN "NodePacks" packs ON packs."nodeId" = id AND scope = $1
      WHERE admission = 'active' AND ${HAS_AGENT} AND NOT capabilities ?& $2::text[] ORDER BY name`,
     [scope, NEEDED_BY_PACKS],
