@@ -162,7 +162,7 @@ export class Agent {
     });
     this.watches.load(this.#packs.tree.packs);
     this.monitoring.load(this.#packs.tree.packs, this.#packs.tree.faults);
-    this.#reporter.reportAll();
+    this.#reporter.start();
     uplink.onResyncRequired(() => {
       this.#reporter.reportAll();
       this.#runner.reportAll();

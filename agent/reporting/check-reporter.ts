@@ -19,6 +19,8 @@ export interface CheckReporterDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly sink: SectionSink<'checks' | 'checkEvents'>;
+  /** While true, a check is not reported until it has a result or does not apply. */
+  readonly isStarting?: () => boolean;
   readonly reports: () => readonly CheckReport[];
   /** @throws {AppError} NOT_FOUND */
   readonly report: (id: string) => CheckReport;
@@ -89,6 +91,8 @@ export class CheckReporter {
   changed(report: CheckReport, events: readonly CheckHistoryEntry[]): void {
     const { id } = report;
     const reported = this.#reported.get(id);
+    const isUndecided = report.state === 'pending' && report.applies && report.soft === null;
+    if (isUndecided && !reported && events.length === 0 && this.#deps.isStarting?.()) return;
     if (events.length > 0 || reported?.signature !== urgentFieldsOf(report))
       this.#report(report, events);
     else if (reported.text !== textOf(report)) this.#reportLater(report, reported);

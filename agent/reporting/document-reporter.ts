@@ -10,6 +10,7 @@ import {
   SINGLE_KINDS,
   type SingleKind,
 } from '@/common/protocol/node-document';
+import { SECTIONS } from '@/common/protocol/report-sections';
 
 type Listed = Exclude<DocumentKind, SingleKind>;
 
@@ -45,18 +46,35 @@ export class DocumentReporter {
     this.#reported.clear();
   }
 
-  /** Reports any changes to documents of this kind. */
-  report(kind: DocumentKind): void {
+  /**
+   * Reports any changes to documents of this kind.
+   * @param withheld keys that are listed, but whose documents follow later
+   */
+  report(kind: DocumentKind, withheld: readonly string[] = []): void {
     const changed = isSingle(kind)
       ? this.#changeOf(kind, '', this.#deps.sources[kind]())
-      : this.#changesOf(kind);
-    if (changed.length > 0) this.#deps.sink.add('documents', ...changed);
+      : this.#changesOf(kind, withheld);
+    if (changed.length === 0) return;
+    this.#deps.sink.add(
+      'documents',
+      ...(kind === 'detector' ? this.#withOthers(kind, changed) : changed),
+    );
   }
 
-  #changesOf(kind: Listed): NodeDocument[] {
+  /** The server shares only a complete set, and stores a row for a document that arrives alone. */
+  #withOthers(kind: DocumentKind, changed: readonly NodeDocument[]): readonly NodeDocument[] {
+    const all = [...this.#reported]
+      .filter(([place]) => place.startsWith(`${kind} `))
+      .map(([place, json]) => ({ kind, key: place.slice(kind.length + 1), json }));
+    return all.length <= SECTIONS.documents.limit ? all : changed;
+  }
+
+  #changesOf(kind: Listed, withheld: readonly string[]): NodeDocument[] {
     const present = this.#deps.sources[kind]();
     const keys = present.map(keyOf).filter((key) => key !== '');
-    const changed = present.flatMap((one) => this.#changeOf(kind, keyOf(one), one));
+    const changed = present.flatMap((one) =>
+      withheld.includes(keyOf(one)) ? [] : this.#changeOf(kind, keyOf(one), one),
+    );
     const kept = new Set(keys);
     for (const place of this.#reported.keys()) {
       const [ofKind, key = ''] = place.split(' ', 2);

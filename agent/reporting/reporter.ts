@@ -21,6 +21,9 @@ const ALL_EVERY_MS = 60_000;
 const SOON_MS = 200;
 /** Minimum interval between document updates during a burst of changes. */
 const APART_MS = 2_000;
+/** Most checks, detectors and rules have their first result by then. */
+const FIRST_RESULTS_MS = 4_000;
+const KINDS_WITH_RESULTS: readonly DocumentKind[] = ['detector', 'rules'];
 
 /** Reports checks, groups and packs to the server: a full snapshot, then changes. */
 export class Reporter {
@@ -29,19 +32,27 @@ export class Reporter {
   readonly #checks: CheckReporter;
   #reportedMs = Number.NEGATIVE_INFINITY;
   #fullReportMs = Number.NEGATIVE_INFINITY;
+  #cancelStart: Cancel | undefined;
   #cancelAgain: Cancel | undefined;
   readonly #dirty = new Set<DocumentKind>();
   #cancelSoon: Cancel | undefined;
+  #isStarting = false;
   #isStopped = false;
 
   constructor(deps: ReporterDeps) {
     this.#deps = deps;
     this.#documents = new DocumentReporter(deps);
-    this.#checks = new CheckReporter({ ...deps, ...deps.checks });
+    this.#checks = new CheckReporter({
+      ...deps,
+      ...deps.checks,
+      isStarting: () => this.#isStarting,
+    });
     const { bus, sink } = deps;
     bus.on('documentChanged', (kind) => this.#changed(kind));
     bus.on('checkChanged', (report, changes) => this.#checks.changed(report, changes));
     bus.on('rulesRan', (changes) => {
+      // The server reads an event's title from the rule's document.
+      if (this.#isStarting) this.#report('rules');
       sink.add('ruleEvents', ...changes.map(toReportedRuleEvent));
       this.#changed('rules');
     });
@@ -55,6 +66,17 @@ export class Reporter {
   /** Repeats the check statuses since a monotonic time. */
   repeatChecksSince(sinceMs: number): void {
     if (!this.#isStopped) this.#checks.repeatSince(sinceMs);
+  }
+
+  /** Sends a full report. What awaits its first result follows, so that it is stored only once. */
+  start(): void {
+    this.#isStarting = true;
+    this.#cancelStart = this.#deps.clock.after(FIRST_RESULTS_MS, () => {
+      this.#isStarting = false;
+      for (const kind of KINDS_WITH_RESULTS) this.#report(kind);
+      this.#checks.look();
+    });
+    this.#reportAll();
   }
 
   /** Sends a full report. */
@@ -78,12 +100,16 @@ export class Reporter {
 
   /** Called when the active packs, and thus the checks, have changed. */
   packsChanged(): void {
+    // A rollout must see at once that results are outstanding.
+    this.#isStarting = false;
     for (const kind of DOCUMENT_KINDS) this.#documents.report(kind);
     this.#checks.look();
   }
 
   stop(): void {
     this.#isStopped = true;
+    this.#isStarting = false;
+    this.#cancelStart?.();
     this.#cancelAgain?.();
     this.#cancelSoon?.();
     this.#checks.stop();
@@ -94,7 +120,22 @@ export class Reporter {
     this.#reportedMs = this.#deps.clock.nowMs();
     const kinds = [...this.#dirty];
     this.#dirty.clear();
-    for (const kind of kinds) this.#documents.report(kind);
+    for (const kind of kinds) this.#report(kind);
+  }
+
+  #report(kind: DocumentKind): void {
+    this.#documents.report(kind, this.#isStarting ? this.#awaitingResults(kind) : []);
+  }
+
+  /** The keys of the documents that would be replaced in a moment. */
+  #awaitingResults(kind: DocumentKind): string[] {
+    const { sources } = this.#deps;
+    const isPending = ({ state }: { readonly state: string }): boolean => state === 'pending';
+    if (kind === 'rules')
+      return sources.rules().flatMap(({ id, rules }) => (rules.every(isPending) ? id : []));
+    const detectors = kind === 'detector' ? sources.detector() : [];
+    // They are stored as one set.
+    return detectors.some(isPending) ? detectors.map(({ id }) => id) : [];
   }
 
   #reportAll(): void {
@@ -102,7 +143,7 @@ export class Reporter {
     this.#fullReportMs = this.#deps.clock.nowMs();
     this.#documents.forget();
     this.#checks.forget();
-    for (const kind of DOCUMENT_KINDS) this.#documents.report(kind);
+    for (const kind of DOCUMENT_KINDS) this.#report(kind);
     this.#checks.look();
   }
 }

@@ -96,7 +96,8 @@ export class ReportCollector implements ReportSink, SectionSink {
     if (items.length === 0) return;
     if (section === 'documents') this.#keepTogether(section, items);
     for (const item of items) this.#room().add(section, item);
-    this.#armClose(SECTIONS[section].isPrompt ? PROMPT_DELAY_MS : CLOSE_DELAY_MS);
+    const isPrompt = items.some((item) => SECTIONS[section].isPrompt?.(item));
+    this.#armClose(isPrompt ? PROMPT_DELAY_MS : CLOSE_DELAY_MS);
   }
 
   /** Numbers and emits the current report, even if it is empty. */

@@ -24,7 +24,7 @@ interface Section<Item> {
   /** Approximate length of an item's free text, to keep reports small. */
   readonly textLength?: (item: Item) => number;
   /** Send without waiting for the rest of the collectors' tick. */
-  readonly isPrompt?: boolean;
+  readonly isPrompt?: (item: Item) => boolean;
 }
 
 function section<Item>(item: z.ZodType<Item>, rules: Omit<Section<Item>, 'item'>): Section<Item> {
@@ -74,26 +74,27 @@ const sections = {
     limit: 512,
     sinceProtocol: 3,
     textLength: ({ output }) => output.length,
-    isPrompt: true,
+    // Each check that passes after a start would otherwise cause a report of its own.
+    isPrompt: (one) => one.kind !== 'state' || one.from !== 'pending' || one.to !== 'ok',
   }),
   checkEvidence: section(checkEvidence, {
     limit: 64,
     sinceProtocol: 11,
     textLength: (one) => JSON.stringify(one).length,
-    isPrompt: true,
+    isPrompt: () => true,
   }),
   groupChanges: section(groupChange, { limit: 256, sinceProtocol: 3 }),
   memberChanges: section(memberChange, {
     limit: 256,
     sinceProtocol: 3,
     textLength: (one) => one.detail.length + one.accusations.length * SUSPICION_LENGTH,
-    isPrompt: true,
+    isPrompt: () => true,
   }),
   ruleEvents: section(reportedRuleEvent, {
     limit: 256,
     sinceProtocol: 3,
     textLength: ({ text }) => text.length,
-    isPrompt: true,
+    isPrompt: ({ from }) => from !== 'pending',
   }),
 };
 
