@@ -1,3 +1,5 @@
+import { unzigzag } from './zigzag';
+
 /** Thrown for a truncated or corrupt chunk, or an unknown version. */
 export class ChunkError extends Error {
   constructor(problem: string) {
@@ -112,18 +114,21 @@ export class BitWriter {
 }
 
 /**
- * Reads BitWriter output. Block reads keep the position in local variables, since they dominate
- * query time on sealed samples.
+ * Reads BitWriter output. Block reads dominate query time on sealed samples, so they load one
+ * 32-bit word per code: refilling a bit buffer would need an unpredictable branch.
  * @throws {ChunkError} instead of reading past the end
  */
 export class BitReader {
   readonly #bytes: Uint8Array;
+  /** Positions are in bits. */
+  readonly #end: number;
   #position = 0;
-  #held = 0;
-  #heldBits = 0;
+  #view: DataView | undefined;
 
-  constructor(bytes: Uint8Array) {
+  /** @param length the bytes to read, if something else follows them */
+  constructor(bytes: Uint8Array, length = bytes.length) {
     this.#bytes = bytes;
+    this.#end = length * 8;
   }
 
   /** A whole number of `bits` bits; `bits` up to 53. */
@@ -135,21 +140,8 @@ export class BitReader {
 
   /** The number of zeros before the next one. @throws {ChunkError} beyond `most`. */
   readUnary(most: number): number {
-    let zeros = 0;
-    for (;;) {
-      if (this.#heldBits === 0) this.#load();
-      const leading = Math.clz32(this.#held << (32 - this.#heldBits));
-      if (leading < this.#heldBits) {
-        this.#heldBits -= leading + 1;
-        this.#held &= (1 << this.#heldBits) - 1;
-        zeros += leading;
-        if (zeros > most) throw new ChunkError('a run of zeros is too long');
-        return zeros;
-      }
-      zeros += this.#heldBits;
-      this.#heldBits = 0;
-      if (zeros > most) throw new ChunkError('a run of zeros is too long');
-    }
+    for (let zeros = 0; zeros <= most; zeros++) if (this.#take(1) === 1) return zeros;
+    throw new ChunkError('a run of zeros is too long');
   }
 
   readVarint(): number {
@@ -165,99 +157,109 @@ export class BitReader {
     throw new ChunkError('a number is too large');
   }
 
-  /** Reads truncated binary codes into an index range. */
-  readTruncated(target: Float64Array, places: IndexRange, { bits, short }: Truncated): void {
-    if (bits >= PIECE_BITS) {
-      this.#readLong(target, places, { bits, short });
-      return;
+  /** Reads truncated binary codes into an index range, adding `least` to each. */
+  readTruncated(target: Float64Array, places: IndexRange, code: Truncated, least: number): void {
+    const { bits, short } = code;
+    let index =
+      bits < PIECE_BITS ? this.#readShortTruncated(target, places, code, least) : places.start;
+    for (; index < places.end; index++) {
+      const value = this.read(bits);
+      target[index] = least + (value < short ? value : value * 2 + this.#take(1) - short);
     }
-    const bytes = this.#bytes;
-    const shortMax = (short - 1) | 0;
-    let position = this.#position;
-    let held = this.#held;
-    let heldBits = this.#heldBits;
-    for (let index = places.start; index < places.end; index++) {
-      // Buffer one extra bit for long codes, padding with zeros past the end.
-      while (heldBits <= bits) {
-        held = (held << 8) | (bytes[position++] ?? 0);
-        heldBits += 8;
-      }
-      // 1 if the extra bit is needed. Branch-free, because the outcome is unpredictable.
-      const longer = (shortMax - (held >>> (heldBits - bits))) >>> 31;
-      heldBits -= bits + longer;
-      target[index] = (held >>> heldBits) - (short & -longer);
-      held &= (1 << heldBits) - 1;
-    }
-    this.#position = position;
-    this.#held = held;
-    this.#heldBits = heldBits;
-    this.#giveBack();
-    if (this.#position > bytes.length) throw new ChunkError('unexpected end of data');
   }
 
-  /** Reads Golomb-Rice codes into an index range. */
-  readRice(target: Float64Array, places: IndexRange, parameter: number): void {
-    const scale = 2 ** parameter;
-    for (let index = places.start; index < places.end; index++) {
-      this.#fill();
-      const heldBits = this.#heldBits;
-      const quotient = heldBits === 0 ? 0 : Math.clz32(this.#held << (32 - heldBits));
-      const left = heldBits - quotient - 1 - parameter;
-      if (left >= 0 && quotient < RICE_ESCAPE) {
-        target[index] = quotient * scale + ((this.#held >>> left) & (scale - 1));
-        this.#held &= (1 << left) - 1;
-        this.#heldBits = left;
-      } else {
-        const zeros = this.readUnary(RICE_ESCAPE);
-        target[index] =
-          zeros === RICE_ESCAPE ? this.read(PLAIN_BITS) : zeros * scale + this.read(parameter);
-      }
+  /** Reads Golomb-Rice codes of zigzagged numbers into an index range. */
+  readSignedRice(target: Float64Array, { start, end }: IndexRange, parameter: number): void {
+    for (let index = start; index < end; index++) {
+      if (parameter < PIECE_BITS) index = this.#readShortRice(target, index, end, parameter);
+      if (index === end) return;
+      const zeros = this.readUnary(RICE_ESCAPE);
+      target[index] = unzigzag(
+        zeros === RICE_ESCAPE
+          ? this.read(PLAIN_BITS)
+          : zeros * powerOfTwo(parameter) + this.read(parameter),
+      );
     }
-    this.#giveBack();
   }
 
   /** @throws {ChunkError} when bytes are left over. */
   end(): void {
-    if (this.#position < this.#bytes.length) throw new ChunkError('trailing bytes');
+    if (this.#end - this.#position >= 8) throw new ChunkError('trailing bytes');
   }
 
-  #readLong(
+  /** Stops before the last word. @returns the first index that is not filled */
+  #readShortTruncated(
     target: Float64Array,
-    { start, end }: IndexRange,
-    { bits, short }: Pick<Truncated, 'bits' | 'short'>,
-  ): void {
-    for (let index = start; index < end; index++) {
-      const value = this.read(bits);
-      target[index] = value < short ? value : value * 2 + this.read(1) - short;
+    places: IndexRange,
+    code: Truncated,
+    least: number,
+  ): number {
+    const view = this.#words();
+    // `| 0` and `+` move V8's type checks out of the loop.
+    const bits = code.bits | 0;
+    const short = code.short | 0;
+    const shortMax = (2 * short - 1) | 0;
+    const shift = 31 - bits;
+    const base = +least;
+    const end = places.end | 0;
+    const lastWord = (this.#end - 32) | 0;
+    let position = this.#position | 0;
+    let index = places.start | 0;
+    for (; index < end && position <= lastWord; index++) {
+      const long = ((view.getInt32(position >>> 3) << (position & 7)) >>> shift) | 0;
+      // All ones if the extra bit is needed. Branch-free, because the outcome is unpredictable.
+      const mask = (shortMax - long) >> 31;
+      target[index] = base + (((long - short) & mask) | ((long >> 1) & ~mask));
+      position = (position + bits - mask) | 0;
     }
+    this.#position = position;
+    return index;
+  }
+
+  /** Stops before a long code or the last word. @returns the first index that is not filled */
+  #readShortRice(target: Float64Array, start: number, end: number, parameter: number): number {
+    const view = this.#words();
+    const bits = parameter | 0;
+    const zerosMax = Math.min(RICE_ESCAPE - 1, PIECE_BITS - bits) | 0;
+    const lastWord = (this.#end - 32) | 0;
+    let position = this.#position | 0;
+    let index = start | 0;
+    for (; index < end && position <= lastWord; index++) {
+      const word = view.getInt32(position >>> 3) << (position & 7);
+      const zeros = Math.clz32(word);
+      if (zeros > zerosMax) break;
+      const length = (zeros + bits + 1) | 0;
+      // The terminating one is read with the remainder, and counts towards the quotient.
+      const code = (((zeros - 1) << bits) + (word >>> (32 - length))) | 0;
+      target[index] = (code >> 1) ^ -(code & 1);
+      position = (position + length) | 0;
+    }
+    this.#position = position;
+    return index;
+  }
+
+  #words(): DataView {
+    const bytes = this.#bytes;
+    this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    return this.#view;
   }
 
   #take(bits: number): number {
-    while (this.#heldBits < bits) this.#load();
-    this.#heldBits -= bits;
-    const value = this.#held >>> this.#heldBits;
-    this.#held &= (1 << this.#heldBits) - 1;
-    return value;
+    const bytes = this.#bytes;
+    const end = this.#position + bits;
+    if (end > this.#end) throw new ChunkError('unexpected end of data');
+    let word = 0;
+    for (let at = this.#position >>> 3; at << 3 < end; at++) {
+      word = (word << 8) | (bytes[at] as number);
+    }
+    this.#position = end;
+    return (word >> (-end & 7)) & ((1 << bits) - 1);
   }
+}
 
-  #load(): void {
-    const byte = this.#bytes[this.#position];
-    if (byte === undefined) throw new ChunkError('unexpected end of data');
-    this.#position += 1;
-    this.#held = (this.#held << 8) | byte;
-    this.#heldBits += 8;
-  }
+const POWERS_OF_TWO = Array.from({ length: PLAIN_BITS + 1 }, (_, bits) => 2 ** bits);
 
-  /** Fills the bit buffer. */
-  #fill(): void {
-    while (this.#heldBits < PIECE_BITS && this.#position < this.#bytes.length) this.#load();
-  }
-
-  /** Returns unused whole bytes to the input. */
-  #giveBack(): void {
-    const bytes = this.#heldBits >>> 3;
-    this.#position -= bytes;
-    this.#heldBits &= 7;
-    this.#held >>>= bytes * 8;
-  }
+/** Much faster than `2 ** bits`. @param bits up to 53 */
+export function powerOfTwo(bits: number): number {
+  return POWERS_OF_TWO[bits] as number;
 }

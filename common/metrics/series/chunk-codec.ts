@@ -15,7 +15,7 @@ import type { Samples } from './samples';
  */
 
 const VERSION = 1;
-const CHECKSUM_BYTES = 4;
+export const CHECKSUM_BYTES = 4;
 
 /** Enforced when both writing and reading. */
 export const CHUNK_SAMPLES_MAX = 65_536;
@@ -44,7 +44,7 @@ export function encodeChunk(samples: Samples): Uint8Array {
 export function withChecksum(body: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(body.length + CHECKSUM_BYTES);
   bytes.set(body);
-  viewOf(bytes).setUint32(body.length, checksumOf(body));
+  viewOf(bytes).setInt32(body.length, checksumOf(body));
   return bytes;
 }
 
@@ -55,10 +55,19 @@ export function withChecksum(body: Uint8Array): Uint8Array {
 export function verifyChecksum(bytes: Uint8Array): Uint8Array {
   if (bytes.length < CHECKSUM_BYTES) throw new ChunkError(`it has only ${bytes.length} bytes`);
   const body = bytes.subarray(0, bytes.length - CHECKSUM_BYTES);
-  if (viewOf(bytes).getUint32(body.length) !== checksumOf(body)) {
+  if (storedChecksum(bytes) !== checksumOf(body)) {
     throw new ChunkError('checksum mismatch');
   }
   return body;
+}
+
+/** The checksum that `withChecksum` appended. */
+export function storedChecksum(bytes: Uint8Array): number {
+  let checksum = 0;
+  for (let at = Math.max(0, bytes.length - CHECKSUM_BYTES); at < bytes.length; at++) {
+    checksum = (checksum << 8) | (bytes[at] as number);
+  }
+  return checksum;
 }
 
 /**
@@ -90,9 +99,9 @@ function viewOf(bytes: Uint8Array): DataView {
 }
 
 function checksumOf(bytes: Uint8Array): number {
-  let hash = 0x811c9dc5;
+  let hash = 0x811c9dc5 | 0;
   for (let index = 0; index < bytes.length; index++) {
     hash = Math.imul(hash ^ (bytes[index] as number), 0x01000193);
   }
-  return hash >>> 0;
+  return hash;
 }

@@ -41,6 +41,11 @@ export function decodeFloats(reader: BitReader, values: Float64Array): void {
   decodeIntegers(reader, values, power);
 }
 
+/** Whether a column that starts with these bits holds scaled integers. */
+export function isDecimalKind(kind: number): boolean {
+  return kind !== XOR;
+}
+
 /** How many decimals the values have; undefined when some value has too many. */
 function exponentOf(values: Float64Array): number | undefined {
   let exponent = 0;

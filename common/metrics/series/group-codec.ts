@@ -1,6 +1,12 @@
 import { BitReader, BitWriter, ChunkError } from './bit-stream';
-import { CHUNK_SAMPLES_MAX, newColumns, verifyChecksum, withChecksum } from './chunk-codec';
-import { decodeFloats, encodeFloats } from './float-column';
+import {
+  CHECKSUM_BYTES,
+  CHUNK_SAMPLES_MAX,
+  newColumns,
+  verifyChecksum,
+  withChecksum,
+} from './chunk-codec';
+import { decodeFloats, encodeFloats, isDecimalKind } from './float-column';
 import { decodeIntegers, encodeIntegers } from './integer-column';
 import type { Samples } from './samples';
 
@@ -118,17 +124,25 @@ export function columnOf(bytes: Uint8Array): number {
   return (bytes[0] as number) >>> (8 - GROUP_BITS);
 }
 
+/** Whether a series is stored as scaled integers, which are too small to be markers. */
+export function isDecimalSeries(bytes: Uint8Array): boolean {
+  return isDecimalKind((bytes[0] as number) & (0xff >>> GROUP_BITS));
+}
+
 /**
  * Decodes one series of a group.
  * @param roomFor allocates two columns of the given length
+ * @param isVerified skips the checksum, for bytes in memory that were decoded before
  * @throws {ChunkError}
  */
 export function unpackSeries(
   bytes: Uint8Array,
   columns: readonly Float64Array[],
   roomFor = newColumns,
+  isVerified = false,
 ): Samples {
-  const reader = new BitReader(verifyChecksum(bytes));
+  if (!isVerified) verifyChecksum(bytes);
+  const reader = new BitReader(bytes, bytes.length - CHECKSUM_BYTES);
   const times = columns[reader.read(GROUP_BITS)];
   if (times === undefined || times.length === 0) throw new ChunkError('missing timestamps');
   const samples = roomFor(times.length);

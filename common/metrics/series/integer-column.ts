@@ -1,5 +1,6 @@
 import { type BitReader, type BitWriter, ChunkError } from './bit-stream';
-import { bitLength, decodeBlock, encodeBlock, unzigzag, zigzag } from './residual-block';
+import { bitLength, decodeBlock, encodeBlock } from './residual-block';
+import { unzigzag, zigzag } from './zigzag';
 
 /**
  * Integer column encoding. More regular data compresses better:
@@ -77,12 +78,27 @@ export function decodeIntegers(reader: BitReader, column: Float64Array, power = 
     decodeBlock(reader, column, { start, end: Math.min(start + BLOCK, length) });
   }
   if (code >= 2) accumulate(column);
-  // Fuse the final prefix sum into this loop, which is a query hot path.
-  const isSummed = code >= 1;
-  let scaled = 0;
-  for (let index = 1; index < length; index++) {
-    scaled = (isSummed ? scaled : 0) + (column[index] as number);
-    column[index] = (first + divisor * scaled) / power;
+  if (code === 0) scale(column, first, divisor, power);
+  else accumulateAndScale(column, first, divisor, power);
+}
+
+function scale(column: Float64Array, first: number, divisor: number, power: number): void {
+  for (let index = 1; index < column.length; index++) {
+    column[index] = (first + divisor * (column[index] as number)) / power;
+  }
+}
+
+/** One pass instead of two, since this is a query hot path. */
+function accumulateAndScale(
+  column: Float64Array,
+  first: number,
+  divisor: number,
+  power: number,
+): void {
+  let sum = 0;
+  for (let index = 1; index < column.length; index++) {
+    sum += column[index] as number;
+    column[index] = (first + divisor * sum) / power;
   }
 }
 

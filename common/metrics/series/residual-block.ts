@@ -4,9 +4,11 @@ import {
   ChunkError,
   type IndexRange,
   PLAIN_BITS,
+  powerOfTwo,
   RICE_ESCAPE,
   type Truncated,
 } from './bit-stream';
+import { unzigzag, zigzag } from './zigzag';
 
 /** A block's six-bit code is a Rice parameter or one of the values below. */
 const CODE_BITS = 6;
@@ -73,18 +75,8 @@ export function decodeBlock(reader: BitReader, target: Float64Array, places: Ind
   const code = reader.read(CODE_BITS);
   if (code === ALL_ZERO) target.fill(0, places.start, places.end);
   else if (code === RANGE) decodeRange(reader, target, places);
-  else if (code <= PLAIN_BITS) decodeRice(reader, target, places, code);
+  else if (code <= PLAIN_BITS) reader.readSignedRice(target, places, code);
   else throw new ChunkError(`unknown block code ${code}`);
-}
-
-/** 0, −1, 1, −2, 2 … become 0, 1, 2, 3, 4 … */
-export function zigzag(value: number): number {
-  return value >= 0 ? 2 * value : -2 * value - 1;
-}
-
-export function unzigzag(value: number): number {
-  if (value < 2 ** 31) return (value >>> 1) ^ -(value & 1);
-  return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
 }
 
 /** How many binary digits a whole number in [0, 2^53) has; 0 has none. */
@@ -118,7 +110,7 @@ function costOfRice(codes: Float64Array, parameter: number): number {
 
 function truncated(size: number): Truncated {
   const bits = bitLength(size) - 1;
-  return { size, bits, short: 2 ** (bits + 1) - size };
+  return { size, bits, short: powerOfTwo(bits + 1) - size };
 }
 
 interface Part extends IndexRange {
@@ -137,25 +129,10 @@ function costOfRange(
   return cost;
 }
 
-function decodeRice(
-  reader: BitReader,
-  target: Float64Array,
-  places: IndexRange,
-  parameter: number,
-): void {
-  reader.readRice(target, places, parameter);
-  for (let index = places.start; index < places.end; index++) {
-    target[index] = unzigzag(target[index] as number);
-  }
-}
-
 function decodeRange(reader: BitReader, target: Float64Array, places: IndexRange): void {
   const least = unzigzag(reader.readVarint());
   const range = truncated(reader.readVarint());
   if (range.size < 1 || range.size > 2 ** 31)
     throw new ChunkError(`invalid range size ${range.size}`);
-  reader.readTruncated(target, places, range);
-  for (let index = places.start; index < places.end; index++) {
-    target[index] = least + (target[index] as number);
-  }
+  reader.readTruncated(target, places, range, least);
 }

@@ -1,4 +1,4 @@
-import type { Samples } from './samples';
+import { NO_SAMPLES, normalizeSamples, type Samples } from './samples';
 
 const CAPACITY_MIN = 1_024;
 
@@ -10,6 +10,10 @@ export class SampleBuffer {
   #times = new Float64Array(CAPACITY_MIN);
   #values = new Float64Array(CAPACITY_MIN);
   #count = 0;
+  /** The latest view from the start. Consecutive series usually have the same length. */
+  #head = NO_SAMPLES;
+  /** Where each added part after the first starts. */
+  readonly #starts: number[] = [];
 
   get count(): number {
     return this.#count;
@@ -21,19 +25,35 @@ export class SampleBuffer {
     const end = start + count;
     if (end > this.#times.length) this.#grow(end);
     this.#count = end;
-    return { times: this.#times.subarray(start, end), values: this.#values.subarray(start, end) };
+    if (start === 0) return this.all();
+    if (count > 0) this.#starts.push(start);
+    return this.#view(start);
   };
 
   all(): Samples {
-    return {
-      times: this.#times.subarray(0, this.#count),
-      values: this.#values.subarray(0, this.#count),
-    };
+    if (this.#head.times.length !== this.#count) this.#head = this.#view(0);
+    return this.#head;
+  }
+
+  /** Sorted and deduplicated, provided that each added part is. Later parts win. */
+  merged(): Samples {
+    const times = this.#times;
+    for (const start of this.#starts) {
+      if ((times[start] as number) <= (times[start - 1] as number))
+        return normalizeSamples(this.all());
+    }
+    return this.all();
   }
 
   /** Discards all but the first `count` samples. */
   clear(count = 0): void {
     this.#count = count;
+    while ((this.#starts.at(-1) ?? -1) >= count) this.#starts.pop();
+  }
+
+  #view(start: number): Samples {
+    const end = this.#count;
+    return { times: this.#times.subarray(start, end), values: this.#values.subarray(start, end) };
   }
 
   #grow(count: number): void {
@@ -43,5 +63,6 @@ export class SampleBuffer {
     values.set(this.#values.subarray(0, this.#count));
     this.#times = times;
     this.#values = values;
+    this.#head = NO_SAMPLES;
   }
 }

@@ -5,6 +5,8 @@
 export interface Samples {
   readonly times: Float64Array;
   readonly values: Float64Array;
+  /** Set by a reader that can rule out markers without a scan; see stale-marker.ts. */
+  readonly isMarkerFree?: boolean;
 }
 
 export const NO_SAMPLES: Samples = { times: new Float64Array(0), values: new Float64Array(0) };

@@ -31,11 +31,13 @@ export function fromStoredValue(value: number): number {
   return value === NEGATIVE_INFINITY_MARKER ? Number.NEGATIVE_INFINITY : value;
 }
 
-export function hasMarkers({ values }: Samples): boolean {
-  for (let index = 0; index < values.length; index++) {
-    if (isMarker(values[index] as number)) return true;
-  }
-  return false;
+export function hasMarkers({ values, isMarkerFree }: Samples): boolean {
+  if (isMarkerFree) return false;
+  // The bundle turns constants into variables, so this hot loop compares with a literal first.
+  const { length } = values;
+  let index = 0;
+  while (index < length && (values[index] as number) > -1e308) index += 1;
+  return index < length && values.some(isMarker);
 }
 
 /** The samples for charts, rollups and Graphite. Returns its argument if there is no marker. */

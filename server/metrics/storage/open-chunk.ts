@@ -1,6 +1,6 @@
 import { newColumns } from '@/common/metrics/series/chunk-codec';
-import { unzigzag, zigzag } from '@/common/metrics/series/residual-block';
 import type { Samples } from '@/common/metrics/series/samples';
+import { unzigzag, zigzag } from '@/common/metrics/series/zigzag';
 import { BLOCK_BYTES, type BlockPool, LINK_BYTES, NO_BLOCK, startOf } from './block-pool';
 import { readVarint, varintBytes, writeVarint } from './varint';
 

@@ -1,13 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import type { Range, RangeQuery, RangeSeries } from '@/common/metrics/range';
-import {
-  copyOfSamples,
-  NO_SAMPLES,
-  normalizeSamples,
-  type Samples,
-  within,
-} from '@/common/metrics/series/samples';
-import { withoutMarkers } from '@/common/metrics/series/stale-marker';
+import { copyOfSamples, NO_SAMPLES, type Samples, within } from '@/common/metrics/series/samples';
+import { hasMarkers, withoutMarkers } from '@/common/metrics/series/stale-marker';
 import { joinRollUps, type RollUps, rollUpSamples } from '@/common/metrics/series/week-roll-ups';
 import type { Database } from '@/server/db/database';
 import { Buckets, type Grid, gridOf } from './buckets';
@@ -19,6 +13,7 @@ import {
   ChunkUnpacker,
   chunksBySeries,
   type DamageReport,
+  isDecimalChunk,
   type SealedChunk,
 } from './sealed-samples';
 import type { SeriesIndex, SeriesRecord } from './series-index';
@@ -113,17 +108,17 @@ export class RangeReader {
     sealed: ReadonlyMap<number, readonly SealedChunk[]>,
   ): Generator<Samples> {
     const unpacker = new ChunkUnpacker(this.#deps.onDamage);
-    for (const [place, id] of seriesIds.entries()) {
-      const { times, values } = open[place] ?? NO_SAMPLES;
-      const chunks = sealed.get(id) ?? [];
+    for (let place = 0; place < seriesIds.length; place++) {
+      const recent = open[place] ?? NO_SAMPLES;
+      const chunks = sealed.get(seriesIds[place] as number) ?? [];
       const room = unpacker.unpack(chunks);
-      if (times.length > 0) {
-        const added = room.add(times.length);
-        added.times.set(times);
-        added.values.set(values);
+      if (recent.times.length > 0) {
+        const added = room.add(recent.times.length);
+        added.times.set(recent.times);
+        added.values.set(recent.values);
       }
-      // Each part is already sorted and deduplicated.
-      yield chunks.length + Math.sign(times.length) > 1 ? normalizeSamples(room.all()) : room.all();
+      const { times, values } = room.merged();
+      yield { times, values, isMarkerFree: chunks.every(isDecimalChunk) && !hasMarkers(recent) };
     }
   }
 

@@ -1,8 +1,9 @@
-import { decodeChunk } from '@/common/metrics/series/chunk-codec';
+import { decodeChunk, storedChecksum } from '@/common/metrics/series/chunk-codec';
 import {
   GROUP,
   groupOf,
   indexInGroup,
+  isDecimalSeries,
   splitGroup,
   unpackSeries,
   unpackTimes,
@@ -23,6 +24,8 @@ export interface SealedChunk {
   /** Timestamps shared by the group. A legacy chunk contains its own. */
   readonly times?: Uint8Array;
   readonly data: Uint8Array;
+  /** Set by the first successful decoding, so that a cached chunk's checksum is computed once. */
+  isVerified?: boolean;
 }
 
 /** Receives each unreadable chunk, which is skipped. */
@@ -87,25 +90,37 @@ function takeApart(
   const startMs = hour * HOUR_MS;
   try {
     const parts = splitGroup(data);
-    // Copy, because a cached view would retain the whole row.
-    const times = parts.times.slice();
+    // Copy, because a cached view would retain the whole row. A Buffer's `slice` is a view.
+    const times = new Uint8Array(parts.times);
     for (const place of places) {
       const values = parts.values[place];
       if (values === undefined || values.length === 0) continue;
-      chunks.push({ seriesId: group * GROUP + place, startMs, times, data: values.slice() });
+      chunks.push({
+        seriesId: group * GROUP + place,
+        startMs,
+        times,
+        data: new Uint8Array(values),
+        isVerified: false,
+      });
     }
   } catch (error) {
     onDamage({ seriesId: group * GROUP, startMs, error });
   }
 }
 
-/** Decoded timestamp arrays cached for other series of the same groups. */
+/** Decoded timestamp arrays cached for other series with the same timestamps. */
 const TIMES_HELD = 256;
+
+interface DecodedTimes {
+  readonly bytes: Uint8Array;
+  readonly columns: readonly Float64Array[];
+}
 
 /** Decodes one series at a time into a reused buffer. */
 export class ChunkUnpacker {
   readonly #room = new SampleBuffer();
-  readonly #times = new Map<Uint8Array, readonly Float64Array[]>();
+  /** By checksum. */
+  readonly #times = new Map<number, DecodedTimes>();
   readonly #onDamage: DamageReport;
 
   constructor(onDamage: DamageReport) {
@@ -116,11 +131,13 @@ export class ChunkUnpacker {
   unpack(chunks: readonly SealedChunk[]): SampleBuffer {
     const room = this.#room;
     room.clear();
-    for (const { seriesId, startMs, times, data } of chunks) {
+    for (const chunk of chunks) {
+      const { seriesId, startMs, times, data } = chunk;
       const { count } = room;
       try {
         if (times === undefined) decodeChunk(data, room.add);
-        else unpackSeries(data, this.#columns(times), room.add);
+        else unpackSeries(data, this.#columns(times), room.add, chunk.isVerified);
+        chunk.isVerified = true;
       } catch (error) {
         room.clear(count);
         this.#onDamage({ seriesId, startMs, error });
@@ -130,13 +147,23 @@ export class ChunkUnpacker {
   }
 
   #columns(times: Uint8Array): readonly Float64Array[] {
-    const known = this.#times.get(times);
-    if (known !== undefined) return known;
+    const checksum = storedChecksum(times);
+    const known = this.#times.get(checksum);
+    if (known !== undefined && isSame(known.bytes, times)) return known.columns;
     const columns = unpackTimes(times);
     if (this.#times.size >= TIMES_HELD) this.#times.clear();
-    this.#times.set(times, columns);
+    this.#times.set(checksum, { bytes: times, columns });
     return columns;
   }
+}
+
+function isSame(one: Uint8Array, other: Uint8Array): boolean {
+  return one === other || Buffer.compare(one, other) === 0;
+}
+
+/** False for a legacy chunk, whose encoding is unknown until it is decoded. */
+export function isDecimalChunk({ times, data }: SealedChunk): boolean {
+  return times !== undefined && isDecimalSeries(data);
 }
 
 /** Groups chunks by series. */
