@@ -73,7 +73,9 @@ export type Select = (
   acceptsRollUps: boolean,
 ) => Promise<Selected>;
 
-type Selected = Iterable<LabelledSamples> | AsyncIterable<LabelledSamples>;
+/** One batch or several. Awaiting each series would cost a tenth of a wide query. */
+type Selected = Batch | AsyncIterable<Batch>;
+type Batch = Iterable<LabelledSamples>;
 
 /** Consumes series as they are read. They are then left out of the outcome. */
 type Sink = (series: VectorSeries) => void;
@@ -131,13 +133,16 @@ export class QueryEvaluation {
     const { rangeMs, endsMs, series } = await this.#windows(expression, this.#timesMs, false);
     const endMs = endsMs[0] as number;
     const found: LabelledSamples[] = [];
-    for await (const { labels, samples: all, dropsName } of series) {
-      const samples = copyOfSamples(
-        within(usable(expression, all), endMs - rangeMs + 1, endMs + 1),
-      );
-      this.#budget.spend(samples.times.length);
-      const { __name__: _, ...nameless } = labels;
-      if (samples.times.length > 0) found.push({ labels: dropsName ? nameless : labels, samples });
+    for await (const batch of batchesOf(series)) {
+      for (const { labels, samples: all, dropsName } of batch) {
+        const samples = copyOfSamples(
+          within(usable(expression, all), endMs - rangeMs + 1, endMs + 1),
+        );
+        this.#budget.spend(samples.times.length);
+        const { __name__: _, ...nameless } = labels;
+        if (samples.times.length > 0)
+          found.push({ labels: dropsName ? nameless : labels, samples });
+      }
     }
     return { kind: 'matrix', series: found };
   }
@@ -279,7 +284,18 @@ export class QueryEvaluation {
         budget.spend(one.values.length);
         found.push(one);
       });
-    for await (const { labels, samples, rollUps, dropsName } of series) {
+    for await (const batch of batchesOf(series)) await this.#scan(source, batch, plan, emit);
+    return vectorOf(distinct(found));
+  }
+
+  async #scan(
+    source: Selector | Subquery,
+    batch: Batch,
+    plan: ScanPlan,
+    emit: Sink,
+  ): Promise<void> {
+    const budget = this.#budget;
+    for (const { labels, samples, rollUps, dropsName } of batch) {
       budget.work(VALUE_WORK * (samples.times.length + 6 * (rollUps?.hours.length ?? 0)));
       const scan = new WindowScan(plan, usable(source, samples), rollUps);
       while (!scan.advance(budget)) await budget.rest();
@@ -287,7 +303,6 @@ export class QueryEvaluation {
       const one = seriesOf(labels, scan.values, dropsName || !plan.raw.keepsName);
       if (hasValues(one)) emit(one);
     }
-    return vectorOf(distinct(found));
   }
 
   async #windows(
@@ -338,6 +353,10 @@ export class QueryEvaluation {
     if (durationMs > 0) return durationMs;
     throw new QueryError('Expected a duration greater than 0, such as 5m');
   }
+}
+
+function batchesOf(selected: Selected): Iterable<Batch> | AsyncIterable<Batch> {
+  return Symbol.asyncIterator in selected ? selected : [selected];
 }
 
 function timesOf({ startMs, stepMs, count }: Steps): Times {

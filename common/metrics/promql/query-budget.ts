@@ -41,6 +41,11 @@ export class QueryBudget {
     if (this.#values > VALUES_MAX) throw tooExpensive();
   };
 
+  /** The work until the turn is over. */
+  get workLeft(): number {
+    return this.#turnEnd - this.#work;
+  }
+
   /** @returns whether the caller should `rest` */
   work(amount: number): boolean {
     this.#work += amount;

@@ -16,24 +16,6 @@ export interface Window {
   readonly timeMs: number;
 }
 
-/** Advances a window, which may become empty. */
-export function slide(
-  window: { -readonly [Part in keyof Window]: Window[Part] },
-  startMs: number,
-  endMs: number,
-): void {
-  const { times } = window;
-  let { begin, end } = window;
-  // Windows that do not overlap need only one pass.
-  if (end > begin && (times[end - 1] as number) <= startMs) begin = end;
-  while (end < times.length && (times[end] as number) <= endMs) end += 1;
-  while (begin < end && (times[begin] as number) <= startMs) begin += 1;
-  window.begin = begin;
-  window.end = end;
-  window.startMs = startMs;
-  window.endMs = endMs;
-}
-
 export interface RangeFunction {
   /** Parameter types; see `check-types.ts`. Default: `matrix`. */
   readonly takes?: string;
@@ -180,16 +162,21 @@ function growth(window: Window, isCounter: boolean): number | undefined {
   const { times, values, begin, end, startMs, endMs } = window;
   const last = end - 1;
   if (last <= begin) return undefined;
-  const [first, final] = [values[begin] as number, values[last] as number];
+  const first = values[begin] as number;
+  const final = values[last] as number;
   const change = isCounter ? withResets(final - first, window) : final - first;
   const sampledMs = (times[last] as number) - (times[begin] as number);
   const distanceMs = sampledMs / (last - begin);
-  const within = (edgeMs: number) => (edgeMs < distanceMs * 1.1 ? edgeMs : distanceMs / 2);
-  let aheadMs = within((times[begin] as number) - startMs);
+  let aheadMs = extrapolatedMs((times[begin] as number) - startMs, distanceMs);
   if (isCounter && change > 0 && first >= 0) {
     aheadMs = Math.min(aheadMs, sampledMs * (first / change));
   }
-  return change * ((sampledMs + aheadMs + within(endMs - (times[last] as number))) / sampledMs);
+  const behindMs = extrapolatedMs(endMs - (times[last] as number), distanceMs);
+  return change * ((sampledMs + aheadMs + behindMs) / sampledMs);
+}
+
+function extrapolatedMs(edgeMs: number, distanceMs: number): number {
+  return edgeMs < distanceMs * 1.1 ? edgeMs : distanceMs / 2;
 }
 
 /** Adds a counter's value before each reset. */

@@ -34,14 +34,16 @@ class Totals {
   /** Neumaier's compensated summation. */
   add(values: Column): void {
     const { counts, results } = this;
+    const lost = this.#lost;
+    const scaled = this.#scaled;
     for (let step = 0; step < values.length; step++) {
       const value = values[step];
       if (value === undefined) continue;
       const total = results[step] as number;
       const next = total + value;
-      (this.#lost[step] as number) +=
+      (lost[step] as number) +=
         Math.abs(total) >= Math.abs(value) ? total - next + value : value - next + total;
-      (this.#scaled[step] as number) += value * SCALE;
+      (scaled[step] as number) += value * SCALE;
       (counts[step] as number) += 1;
       results[step] = next;
     }

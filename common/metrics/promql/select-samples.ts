@@ -1,6 +1,7 @@
 import { HOUR_MS } from '@/common/base/duration';
 import { QueryError } from '../graphite/query-error';
-import { NO_SAMPLES } from '../series/samples';
+import { NO_SAMPLES, type Samples } from '../series/samples';
+import type { RollUps } from '../series/week-roll-ups';
 import type { LabelledSamples, Select } from './evaluate-query';
 import { APPROXIMATE, type QueryOptions } from './query-budget';
 import type { LabelledSeries, SampleSource, SeriesIndex } from './query-source';
@@ -73,7 +74,7 @@ async function* read(
   series: readonly LabelledSeries[],
   span: Span,
   pause: QueryOptions['pause'],
-): AsyncGenerator<LabelledSamples> {
+): AsyncGenerator<Iterable<LabelledSamples>> {
   const { fromMs, splitMs, toMs } = span;
   // The hour before the range gives a counter's starting value.
   const [first, end] = [
@@ -86,15 +87,24 @@ async function* read(
   );
   for (let start = 0; start < series.length; start += atOnce) {
     if (start > 0) await pause?.();
-    const ids = series.slice(start, start + atOnce).map(({ id }) => id);
+    const batch = series.slice(start, start + atOnce);
+    const ids = batch.map(({ id }) => id);
     const rollUps = await history?.rollUps(ids, first, end);
     const raw =
       splitMs > toMs ? ids.map(() => NO_SAMPLES) : await store.each(ids, splitMs, toMs + 1);
-    let place = start;
-    for (const samples of raw) {
-      const { id, labels } = series[place++] as LabelledSeries;
-      yield { labels, samples, rollUps: rollUps?.get(id) };
-    }
+    yield labelled(batch, raw, rollUps);
+  }
+}
+
+function* labelled(
+  series: readonly LabelledSeries[],
+  raw: Iterable<Samples>,
+  rollUps: ReadonlyMap<number, RollUps> | undefined,
+): Generator<LabelledSamples> {
+  let place = 0;
+  for (const samples of raw) {
+    const { id, labels } = series[place++] as LabelledSeries;
+    yield { labels, samples, rollUps: rollUps?.get(id) };
   }
 }
 

@@ -5,7 +5,8 @@ type Values = ArrayLike<number>;
 export function sum(values: Values, begin = 0, end = values.length): number {
   let total = 0;
   let lost = 0;
-  for (let index = begin; index < end; index++) {
+  // `| 0` moves V8's type checks out of the loop.
+  for (let index = begin | 0, after = end | 0; index < after; index++) {
     const value = values[index] as number;
     const next = total + value;
     lost += Math.abs(total) >= Math.abs(value) ? total - next + value : value - next + total;

@@ -78,13 +78,20 @@ export function withFinalLabels(series: readonly VectorSeries[]): VectorSeries[]
  * @throws {QueryError} if two of them have a value at the same step
  */
 export function distinct(series: readonly VectorSeries[]): VectorSeries[] {
-  const found = new Map<string, VectorSeries>();
+  const found: VectorSeries[] = [];
+  // Two maps of indices, because a prefixed key would be copied and hashed in every query.
+  const [named, nameless] = [new Map<string, number>(), new Map<string, number>()];
   for (const one of series) {
-    const key = one.dropsName ? `-${keyOf(one.labels)}` : keyOf(one.labels);
-    const known = found.get(key);
-    found.set(key, known ? { ...known, values: joined(known.values, one.values) } : one);
+    const indices = one.dropsName ? nameless : named;
+    const key = keyOf(one.labels);
+    const index = indices.get(key);
+    if (index === undefined) indices.set(key, found.push(one) - 1);
+    else {
+      const known = found[index] as VectorSeries;
+      found[index] = { ...known, values: joined(known.values, one.values) };
+    }
   }
-  return [...found.values()];
+  return found;
 }
 
 function joined(first: Column, second: Column): Column {
@@ -104,7 +111,9 @@ export function withLabel(labels: Labels, name: string, value: string): Labels {
 
 /** A missing label is empty. */
 export function labelValue(labels: Labels, name: string): string {
-  return Object.hasOwn(labels, name) ? (labels[name] as string) : '';
+  const value = labels[name];
+  // Inherited properties, such as `constructor`, are not strings.
+  return typeof value === 'string' ? value : '';
 }
 
 /** @throws {QueryError} for an empty name, or one decoded from invalid UTF-8 */

@@ -15,7 +15,10 @@ export function createPrometheusHandler(services: Services): Handler {
   const { prometheus, queryRules, clock } = services;
   return async (request, response) => {
     const closed = new AbortController();
-    response.once('close', () => closed.abort());
+    response.once('close', () => {
+      // Aborting captures a stack trace, which a completed request does not need.
+      if (!response.writableEnded) closed.abort();
+    });
     try {
       await authoriseMetricRequest('metrics.query', services, request);
       const path = pathOf(request).slice('/api/prometheus/api/v1/'.length);

@@ -80,8 +80,10 @@ export class SeriesByLabels implements SeriesIndex {
     const nodes = isOfAll
       ? all
       : all.filter(({ id, name }) => keepsNodeLabel(id) || isNode({ node: name }));
-    const found = (await this.#held.find(metrics, nodes, liveDay)).filter(({ labels }) =>
-      tests.every((matches) => matches(labels)),
+    // The metric name usually comes first and has already matched, so the others narrow sooner.
+    const found = tests.reduceRight(
+      (series, matches) => series.filter(({ labels }) => matches(labels)),
+      await this.#held.find(metrics, nodes, liveDay),
     );
     if (found.length > SERIES_MAX) {
       throw new AppError('INVALID', `${found.length} series match: add labels to the selector.`);
