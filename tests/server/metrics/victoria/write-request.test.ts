@@ -7,8 +7,8 @@ import '../../../support/seed';
 
 test('a request has the bytes that the Protocol Buffers library writes', () => {
   const sample = fc.record({
-    name: fc.stringMatching(/^\w{1,64}$/, { size: 'large' }),
-    atMs: fc.maxSafeNat(),
+    name: fc.stringMatching(/^(\w{16}|\w{17}|\w{64}|\w{1,64})$/),
+    atMs: fc.oneof(fc.maxSafeNat(), fc.constantFrom(0, 127, 128, 1_798_990_999_763)),
     value: fc.double({ min: -1e300, max: 1e300, noNaN: true }),
   });
   const request = new WriteRequest();
