@@ -50,3 +50,12 @@ export function isDefinedRoleSql(document: string): string {
   return `${document}.kind = 'role' AND ${document}.key <> '${ALL_KEYS}'
     AND ${document}.json -> 'isDetected' IS NULL`;
 }
+
+/** SQL for lists of `ids` that have the same unchanged set of a kind. Any other node is alone. */
+export function nodesWithSameDocumentsSql(nodeIds: string, kind: string): string {
+  return `SELECT array_agg(id) AS ids FROM unnest(${nodeIds}::text[]) AS wanted(id)
+    GROUP BY coalesce((SELECT hash FROM "NodeDocumentSet" used
+      WHERE used."nodeId" = id AND used.kind = ${kind} AND replaced = '{}' AND states IS NULL
+        AND NOT EXISTS (SELECT FROM "NodeDocument" own
+          WHERE own."nodeId" = id AND own.kind IS NOT DISTINCT FROM ${kind} AND key <> '${ALL_KEYS}')), id)`;
+}

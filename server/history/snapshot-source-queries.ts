@@ -1,7 +1,7 @@
 import type { PackDescriptor } from '@/common/base/pack-descriptor';
 import type { SnapshotEntries, SnapshotPart } from '@/common/fleet/node-snapshot';
 import type { Sql } from '@/server/db/database';
-import { DOCUMENTS } from '@/server/db/document-sql';
+import { DOCUMENTS, nodesWithSameDocumentsSql } from '@/server/db/document-sql';
 
 /** Parts that are read together; each source has a stamp that changes with it. */
 export const SNAPSHOT_SOURCES = ['node', 'checks', 'rules', 'packs', 'lists', 'facts'] as const;
@@ -52,19 +52,20 @@ export const PRESENT: Readonly<Record<SnapshotSource, Read>> = {
   },
 
   async packs(sql, nodeIds) {
-    const { rows } = await sql.query<{ nodeId: string; json: PackDescriptor }>(
-      `SELECT "nodeId", json FROM ${DOCUMENTS} doc
-       WHERE "nodeId" = ANY($1::text[]) AND kind = 'pack' AND key <> '*' ORDER BY key`,
+    const { rows } = await sql.query<{ ids: string[]; descriptors: PackDescriptor[] }>(
+      `SELECT ids, (SELECT coalesce(json_agg(json ORDER BY key), '[]') FROM ${DOCUMENTS} doc
+         WHERE "nodeId" = ids[1] AND kind = 'pack' AND key <> '*') AS descriptors
+       FROM (${nodesWithSameDocumentsSql('$1', "'pack'")}) alike`,
       [nodeIds],
     );
     return new Map(
-      nodeIds.map((id) => {
-        const descriptors = rows.filter(({ nodeId }) => nodeId === id).map(({ json }) => json);
+      rows.flatMap(({ ids, descriptors }) => {
         const packs = descriptors.map(({ name, version, level }) => [
           name,
           `${version} (${level})`,
         ]);
-        return [id, partsOf({ packs, parameters: descriptors.flatMap(parametersOf) })];
+        const parts = partsOf({ packs, parameters: descriptors.flatMap(parametersOf) });
+        return ids.map((id) => [id, parts] as const);
       }),
     );
   },
