@@ -4,6 +4,7 @@ import type { Accounts } from './accounts';
 import { anyFileIn } from './file-watch';
 import { DirectoryHandles } from './files/directory-handles';
 import { createFileReader, type FileReader } from './files/file-reader';
+import { sharingReads } from './files/shared-reads';
 import type { MachineView } from './machine-view';
 
 export interface RunViewDeps {
@@ -60,6 +61,17 @@ export class RunView implements MachineView, AsyncDisposable {
   packages(): Promise<InstalledPackages> {
     this.#packages ??= this.#deps.machine.packages();
     return this.#packages;
+  }
+
+  /** For rules that are inspected together. Kernel settings, for example, all read sysctl.d. */
+  forBatch(): MachineView {
+    const { windows, provider, preview, service, firewallChain } = this;
+    return {
+      ...{ windows, provider, preview, service, firewallChain },
+      files: sharingReads(this.files),
+      accounts: () => this.accounts(),
+      packages: () => this.packages(),
+    };
   }
 
   /** Clears the cache. Do not call it during an inspection. */

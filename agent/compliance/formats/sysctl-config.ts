@@ -30,6 +30,7 @@ export function canonicalSysctlValue(value: string): string {
 /** The value that a line of sysctl.conf(5) assigns to `key`, if any. */
 export function assignedValue(line: string, key: string): string | undefined {
   const [, name = '', value = ''] = /^\s*-?([^\s=]+)\s*=(.*)$/s.exec(line) ?? [];
+  if (name === '' || name.startsWith('#')) return undefined;
   return sysctlPath(name) === sysctlPath(key) ? canonicalSysctlValue(value) : undefined;
 }
 

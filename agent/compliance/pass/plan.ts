@@ -1,3 +1,4 @@
+import { grouped } from '@/common/base/grouped';
 import { Missing } from '@/common/expression/values';
 import type { LoadedRules } from '../loaded-rules';
 import { holds, type ResolvedRule, resolveRule, type Unresolved } from '../resolve-rule';
@@ -49,7 +50,11 @@ export class Plan implements AsyncDisposable {
     for (let at = 0; at < steps.length; at += INSPECTION_CONCURRENCY) {
       for (const view of this.#views.values()) await view.refresh();
       const some = steps.slice(at, at + INSPECTION_CONCURRENCY);
-      await Promise.all(some.map((step) => step.inspect(this.viewOf(step))));
+      const inspections = [...grouped(some, (step) => this.viewOf(step))].flatMap(([view, own]) => {
+        const shared = view.forBatch();
+        return own.map((step) => step.inspect(shared));
+      });
+      await Promise.all(inspections);
     }
   }
 
