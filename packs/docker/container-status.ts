@@ -39,7 +39,7 @@ const skipped: Verdict = () => SKIPPED;
 const postponed: Verdict = () => ({ ...SKIPPED, isPostponed: true });
 const unmonitored: Verdict = () => undefined;
 
-/** The first row whose facts all hold decides. docs/guides/containers.md has the same table. */
+/** The first row whose facts all hold decides. docs/reference/containers.md has the same table. */
 // biome-ignore format: one row per line
 const DECISIONS: readonly (readonly [Partial<ContainerFacts>, Verdict])[] = [
   // Current problems
