@@ -38,6 +38,10 @@ export async function recordAgent(directory: string, file: string, checkout = '.
   await once(proxy, 'listening');
   const data = join(directory, 'agent');
   await server.enrol(data);
+  // A host that was just busy would give every simulated agent an alert.
+  mkdirSync(join(data, 'packs/local/linux'), { recursive: true });
+  const thresholds = 'load_warning: 100\nload_critical: 100\n';
+  writeFileSync(join(data, 'packs/local/linux/parameters.yaml'), thresholds);
   const uplink = [
     '--server',
     `ws://127.0.0.1:${proxy.address().port}/agent`,
