@@ -100,14 +100,20 @@ function byCoverage(nodes: readonly WaveNode[], fleet: WaveFleet): WaveNode[] {
   }
 }
 
-/** For each role with several members and no canary, the members that provide its service. */
+/**
+ * For each role with several members and no canary, the members that provide its service. A canary
+ * on which the role fails cannot show that the change breaks it.
+ */
 function untestedRoles({ canaries, rest }: WaveFleet): WaveNode[][] {
-  const tested = new Set(canaries.filter(canValidate).flatMap(rolesOf));
+  const validating = canaries.filter(canValidate);
   return [...new Set(rest.filter(canValidate).flatMap(rolesOf))].flatMap((role) => {
     const members = rest.filter(({ roles }) => roles?.[role] !== undefined);
-    if (tested.has(role) || members.length < 2) return [];
     const online = members.filter(({ isHere }) => isHere);
     const passing = online.filter(({ roles }) => roles?.[role]);
+    const isTested = validating.some(({ roles }) =>
+      passing.length > 0 ? roles?.[role] : roles?.[role] !== undefined,
+    );
+    if (isTested || members.length < 2) return [];
     return [passing.length > 0 ? passing : online];
   });
 }
