@@ -120,7 +120,11 @@ function findExclusion(
 function findTargets({ endpoints, nodeAddresses }: ServiceCandidate): ServiceTarget[] {
   if (endpoints === undefined)
     return firstOfEachFamily(nodeAddresses).map((address) => ({ address, port: null }));
-  const reachable = endpoints.filter((endpoint) => !isLoopbackEndpoint(endpoint));
+  // A node that gossips on its own address in 127.0.0.0/8 has all its peers on the same host.
+  const shared = nodeAddresses.filter((address) => address !== '127.0.0.1' && address !== '::1');
+  const reachable = endpoints.filter(
+    (endpoint) => !isLoopbackEndpoint(endpoint) || endpoint.address === shared[0],
+  );
   return [...new Set(reachable.map(({ port }) => port))].flatMap((port) => {
     const bound = reachable.filter((one) => one.port === port).map(({ address }) => address);
     const isBound = (address: string): boolean =>

@@ -41,3 +41,13 @@ test('a drained member serves only while no other one does', () => {
   expect(outcomes(drained, member(['0.0.0.0']))).toEqual(['draining', '192.0.2.1:80']);
   expect(outcomes(drained, member(['127.0.0.1']))).toEqual(['192.0.2.1:80', 'loopback']);
 });
+
+test.each([
+  [['127.0.1.2'], ['127.0.1.2', '127.0.1.3'], '127.0.1.2:80'],
+  [['127.0.1.2'], ['127.0.1.3'], 'loopback'],
+  [['127.0.0.1'], ['127.0.0.1'], 'loopback'],
+  [['::1'], ['::1'], 'loopback'],
+  [['192.0.2.1', '127.0.1.1'], ['127.0.1.1'], 'loopback'],
+])('a node at %j with a service bound to %j gives %s', (nodeAddresses, bound, expected) => {
+  expect(outcomes(member(bound, { nodeAddresses }))).toEqual([expected]);
+});
