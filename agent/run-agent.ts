@@ -52,6 +52,8 @@ const POOL_BYTES = 1_024;
 interface ConfigSources {
   readonly settings: readonly EffectiveSetting[];
   readonly configPath: string;
+  /** The directory of the enforcement allowlist. Default: `/etc/opsbro`. */
+  readonly ownerDirectory?: string | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -125,7 +127,8 @@ async function live(
   const places = { directory: pushedDirectory(dataDirectory), packs };
   const parts = { config, log, packs: await packs.open(), identity, gossip, places };
   const store = openSampleStore(config, { clock: systemClock, log: log.part('store') });
-  const { agent, uplink } = await createAgent({ ...parts, store, configPath: sources.configPath });
+  const { configPath, ownerDirectory } = sources;
+  const { agent, uplink } = await createAgent({ ...parts, store, configPath, ownerDirectory });
   const pushed = new PushedPacks({
     clock: systemClock,
     log: log.part('packs'),
@@ -212,6 +215,7 @@ async function startHttpPort({ http: choice }: AgentConfig, log: Log, api: Local
 interface AgentParts {
   readonly config: AgentConfig;
   readonly configPath: string;
+  readonly ownerDirectory: string | undefined;
   readonly log: Log;
   readonly packs: Packs;
   readonly identity: Identity;
@@ -251,6 +255,7 @@ async function createAgent({ places, ...parts }: AgentParts) {
     log,
     config,
     configPath,
+    ownerDirectory: parts.ownerDirectory,
     version,
     uplink,
     packs,

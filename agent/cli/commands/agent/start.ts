@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { containerConfig } from '@/agent/config/container-config';
@@ -42,6 +43,9 @@ export default defineCommand({
     logLevel: words.describe('Log level: debug, info, warn or error.'),
     answers: words.describe('Allowed server requests: all, checks (locally defined only) or none.'),
     packs: words.describe('Pack directory.'),
+    allowlistDirectory: words.describe(
+      'Directory of allowlist.yaml and force-audit, for an agent that is not the system service. Default: /etc/opsbro.',
+    ),
     outboxMaxBytes: words.describe('Maximum size of unsent reports. Default: 64MiB.'),
     outboxMaxAge: words.describe('Maximum age of unsent reports. Default: 7d.'),
     storeEnabled: words.describe('Store samples locally: true or false.'),
@@ -56,7 +60,8 @@ export default defineCommand({
   arguments: {},
   async run({ options, environment, currentDirectory, packsDirectory, out }) {
     const autoDetect = options.autoDetect ? 'true' : undefined;
-    const flags = { ...options, autoDetect };
+    const { allowlistDirectory, ...settings } = options;
+    const flags = { ...settings, autoDetect };
     const inputs = { environment, flags, currentDirectory, packsDirectory };
     const loaded = loadConfig(inputs);
     const { config, warnings } = isContainerAgent
@@ -75,6 +80,9 @@ export default defineCommand({
       {
         settings: effectiveSettings(inputs),
         configPath: configFilePath(inputs),
+        ownerDirectory: allowlistDirectory
+          ? resolve(currentDirectory, allowlistDirectory)
+          : undefined,
         warnings: [...configLayers(inputs).warnings, ...warnings],
       },
       {
