@@ -87,6 +87,21 @@ export interface IncidentDetail extends IncidentRow {
   readonly targetNode?: { readonly id: string; readonly name: string };
   /** Related changes within 30 minutes of `startMs`, oldest first. */
   readonly related: readonly RelatedChange[];
+  /** Rules that began to fail on its nodes shortly before `startMs`, newest first. */
+  readonly driftedRules?: readonly DriftedRule[];
+}
+
+export interface DriftedRule {
+  readonly nodeId: string;
+  readonly nodeName: string;
+  readonly rules: string;
+  readonly rule: string;
+  readonly title?: string;
+  readonly atMs: number;
+  /** What the rule found. */
+  readonly text: string;
+  /** False once it has been fixed. */
+  readonly isFailing: boolean;
 }
 
 export interface RelatedChange extends TimelineEntry {

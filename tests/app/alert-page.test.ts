@@ -53,6 +53,17 @@ test.each([
   expect(cause.event?.text ?? cause.changes[0].key).toBe(first);
 });
 
+test('a drifted rule that names the service precedes newer changes', () => {
+  const drift = (rules: string, atMs: number) => ({ rules, rule: 'port', text: '', atMs });
+  const { likely } = causesOf(
+    [],
+    [{ ...change('packages', 40), key: 'at' }],
+    { check: 'shop.availability', startMs: 100 },
+    [drift('baseline.kernel', 30), drift('shop.configuration', 20)],
+  );
+  expect(likely.map(({ atMs }) => atMs)).toEqual([20, 40, 30]);
+});
+
 test('hashes are not shown', () => {
   expect(changeText(change('files', 0))).toBe('modified');
   expect(changeText(change('packages', 0))).toBe('a → b');

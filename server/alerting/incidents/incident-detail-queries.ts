@@ -18,6 +18,7 @@ import type { Database } from '@/server/db/database';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { utcText } from '@/server/platform/utc-text';
 import { deliveriesOfIncident } from '../channels/delivery-store';
+import { findDriftedRules } from './drifted-rule-queries';
 import { INCIDENT_COLUMNS, incidentRows, type StoredRow } from './incident-row';
 import { changesAround } from './related-changes';
 import { findTargetNode } from './target-node-queries';
@@ -48,6 +49,8 @@ export async function findIncident(
   const targetNode = await findTargetNode(database, members[0]?.monitor?.target);
   const subjects = [...members, { nodeId: targetNode?.id ?? null, check: null }];
   const related = await changesAround({ database, entries }, subjects, startMs);
+  const nodeIds = subjects.flatMap(({ nodeId }) => nodeId ?? []);
+  const driftedRules = await findDriftedRules(database, nodeIds, startMs);
   const shared = row.check === null ? sharedText(rows[0]?.cause ?? '') : [];
   return {
     ...row,
@@ -57,6 +60,7 @@ export async function findIncident(
     deliveries,
     startMs,
     related,
+    driftedRules,
     ...(targetNode && { targetNode }),
   };
 }

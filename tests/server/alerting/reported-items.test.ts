@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { pickCheckStatus } from '@/common/monitoring/check-status';
 import { requestAck } from '@/server/alerting/incidents/ack-store';
+import { findDriftedRules } from '@/server/alerting/incidents/drifted-rule-queries';
 import { changesAround } from '@/server/alerting/incidents/related-changes';
+import { addRuleEvents } from '@/server/compliance/rule-event-store';
 import { saveStatuses } from '@/server/monitoring/checks/check-status-store';
 import { findVitalStates } from '@/server/monitoring/checks/vital-state-queries';
 import { saveTexts } from '@/server/packs/revision-store';
@@ -255,6 +257,31 @@ test('many later changes do not displace the one before an alert', async () => {
     openedMs,
   );
   expect(shown.map(({ text }) => text)).toEqual(['edit 0', 'edit 17', 'edit 18', 'edit 19']);
+});
+
+test.each([
+  ['shop.a', 'compliant>drifted@-5', true],
+  ['shop.a', 'fixed>drifted@1', true],
+  ['shop.a', 'compliant>drifted@-5 drifted>fixed@3', true],
+  ['shop.a', 'compliant>drifted@-9 drifted>fixed@-8 fixed>drifted@-5', true],
+  ['shop.a', 'compliant>drifted@-5 drifted>compliant@-4', false],
+  ['shop.a', 'pending>drifted@-5', false],
+  ['shop.a', 'compliant>drifted@-31', false],
+  ['shop.a', 'compliant>drifted@10', false],
+  ['shop.generators.a', 'compliant>drifted@-5', false],
+])('%s with %s minutes from the start is a possible cause: %s', async (rules, history, isCause) => {
+  const startMs = rig.clock.wallMs();
+  const events = history.split(' ').map((step) => {
+    const [from, to, minutes] = step.split(/[>@]/);
+    const atMs = startMs + Number(minutes) * 60_000;
+    return { rules, rule: 'port', from, to, atMs, text: 'port=81', changes: [] };
+  });
+  await rig.database.prisma.ruleEvent.deleteMany();
+  await addRuleEvents(rig.database, { nodeId: 'db-1', events });
+  expect(await findDriftedRules(rig.database, ['db-1'], startMs)).toMatchObject(
+    isCause ? [{ nodeName: 'db-1', rules, rule: 'port', text: 'port=81' }] : [],
+  );
+  expect(await findDriftedRules(rig.database, ['db-2'], startMs)).toEqual([]);
 });
 
 test('the disk bar has the state of the mount that it shows', async () => {

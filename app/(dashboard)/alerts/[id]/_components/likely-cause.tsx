@@ -9,10 +9,16 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { shownNowMs } from '@/app/_lib/now';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { IncidentDetail, IncidentMember, RelatedChange } from '@/common/alerting/incident';
+import type {
+  DriftedRule,
+  IncidentDetail,
+  IncidentMember,
+  RelatedChange,
+} from '@/common/alerting/incident';
 import { formatCount, formatExact, formatPlural } from '@/common/base/format';
 import { type HostChange, RECORDING_DELAY_MS } from '@/common/fleet/host-difference';
 import { EventIcon } from '../../../_components/event-icon';
+import { RuleLink } from '../../../compliance/_components/rule-link';
 import {
   type Cause,
   causesOf,
@@ -26,12 +32,14 @@ const RevisionDiff = dynamic(() => import('./revision-diff').then((one) => one.R
   ssr: false,
 });
 
+const FixRule = dynamic(() => import('./fix-rule').then((one) => one.FixRule), { ssr: false });
+
 const REFRESH_MS = 15_000;
 const CAUSES_SHOWN = 3;
 const CHANGES_SHOWN = 6;
 
 interface LikelyCauseProps {
-  readonly incident: Pick<IncidentDetail, 'related' | 'startMs' | 'subjects'>;
+  readonly incident: Pick<IncidentDetail, 'related' | 'driftedRules' | 'startMs' | 'subjects'>;
   readonly member: IncidentMember | undefined;
   /** The node whose own changes are listed. */
   readonly node: { readonly id: string; readonly name: string } | undefined;
@@ -50,17 +58,23 @@ export function LikelyCause({ incident, member, node }: LikelyCauseProps): React
       },
     ),
   );
-  const { likely, others } = causesOf(incident.related, data?.changes ?? [], {
-    check: null,
-    ...member,
-    startMs,
-  });
-  const line = (cause: Cause, isFirst: boolean): ReactElement =>
-    cause.is === 'event' ? (
+  const { likely, others } = causesOf(
+    incident.related,
+    data?.changes ?? [],
+    { check: null, ...member, startMs },
+    incident.driftedRules,
+  );
+  const line = (cause: Cause, isFirst: boolean): ReactElement => {
+    if (cause.is === 'host')
+      return <HostLine key={cause.atMs} {...cause} startMs={startMs} node={node} />;
+    if (cause.is === 'rule') {
+      const { nodeId, rules, rule } = cause.drift;
+      return <RuleLine key={`${nodeId} ${rules} ${rule}`} drift={cause.drift} startMs={startMs} />;
+    }
+    return (
       <EventLine key={cause.event.id} event={cause.event} startMs={startMs} showsDiff={isFirst} />
-    ) : (
-      <HostLine key={cause.atMs} {...cause} startMs={startMs} node={node} />
     );
+  };
   const folded = [
     ...likely.slice(CAUSES_SHOWN),
     ...others.map((event): Cause => ({ is: 'event', atMs: event.atMs, event })),
@@ -150,6 +164,31 @@ function EventLine({ event, startMs, showsDiff }: EventLineProps): ReactElement 
       )}
       {text}
       {actor !== 'agent' && actor !== 'server' && <span className="text-ink-3"> · by {actor}</span>}
+    </Line>
+  );
+}
+
+interface RuleLineProps {
+  readonly drift: DriftedRule;
+  readonly startMs: number;
+}
+
+function RuleLine({ drift, startMs }: RuleLineProps): ReactElement {
+  const { nodeName, rules, rule, title, atMs, text, isFailing } = drift;
+  const mayFix = useMayEdit();
+  return (
+    <Line
+      kind="rule-state"
+      atMs={atMs}
+      distance={atMs > startMs ? 'around the start' : distanceText(atMs - startMs)}
+      below={mayFix && <FixRule drift={drift} />}
+    >
+      <p>
+        {nodeName} drifted from the rule{' '}
+        <RuleLink rules={rules} rule={rule} title={title} className="font-medium text-accent" />
+        {!isFailing && <span className="text-ink-3"> · no longer failing</span>}
+      </p>
+      <p className="text-ink-2">{text}</p>
     </Line>
   );
 }

@@ -1,12 +1,18 @@
-import type { IncidentDetail, IncidentMember, RelatedChange } from '@/common/alerting/incident';
+import type {
+  DriftedRule,
+  IncidentDetail,
+  IncidentMember,
+  RelatedChange,
+} from '@/common/alerting/incident';
 import { sourcesMatching } from '@/common/alerting/problem-sources';
 import { formatAge } from '@/common/base/format';
 import { grouped } from '@/common/base/grouped';
 import type { HostChange, HostPart } from '@/common/fleet/host-difference';
 
-/** A deployment or other event, or the changes of one part that were recorded together. */
+/** A deployment or other event, a drifted rule, or the changes of one part that were recorded together. */
 export type Cause =
   | { readonly is: 'event'; readonly atMs: number; readonly event: RelatedChange }
+  | { readonly is: 'rule'; readonly atMs: number; readonly drift: DriftedRule }
   | { readonly is: 'host'; readonly atMs: number; readonly changes: readonly HostChange[] };
 
 /** These accompany a reboot or an outage, but change nothing. */
@@ -40,6 +46,7 @@ export function causesOf(
   events: readonly RelatedChange[],
   changes: readonly HostChange[],
   problem: Pick<IncidentMember, 'check' | 'item'> & { readonly startMs: number },
+  driftedRules: readonly DriftedRule[] = [],
 ): { readonly likely: readonly Cause[]; readonly others: readonly RelatedChange[] } {
   const terms = termsOf(problem);
   const names = (text: string): boolean => terms.some((term) => text.toLowerCase().includes(term));
@@ -53,20 +60,23 @@ export function causesOf(
     .sort((one, other) => Number(names(other.key)) - Number(names(one.key)));
   const likely: Cause[] = [
     ...before.map((event): Cause => ({ is: 'event', atMs: event.atMs, event })),
+    ...driftedRules.map((drift): Cause => ({ is: 'rule', atMs: drift.atMs, drift })),
     ...[...grouped(own, ({ atMs }) => atMs)].map(
       ([atMs, some]): Cause => ({ is: 'host', atMs, changes: some }),
     ),
   ];
   // A monitor's creation names it too, but is older than what broke its target.
   const isNamed = (cause: Cause): number =>
-    Number(
-      !sourcesMatching(problem.check ?? '').includes('monitor') &&
-        names(cause.is === 'event' ? cause.event.text : (cause.changes[0]?.key ?? '')),
-    );
+    Number(!sourcesMatching(problem.check ?? '').includes('monitor') && names(textOf(cause)));
   return {
     likely: likely.sort((one, other) => isNamed(other) - isNamed(one) || other.atMs - one.atMs),
     others: events.filter((event) => !before.includes(event)).toReversed(),
   };
+}
+
+function textOf(cause: Cause): string {
+  if (cause.is === 'rule') return `${cause.drift.rules} ${cause.drift.rule} ${cause.drift.text}`;
+  return cause.is === 'event' ? cause.event.text : (cause.changes[0]?.key ?? '');
 }
 
 /** Offset from the start: `4 min before`, `12 s after`. */

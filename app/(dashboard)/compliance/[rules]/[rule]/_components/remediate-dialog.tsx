@@ -55,11 +55,11 @@ export function RemediateDialog({
             {planned?.state === 'drifted' && <Evidence {...member} reason="" />}
           </div>
         )}
+        {planned?.fix && <PermissionNotice grant="enforce" action="Fix now" />}
         {plan.isPending && <Skeleton className="h-32" />}
         {planned && <RulePlan rules={rules} plan={planned} nodeName={nodeName} />}
         <FormError>{(plan.error ?? fix.error)?.message}</FormError>
         {isAllowed && mayEnforce && <CopyAs path="compliance.fix" input={input} isProven />}
-        {planned?.fix && <PermissionNotice grant="enforce" action="Fix now" />}
         <DialogFooter>
           <Button variant="quiet" onClick={onClose}>
             Close
