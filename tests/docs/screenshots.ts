@@ -1,13 +1,16 @@
-// npm run screenshots: writes docs/images from a demo fleet.
+// npm run screenshots: writes docs/images from the demo.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openBrowser, openPage } from '../e2e/support/browser';
 import { launch } from '../e2e/support/launched';
 
-/** Long enough for charts to have a shape and for an incident to open. */
+/** Long enough for charts to have a shape. */
 const WARM_UP_MS = 180_000;
 
-await using demo = await launch({ options: ['--demo', '6', '--name', 'ops-1'] });
+await using demo = await launch({
+  options: ['--demo', '--agent', 'on', '--name', 'ops-1'],
+  hasOwnData: true,
+});
 await using browser = await openBrowser();
 const { url } = demo;
 const { page } = await openPage(browser, url, { viewport: { width: 1280, height: 800 } });
@@ -19,9 +22,9 @@ async function post(path: string, data: object) {
 
 const mutate = (procedure: string, json: object) => post(`/api/trpc/${procedure}`, { json });
 
-async function firstRow(procedure: string) {
+async function rows(procedure: string): Promise<{ id: string; check?: string }[]> {
   const response = await page.request.get(`${url}/api/trpc/${procedure}?input={"json":{}}`);
-  return (await response.json()).result.data.json.rows[0];
+  return (await response.json()).result.data.json.rows;
 }
 
 async function capture(name: string, path: string, prepare?: () => Promise<void>) {
@@ -45,7 +48,6 @@ async function capture(name: string, path: string, prepare?: () => Promise<void>
 const account = { email: 'admin@example.org', password: randomUUID() };
 await mutate('auth.setUp', { ...account, name: 'Admin', code: demo.setUpLink?.split('#')[1] });
 await post('/api/auth/sign-in/email', account);
-await mutate('demo.trigger', { isPlaying: false });
 for (const [name, definition] of Object.entries({
   dashboard: { type: 'http', target: `${url}/healthz`, interval: '10s' },
   'agent-port': { type: 'tcp', target: new URL(url).host, interval: '10s' },
@@ -54,12 +56,13 @@ for (const [name, definition] of Object.entries({
   await mutate('monitors.save', { name, definition });
 }
 await sleep(WARM_UP_MS);
-await mutate('demo.trigger', { cause: 'check' });
-await sleep(20_000);
 
-await capture('incident', `/alerts/${(await firstRow('alerts.list')).id}`);
+const alerts = await rows('alerts.list');
+const alert = alerts.find(({ check }) => check === 'shop.availability');
+await capture('incident', `/alerts/${alert?.id}`);
+await capture('service', '/cluster/services/shop');
 await capture('overview', '/');
-await capture('node', `/nodes/${(await firstRow('nodes.list')).id}`);
+await capture('node', '/nodes/ops-1');
 await capture('check', '/checks/linux.memory');
 await capture('monitors', '/monitors');
 await capture('compliance', '/compliance');
@@ -72,6 +75,10 @@ await capture('channel', '/alerts/channels', async () => {
   await page.getByLabel('Or paste a URL').fill('ntfy://ntfy.example.org/ops');
   await page.getByLabel('Name', { exact: true }).fill('ops');
 });
+
+await mutate('demo.trigger', { cause: 'deploy' });
+await page.getByText('Release 1.5.0 was rolled back').waitFor();
+await capture('rollback', '/packs/revisions');
 
 // Last, so that these channels appear in no other picture.
 const pager = (name: string) =>
