@@ -3,7 +3,6 @@ import type { DemonstrationRequest } from '@/common/admin/demonstration';
 import { type Demonstration, demonstration } from '@/common/admin/demonstration';
 import { messageOf } from '@/common/base/errors';
 import { zoneName } from '@/common/fleet/member';
-import { type ZoneEdit, zoneEdit } from '@/common/fleet/zone';
 
 /** IPC messages from the server to its launcher. */
 export type LauncherMessage =
@@ -23,7 +22,6 @@ export type LauncherMessage =
     }
   | { readonly kind: 'failed'; readonly message: string }
   | { readonly kind: 'enrolled'; readonly nodeId: string }
-  | { readonly kind: 'zones-added' }
   | { readonly kind: 'wish'; readonly wish: DemonstrationRequest };
 
 export interface NewAgent {
@@ -36,8 +34,6 @@ export interface NewAgent {
 export interface LauncherRequests {
   /** @returns the node's id */
   enrol(agent: NewAgent): Promise<string>;
-  /** Creates missing zones and enables gossip in all of them. */
-  addZones(zones: readonly ZoneEdit[]): Promise<void>;
   /** Shows the demo notice and its status on every page. */
   demonstrate(state: Demonstration): void;
 }
@@ -50,7 +46,6 @@ const request = z.discriminatedUnion('kind', [
     hostname: z.string().min(1).max(255),
     zone: z.union([z.literal(''), zoneName]).default(''),
   }),
-  z.strictObject({ kind: z.literal('add-zones'), zones: z.array(zoneEdit).max(64) }),
   z.strictObject({ kind: z.literal('demonstrate'), told: demonstration }),
 ]);
 
@@ -88,7 +83,7 @@ export function createLauncherLink() {
 
 async function answer(
   asked: z.infer<typeof request>,
-  { enrol, addZones, demonstrate }: LauncherRequests,
+  { enrol, demonstrate }: LauncherRequests,
 ): Promise<LauncherMessage | undefined> {
   switch (asked.kind) {
     case 'enrol': {
@@ -96,9 +91,6 @@ async function answer(
       const publicKey = new Uint8Array(Buffer.from(asked.publicKey, 'base64'));
       return { kind: 'enrolled', nodeId: await enrol({ publicKey, hostname, zone }) };
     }
-    case 'add-zones':
-      await addZones(asked.zones);
-      return { kind: 'zones-added' };
     case 'demonstrate':
       demonstrate(asked.told);
       return undefined;

@@ -6,7 +6,6 @@ import type { TlsView } from '@/common/fleet/enrolment';
 import { nodeIdOf } from '@/common/node/node-id';
 import { type OidcSettings, openOidc } from './access/auth/oidc-settings';
 import { appRouter } from './api/app-router';
-import { consoleActor } from './api/console/console-actor';
 import { openConsoleServer } from './api/console/console-server';
 import { createAgentApi } from './api/http/agent-api';
 import { createHandlers } from './api/http/handlers';
@@ -144,20 +143,12 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
   };
 }
 
-function launcherRequests({ nodes, zones, demonstration }: Services): LauncherRequests {
+function launcherRequests({ nodes, demonstration }: Services): LauncherRequests {
   return {
     async enrol(agent) {
       const id = nodeIdOf(agent.publicKey);
       await nodes.enrol({ id, ...agent });
       return id;
-    },
-    async addZones(wanted) {
-      const by = consoleActor('opsbro start');
-      const there = new Set((await zones.list()).map(({ name }) => name));
-      for (const zone of wanted) {
-        if (!there.has(zone.name)) await zones.create(zone, by);
-        await zones.switchGossip(zone.name, true, by);
-      }
     },
     demonstrate: demonstration.update,
   };

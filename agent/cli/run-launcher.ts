@@ -14,7 +14,7 @@ export const LAUNCHER_OUTLINE: CommandOutline = {
     { flag: '--data', help: 'Data directory.' },
     { flag: '--name', help: 'Node name of this machine.' },
     { flag: '--agent', help: 'Local agent.', choices: ['on', 'off', 'existing'] },
-    { flag: '--demo', help: 'Number of demo agents to add.' },
+    { flag: '--demo', help: 'Run the demo site, optionally with this number of agents.' },
     { flag: '--open', help: 'Open the dashboard in a browser.', hasValue: false },
   ].map((option) => ({ hasValue: true, choices: [], ...option })),
 };

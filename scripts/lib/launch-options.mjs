@@ -2,6 +2,7 @@ import { join, resolve } from 'node:path';
 // A default import, so that a Node.js without `parseArgs` reaches the version check.
 import util from 'node:util';
 import { userDataDirectory } from '../../common/node/install-layout.mjs';
+import { SITE_SIZE } from './demo/demo-names.mjs';
 import { isCheckout, root } from './set-up.mjs';
 import { ScriptError } from './stages.mjs';
 
@@ -17,7 +18,8 @@ Run the server, the dashboard and a local agent.
   --data <dir>    Data directory                   OPSBRO_DATA   ${isCheckout ? './var' : DEFAULT_DATA}
   --name <name>   Node name of this machine        OPSBRO_NAME   the hostname
   --agent <mode>  Local agent: on, off, existing   OPSBRO_AGENT  on
-  --demo <n>      Add 2 to 100 demo agents with simulated incidents
+  --demo          Run a demo site in a temporary data directory
+  --demo <n>      Add the demo to the usual data directory, with 2 to 100 agents
   --open          Open the dashboard in a browser  OPSBRO_OPEN=1
   --help          Show this help
 `;
@@ -26,10 +28,11 @@ Run the server, the dashboard and a local agent.
  * @typedef {object} LaunchOptions
  * @property {string} port
  * @property {string} host
- * @property {string} data absolute
+ * @property {string} data absolute; empty for the temporary directory of an isolated demo
  * @property {string} name empty for the host name
  * @property {string} agent `on`, `off`, or `existing` for only an agent that has run before
  * @property {number} demo agents of the demonstration; 0 for none
+ * @property {boolean} isIsolatedDemo `--demo` without a number
  * @property {boolean} open
  * @property {boolean} help
  */
@@ -41,7 +44,9 @@ Run the server, the dashboard and a local agent.
  */
 export function launchOptions(words) {
   const { env } = process;
-  const flags = parse(words);
+  const isBareDemo = (/** @type {string} */ word, /** @type {number} */ at) =>
+    word === '--demo' && /^-\D/.test(words[at + 1] ?? '--');
+  const flags = parse(words.filter((word, at) => !isBareDemo(word, at)));
   /** @type {(flag: string | undefined, variable: string | undefined, usual: string) => string} */
   // An empty variable counts as unset.
   const option = (flag, variable, usual) => flag ?? (variable || usual);
@@ -58,7 +63,7 @@ export function launchOptions(words) {
       `--demo: expected a number of agents from 2 to 100, found ${JSON.stringify(demo)}.\n\n${USAGE}`,
     );
   }
-  return {
+  const options = {
     port,
     agent: agentMode(flags.agent),
     demo: Number(demo),
@@ -67,7 +72,19 @@ export function launchOptions(words) {
     name: option(flags.name, env.OPSBRO_NAME, ''),
     open: flags.open === true || env.OPSBRO_OPEN === '1',
     help: flags.help === true,
+    isIsolatedDemo: false,
   };
+  return words.some(isBareDemo) ? isolatedDemoOptions(options, flags) : options;
+}
+
+/**
+ * @param {LaunchOptions} options
+ * @param {{ data?: string, agent?: string }} flags
+ * @returns {LaunchOptions}
+ */
+function isolatedDemoOptions(options, { data, agent = 'off' }) {
+  const directory = data === undefined ? '' : options.data;
+  return { ...options, demo: SITE_SIZE, isIsolatedDemo: true, agent, data: directory };
 }
 
 /** @param {string | undefined} flag */

@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { agentPublicKey, keepAgent, stopProcess } from './agent-process.mjs';
 import { Demo } from './demo/demo.mjs';
+import { isolateDemo } from './demo/isolate-demo.mjs';
 import { launchOptions, USAGE } from './launch-options.mjs';
 import { compressInBackground } from './page-compression.mjs';
 import { startServerProcess } from './server-process.mjs';
@@ -26,6 +27,8 @@ async function start(args) {
   if (options.help) return void process.stdout.write(USAGE);
   process.stdout.write(`\nOpsBro ${projectVersion()}\n\n`);
   if (isCheckout) await build();
+  const isTemporary = options.data === '';
+  if (options.isIsolatedDemo) options.data = isolateDemo(options.data);
 
   const agentDirectory = join(options.data, 'agent');
   const flags = JSON.parse(readFileSync(join(root, 'agent/v8-flags.json'), 'utf8'));
@@ -74,11 +77,6 @@ async function start(args) {
     });
     show(options.name || hostname());
   });
-  printAddresses({ url, setUpLink, ownCertificate });
-  process.stdout.write('  Stop        Ctrl-C\n\n');
-  if (options.open) openBrowser(setUpLink ?? url);
-  if (isCheckout) compressInBackground(root);
-
   server.child.on('exit', (code, signal) => {
     if (stopping) return;
     const log = join(options.data, 'server/log/server.log');
@@ -91,6 +89,12 @@ async function start(args) {
   });
 
   if (options.demo > 0) await demo.start({ ...options, server, agentUrl, serverKey, flags });
+  if (stopping) return;
+  printAddresses({ url, setUpLink, ownCertificate });
+  const cleanUp = isTemporary ? `, which deletes the demo's data in ${options.data}` : '';
+  process.stdout.write(`${demo.describe()}  Stop        Ctrl-C${cleanUp}\n\n`);
+  if (options.open) openBrowser(setUpLink ?? url);
+  if (isCheckout) compressInBackground(root);
 }
 
 async function build() {

@@ -12,7 +12,6 @@ const STDERR_LENGTH_MAX = 4_000;
  * @property {Promise<string>} listening the address, once the port accepts requests
  * @property {Promise<{ url: string, port: number, agentUrl: string, serverKey: string, setUpLink?: string, ownCertificate?: string }>} ready
  * @property {(publicKey: string, hostname: string, zone?: string) => Promise<string>} enrol gives the node's id
- * @property {(zones: readonly { name: string, note: string, parent: string | null }[]) => Promise<void>} addZones
  * @property {(told: object) => void} demonstrate see common/admin/demonstration.ts
  * @property {(listener: (wish: { cause: string } | { isPlaying: boolean }) => void) => void} onTrigger subscribes to demo requests
  */
@@ -96,11 +95,6 @@ function requestsOf(child, nextMessage) {
       const enrolled = nextMessage('enrolled');
       child.send({ kind: 'enrol', publicKey, hostname, zone });
       return (await enrolled).nodeId;
-    },
-    async addZones(zones) {
-      const added = nextMessage('zones-added');
-      child.send({ kind: 'add-zones', zones });
-      await added;
     },
     demonstrate(shown) {
       if (child.connected) child.send({ kind: 'demonstrate', told: shown });

@@ -6,7 +6,6 @@ import { until } from '../scripts/launched';
 import { freePort } from '../services/support/service-program';
 import { type Finding, type GoalOptions, none, noted } from './goal';
 import { DemoSites, NGINX, siteText } from './support/demo-sites';
-import { allowChanges } from './support/owner-word';
 import { PlayedFleet } from './support/played-fleet';
 
 export interface BadChangesOptions extends GoalOptions {
@@ -24,8 +23,8 @@ interface BadChange {
 
 const scope = 'global';
 const PATIENCE_MS = 600_000;
-/** Minimum checks per node: the demo check, memory and the site. */
-const CHECKS = 3;
+/** Minimum checks per node: memory and the site. */
+const CHECKS = 2;
 
 /** Why sites cannot be served or changed here. */
 export function lacksSites(): string | undefined {
@@ -97,7 +96,6 @@ function badChanges(reload: readonly string[]): readonly BadChange[] {
  */
 export async function runBadChanges(options: BadChangesOptions): Promise<Finding[]> {
   const { folder, agents, say } = options;
-  allowChanges({ enforce: ['file-content'], files: [`${folder}/`], exec: [NGINX] });
   const fleet = await PlayedFleet.start(folder, agents, say);
   const sites = new DemoSites(folder, await freePort(), fleet.agents);
   try {

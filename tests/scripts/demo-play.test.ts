@@ -22,7 +22,6 @@ function agentsOf(count: number) {
       ...{ name, nodeId: `id of ${name}` },
       ...{ kill: note('kill'), start: note('start'), leave: async () => note('leave')() },
       ...{ pause: note('pause'), resume: note('resume'), cut: note('cut'), mend: note('mend') },
-      turn: (isRed: boolean) => note(isRed ? 'red' : 'green')(),
       strain: note('strain'),
     };
   });
@@ -30,11 +29,14 @@ function agentsOf(count: number) {
 
 function play(count: number) {
   const after = (delayMs: number, act: () => void) => clock.after(delayMs, act);
-  return new DemoPlay(agentsOf(count), {
+  const demo = new DemoPlay(agentsOf(count), {
     log: () => undefined,
     after,
     show: (told: Shown) => void shown.push(told),
   });
+  expect(shown).toEqual([{ isPlaying: false, happening: [] }]);
+  demo.play(true);
+  return demo;
 }
 
 const whom = (said: readonly string[]) => said.map((one) => one.split(' ')[0]);
@@ -61,7 +63,7 @@ test('incidents occur once a minute, do not overlap and rotate through the agent
   const ended = others.filter((_, index) => index % 2 === 1);
   expect(whom(ended)).toEqual(whom(begun));
   expect(new Set(whom(begun)).size).toBe(25);
-  expect(new Set(what(begun))).toEqual(new Set(['kill', 'red', 'pause', 'cut', 'leave']));
+  expect(new Set(what(begun))).toEqual(new Set(['kill', 'pause', 'cut', 'leave']));
   expect(happened.length - others.length).toBe(25);
   expect(INCIDENTS.every(({ endsMs }) => endsMs < INCIDENT_MS)).toBe(true);
 });

@@ -19,6 +19,17 @@ test('--demo accepts 2 to 100 agents and is off by default', () => {
   }
 });
 
+test('--demo without a number uses neither the usual data directory nor a local agent', () => {
+  vi.stubEnv('OPSBRO_DATA', '/srv/opsbro');
+  const isolated = { demo: 4, isIsolatedDemo: true, data: '', agent: 'off' };
+  expect(launchOptions(['--demo'])).toMatchObject(isolated);
+  expect(launchOptions(['--demo', '-p', '80'])).toMatchObject({ ...isolated, port: '80' });
+  expect(launchOptions(['--demo', '--data', '/srv/demo']).data).toBe('/srv/demo');
+  expect(launchOptions(['--demo', '--agent', 'on']).agent).toBe('on');
+  expect(launchOptions(['--demo', '4'])).toMatchObject({ data: '/srv/opsbro', agent: 'on' });
+  expect(() => launchOptions(['--demo', '-3'])).toThrow('--demo');
+});
+
 test('--agent overrides OPSBRO_AGENT, and both reject an unknown mode', () => {
   vi.stubEnv('OPSBRO_AGENT', '');
   expect(launchOptions([]).agent).toBe('on');

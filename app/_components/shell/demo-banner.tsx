@@ -9,6 +9,8 @@ import type { Demonstration } from '@/common/admin/demonstration';
 import type { Role } from '@/common/admin/user';
 import { Menu, MenuItem } from '../ui/menu';
 
+const LINK = 'text-accent underline';
+
 interface DemoBannerProps {
   readonly first: Demonstration;
   readonly role: Role;
@@ -20,16 +22,29 @@ export function DemoBanner({ first, role }: DemoBannerProps) {
   const [shown, show] = useState<Demonstration | null>(first);
   useSubscription(trpc.demo.watch.subscriptionOptions(undefined, { onData: show }));
   if (shown === null) return null;
-  const { agents, isPlaying, happening } = shown;
+  const { agents, siteUrl, isPlaying, happening } = shown;
   return (
     <aside
       aria-label="Demo"
       className="flex items-center gap-3 border-b border-line bg-surface px-4 py-1.5 text-small text-ink-2 sm:px-6"
     >
       <p className="min-w-0 flex-1">
-        <span className="font-medium text-ink">Demo:</span> {agents} agents on this host,{' '}
-        {isPlaying ? 'automatic failures are on' : 'automatic failures are off'}.{' '}
-        {happening.length > 0 && <Happening happening={happening} />}
+        <span className="font-medium text-ink">Demo:</span> {agents} agents on this host
+        {siteUrl !== undefined && (
+          <>
+            {' '}
+            run{' '}
+            <a href={siteUrl} target="_blank" rel="noreferrer" className={LINK}>
+              a shop
+            </a>
+          </>
+        )}
+        . {isPlaying && 'Automatic failures are on. '}
+        {happening.length > 0 ? (
+          <Happening happening={happening} />
+        ) : (
+          role !== 'viewer' && 'Use Simulate to cause a failure.'
+        )}
       </p>
       {role !== 'viewer' && shown.incidents.length > 0 && <DemoMenu shown={shown} />}
     </aside>
@@ -40,25 +55,23 @@ export function DemoBanner({ first, role }: DemoBannerProps) {
 function Happening({ happening }: Pick<Demonstration, 'happening'>) {
   return (
     <span className="text-ink">
-      Active:{' '}
-      {happening.map(({ nodeId, name, words }, place) => (
+      {happening.map(({ nodeId, name, words, link }) => (
         <Fragment key={`${nodeId} ${words}`}>
-          {place > 0 && '; '}
           {nodeId === null ? (
-            name
+            name.charAt(0).toUpperCase() + name.slice(1)
           ) : (
-            <Link
-              href={`/nodes/${nodeId}`}
-              prefetch={false}
-              className="text-accent hover:underline"
-            >
+            <Link href={`/nodes/${nodeId}`} prefetch={false} className={LINK}>
               {name}
             </Link>
           )}{' '}
-          {words}
+          {words}.{' '}
+          {link !== undefined && (
+            <Link href={link.path} prefetch={false} className={`${LINK} mr-2 font-medium`}>
+              {link.label}
+            </Link>
+          )}
         </Fragment>
       ))}
-      .
     </span>
   );
 }

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { agentEnvironment } from '../agent-environment.mjs';
 import { stopProcess } from '../agent-process.mjs';
 import { root } from '../set-up.mjs';
-import { setDemoCheck } from './demo-pack.mjs';
 
 const bundle = join(root, 'dist/agent/opsbro.mjs');
 
@@ -31,7 +30,7 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
     ...[...flags, bundle, 'agent', 'start', '--data', directory],
     ...['--server', line.url, '--server-key', serverKey, '--name', called.name],
     ...['--groups', called.groups.join(','), '--zone', called.zone, '--gossip-profile', 'local'],
-    ...['--gossip-listen', listen],
+    ...['--gossip-listen', listen, '--allowlist-directory', directory],
   ];
   const environment = agentEnvironment(process.env);
   let child = begin();
@@ -69,8 +68,6 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
       await promisify(execFile)(process.execPath, leaving, { cwd: root, env: environment });
       await stopProcess(child);
     },
-    /** Makes its check fail or recover. @param {boolean} isRed */
-    turn: (isRed) => setDemoCheck(directory, isRed),
     /** Loads one CPU, which all agents observe. @param {number} durationMs */
     strain(durationMs) {
       strain = keepBusy(durationMs);

@@ -1,15 +1,16 @@
-import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { consoleApi } from './console-api.mjs';
 import { startDemoAgent } from './demo-agent.mjs';
 import { demoPublicKey } from './demo-identity.mjs';
 import { openDemoLine } from './demo-line.mjs';
-import { DEMO_ZONES, demoNames } from './demo-names.mjs';
-import { writeDemoPack } from './demo-pack.mjs';
+import { DEMO_ZONES, demoHost, demoNames } from './demo-names.mjs';
+import { writeDemoSettings } from './demo-settings.mjs';
+import { freePort } from './free-port.mjs';
 
 const STARTS_APART_MS = 150;
+const DNS_PORT = 6766;
 
-/** @typedef {ReturnType<typeof startDemoAgent>} DemoAgent */
+/** @typedef {ReturnType<typeof startDemoAgent> & { dns: { address: string, port: number } }} DemoAgent */
 
 /**
  * @typedef {object} DemoFleetOptions
@@ -18,7 +19,7 @@ const STARTS_APART_MS = 150;
  * @property {string} agentUrl the server URL for agents
  * @property {string} serverKey
  * @property {readonly string[]} flags
- * @property {Pick<import('../server-process.mjs').ServerProcess, 'enrol' | 'addZones' | 'demonstrate'>} server
+ * @property {Pick<import('../server-process.mjs').ServerProcess, 'enrol' | 'demonstrate'>} server
  * @property {(detail: string) => void} say reports progress
  */
 
@@ -28,36 +29,34 @@ const STARTS_APART_MS = 150;
  * @returns {AsyncGenerator<DemoAgent, void>} yields each as it starts, so that none is orphaned
  */
 export async function* startDemoFleet({ demo: count, data, server, agentUrl, say, ...rest }) {
-  server.demonstrate({ agents: count, isPlaying: true, incidents: [], happening: [] });
-  await server.addZones(DEMO_ZONES);
-  for (const [index, called] of demoNames(count).entries()) {
+  server.demonstrate({ agents: count, isPlaying: false, incidents: [], happening: [] });
+  const names = demoNames(count);
+  await addZones(consoleApi(data), new Set(names.map(({ zone }) => zone)));
+  for (const [index, called] of names.entries()) {
     say(`${index} of ${count} agents`);
     const directory = join(data, 'demo', called.name);
-    writeDemoPack(directory);
+    const host = demoHost(index);
+    const dns = { address: host, port: await freePort(host, index === 0 ? DNS_PORT : 0) };
+    writeDemoSettings(directory, { dns, siteDirectory: join(data, 'site', called.name) });
     const nodeId = await server.enrol(demoPublicKey(directory), called.name, called.zone);
     const line = await openDemoLine(agentUrl);
-    const host = hostOf(index);
     const listen = `${host}:${await freePort(host)}`;
-    yield startDemoAgent({ called, directory, nodeId, line, listen, ...rest });
+    yield Object.assign(startDemoAgent({ called, directory, nodeId, line, listen, ...rest }), { dns });
     await new Promise((resolve) => setTimeout(resolve, STARTS_APART_MS));
   }
   say(`${count} agents`);
 }
 
 /**
- * Linux routes all of 127.0.0.0/8 to loopback, so each agent can have its own address.
- * @param {number} index
+ * Gossip stays off in the default zone, where it would open a port on all of this host's addresses.
+ * @param {import('./console-api.mjs').ConsoleApi} api
+ * @param {ReadonlySet<string>} used
  */
-function hostOf(index) {
-  return process.platform === 'linux' ? `127.0.1.${index + 1}` : '127.0.0.1';
-}
-
-/** A currently unused port. @param {string} host */
-async function freePort(host) {
-  const server = createServer().listen(0, host);
-  await once(server, 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
-  server.close();
-  await once(server, 'close');
-  return port;
+async function addZones(api, used) {
+  /** @type {{ name: string }[]} */
+  const existing = await api.query('zones.list');
+  for (const zone of DEMO_ZONES.filter(({ name }) => used.has(name))) {
+    if (!existing.some(({ name }) => name === zone.name)) await api.mutate('zones.create', zone);
+    await api.mutate('zones.switchGossip', { name: zone.name, isOn: true });
+  }
 }

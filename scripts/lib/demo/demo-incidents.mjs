@@ -1,6 +1,6 @@
 /**
  * @typedef {Pick<ReturnType<typeof import('./demo-agent.mjs').startDemoAgent>,
- *   'name' | 'nodeId' | 'kill' | 'pause' | 'resume' | 'start' | 'leave' | 'turn' | 'cut' | 'mend' | 'strain'>} Victim
+ *   'name' | 'nodeId' | 'kill' | 'pause' | 'resume' | 'start' | 'leave' | 'cut' | 'mend' | 'strain'>} Victim
  */
 
 /**
@@ -26,14 +26,6 @@ export const INCIDENTS = [
     endsMs: 25_000,
     begin: (agent) => agent.kill(),
     end: (agent) => agent.start(),
-  },
-  {
-    name: 'check',
-    title: 'Fail a check',
-    words: 'has a failing order check',
-    endsMs: 40_000,
-    begin: (agent) => agent.turn(true),
-    end: (agent) => agent.turn(false),
   },
   {
     name: 'pause',

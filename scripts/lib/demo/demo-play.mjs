@@ -4,7 +4,7 @@ import { INCIDENTS } from './demo-incidents.mjs';
 export const INCIDENT_MS = 60_000;
 
 /** @typedef {import('./demo-incidents.mjs').Victim} Victim */
-/** @typedef {{ nodeId: string | null, name: string, words: string }} Happening */
+/** @typedef {{ nodeId: string | null, name: string, words: string, link?: { path: string, label: string } }} Happening */
 
 /**
  * @typedef {object} Seams
@@ -13,7 +13,7 @@ export const INCIDENT_MS = 60_000;
  * @property {(told: { isPlaying: boolean, happening: Happening[] }) => void} show publishes the status
  */
 
-/** Causes a demo incident every minute and on request. */
+/** Causes an agent's failure on request, and every minute while automatic failures are on. */
 export class DemoPlay {
   #agents;
   #seams;
@@ -21,7 +21,7 @@ export class DemoPlay {
   #cancels = new Set();
   /** @type {Map<Victim, Happening>} */
   #happening = new Map();
-  #isPlaying = true;
+  #isPlaying = false;
   #round = 0;
   #turn = 0;
 
@@ -44,7 +44,7 @@ export class DemoPlay {
     if (isWanted === this.#isPlaying) return;
     this.#isPlaying = isWanted;
     const { log } = this.#seams;
-    log(isWanted ? 'Automatic incidents resumed' : 'Automatic incidents paused');
+    log(isWanted ? 'Automatic failures are on' : 'Automatic failures are off');
     this.#show();
   }
 

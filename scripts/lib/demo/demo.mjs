@@ -2,68 +2,105 @@ import { stage } from '../stages.mjs';
 import { startDemoFleet } from './demo-fleet.mjs';
 import { INCIDENTS } from './demo-incidents.mjs';
 import { DemoPlay } from './demo-play.mjs';
+import { SHOP_INCIDENTS, ShopStory } from './shop-story.mjs';
 
-const OFFERED = INCIDENTS.map(({ name, title }) => ({ name, title }));
+const AGENT_INCIDENTS = INCIDENTS.map(({ name, title }) => ({ name, title }));
 
 /** @typedef {Omit<import('./demo-fleet.mjs').DemoFleetOptions, 'say'>} DemoOptions */
+/** @typedef {import('../server-process.mjs').ServerProcess} ServerProcess */
 
-/** `npm start -- --demo`: a local fleet with automatic and on-demand incidents. */
+/** `npm start -- --demo`: a small site on this host, with incidents on demand. */
 export class Demo {
   /** @type {import('./demo-fleet.mjs').DemoAgent[]} */
   #agents = [];
   /** @type {DemoPlay | undefined} */
   #play;
+  /** @type {ShopStory | undefined} */
+  #story;
+  /** @type {{ isPlaying: boolean, happening: import('./demo-play.mjs').Happening[] }} */
+  #progress = { isPlaying: false, happening: [] };
+  #problem = '';
   #isOver = false;
 
-  /** @param {DemoOptions & { server: import('../server-process.mjs').ServerProcess }} options */
+  /** @param {DemoOptions & { server: ServerProcess }} options */
   async start(options) {
+    const { server } = options;
+    const show = () => this.#show(server, options.demo);
     await stage('demo', async (report) => {
+      this.#story = await ShopStory.open(options, show);
       for await (const agent of startDemoFleet({ ...options, say: report })) {
         this.#agents.push(agent);
         if (this.#isOver) return;
       }
+      // The dashboard is the place to find out why, so it still starts.
+      await this.#story?.begin(this.#agents, report).catch((error) => {
+        this.#problem = error.message;
+      });
+      report(summaryOf(this.#agents));
     });
     if (this.#isOver) return;
-    printFleet(this.#agents);
-    const play = playOn(this.#agents, options.server);
-    this.#play = play;
-    options.server.onTrigger((wish) => {
-      if ('cause' in wish) play.cause(wish.cause);
-      else play.play(wish.isPlaying);
+    this.#play = new DemoPlay(this.#agents, {
+      log,
+      after(delayMs, act) {
+        const timer = setTimeout(act, delayMs);
+        return () => clearTimeout(timer);
+      },
+      show: (progress) => {
+        this.#progress = progress;
+        show();
+      },
     });
+    server.onTrigger((wish) => {
+      if ('cause' in wish) this.#cause(wish.cause);
+      else this.#play?.play(wish.isPlaying);
+    });
+  }
+
+  /** @returns {string} the demo's lines below the dashboard's address */
+  describe() {
+    const dns = this.#agents[0]?.dns;
+    if (dns === undefined) return '';
+    if (this.#story === undefined)
+      return '  Demo shop   Not deployed, because this server has other packs. Use --demo without a number.\n';
+    const problem = this.#problem && `              Its set-up is incomplete: ${this.#problem}\n`;
+    const lookup = `dig @${dns.address} -p ${dns.port} +short shop.service.opsbro`;
+    return `  Demo shop   ${this.#story.url}\n${problem}  Demo DNS    ${lookup}\n`;
   }
 
   async stop() {
     this.#isOver = true;
     this.#play?.stop();
+    // Agents first, or they would report the shop as down.
     await Promise.all(this.#agents.map((agent) => agent.stop()));
+    this.#story?.close();
+  }
+
+  /** @param {string} name */
+  #cause(name) {
+    if (!SHOP_INCIDENTS.some((one) => one.name === name)) return this.#play?.cause(name);
+    this.#story?.cause(name).catch((error) => log(`Failed to simulate ${name}: ${error.message}`));
+  }
+
+  /** @param {ServerProcess} server @param {number} agents */
+  #show(server, agents) {
+    const story = this.#story;
+    const { isPlaying, happening } = this.#progress;
+    server.demonstrate({
+      ...{ agents, isPlaying, siteUrl: story?.url },
+      incidents: [...(story === undefined ? [] : SHOP_INCIDENTS), ...AGENT_INCIDENTS],
+      happening: [...(story?.happening() ?? []), ...happening].slice(0, 32),
+    });
   }
 }
 
-/**
- * @param {readonly import('./demo-fleet.mjs').DemoAgent[]} agents
- * @param {Pick<import('../server-process.mjs').ServerProcess, 'demonstrate'>} server
- */
-function playOn(agents, server) {
-  return new DemoPlay(agents, {
-    log(words) {
-      const time = new Date().toTimeString().slice(0, 8);
-      process.stdout.write(`  ${time}  ${words}\n`);
-    },
-    after(delayMs, act) {
-      const timer = setTimeout(act, delayMs);
-      return () => clearTimeout(timer);
-    },
-    show: (progress) =>
-      server.demonstrate({ agents: agents.length, incidents: OFFERED, ...progress }),
-  });
+/** @param {string} words */
+function log(words) {
+  process.stdout.write(`  ${new Date().toTimeString().slice(0, 8)}  ${words}\n`);
 }
 
-/** @param {readonly import('./demo-fleet.mjs').DemoAgent[]} agents */
-function printFleet(agents) {
+/** @param {readonly import('./demo-fleet.mjs').DemoAgent[]} agents @returns {string} */
+function summaryOf(agents) {
   const bytes = agents.reduce((sum, agent) => sum + agent.memoryBytes(), 0);
   const memory = bytes === 0 ? '' : `, using ${Math.round(bytes / 1_000_000)} MB of memory`;
-  process.stdout.write(
-    `\n  ${agents.length} demo agents are running on this host${memory}. One incident is simulated every minute:\n\n`,
-  );
+  return `${agents.length} agents${memory}`;
 }

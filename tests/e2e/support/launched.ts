@@ -8,6 +8,8 @@ export interface Launched extends AsyncDisposable {
   readonly url: string;
   readonly setUpLink: string | undefined;
   readonly data: string;
+  /** What the launcher printed until it was ready. */
+  readonly output: string;
   /** Time from launch until the launcher reports ready. */
   readonly startSeconds: number;
   /** Finds the launcher's child process by part of its script path. */
@@ -17,6 +19,8 @@ export interface Launched extends AsyncDisposable {
 
 interface Given {
   readonly data?: string;
+  /** The launcher selects the data directory, as the demo does. */
+  readonly hasOwnData?: boolean;
   readonly port?: string;
   /** Further options of `npm start`. */
   readonly options?: readonly string[];
@@ -28,16 +32,19 @@ interface Given {
 
 /** Runs `npm start` with its own port and directory. */
 export async function launch(given: Given = {}): Promise<Launched> {
-  const data = given.data ?? mkdtempSync(join(tmpdir(), 'opsbro-e2e-'));
+  const selected = given.hasOwnData
+    ? undefined
+    : (given.data ?? mkdtempSync(join(tmpdir(), 'opsbro-e2e-')));
   const startedMs = performance.now();
-  const words = ['scripts/start.mjs', '--port', given.port ?? '0', '--data', data];
-  words.push(...(given.options ?? []));
+  const words = ['scripts/start.mjs', '--port', given.port ?? '0'];
+  words.push(...(selected === undefined ? [] : ['--data', selected]), ...(given.options ?? []));
   const [program = '', ...all] = [...(given.through ?? []), process.execPath, ...words];
   const child = spawn(program, all, {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, ...given.environment },
   });
-  const output = await printed(child, /Stop +Ctrl-C/);
+  const output = await printed(child, /Stop +Ctrl-C.*\n/);
+  const data = selected ?? String(/data in (.+)/.exec(output)?.[1]);
   const url = /Dashboard +(\S+)/.exec(output)?.[1];
   if (url === undefined) throw new Error(`no address in what the launcher printed:\n${output}`);
 
@@ -52,6 +59,7 @@ export async function launch(given: Given = {}): Promise<Launched> {
     url,
     setUpLink: /First visit +(\S+)/.exec(output)?.[1],
     data,
+    output,
     startSeconds: (performance.now() - startedMs) / 1_000,
     processId: (file) => childOf(child.pid ?? 0, file),
     stop,

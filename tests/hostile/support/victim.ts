@@ -25,7 +25,6 @@ createLauncherLink().serve({
   async enrol() {
     throw new Error('no agent of a launcher here');
   },
-  addZones: async () => undefined,
   demonstrate: () => undefined,
 });
 process.on('message', async (message) => {

@@ -32,6 +32,9 @@ export class DemoSites {
       writeFileSync(this.#fileOf(agent), siteText(this.#addressOf(agent)));
       const pack = join(this.#folder, agent.name, 'packs/local/demo');
       mkdirSync(pack, { recursive: true });
+      writeFileSync(join(pack, 'pack.yaml'), 'name: demo\nversion: 1.0.0\nsummary: A site.\n');
+      const allowlist = { enforce: ['file-content'], files: [this.#fileOf(agent)], exec: [NGINX] };
+      writeFileSync(join(this.#folder, agent.name, 'allowlist.yaml'), JSON.stringify(allowlist));
       const text = (value: string, help: string) => ({ type: 'string', default: value, help });
       const parameters = {
         site_file: text(this.#fileOf(agent), 'The configuration of the site.'),
