@@ -63,10 +63,15 @@ export class DocumentReporter {
 
   /** The server shares only a complete set, and stores a row for a document that arrives alone. */
   #withOthers(kind: DocumentKind, changed: readonly NodeDocument[]): readonly NodeDocument[] {
-    const all = [...this.#reported]
+    const all = this.#reportedOf(kind);
+    return all.length <= SECTIONS.documents.limit ? all : changed;
+  }
+
+  /** A key may contain spaces, as a file name does. */
+  #reportedOf(kind: DocumentKind): NodeDocument[] {
+    return [...this.#reported]
       .filter(([place]) => place.startsWith(`${kind} `))
       .map(([place, json]) => ({ kind, key: place.slice(kind.length + 1), json }));
-    return all.length <= SECTIONS.documents.limit ? all : changed;
   }
 
   #changesOf(kind: Listed, withheld: readonly string[]): NodeDocument[] {
@@ -76,9 +81,8 @@ export class DocumentReporter {
       withheld.includes(keyOf(one)) ? [] : this.#changeOf(kind, keyOf(one), one),
     );
     const kept = new Set(keys);
-    for (const place of this.#reported.keys()) {
-      const [ofKind, key = ''] = place.split(' ', 2);
-      if (ofKind === kind && key !== ALL_KEYS && !kept.has(key)) this.#reported.delete(place);
+    for (const { key } of this.#reportedOf(kind)) {
+      if (key !== ALL_KEYS && !kept.has(key)) this.#reported.delete(`${kind} ${key}`);
     }
     return [...changed, ...this.#ifChanged(kind, ALL_KEYS, JSON.stringify([...keys].sort()))];
   }

@@ -7,13 +7,13 @@ import { FakeClock } from '@/tests/support/fake-clock';
 import { QuietLog } from '@/tests/support/quiet-log';
 
 /** Starts an agent whose check, rule and two detectors have not run. */
-function start() {
+function start(detectorIds = ['a.one', 'a.two']) {
   const [clock, bus] = [new FakeClock(), new EventEmitter()];
   const check = { ...standingOf('a.up', { state: 'pending' }), id: 'a.up', runs: 0 };
   const file = JSON.parse(rulesDocument('a.files', ['motd']).json);
   const [rule] = file.rules;
   rule.state = 'pending';
-  const detectors = ['a.one', 'a.two'].map((id) => ({
+  const detectors = detectorIds.map((id) => ({
     ...{ id, pack: 'a', level: 'core', path: 'a.yaml', summary: '', source: 'detected' },
     ...{ condition: 'True', groups: [], intervalMs: 30_000 },
     ...{ state: 'pending', reason: '', gives: [], sinceMs: 1 },
@@ -76,4 +76,19 @@ test('a changed detector is reported with the others, so that the server shares 
   bus.emit('documentChanged', 'detector');
   await clock.advance(2_000);
   expect(sent.slice(ALL_PENDING.length)).toEqual(['a.one pending', 'a.two matched']);
+});
+
+test('a detector whose file name has a space is reported until it is removed', async () => {
+  const { clock, reporter, detectors, sent } = start(['a.web', 'a.has web', 'a.web old']);
+  await clock.advance(4_000);
+  expect(sent.splice(0).slice(0, 3)).toEqual([
+    'a.web pending',
+    'a.has web pending',
+    'a.web old pending',
+  ]);
+  reporter.packsChanged();
+  expect(sent).toEqual([]);
+  detectors.pop();
+  reporter.packsChanged();
+  expect(sent).toEqual(['a.web pending', 'a.has web pending']);
 });
