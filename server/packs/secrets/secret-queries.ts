@@ -1,4 +1,5 @@
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
+import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 import { DOCUMENTS } from '@/server/db/document-sql';
 import { ALL_COLLECTORS } from '@/server/monitoring/collectors/collector-store';
@@ -18,6 +19,11 @@ export interface PackUse {
   readonly hasRunRules: boolean;
 }
 
+/** Whether the node lists a rule file of the pack `doc`, but withholds it until it has run. */
+const HAS_WITHHELD_RULES = `EXISTS (SELECT FROM "NodeDocument" list, jsonb_array_elements_text(list.json) listed
+  WHERE list."nodeId" = doc."nodeId" AND list.kind = 'rules' AND list.key = '${ALL_KEYS}'
+    AND starts_with(listed, doc.key || '.') AND listed <> ALL(COALESCE(own.keys, '{}')))`;
+
 /** A node uses a pack if one of its collectors applies there, or if it has no collectors. */
 export async function findPackUse(
   sql: Sql,
@@ -32,11 +38,12 @@ export async function findPackUse(
        doc.json -> 'files' @> '[{"kind":"collectors"}]' AS "hasCollectors",
        jsonb_path_query_array(doc.json, '$.parameters[*] ? (@.level == "local").name') AS local,
        COALESCE(jsonb_path_query_array(own.rules, '$[*][*].secrets[*]'), '[]') AS "inRules",
-       jsonb_path_exists(own.rules, '$[*][*] ? (@.state == "pending")') IS NOT TRUE AS "hasRunRules"
+       jsonb_path_exists(own.rules, '$[*][*] ? (@.state == "pending")') IS NOT TRUE
+         AND NOT ${HAS_WITHHELD_RULES} AS "hasRunRules"
      FROM ${DOCUMENTS} doc, LATERAL (
        SELECT bool_or(state NOT IN ('pending', 'not-eligible')) AS applies, bool_and(state <> 'pending') AS has_run
        FROM ${ALL_COLLECTORS} c WHERE "nodeId" = doc."nodeId" AND status ->> 'pack' = doc.key) runs, LATERAL (
-       SELECT jsonb_agg(file.json -> 'rules') AS rules FROM ${DOCUMENTS} file
+       SELECT jsonb_agg(file.json -> 'rules') AS rules, array_agg(file.key) AS keys FROM ${DOCUMENTS} file
        WHERE file."nodeId" = doc."nodeId" AND file.kind = 'rules' AND starts_with(file.key, doc.key || '.')) own
      WHERE doc.kind = 'pack' AND doc."nodeId" = ANY($1::text[]) AND doc.key = ANY($2::text[]) ORDER BY 1, 2`,
     [nodeIds, packs],

@@ -6,6 +6,7 @@ import { createDocumentStore } from '@/server/fleet/nodes/document-store';
 import { createMonitoringWriter } from '@/server/ingest/monitoring-writer';
 import { createCheckStore } from '@/server/monitoring/checks/check-store';
 import { createCollectorStore } from '@/server/monitoring/collectors/collector-store';
+import { findPackUse } from '@/server/packs/secrets/secret-queries';
 import { EMPTY_REPORT } from '../../support/empty-report';
 import { QuietLog } from '../../support/quiet-log';
 import '../../support/seed';
@@ -14,6 +15,7 @@ import {
   checkDocument,
   dashboardDocument,
   packDocument,
+  rulesDocument,
   standingOf,
   withKeys,
 } from '../monitoring/reported';
@@ -197,4 +199,19 @@ test('nodes share a detector and keep their own results, also if one reports onl
   expect(await documents.list(second, 'detector')).toEqual([matched]);
   await arrive(first, 5, { documents: [asDocument(matched)] });
   expect(await detectorsOf(database, 'a')).toMatchObject([{ gives: 2, states: { matched: 2 } }]);
+});
+
+test('a rule file that a starting agent withholds has not run, so its secrets are kept', async () => {
+  const nodeId = await addNode();
+  const hasRunRules = async () =>
+    (await findPackUse(database, [nodeId], ['a', 'b'])).map((use) => use.hasRunRules);
+  const [first, second] = ['a.one', 'a.two'].map((id) => rulesDocument(id, ['motd']));
+  const list = { kind: 'rules', key: '*', json: '["a.one","a.two"]' };
+  const packs = withKeys([packDocument('a'), packDocument('b')]);
+  await arrive(nodeId, 4, { documents: [...packs, list] });
+  expect(await hasRunRules()).toEqual([false, true]);
+  await arrive(nodeId, 5, { documents: [first] });
+  expect(await hasRunRules()).toEqual([false, true]);
+  await arrive(nodeId, 6, { documents: [second] });
+  expect(await hasRunRules()).toEqual([true, true]);
 });
