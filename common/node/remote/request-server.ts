@@ -39,7 +39,7 @@ export async function requestServer(
 ): Promise<HttpResponse> {
   const isChange = request.body !== undefined;
   const response = await send(credentials, request).catch((error: unknown) => {
-    throw connectionFailure(credentials.url, error, isChange);
+    throw connectionFailure(credentials, error, isChange);
   });
   const { data } = envelope.safeParse(parseJson(response.text));
   if (data === undefined) throw unexpectedResponse(credentials.url, response.status, isChange);
@@ -83,13 +83,15 @@ function wrongPin({ url, pinSource }: Credentials): AppError {
 }
 
 /** @param isChange whether the server may have acted on a request whose response was lost */
-function connectionFailure(url: string, error: unknown, isChange: boolean): AppError {
+function connectionFailure(credentials: Credentials, error: unknown, isChange: boolean): AppError {
   if (AppError.is(error)) return error;
+  const { url, tokenSource } = credentials;
   // `fetch` wraps the system's error.
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   const { code } = cause as { readonly code?: unknown };
   const reason = typeof code === 'string' ? code : messageOf(cause);
-  if (/CERT|SIGNATURE|ALTNAME/.test(String(code))) return untrustedCertificate(url, reason);
+  if (/CERT|SIGNATURE|ALTNAME/.test(String(code)))
+    return untrustedCertificate(url, reason, { acceptsPin: tokenSource !== undefined });
   const { host } = new URL(url);
   const advice =
     isChange && !NOT_SENT.includes(reason)
@@ -108,16 +110,24 @@ function connectionFailure(url: string, error: unknown, isChange: boolean): AppE
 const MAY_BE_APPLIED =
   'It may have received the request, so check the result before you repeat it.';
 
-/** @param code OpenSSL's verification result */
-export function untrustedCertificate(url: string, code: string): AppError {
+/**
+ * @param code OpenSSL's verification result
+ * @param acceptsPin false for a caller that reads neither the variables nor the login
+ */
+export function untrustedCertificate(
+  url: string,
+  code: string,
+  { acceptsPin = true } = {},
+): AppError {
   const fixes: Readonly<Record<string, string>> = {
     CERT_HAS_EXPIRED: "Renew it, or correct this host's clock.",
     CERT_NOT_YET_VALID: 'Check the clocks of both hosts.',
     ERR_TLS_CERT_ALTNAME_INVALID: 'Use a host name that it lists.',
   };
-  const fix =
-    fixes[code] ??
-    `If it is self-signed, set OPSBRO_PIN or run "opsbro login ${url} --pin PIN". ${WHERE_THE_PIN_IS} For a private CA, add its file to NODE_EXTRA_CA_CERTS.`;
+  const trust = acceptsPin
+    ? `If it is self-signed, set OPSBRO_PIN or run "opsbro login ${url} --pin PIN". ${WHERE_THE_PIN_IS} For a private CA, add its file to NODE_EXTRA_CA_CERTS.`
+    : 'Add its file, or that of its CA, to NODE_EXTRA_CA_CERTS.';
+  const fix = fixes[code] ?? trust;
   return new AppError(
     'UNREACHABLE',
     `The certificate of ${new URL(url).host} is not trusted (${code}). ${fix}`,

@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openAlertClient } from '@/agent/cli/alert-client';
+import { serverCall } from '@/agent/uplink/server-api/server-call';
 import { writeLogin } from '@/common/node/remote/login-file';
 import { readRemoteSettings } from '@/common/node/remote/remote-settings';
 import { HOST_COMMANDS } from '@/server/cli/choose-server';
@@ -136,6 +137,13 @@ describe('the error names the fix', () => {
     const { code, stderr } = await run('nodes', { ...variables, ...change });
     expect(stderr).toMatch(error);
     expect(code).toBe(1);
+  });
+
+  test('for the Slack bot, which has no pin', async () => {
+    const call = serverCall({ url: variables.url, token: variables.token });
+    await expect(call('query', 'nodes.list', {})).rejects.toThrow(
+      /is not trusted \(\w+\)\. Add its file, or that of its CA, to NODE_EXTRA_CA_CERTS\.$/,
+    );
   });
 
   test('for the address of a page', async () => {
