@@ -135,14 +135,38 @@ test('the server receives a failing check with its explanation, and all packs an
   };
   await expect.poll(() => kindsOf('own', 'own.always')).toEqual(['check', 'pack']);
   await expect.poll(async () => (await kindsOf('*')).length).toBeGreaterThanOrEqual(5);
-  await expect
-    .poll(() => prisma.nodeDocumentSet.count({ where: { nodeId, kind: { not: 'dashboard' } } }))
-    .toBe(2);
+  const sharedKinds = async () => {
+    const where = { nodeId, kind: { not: 'dashboard' } };
+    return (await prisma.nodeDocumentSet.findMany({ where })).map(({ kind }) => kind).sort();
+  };
+  await expect.poll(sharedKinds, { timeout: 15_000 }).toEqual(['check', 'detector', 'pack']);
   expect(log.lines.filter(({ message }) => message === 'failed to report a document')).toEqual([]);
   const told = await prisma.timelineEntry.findMany({ where: { nodeId, kind: 'check-state' } });
   expect(told.map(({ text }) => text)).toContainEqual(
     expect.stringMatching(/^check own\.always is critical/),
   );
+});
+
+test('the built-in packs that a node does not use add no row for it', async () => {
+  const { database } = server;
+  const rows = async (): Promise<unknown> => {
+    const found = await database.query(`SELECT
+      ARRAY(SELECT "check" FROM "NodeCheck" WHERE NOT applies) AS checks,
+      ARRAY(SELECT collector FROM "NodeCollector" WHERE state = 'not-eligible') AS collectors,
+      ARRAY(SELECT kind || ' ' || key FROM "NodeDocument"
+        WHERE kind IN ('check', 'dashboard', 'detector', 'pack') AND key <> '*') AS definitions,
+      ARRAY(SELECT DISTINCT split_part(rules, '.', 1) FROM "NodeRule") AS "packsWithRules",
+      ARRAY(SELECT kind FROM "NodeInactive" ORDER BY kind) AS inactive`);
+    return found.rows[0];
+  };
+  // A rule has a row even where it is not eligible, so a service's pack must not ship any.
+  await expect.poll(rows, { timeout: 15_000 }).toEqual({
+    checks: [],
+    collectors: [],
+    definitions: [],
+    packsWithRules: ['baseline'],
+    inactive: ['check', 'collector'],
+  });
 });
 
 test('the agent answers every permitted request', async () => {
