@@ -9,6 +9,7 @@ import { HistoryOverview } from './_components/history/history-overview';
 import { EVENTS_SHOWN, loadOverview } from './_components/load-overview';
 import { OverviewLive } from './_components/overview-live';
 import { overviewParams, overviewQueryOf } from './_components/overview-params';
+import { OVERVIEW_EVENTS } from './_components/overview-topics';
 
 export const metadata = { title: 'Overview' };
 
@@ -21,7 +22,7 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
   if (atMs !== undefined) {
     const fleet = await api.history.fleet({ atMs });
     const compliance = await api.history.compliance({ atMs, rulesOnly: true });
-    const past = await api.timeline.list({ untilMs: atMs, limit: EVENTS_SHOWN });
+    const past = await api.timeline.list({ untilMs: atMs, limit: EVENTS_SHOWN, ...OVERVIEW_EVENTS });
     return <HistoryOverview fleet={fleet} compliance={compliance} events={past} />;
   }
   const mayAdd = user.role === 'admin';

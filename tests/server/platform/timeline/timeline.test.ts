@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { OVERVIEW_EVENTS } from '@/app/(dashboard)/_components/overview-topics';
 import {
   kindsOf,
   TIMELINE_KINDS,
@@ -249,4 +250,14 @@ describe('watching', () => {
     await expect(watch.next()).rejects.toThrow('x');
     expect(bus.listenerCount).toBe(0);
   });
+});
+
+test('Overview omits relay and collector events by kind, and the timeline keeps them', async () => {
+  const kinds = ['member-changed', 'collector-state', 'member-died'] as const;
+  for (const kind of kinds)
+    await service.record({ kind, nodeId: 'a', actor: 'agent', text: 'became a relay' });
+  const listed = async (filter: TimelineFilter) =>
+    (await service.list({ limit: 20, ...filter })).map(({ kind }) => kind);
+  expect(await listed(OVERVIEW_EVENTS)).toEqual(['member-died']);
+  expect(await listed({})).toEqual(kinds.toReversed());
 });
