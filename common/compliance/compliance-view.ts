@@ -103,7 +103,10 @@ export interface RuleRow {
 }
 
 /** The most common version of a rule file. */
-export interface RulesHead extends Pick<RulesDescriptor, 'id' | 'pack' | 'summary' | 'mode'> {}
+export interface RulesHead extends Pick<RulesDescriptor, 'id' | 'pack' | 'summary' | 'mode'> {
+  /** A built-in file that only audits. */
+  readonly isBaseline: boolean;
+}
 
 export interface ComplianceOverview {
   readonly counts: RuleCounts;

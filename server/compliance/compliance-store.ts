@@ -38,6 +38,8 @@ const FILES = `(WITH RECURSIVE step(key, json) AS (
       WHERE kind = 'rules' AND doc.key > step.key ORDER BY key LIMIT 1) next
   ) SELECT * FROM step WHERE key <> '${ALL_KEYS}') file`;
 
+const IS_BASELINE = `(json ->> 'level' = 'core' AND json ->> 'mode' = 'audit')`;
+
 /** Reads rule status. Ingest writes it; see `saveRules`. */
 export function createComplianceStore(database: Database) {
   const kept = new FingerprintedRead<readonly RuleRow[]>();
@@ -59,7 +61,7 @@ export function createComplianceStore(database: Database) {
     async heads(): Promise<RulesHead[]> {
       const { rows } = await database.query<RulesHead>(
         `SELECT key AS id, json ->> 'pack' AS pack,
-           json ->> 'summary' AS summary, json ->> 'mode' AS mode
+           json ->> 'summary' AS summary, json ->> 'mode' AS mode, ${IS_BASELINE} AS "isBaseline"
          FROM ${FILES} ORDER BY key`,
       );
       return [...rows];
@@ -68,8 +70,7 @@ export function createComplianceStore(database: Database) {
     async isInUse(): Promise<boolean> {
       const { rows } = await database.query(
         `SELECT FROM "RuleWaiver" UNION ALL
-         SELECT FROM ${FILES}
-         WHERE json ->> 'level' <> 'core' OR json ->> 'mode' <> 'audit' LIMIT 1`,
+         SELECT FROM ${FILES} WHERE NOT ${IS_BASELINE} LIMIT 1`,
       );
       return rows.length > 0;
     },

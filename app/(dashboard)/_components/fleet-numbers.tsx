@@ -10,6 +10,7 @@ import { useConnectionLost } from '@/app/_lib/use-connection-lost';
 import { formatCount, formatPlural, NOT_KNOWN } from '@/common/base/format';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
 import { scoreOf, scorePercent } from '@/common/compliance/compliance-view';
+import { failingRules } from './prepare-audit';
 
 const COUNTERS = [
   { section: 'alerts', label: 'Alerts', href: '/alerts' },
@@ -26,9 +27,7 @@ export function FleetNumbers({ compliance }: { compliance: ComplianceOverview })
     ({ section }) => section === 'alerts' || sections[section].length > 0,
   );
   const score = scorePercent(scoreOf(compliance.counts));
-  const failingRules = compliance.rows.filter(
-    (row) => row.counts.drifted + row.counts.error > 0,
-  ).length;
+  const failing = failingRules(compliance);
   return (
     <dl className="flex flex-wrap gap-px overflow-hidden rounded-lg border border-line bg-line">
       {used.map(({ section, ...link }) => {
@@ -48,8 +47,8 @@ export function FleetNumbers({ compliance }: { compliance: ComplianceOverview })
           href="/compliance"
           label="Compliance"
           unit="score"
-          look={failingRules > 0 ? { kind: 'warning' } : undefined}
-          note={failingRules > 0 ? formatPlural(failingRules, 'failing rule') : ''}
+          look={failing.some(({ isBaseline }) => !isBaseline) ? { kind: 'warning' } : undefined}
+          note={failing.length > 0 ? formatPlural(failing.length, 'failing rule') : ''}
         >
           {score === null ? NOT_KNOWN : `${Math.floor(score)} %`}
         </NumberCell>

@@ -29,7 +29,7 @@ export function LatestEvents({ first }: { first: readonly TimelineEntry[] }) {
     ),
   );
   return (
-    <Card flush title="Latest events">
+    <Card flush title="Latest events" className="max-xl:order-2">
       {entries.length === 0 ? (
         <p className="px-4 py-3 text-ink-2">
           No events yet. Agent connections, alerts and user changes appear here.

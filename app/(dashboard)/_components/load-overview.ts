@@ -17,7 +17,7 @@ interface OverviewData {
   readonly channel: ChannelProgress;
 }
 
-/** Reads what the page shows, and skips the compliance counter and the checklist if it hides them. */
+/** Reads what the server renders, and skips the compliance counter and the checklist if it hides them. */
 export async function loadOverview(
   api: Awaited<ReturnType<typeof serverApi>>,
   query: OverviewQuery,

@@ -13,12 +13,15 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { ComplianceOverview } from '@/common/compliance/compliance-view';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { AddNodeButton } from './add-node/add-node-button';
+import { AuditCard } from './audit-card';
 import { BroWall } from './bro/bro-wall';
 import { Fleet } from './fleet';
 import { FleetNumbers } from './fleet-numbers';
 import { LatestEvents } from './latest-events';
 import { NeedsAttention } from './needs-attention';
 import { overviewParams, overviewQueryOf } from './overview-params';
+import { cardRefresh } from './overview-refresh';
+import { ServicesCard } from './services-card';
 import type { SetUpProgress } from './setup-checklist';
 import { SetupChecklist } from './setup-checklist';
 import { type FirstOverview, useFleet } from './use-fleet';
@@ -26,19 +29,25 @@ import { WaitingForAgent } from './waiting-for-agent';
 
 const COMPLIANCE_REFRESH_MS = 15_000;
 
-function useCompliance(first: ComplianceOverview): ComplianceOverview {
+/**
+ * The server renders the results only if compliance is in use. Otherwise the browser loads them.
+ * @param auditRefreshMs for the built-in audit alone; `false` while it is not shown
+ */
+function useCompliance(first: ComplianceOverview, auditRefreshMs: number | false) {
   const paused = usePausedAtMs() !== null;
   return useQuery(
     useTRPC().compliance.overview.queryOptions(
       { rulesOnly: true },
       {
-        initialData: first,
+        initialData: () => (first.isInUse ? first : undefined),
+        enabled: first.isInUse || auditRefreshMs !== false,
         staleTime: COMPLIANCE_REFRESH_MS,
         gcTime: 0,
-        refetchInterval: !paused && first.isInUse && COMPLIANCE_REFRESH_MS,
+        refetchInterval: !paused && (first.isInUse ? COMPLIANCE_REFRESH_MS : auditRefreshMs),
+        refetchOnWindowFocus: !paused,
       },
     ),
-  ).data;
+  );
 }
 
 const DISPLAYS = [
@@ -55,7 +64,7 @@ interface OverviewLiveProps {
   readonly mayAdd: boolean;
 }
 
-/** The on-call overview: problems first, then the fleet, then recent events. */
+/** The on-call overview: problems first, then the fleet, its services and audit, and recent events. */
 export function OverviewLive({
   first,
   firstEvents,
@@ -74,7 +83,10 @@ export function OverviewLive({
     type: 'query',
     input: { limit: 50 },
   });
-  const compliance = useCompliance(firstCompliance);
+  const nodeCount = nodes.length + leftOut;
+  const refresh = cardRefresh(nodeCount);
+  const audit = useCompliance(firstCompliance, display === 'clean' && refresh.intervalMs);
+  const compliance = audit.data ?? firstCompliance;
   const mayEdit = useMayEdit();
   return (
     <VitalStates>
@@ -113,9 +125,15 @@ export function OverviewLive({
             <div className="contents min-w-0 flex-col gap-5 max-xl:*:first:-order-1 xl:flex">
               <NeedsAttention {...fleet} />
               {mayAdd && <SetupChecklist nodes={nodes} agents={agents} {...progress} />}
+              {nodeCount > 0 && (
+                <>
+                  <ServicesCard {...refresh} />
+                  <AuditCard compliance={audit.data} error={audit.error} isFleet={nodeCount > 1} />
+                </>
+              )}
             </div>
             <div className="contents min-w-0 flex-col gap-5 xl:flex">
-              {nodes.length + leftOut === 0 ? (
+              {nodeCount === 0 ? (
                 <WaitingForAgent />
               ) : (
                 <Fleet nodes={nodes} leftOut={leftOut} revoked={fleet.counts.revoked} />

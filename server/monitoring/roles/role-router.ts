@@ -5,12 +5,16 @@ import { router, viewerProcedure } from '@/server/platform/trpc/init';
 
 const role = machineText(200, 1);
 const page = z.number().int().min(0).max(100_000).default(0);
+const maxAgeMs = z.number().int().min(0).max(600_000).default(0);
 
 export const roleRouter = router({
-  /** List roles with health counts, failing first. `detected` adds the services that packs found. */
+  /**
+   * List roles with health counts, failing first. `detected` adds the services that packs found.
+   * `maxAgeMs` accepts an earlier result, which is cheaper in a large fleet.
+   */
   list: viewerProcedure
-    .input(z.strictObject({ detected: z.boolean().default(false) }).optional())
-    .query(({ ctx, input }) => ctx.services.roles.list(input?.detected ?? false)),
+    .input(z.strictObject({ detected: z.boolean().default(false), maxAgeMs }).optional())
+    .query(({ ctx, input }) => ctx.services.roles.list(input?.detected ?? false, input?.maxAgeMs ?? 0)),
 
   /** List the services of each node, whatever their health. */
   byNode: viewerProcedure.query(({ ctx }) => ctx.services.roles.byNode()),

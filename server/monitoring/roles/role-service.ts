@@ -11,6 +11,7 @@ import {
   type RoleRow,
   type ServingMember,
 } from '@/common/monitoring/role-view';
+import { SharedRead } from '@/server/db/shared-read';
 import { parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { RoleStore } from './role-store';
@@ -32,17 +33,25 @@ export function createRoleService({ roles, clock, ask }: RoleServiceDeps) {
     return { name, members };
   }
 
-  return {
-    async list(withDetected: boolean): Promise<RoleRow[]> {
+  const rows = new SharedRead<readonly RoleRow[]>({
+    clock,
+    restMsAfter: () => 0,
+    async read() {
       const services = grouped(await roles.candidates(clock.wallMs()), ({ service }) => service);
       return [...services]
         .map(([name, candidates]) => serviceRow(name, decideMembers(candidates)))
-        .filter(({ isDetected }) => withDetected || !isDetected)
         .sort(
           (one, other) =>
             Math.sign(other.failing) - Math.sign(one.failing) || (one.name < other.name ? -1 : 1),
-        )
-        .slice(0, ROLES_MAX);
+        );
+    },
+  });
+
+  return {
+    /** @param maxAgeMs a result that was read this recently is reused */
+    async list(withDetected: boolean, maxAgeMs: number): Promise<RoleRow[]> {
+      const all = await rows.since(clock.nowMs() - maxAgeMs);
+      return all.filter(({ isDetected }) => withDetected || !isDetected).slice(0, ROLES_MAX);
     },
 
     async byNode(): Promise<{ nodeId: string; services: string[] }[]> {

@@ -80,6 +80,21 @@ describe('displayed data', () => {
     expect(body).toContain(`${(totalKib / 1024 / 1024).toFixed(1)} GiB`);
   });
 
+  test('on Overview includes the services and the audit, without an alarm', async () => {
+    const { page } = await loaded('/');
+    const services = page.getByRole('region', { name: 'Services' });
+    await services.getByText(/No services found yet|\d+ of \d+ healthy/).first().waitFor();
+    const all = services.getByRole('link', { name: 'All services' });
+    expect(await all.getAttribute('href')).toBe('/cluster/services');
+    const audit = page.getByRole('region', { name: 'Compliance audit' });
+    await until(
+      () => audit.innerText(),
+      (text) => /[1-9]\d* rules audited\s+\d+ compliant\s+\d+ drifted/.test(text),
+    );
+    expect(await audit.innerText()).toContain('The built-in rules only report');
+    expect(await audit.locator('.text-warning, .text-critical').count()).toBe(0);
+  });
+
   test('updates live, resetting the age of the last report, except while paused', async () => {
     const { page } = await signedIn('/nodes');
     const row = page.getByRole('row', { name: new RegExp(hostname()) });

@@ -35,7 +35,15 @@ test('a service is defined in the form, shows why its member is out, and is remo
       .map(({ state }) => state)
       .join();
   await until(checkState, (state) => state === 'ok');
+  await load(page, site.launched.url);
+  const listed = page
+    .getByRole('region', { name: 'Services' })
+    .getByRole('listitem')
+    .filter({ hasText: 'shop.service.opsbro' });
+  await listed.getByText('1 of 1 healthy').waitFor();
   listener.close();
+  await listed.getByText('0 of 1 healthy').waitFor();
+  await listed.getByRole('link', { name: 'shop' }).click();
   await until(checkState, (state) => state === 'critical');
 
   await page.getByRole('button', { name: 'Remove' }).click();

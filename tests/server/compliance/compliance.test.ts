@@ -82,7 +82,7 @@ test('results outlast a short outage but not a long one, and blocked nodes are n
   const { counts, rows, files } = await server.as(viewer).compliance.overview();
   expect(counts).toMatchObject({ drifted: 1, compliant: 3, 'no-report': 2, error: 0 });
   expect(rows.map(({ rule }) => rule)).toEqual(['passwd', 'shadow', 'other']);
-  expect(files).toMatchObject([{ id: 'site.files', mode: 'audit' }]);
+  expect(files).toMatchObject([{ id: 'site.files', mode: 'audit', isBaseline: false }]);
 });
 
 test('the score is stored daily, overall and per pack, group and zone', async () => {
@@ -236,4 +236,14 @@ test('the kept rule counts follow every report, waiver, group, admission and sil
   expect(await statusAt(nowMs + 16 * MINUTE_MS)).toEqual(['no-report']);
   await setNode(`admission = 'revoked'`);
   expect(await statusAt(nowMs + 16 * MINUTE_MS)).toEqual([]);
+});
+
+test.each([
+  ['core', 'audit', true],
+  ['core', 'enforce', false],
+  ['local', 'audit', false],
+] as const)('a %s file in %s mode is baseline: %s', async (level, mode, isBaseline) => {
+  await tells('a', { ...card({ umask: 'drifted' }), id: 'linux.login', level, mode });
+  const { files } = await server.as(viewer).compliance.overview();
+  expect(files.find(({ id }) => id === 'linux.login')).toMatchObject({ isBaseline });
 });

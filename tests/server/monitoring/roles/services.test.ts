@@ -97,6 +97,20 @@ test('detected services are listed on request, and reach neither patch runs nor 
   expect(rows).toEqual([{ roles: ['shop.web'] }]);
 });
 
+test('a recent list is reused only on request', async () => {
+  const names = async (maxAgeMs?: number) =>
+    (await server.as(viewer).roles.list({ detected: true, maxAgeMs })).map(({ name }) => name);
+  const before = await names();
+  const cache = redis('0.0.0.0', { id: 'cache.service', name: 'cache' });
+  await addDocument(server, 'serving', ['role', cache.id], cache);
+  expect(await names(60_000)).toEqual(before);
+  expect(await names()).toEqual(['cache', ...before]);
+  await server.database.query(`DELETE FROM "NodeDocument" WHERE key = '${cache.id}'`);
+  await clock.advance(10);
+  expect(await names(60_000)).toEqual(['cache', ...before]);
+  expect(await names(5)).toEqual(before);
+});
+
 test.each([
   ['alone on loopback', '127.0.0.1:6768', 1, { isGossiping: false, address: '192.0.2.9' }],
   ['alone on IPv6 loopback', '[::1]:6768', 1, { isGossiping: false, address: '192.0.2.9' }],
