@@ -18,7 +18,7 @@ RUN ln -s ../lib/node_modules/opsbro/dist/package/dist/agent/container.sh /usr/l
     && install -d -o node -g node -m 700 /data
 
 USER node
-ENV OPSBRO_DATA=/data OPSBRO_HOST=0.0.0.0
+ENV OPSBRO_DATA=/data OPSBRO_HOST=0.0.0.0 OPSBRO_INSTALLATION=container
 VOLUME /data
 EXPOSE 7788
 HEALTHCHECK --start-period=5m CMD ["opsbro", "server", "status"]

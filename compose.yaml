@@ -13,6 +13,8 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     environment:
+      # The dashboard then suggests Compose commands.
+      OPSBRO_INSTALLATION: compose
       # Host names in links and in the certificate.
       OPSBRO_NAMES: ${OPSBRO_NAMES:-localhost}
       OPSBRO_PORT: ${OPSBRO_PORT:-7788}

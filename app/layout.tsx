@@ -1,7 +1,9 @@
 import type { Metadata, Viewport } from 'next';
 import { headers } from 'next/headers';
 import type { ReactNode } from 'react';
+import { runtime } from '@/server/api/services';
 import './globals.css';
+import { InstallationProvider } from './_lib/installation';
 import { Providers } from './_lib/providers';
 import { THEME_SCRIPT } from './_lib/theme';
 
@@ -33,7 +35,7 @@ export default async function RootLayout({ children }: { children: ReactNode }) 
         </script>
       </head>
       <body>
-        <Providers serverNowMs={Date.now()}>{children}</Providers>
+        <InstallationProvider value={runtime().services.installation}><Providers serverNowMs={Date.now()}>{children}</Providers></InstallationProvider>
       </body>
     </html>
   );

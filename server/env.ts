@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
+import { DEFAULT_INSTALLATION, INSTALLATIONS, type Installation } from '@/common/admin/installation';
 import { HOUR_MS, parseDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { OidcSettings } from './access/auth/oidc-settings';
@@ -123,6 +124,7 @@ const schema = z.object({
   OPSBRO_OIDC_CLIENT_SECRET_FILE: z.string().default(''),
   OPSBRO_OIDC_NAME: z.string().max(64).default(''),
   OPSBRO_OIDC_ASK_AGAIN: z.enum(['yes', 'no']).default('yes'),
+  OPSBRO_INSTALLATION: z.enum(INSTALLATIONS).optional(),
   NODE_ENV: z.string().default('production'),
 });
 
@@ -153,6 +155,8 @@ export interface ServerConfig {
   readonly victoria: VictoriaConfig | undefined;
   /** Single sign-on; see `openOidc`. */
   readonly oidc: OidcSettings;
+  /** Selects the commands that messages and pages suggest. */
+  readonly installation: Installation;
   readonly development: boolean;
   /** Settings that have no effect. */
   readonly warnings: readonly string[];
@@ -183,6 +187,7 @@ const FORMS: Readonly<Record<string, string>> = {
   OPSBRO_BACKUP_KEEP: 'the number of backups to keep, from 1 to 999',
   OPSBRO_OIDC_NAME: 'a button label of at most 64 characters',
   OPSBRO_OIDC_ASK_AGAIN: 'yes or no',
+  OPSBRO_INSTALLATION: 'checkout, package, systemd, container or compose',
 };
 
 /**
@@ -234,9 +239,18 @@ export function serverConfig(
       name: data.OPSBRO_OIDC_NAME,
       askAgain: data.OPSBRO_OIDC_ASK_AGAIN === 'yes',
     },
+    installation: data.OPSBRO_INSTALLATION ?? undeclaredInstallation(environment.INVOCATION_ID),
     development: data.NODE_ENV === 'development',
     warnings: environmentWarnings(Object.fromEntries(given), Object.keys(schema.shape)),
   };
+}
+
+/**
+ * An upgrade keeps the systemd unit, which may predate `OPSBRO_INSTALLATION`.
+ * @param invocationId set by systemd for every unit
+ */
+function undeclaredInstallation(invocationId: string | undefined): Installation {
+  return invocationId ? 'systemd' : DEFAULT_INSTALLATION;
 }
 
 function withoutCredentials(text: string): string {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { DemonstrationRequest } from '@/common/admin/demonstration';
+import type { Installation } from '@/common/admin/installation';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { TlsView } from '@/common/fleet/enrolment';
@@ -59,6 +60,7 @@ export interface OpenServerDeps {
   readonly addressOf: ClientAddress;
   readonly isPrivate: PlaintextPolicy;
   readonly development: boolean;
+  readonly installation: Installation;
   readonly onStep: (step: string) => void;
   readonly onFatal: (error: Error) => void;
 }

@@ -47,7 +47,7 @@ export interface RunningServer extends OpenServer {
  * @throws {AppError} if the port or data directory is in use, or the directory is not writable
  */
 export async function startServer(config: ServerConfig, deps: ServerDeps): Promise<RunningServer> {
-  const { development } = config;
+  const { development, installation } = config;
   const hosts = createHostRule(config.names, config.origin);
   const addressOf = createClientAddress(config.trustedProxies);
   const isPrivate = createPlaintextPolicy(config.trustedProxies);
@@ -55,13 +55,13 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
   const directory = join(config.dataDirectory, 'server');
   const tls = await openTlsFor(config, { ...deps, directory });
   const isStrict = tls?.view().mode === 'given';
-  const http = createHttpServer({ hosts, addressOf, isStrict, development, log });
+  const http = createHttpServer({ hosts, addressOf, isStrict, development, installation, log });
   const listener =
     tls === undefined
       ? http.server
       : createTlsPort({ http: http.server, tls, hosts, clock: deps.clock, log });
-  const port = await listen(listener, config.host, config.port);
-  const local = await listenLocally(listener, config.host, port);
+  const port = await listen(listener, config.host, config.port, installation);
+  const local = await listenLocally(listener, config.host, port, installation);
   const { url, agentUrl } = publicUrlsOf({ ...config, port, isEncrypted: tls !== undefined });
   deps.onListening(url);
   function closeListener(): void {
@@ -92,6 +92,7 @@ export async function startServer(config: ServerConfig, deps: ServerDeps): Promi
       addressOf,
       isPrivate,
       development,
+      installation,
       onStep(step) {
         http.waitFor(step);
         deps.onStep(step);

@@ -1,3 +1,4 @@
+import { DEFAULT_INSTALLATION, type Installation, type InstallationFacts } from '@/common/admin/installation';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { TlsView } from '@/common/fleet/enrolment';
@@ -59,6 +60,7 @@ import { openPatchingModule } from './patching/patching-module';
 import { type BackupConfig, openBackupModule } from './platform/backups/backup-module';
 import { RetentionJob } from './platform/jobs/retention-job';
 import { WatchedClock } from './platform/jobs/watched-clock';
+import { isLoopbackHost } from './platform/loopback';
 import { openPlatformModule } from './platform/platform-module';
 import { openRequestModule } from './platform/requests/request-service';
 import type { TimelineService } from './platform/timeline/timeline-service';
@@ -72,6 +74,7 @@ export interface WireDeps {
   readonly log: Log;
   readonly directory: string;
   readonly origin: string;
+  readonly installation?: Installation | undefined;
   readonly tls?: (() => TlsView) | undefined;
   readonly oidc?: OidcConfig | undefined;
   readonly passwordCost?: PasswordCost | undefined;
@@ -100,6 +103,11 @@ export interface WiredServices {
 
 function tlsProblemsOf({ tls, clock }: WireDeps): string[] {
   return tls === undefined ? [] : tlsProblems(tls(), clock.wallMs());
+}
+
+function installationOf({ installation, origin }: WireDeps): InstallationFacts {
+  const hasLoopbackUrl = isLoopbackHost(new URL(origin).hostname.replace(/^\[|\]$/g, ''));
+  return { kind: installation ?? DEFAULT_INSTALLATION, hasLoopbackUrl };
 }
 
 async function reportStart(timeline: TimelineService, version: string): Promise<void> {
@@ -225,6 +233,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     clock,
     audit,
     health,
+    installation: installationOf(deps),
     membership,
     nodes,
     resolveNodeRefs: createNodeResolver(database, isFixedSourceId),

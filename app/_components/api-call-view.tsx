@@ -2,6 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState, useSyncExternalStore } from 'react';
 import { type ApiCall, clientText, commandText, curlText } from '@/app/_lib/call-text';
+import { useHostCommand } from '@/app/_lib/installation';
 import { useTRPC } from '@/app/_lib/trpc';
 import { CodeLine } from './ui/code-line';
 import { Segmented } from './ui/segmented';
@@ -35,8 +36,9 @@ export function ApiCallView({ call, isProven = false, onNode }: ApiCallViewProps
   const { data } = useQuery(trpc.enrolment.keys.queryOptions());
   const pin = data?.tls.mode === 'own' ? data.tls.spkiPin : null;
   const target = { origin: useOrigin(), pin };
+  const command = useHostCommand(commandText(call));
   const text = {
-    command: () => commandText(call),
+    command: () => command,
     curl: () => curlText(target, call),
     typescript: () => clientText(target, call),
   }[language]();

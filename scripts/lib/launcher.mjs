@@ -7,9 +7,16 @@ import { agentPublicKey, keepAgent, stopProcess } from './agent-process.mjs';
 import { Demo } from './demo/demo.mjs';
 import { launchOptions, USAGE } from './launch-options.mjs';
 import { compressInBackground } from './page-compression.mjs';
-import { startServerProcess } from './server-process.mjs';
+import { installation, startServerProcess } from './server-process.mjs';
 import { checkNode, isCheckout, projectVersion, root, setUpForStart } from './set-up.mjs';
 import { quietStages, run, stage } from './stages.mjs';
+
+/** @type {Readonly<Record<string, string>>} */
+const RESTART_ADVICE = {
+  checkout: 'run "npm start" again',
+  package: 'run "opsbro start" again',
+  compose: 'run "docker compose up --detach" if it does not restart',
+};
 
 /**
  * Implements `npm start` and `opsbro start`: runs the server and a local agent until interrupted.
@@ -83,9 +90,9 @@ async function start(args) {
     if (stopping) return;
     const log = join(options.data, 'server/log/server.log');
     const how = signal === null ? `with code ${code}` : `on signal ${signal}`;
-    const restart = isCheckout ? 'npm start' : 'opsbro start';
+    const restart = RESTART_ADVICE[installation] ?? 'start it again';
     process.stderr.write(
-      `\nThe server exited ${how}. Check ${log}, then run "${restart}" again.\n`,
+      `\nThe server exited ${how}. Check ${log}, then ${restart}.\n`,
     );
     void Promise.all([agent?.stop(), demo.stop()]).then(() => process.exit(1));
   });

@@ -1,10 +1,14 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from './set-up.mjs';
+import { isCheckout, root } from './set-up.mjs';
 import { ScriptError } from './stages.mjs';
 
 const STDERR_LENGTH_MAX = 4_000;
+
+/** The image and `compose.yaml` declare their own. See common/admin/installation.ts. */
+export const installation =
+  process.env.OPSBRO_INSTALLATION || (isCheckout ? 'checkout' : 'package');
 
 /**
  * @typedef {object} ServerProcess
@@ -40,6 +44,7 @@ export function startServerProcess({ port, host, data, isDevelopment = false }, 
       OPSBRO_PORT: port,
       OPSBRO_HOST: host,
       OPSBRO_DATA: data,
+      OPSBRO_INSTALLATION: installation,
     },
     // A separate process group, so that only the launcher gets Ctrl-C and can shut down in order.
     detached: true,

@@ -1,4 +1,5 @@
 import type { TokenScope } from '@/common/admin/api-token';
+import type { Installation } from '@/common/admin/installation';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Database } from '@/server/db/database';
@@ -36,6 +37,7 @@ export interface AccessModuleDeps {
   /** The server's data directory. */
   readonly directory: string;
   readonly origin: string;
+  readonly installation?: Installation | undefined;
   readonly oidc?: OidcConfig | undefined;
   /** Overrides the default password hashing cost. */
   readonly passwordCost?: PasswordCost | undefined;

@@ -1,3 +1,4 @@
+import type { InstallationFacts } from '@/common/admin/installation';
 import type { Clock } from '@/common/base/clock';
 import type { AccessModule } from '@/server/access/access-module';
 import type { AlertingServices } from '@/server/alerting/alerting-module';
@@ -75,6 +76,7 @@ export interface Services
   readonly forwarding: Forwarding;
   readonly graphite: GraphiteService;
   readonly health: HealthService;
+  readonly installation: InstallationFacts;
   readonly membership: MembershipService;
   readonly metrics: MetricService;
   readonly nodes: NodeService;

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { hasErrno } from '@/common/node/atomic-file';
-import { SERVER_SERVICE } from './service-unit';
+import { SERVER_SERVICE } from '@/common/admin/installation';
 
 /** The effective settings of the systemd service. */
 export interface InstalledService {

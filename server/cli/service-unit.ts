@@ -1,11 +1,10 @@
 import { join } from 'node:path';
+import { SERVICE_ENVIRONMENT_FILE } from '@/common/admin/installation';
 import { systemdWord } from '@/common/node/systemd-service';
 import mallocSettings from '@/server/malloc-settings.json' with { type: 'json' };
 import v8Flags from '@/server/v8-flags.json' with { type: 'json' };
 
-export const SERVER_SERVICE = 'opsbro-server';
 export const SERVICE_DATA_DIRECTORY = '/var/lib/opsbro-server';
-export const SERVICE_ENVIRONMENT_FILE = '/etc/opsbro/server.env';
 
 export interface ServerService {
   readonly nodePath: string;
@@ -36,7 +35,7 @@ Type=exec
 User=${user}
 ExecStart=${command.map(systemdWord).join(' ')}
 ExecReload=/bin/kill -HUP $MAINPID
-Environment=NODE_ENV=production NEXT_TELEMETRY_DISABLED=1
+Environment=NODE_ENV=production NEXT_TELEMETRY_DISABLED=1 OPSBRO_INSTALLATION=systemd
 Environment=${malloc.join(' ')}
 Environment=${settings.map(settingValue).join(' ')}
 EnvironmentFile=-${SERVICE_ENVIRONMENT_FILE}

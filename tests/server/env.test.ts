@@ -26,6 +26,7 @@ describe('an unset environment', () => {
       lines: undefined,
       forward: { graphite: undefined, remoteWrite: undefined },
       oidc: { issuer: '', clientId: '', clientSecretFile: '', name: '', askAgain: true },
+      installation: 'package',
       development: false,
     });
   });
@@ -66,10 +67,12 @@ test('environment variables are applied', () => {
     OPSBRO_OIDC_CLIENT_SECRET_FILE: '/run/secrets/oidc',
     OPSBRO_OIDC_NAME: 'Example ID',
     OPSBRO_OIDC_ASK_AGAIN: 'no',
+    OPSBRO_INSTALLATION: 'compose',
     NODE_ENV: 'development',
   });
   expect(config).toEqual({
     warnings: [expect.stringContaining('OPSBRO_ORIGIN')],
+    installation: 'compose',
     host: '::1',
     port: 0,
     dataDirectory: '/srv/ops',
@@ -117,6 +120,7 @@ test.each([
   ['OPSBRO_ORIGIN', 'ops.example.org', 'an http or https URL'],
   ['OPSBRO_ORIGIN', 'ftp://ops.example.org', 'an http or https URL'],
   ['OPSBRO_LOG_LEVEL', 'loud', 'debug, info, warn or error'],
+  ['OPSBRO_INSTALLATION', 'docker', 'checkout, package, systemd, container or compose'],
   ['OPSBRO_OIDC_ASK_AGAIN', 'false', 'yes or no'],
   ['OPSBRO_ALERTS_PROGRAMS', 'tell-ops', 'absolute paths of programs separated by commas'],
   ['OPSBRO_KEEP_SAMPLES', '20GB', 'a retention .*with an optional size limit'],

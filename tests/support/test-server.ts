@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { User } from '@/common/admin/user';
+import type { Installation } from '@/common/admin/installation';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { systemClock } from '@/common/node/system-clock';
@@ -55,6 +56,7 @@ export interface TestServerOptions {
   readonly clock?: Clock;
   readonly log?: Log;
   readonly port?: number;
+  readonly installation?: Installation;
   /** Uses a self-signed certificate, as for remote access. */
   readonly isEncrypted?: boolean;
   /** Uses a supplied certificate. */
@@ -123,7 +125,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   if (options.beside !== undefined) copyKeys(options.beside.database, directory);
   const hosts = createHostRule(['ops.example.org']);
   const addressOf = createClientAddress(options.trustedProxies ?? []);
-  const http = createHttpServer({ hosts, development: false, log });
+  const http = createHttpServer({ hosts, development: false, installation: options.installation, log });
   const tls = await tlsOf(options, { directory, clock, log });
   const door =
     tls === undefined ? http.server : createTlsPort({ http: http.server, tls, hosts, clock, log });
@@ -135,6 +137,7 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
     log,
     directory,
     origin: url,
+    installation: options.installation,
     tls: tls?.view,
     databaseUrl,
     oidc: options.oidc,

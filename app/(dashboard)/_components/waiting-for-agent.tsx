@@ -1,10 +1,23 @@
 'use client';
 import { useEffect, useState } from 'react';
+import { useInstallation } from '@/app/_lib/installation';
 import { useRunningNow } from '@/app/_lib/now';
+import type { Installation } from '@/common/admin/installation';
 import { formatSeconds } from '@/common/base/format';
+
+const LAUNCHED = 'The local agent connects within a few seconds, unless --agent turns it off.';
+
+const LOCAL_AGENT: Readonly<Record<Installation, string>> = {
+  checkout: LAUNCHED,
+  package: LAUNCHED,
+  systemd: 'The server service has no agent of its own. Add its host like any other node.',
+  container: 'The agent in the container connects within a few seconds, unless OPSBRO_AGENT turns it off.',
+  compose: 'The Docker host appears within a minute. If it does not, run "docker compose logs agent".',
+};
 
 /** Empty state before the first node, with the time waited and how to connect an agent. */
 export function WaitingForAgent() {
+  const { kind } = useInstallation();
   const [sinceMs, setSinceMs] = useState<number>();
   useEffect(() => setSinceMs(Date.now()), []);
   const waited = useRunningNow((nowMs) => formatSeconds((nowMs - (sinceMs ?? nowMs)) / 1_000));
@@ -27,8 +40,7 @@ export function WaitingForAgent() {
         agent reports.
       </p>
       <p className="max-w-prose text-ink-2">
-        The server service has no agent of its own. With <code>opsbro start</code>, the local agent
-        connects within a few seconds.
+        {LOCAL_AGENT[kind]}
       </p>
     </section>
   );

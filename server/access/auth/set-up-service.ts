@@ -1,4 +1,5 @@
 import { createHash, randomBytes, randomUUID, timingSafeEqual } from 'node:crypto';
+import { DEFAULT_INSTALLATION, hostCommand, type Installation } from '@/common/admin/installation';
 import type { SetUpRequest, User } from '@/common/admin/user';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
@@ -15,6 +16,7 @@ export interface SetUpServiceDeps {
   readonly timeline: TimelineService;
   readonly audit: AuditService;
   readonly passwords: PasswordHash;
+  readonly installation?: Installation | undefined;
 }
 
 const CODE_LIFE_MS = 60 * 60_000;
@@ -25,7 +27,7 @@ const GUESSES_MAX = 10;
  * password or open registration.
  */
 export function createSetUpService(deps: SetUpServiceDeps) {
-  const { database, clock, timeline, audit, passwords } = deps;
+  const { database, clock, timeline, audit, passwords, installation = DEFAULT_INSTALLATION } = deps;
   let open: { digest: Buffer; untilMs: number; guessesLeft: number } | undefined;
 
   const isNeeded = async () => (await database.prisma.user.count()) === 0;
@@ -37,7 +39,7 @@ export function createSetUpService(deps: SetUpServiceDeps) {
     if (known === undefined || !right || known.guessesLeft <= 0 || clock.nowMs() > known.untilMs) {
       throw new AppError(
         'FORBIDDEN',
-        'This setup code is invalid, used or expired. Restart the server to print a new link.',
+        `This setup code is invalid, used or expired. Run "${hostCommand(installation, 'opsbro server setup-link')}" to print a new link.`,
       );
     }
   }

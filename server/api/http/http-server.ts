@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { DEFAULT_INSTALLATION, type Installation, settingAdvice } from '@/common/admin/installation';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { AUTH_PATHS } from '@/server/access/auth/auth-paths';
@@ -42,6 +43,7 @@ export interface HttpServerDeps {
   /** Enables HSTS, for a certificate that browsers trust. */
   readonly isStrict?: boolean;
   readonly development: boolean;
+  readonly installation?: Installation | undefined;
   readonly log: Log;
 }
 
@@ -92,7 +94,7 @@ export function createHttpServer(deps: HttpServerDeps): HttpServer {
 
   function answer(request: IncomingMessage, response: ServerResponse): Promise<void> | void {
     for (const name of OWN_HEADERS) delete request.headers[name];
-    if (!hosts.allows(request.headers.host)) return refuseHost(request, response);
+    if (!hosts.allows(request.headers.host)) return refuseHost(request, response, deps);
     request.headers[CLIENT_ADDRESS_HEADER] = addressOf(request);
     secure(request, response, { development, isStrict });
 
@@ -199,12 +201,12 @@ function sendNotReady(request: IncomingMessage, response: ServerResponse, step: 
   else sendJson(response, 503, { error: `The server is not ready: ${step}.` });
 }
 
-function refuseHost(request: IncomingMessage, response: ServerResponse): void {
+function refuseHost(request: IncomingMessage, response: ServerResponse, { installation = DEFAULT_INSTALLATION }: HttpServerDeps): void {
   const host = JSON.stringify(request.headers.host ?? '').slice(0, 128);
   sendText(
     response,
     421,
-    `Host name ${host} is not allowed. To allow it, start the server with OPSBRO_NAMES=<name>.\n`,
+    `Host name ${host} is not allowed. To allow it, ${settingAdvice(installation, 'OPSBRO_NAMES=<name>')}.\n`,
   );
 }
 

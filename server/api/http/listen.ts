@@ -1,4 +1,5 @@
 import { type AddressInfo, createServer, type Server as NetServer } from 'node:net';
+import { DEFAULT_INSTALLATION, type Installation, listenSetting } from '@/common/admin/installation';
 import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { ownerOfPort } from '@/common/node/port-owner.mjs';
@@ -8,9 +9,9 @@ import { ownerOfPort } from '@/common/node/port-owner.mjs';
  * @throws {AppError} CONFLICT naming the process that uses the port; INVALID for a non-local
  *   address or a privileged port
  */
-export function listen(server: NetServer, host: string, port: number): Promise<number> {
+export function listen(server: NetServer, host: string, port: number, installation: Installation = DEFAULT_INSTALLATION): Promise<number> {
   return new Promise((resolve, reject) => {
-    server.once('error', (error) => reject(explained(error, host, port)));
+    server.once('error', (error) => reject(explained(error, host, port, installation)));
     server.listen(port, host, () => resolve((server.address() as AddressInfo).port));
   });
 }
@@ -24,10 +25,11 @@ export async function listenLocally(
   server: NetServer,
   host: string,
   port: number,
+  installation?: Installation,
 ): Promise<NetServer | undefined> {
   if (LOOPBACK_INCLUDED.test(host)) return undefined;
   const local = createServer((socket) => server.emit('connection', socket));
-  await listen(local, '127.0.0.1', port);
+  await listen(local, '127.0.0.1', port, installation);
   return local;
 }
 
@@ -47,22 +49,23 @@ export async function listenForHeartbeats(
 
 const LOOPBACK_INCLUDED = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|::)$/;
 
-function explained(error: Error, host: string, port: number): AppError {
+function explained(error: Error, host: string, port: number, installation: Installation): AppError {
+  const portSetting = listenSetting(installation, 'port');
   if (hasErrno(error, 'EADDRINUSE')) {
     const owner = ownerOfPort(port);
     const by = owner === undefined ? 'another process' : `process ${owner.pid} (${owner.name})`;
     return new AppError(
       'CONFLICT',
-      `Port ${port} on ${host} is in use by ${by}. Stop it, or choose another port with --port.`,
+      `Port ${port} on ${host} is in use by ${by}. Stop it, or choose another port with ${portSetting}.`,
     );
   }
   if (hasErrno(error, 'EACCES')) {
-    return new AppError('INVALID', `Port ${port} needs root. Choose one above 1023 with --port.`);
+    return new AppError('INVALID', `Port ${port} needs root. Choose one above 1023 with ${portSetting}.`);
   }
   if (hasErrno(error, 'EADDRNOTAVAIL', 'ENOTFOUND')) {
     return new AppError(
       'INVALID',
-      `${host} is not an address of this host. Choose one with --host, such as 127.0.0.1.`,
+      `${host} is not an address of this host. Choose one with ${listenSetting(installation, 'host')}, such as 127.0.0.1.`,
     );
   }
   return new AppError('INVALID', `Cannot listen on ${host}, port ${port}: ${messageOf(error)}`);

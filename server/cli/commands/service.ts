@@ -2,6 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
+import { SERVER_SERVICE, SERVICE_ENVIRONMENT_FILE } from '@/common/admin/installation';
 import { AppError } from '@/common/base/errors';
 import { aliasOf, type ValuesOf } from '@/common/node/cli/command';
 import { type Machine, systemMachine } from '@/common/node/machine';
@@ -10,12 +11,7 @@ import { systemdService } from '@/common/node/systemd-service';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
 import { integerUpTo, jsonOption, text } from '../options';
 import { prepareServiceAccount, SERVICE_USER } from '../service-account';
-import {
-  SERVER_SERVICE,
-  SERVICE_DATA_DIRECTORY,
-  SERVICE_ENVIRONMENT_FILE,
-  serverUnit,
-} from '../service-unit';
+import { SERVICE_DATA_DIRECTORY, serverUnit } from '../service-unit';
 
 type InstallOptions = ValuesOf<typeof INSTALL_OPTIONS>;
 

@@ -5,6 +5,7 @@ import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
+import { useHostCommand } from '@/app/_lib/installation';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { AuditVerdict } from '@/common/admin/audit';
 import { formatPlural } from '@/common/base/format';
@@ -12,6 +13,7 @@ import { formatPlural } from '@/common/base/format';
 /** Checks the audit log for tampering. Runs on demand because it reads the whole log. */
 export function VerifyCard() {
   const trpc = useTRPC();
+  const command = useHostCommand('opsbro server audit verify');
   const { data, error, isFetching, dataUpdatedAt, refetch } = useQuery(
     trpc.audit.verify.queryOptions(undefined, { enabled: false }),
   );
@@ -25,7 +27,7 @@ export function VerifyCard() {
           <p className="text-ink-2">
             Each entry includes the hash of the previous one, so changing, inserting or removing an
             entry breaks the chain. To verify from a terminal:{' '}
-            <code className="whitespace-nowrap">opsbro server audit verify</code>
+            <code className="inline-block">{command}</code>
           </p>
         ) : (
           <Verdict verdict={data} atMs={dataUpdatedAt} />

@@ -2,14 +2,17 @@
 import { CopyButton } from '@/app/_components/ui/copy-button';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { StatusIcon } from '@/app/_components/ui/status';
+import { useInstallation } from '@/app/_lib/installation';
 import { useNow } from '@/app/_lib/now';
 import type { BackupState } from '@/common/admin/backup';
+import { RESTORE_ADVICE } from '@/common/admin/installation';
 import { formatMs, formatSeconds } from '@/common/base/format';
 import { backupStatus } from './prepare-backups';
 
 /** Backup availability, location and restore instructions. */
 export function BackupStateCard({ state }: { state: BackupState }) {
   const { lastFailure, running } = state;
+  const restore = RESTORE_ADVICE[useInstallation().kind];
   const kind = useNow((nowMs) => backupStatus(state, nowMs).kind);
   const words = useNow((nowMs) => backupStatus(state, nowMs).words);
   return (
@@ -53,8 +56,7 @@ export function BackupStateCard({ state }: { state: BackupState }) {
         )}
         <dt className="text-ink-3">To restore</dt>
         <dd>
-          Stop the server, then run <code className="font-mono">opsbro server restore FILE</code> on
-          its host
+          {restore.text} <code className="font-mono">{restore.code}</code> on the server host
         </dd>
       </dl>
       <p className="text-small text-ink-3">

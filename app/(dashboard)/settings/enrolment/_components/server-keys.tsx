@@ -8,22 +8,25 @@ import { CopyButton } from '@/app/_components/ui/copy-button';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { useInstallation } from '@/app/_lib/installation';
 import { useTRPC } from '@/app/_lib/trpc';
+import { REMOTE_ACCESS_ADVICE } from '@/common/admin/installation';
 import { formatExact, formatPlural } from '@/common/base/format';
 import type { ServerKeysView, TlsView } from '@/common/fleet/enrolment';
 
 const WORDS: Readonly<Record<TlsView['mode'], string>> = {
-  off: 'Off: the server listens on localhost only. Start it with --host to accept remote connections and generate a certificate.',
+  off: 'Off: the server listens on localhost only. It generates a certificate once it accepts remote connections.',
   own: 'On, with a self-signed certificate. Agents verify its pin; browsers ask for confirmation once.',
   given: 'On, with a custom certificate.',
 };
 
 /** TLS settings for browser and agent connections. */
 function TlsFacts({ tls }: { tls: TlsView }) {
+  const advice = REMOTE_ACCESS_ADVICE[useInstallation().kind];
   return (
     <dl className="grid grid-cols-[auto_minmax(0,1fr)] gap-x-6 gap-y-2 px-4 py-3">
       <dt className="text-ink-3">TLS</dt>
-      <dd>{WORDS[tls.mode]}</dd>
+      <dd>{WORDS[tls.mode]}{tls.mode === 'off' && (<p>{advice.text} <code className="font-mono">{advice.code}</code></p>)}</dd>
       {tls.spkiPin !== '' && (
         <>
           <dt className="text-ink-3">Pin</dt>
