@@ -39,6 +39,8 @@ services:
       disable: true
     environment:
       OPSBRO_HOST_ROOT: /host
+      # At "info", the agent's start scrolls the server's First visit link off the screen.
+      OPSBRO_LOG_LEVEL: ${OPSBRO_AGENT_LOG_LEVEL:-warn}
       OPSBRO_SERVER: wss://${OPSBRO_ADDRESS:-127.0.0.1}:${OPSBRO_PORT:-7788}
       # The agent requests its join string through the server's socket in this directory.
       OPSBRO_SERVER_DATA: /data

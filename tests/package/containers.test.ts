@@ -122,6 +122,15 @@ describe.skipIf(!canRunHosts)('containers', () => {
     expect(node.capabilities).toContain('in-container');
   });
 
+  test('the First visit link stays on a screen of 24 lines while the agent starts', async () => {
+    await expect.poll(async () => Object.values(await ruleStates(agent))).toContain('drifted');
+    const agentLog = await shell('docker compose logs agent');
+    expect(agentLog).not.toContain('"level":"info"');
+    const serverLog = await shell('docker compose logs opsbro');
+    const fromLink = `${serverLog.slice(serverLog.indexOf('First visit'))}${agentLog}`;
+    expect(fromLink.split('\n').length, fromLink).toBeLessThan(24);
+  });
+
   test('the agent agrees with a native agent on the same host', async () => {
     await shell(`${LATE_MOUNT}\ndpkg -i /srv/*.deb; opsbro agent service-install`);
     const native = agentOn(host);
