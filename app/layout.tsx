@@ -35,7 +35,9 @@ export default async function RootLayout({ children }: { children: ReactNode }) 
         </script>
       </head>
       <body>
-        <InstallationProvider value={runtime().services.installation}><Providers serverNowMs={Date.now()}>{children}</Providers></InstallationProvider>
+        <InstallationProvider value={runtime().services.installation}>
+          <Providers serverNowMs={Date.now()}>{children}</Providers>
+        </InstallationProvider>
       </body>
     </html>
   );

@@ -1,6 +1,10 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { DEFAULT_INSTALLATION, INSTALLATIONS, type Installation } from '@/common/admin/installation';
+import {
+  DEFAULT_INSTALLATION,
+  INSTALLATIONS,
+  type Installation,
+} from '@/common/admin/installation';
 import { HOUR_MS, parseDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { OidcSettings } from './access/auth/oidc-settings';

@@ -1,4 +1,8 @@
-import { DEFAULT_INSTALLATION, type Installation, type InstallationFacts } from '@/common/admin/installation';
+import {
+  DEFAULT_INSTALLATION,
+  type Installation,
+  type InstallationFacts,
+} from '@/common/admin/installation';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { TlsView } from '@/common/fleet/enrolment';

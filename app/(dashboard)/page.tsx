@@ -22,7 +22,11 @@ export default async function OverviewPage({ searchParams }: PageProps<'/'>) {
   if (atMs !== undefined) {
     const fleet = await api.history.fleet({ atMs });
     const compliance = await api.history.compliance({ atMs, rulesOnly: true });
-    const past = await api.timeline.list({ untilMs: atMs, limit: EVENTS_SHOWN, ...OVERVIEW_EVENTS });
+    const past = await api.timeline.list({
+      untilMs: atMs,
+      limit: EVENTS_SHOWN,
+      ...OVERVIEW_EVENTS,
+    });
     return <HistoryOverview fleet={fleet} compliance={compliance} events={past} />;
   }
   const mayAdd = user.role === 'admin';

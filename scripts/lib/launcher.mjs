@@ -91,9 +91,7 @@ async function start(args) {
     const log = join(options.data, 'server/log/server.log');
     const how = signal === null ? `with code ${code}` : `on signal ${signal}`;
     const restart = RESTART_ADVICE[installation] ?? 'start it again';
-    process.stderr.write(
-      `\nThe server exited ${how}. Check ${log}, then ${restart}.\n`,
-    );
+    process.stderr.write(`\nThe server exited ${how}. Check ${log}, then ${restart}.\n`);
     void Promise.all([agent?.stop(), demo.stop()]).then(() => process.exit(1));
   });
 

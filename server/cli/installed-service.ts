@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { hasErrno } from '@/common/node/atomic-file';
 import { SERVER_SERVICE } from '@/common/admin/installation';
+import { hasErrno } from '@/common/node/atomic-file';
 
 /** The effective settings of the systemd service. */
 export interface InstalledService {

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { User } from '@/common/admin/user';
 import type { Installation } from '@/common/admin/installation';
+import type { User } from '@/common/admin/user';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { systemClock } from '@/common/node/system-clock';
@@ -125,7 +125,12 @@ export async function startTestServer(options: TestServerOptions = {}): Promise<
   if (options.beside !== undefined) copyKeys(options.beside.database, directory);
   const hosts = createHostRule(['ops.example.org']);
   const addressOf = createClientAddress(options.trustedProxies ?? []);
-  const http = createHttpServer({ hosts, development: false, installation: options.installation, log });
+  const http = createHttpServer({
+    hosts,
+    development: false,
+    installation: options.installation,
+    log,
+  });
   const tls = await tlsOf(options, { directory, clock, log });
   const door =
     tls === undefined ? http.server : createTlsPort({ http: http.server, tls, hosts, clock, log });

@@ -1,4 +1,8 @@
-import { type ComplianceOverview, type RuleRow, scoreOf } from '@/common/compliance/compliance-view';
+import {
+  type ComplianceOverview,
+  type RuleRow,
+  scoreOf,
+} from '@/common/compliance/compliance-view';
 
 export interface FailingRule extends RuleRow {
   /** A built-in rule that only audits. Its drift is information, because nobody asked for it. */

@@ -14,7 +14,13 @@ interface SummaryCardProps {
 }
 
 /** A card that loads in the browser, so that the page does not wait for it. */
-export function SummaryCard({ title, note, link, error, children }: SummaryCardProps): ReactElement {
+export function SummaryCard({
+  title,
+  note,
+  link,
+  error,
+  children,
+}: SummaryCardProps): ReactElement {
   return (
     <Card
       flush

@@ -11,8 +11,10 @@ const LOCAL_AGENT: Readonly<Record<Installation, string>> = {
   checkout: LAUNCHED,
   package: LAUNCHED,
   systemd: 'The server service has no agent of its own. Add its host like any other node.',
-  container: 'The agent in the container connects within a few seconds, unless OPSBRO_AGENT turns it off.',
-  compose: 'The Docker host appears within a minute. If it does not, run "docker compose logs agent".',
+  container:
+    'The agent in the container connects within a few seconds, unless OPSBRO_AGENT turns it off.',
+  compose:
+    'The Docker host appears within a minute. If it does not, run "docker compose logs agent".',
 };
 
 /** Empty state before the first node, with the time waited and how to connect an agent. */
@@ -39,9 +41,7 @@ export function WaitingForAgent() {
         Select “Add a node” to get the install command for a host. This page updates when the first
         agent reports.
       </p>
-      <p className="max-w-prose text-ink-2">
-        {LOCAL_AGENT[kind]}
-      </p>
+      <p className="max-w-prose text-ink-2">{LOCAL_AGENT[kind]}</p>
     </section>
   );
 }

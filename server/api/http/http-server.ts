@@ -1,5 +1,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { DEFAULT_INSTALLATION, type Installation, settingAdvice } from '@/common/admin/installation';
+import {
+  DEFAULT_INSTALLATION,
+  type Installation,
+  settingAdvice,
+} from '@/common/admin/installation';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { AUTH_PATHS } from '@/server/access/auth/auth-paths';
@@ -201,7 +205,11 @@ function sendNotReady(request: IncomingMessage, response: ServerResponse, step: 
   else sendJson(response, 503, { error: `The server is not ready: ${step}.` });
 }
 
-function refuseHost(request: IncomingMessage, response: ServerResponse, { installation = DEFAULT_INSTALLATION }: HttpServerDeps): void {
+function refuseHost(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { installation = DEFAULT_INSTALLATION }: HttpServerDeps,
+): void {
   const host = JSON.stringify(request.headers.host ?? '').slice(0, 128);
   sendText(
     response,

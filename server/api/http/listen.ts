@@ -1,5 +1,9 @@
 import { type AddressInfo, createServer, type Server as NetServer } from 'node:net';
-import { DEFAULT_INSTALLATION, type Installation, listenSetting } from '@/common/admin/installation';
+import {
+  DEFAULT_INSTALLATION,
+  type Installation,
+  listenSetting,
+} from '@/common/admin/installation';
 import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { ownerOfPort } from '@/common/node/port-owner.mjs';
@@ -9,7 +13,12 @@ import { ownerOfPort } from '@/common/node/port-owner.mjs';
  * @throws {AppError} CONFLICT naming the process that uses the port; INVALID for a non-local
  *   address or a privileged port
  */
-export function listen(server: NetServer, host: string, port: number, installation: Installation = DEFAULT_INSTALLATION): Promise<number> {
+export function listen(
+  server: NetServer,
+  host: string,
+  port: number,
+  installation: Installation = DEFAULT_INSTALLATION,
+): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once('error', (error) => reject(explained(error, host, port, installation)));
     server.listen(port, host, () => resolve((server.address() as AddressInfo).port));
@@ -60,7 +69,10 @@ function explained(error: Error, host: string, port: number, installation: Insta
     );
   }
   if (hasErrno(error, 'EACCES')) {
-    return new AppError('INVALID', `Port ${port} needs root. Choose one above 1023 with ${portSetting}.`);
+    return new AppError(
+      'INVALID',
+      `Port ${port} needs root. Choose one above 1023 with ${portSetting}.`,
+    );
   }
   if (hasErrno(error, 'EADDRNOTAVAIL', 'ENOTFOUND')) {
     return new AppError(

@@ -14,7 +14,9 @@ export const roleRouter = router({
    */
   list: viewerProcedure
     .input(z.strictObject({ detected: z.boolean().default(false), maxAgeMs }).optional())
-    .query(({ ctx, input }) => ctx.services.roles.list(input?.detected ?? false, input?.maxAgeMs ?? 0)),
+    .query(({ ctx, input }) =>
+      ctx.services.roles.list(input?.detected ?? false, input?.maxAgeMs ?? 0),
+    ),
 
   /** List the services of each node, whatever their health. */
   byNode: viewerProcedure.query(({ ctx }) => ctx.services.roles.byNode()),

@@ -83,7 +83,10 @@ describe('displayed data', () => {
   test('on Overview includes the services and the audit, without an alarm', async () => {
     const { page } = await loaded('/');
     const services = page.getByRole('region', { name: 'Services' });
-    await services.getByText(/No services found yet|\d+ of \d+ healthy/).first().waitFor();
+    await services
+      .getByText(/No services found yet|\d+ of \d+ healthy/)
+      .first()
+      .waitFor();
     const all = services.getByRole('link', { name: 'All services' });
     expect(await all.getAttribute('href')).toBe('/cluster/services');
     const audit = page.getByRole('region', { name: 'Compliance audit' });

@@ -12,7 +12,9 @@ export function NoCode() {
         There is no default password.
       </p>
       <h2 className="mt-6 font-medium">Link lost or expired?</h2>
-      <p className="mt-1 text-ink-2">Print a new one on the server host. If you started the server with --data, add that option.</p>
+      <p className="mt-1 text-ink-2">
+        Print a new one on the server host. If you started the server with --data, add that option.
+      </p>
       <CodeLine wrapped text={command} copyLabel="Copy command" className="mt-2" />
     </>
   );

@@ -26,7 +26,14 @@ function TlsFacts({ tls }: { tls: TlsView }) {
   return (
     <dl className="grid grid-cols-[auto_minmax(0,1fr)] gap-x-6 gap-y-2 px-4 py-3">
       <dt className="text-ink-3">TLS</dt>
-      <dd>{WORDS[tls.mode]}{tls.mode === 'off' && (<p>{advice.text} <code className="font-mono">{advice.code}</code></p>)}</dd>
+      <dd>
+        {WORDS[tls.mode]}
+        {tls.mode === 'off' && (
+          <p>
+            {advice.text} <code className="font-mono">{advice.code}</code>
+          </p>
+        )}
+      </dd>
       {tls.spkiPin !== '' && (
         <>
           <dt className="text-ink-3">Pin</dt>
