@@ -57,6 +57,8 @@ export class CheckReporter {
   readonly #why = new Map<string, Why>();
   #cancel: Cancel | undefined;
   #armedMs = Number.POSITIVE_INFINITY;
+  /** One check is reported at once, because the server shows a node without any as healthy. */
+  #hasApplicable = false;
 
   constructor(deps: CheckReporterDeps) {
     this.#deps = deps;
@@ -92,7 +94,9 @@ export class CheckReporter {
     const { id } = report;
     const reported = this.#reported.get(id);
     const isUndecided = report.state === 'pending' && report.applies && report.soft === null;
-    if (isUndecided && !reported && events.length === 0 && this.#deps.isStarting?.()) return;
+    const canWait = isUndecided && !reported && events.length === 0 && this.#hasApplicable;
+    if (canWait && this.#deps.isStarting?.()) return;
+    this.#hasApplicable ||= report.applies;
     if (events.length > 0 || reported?.signature !== urgentFieldsOf(report))
       this.#report(report, events);
     else if (reported.text !== textOf(report)) this.#reportLater(report, reported);

@@ -10,6 +10,7 @@ import { QuietLog } from '@/tests/support/quiet-log';
 function start(detectorIds = ['a.one', 'a.two']) {
   const [clock, bus] = [new FakeClock(), new EventEmitter()];
   const check = { ...standingOf('a.up', { state: 'pending' }), id: 'a.up', runs: 0 };
+  const first = { ...check, id: 'a.first', check: 'a.first' };
   const file = JSON.parse(rulesDocument('a.files', ['motd']).json);
   const [rule] = file.rules;
   rule.state = 'pending';
@@ -27,13 +28,15 @@ function start(detectorIds = ['a.one', 'a.two']) {
     }
   };
   const reporter = new Reporter({
-    ...{ clock, bus, log: new QuietLog(), sink: { add }, checks: { reports: () => [check] } },
+    ...{ clock, bus, log: new QuietLog(), sink: { add }, checks: { reports: () => [first, check] } },
     sources: {
       ...Object.fromEntries(DOCUMENT_KINDS.map((kind) => [kind, () => []])),
       ...{ rules: () => [file], detector: () => detectors },
     },
   });
   reporter.start();
+  // Without it, the node would be shown as healthy.
+  expect(sent.splice(0)).toEqual(['a.first pending']);
   return { clock, bus, reporter, check, rule, detectors, sent };
 }
 
