@@ -125,18 +125,18 @@ export function OverviewLive({
             <div className="contents min-w-0 flex-col gap-5 max-xl:*:first:-order-1 xl:flex">
               <NeedsAttention {...fleet} />
               {mayAdd && <SetupChecklist nodes={nodes} agents={agents} {...progress} />}
-              {nodeCount > 0 && (
-                <>
-                  <ServicesCard {...refresh} />
-                  <AuditCard compliance={audit.data} error={audit.error} isFleet={nodeCount > 1} />
-                </>
-              )}
             </div>
             <div className="contents min-w-0 flex-col gap-5 xl:flex">
               {nodeCount === 0 ? (
                 <WaitingForAgent />
               ) : (
                 <Fleet nodes={nodes} leftOut={leftOut} revoked={fleet.counts.revoked} />
+              )}
+              {nodeCount > 0 && (
+                <div className="grid grid-cols-1 items-start gap-4 md:grid-cols-2 md:gap-5">
+                  <ServicesCard {...refresh} />
+                  <AuditCard compliance={audit.data} error={audit.error} isFleet={nodeCount > 1} />
+                </div>
               )}
               <LatestEvents first={firstEvents} />
             </div>
