@@ -41,8 +41,9 @@ export type Incidents = Pick<IncidentPage, 'rows' | 'total'>;
 export interface AlertClient {
   /** The client is restricted to this node. */
   readonly isOfNode: boolean;
-  incidents(): Promise<Incidents>;
-  history(): Promise<Incidents>;
+  /** @param node a name or ID, or `.` for this one. Default: all that the caller may see. */
+  incidents(node?: string): Promise<Incidents>;
+  history(node?: string): Promise<Incidents>;
   silences(): Promise<readonly SilenceRow[]>;
   /** @param node its name, or `.` for this one */
   maintenance(node: string): Promise<NodeMaintenance | null>;
@@ -80,20 +81,21 @@ function nodeClient({ agent }: Pick<CommandTools, 'agent'>): AlertClient {
   /** @throws {AppError} FORBIDDEN for another node */
   async function clientOf(node: string) {
     const client = await agent();
-    const { name, hostname } = await client.info();
-    if (![name, hostname, '.'].includes(node)) throw needsToken();
+    const { name, hostname, nodeId } = await client.info();
+    if (![name, hostname, nodeId, '.'].includes(node)) throw needsToken();
     return client;
   }
 
-  async function rowsOf(ask: 'incidents' | 'history'): Promise<Incidents> {
-    const rows = await (await agent()).askAlerts<readonly IncidentRow[]>({ ask });
+  async function rowsOf(ask: 'incidents' | 'history', node?: string): Promise<Incidents> {
+    const client = await (node === undefined ? agent() : clientOf(node));
+    const rows = await client.askAlerts<readonly IncidentRow[]>({ ask });
     return { rows, total: rows.length };
   }
 
   return {
     isOfNode: true,
-    incidents: () => rowsOf('incidents'),
-    history: () => rowsOf('history'),
+    incidents: (node) => rowsOf('incidents', node),
+    history: (node) => rowsOf('history', node),
     silences: async () => (await agent()).askAlerts({ ask: 'silences' }),
     async maintenance(node) {
       return (await clientOf(node)).askAlerts({ ask: 'maintenance' });
@@ -153,10 +155,14 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
   async function idOf(name: string): Promise<string> {
     return name === '.' ? (await (await agent()).info()).nodeId : nodeIdOf(name, call);
   }
-  async function rowsOf(procedure: 'alerts.list' | 'alerts.history'): Promise<Incidents> {
+  async function rowsOf(
+    procedure: 'alerts.list' | 'alerts.history',
+    node?: string,
+  ): Promise<Incidents> {
+    const query = { limit: 200, ...(node !== undefined && { nodeId: await idOf(node) }) };
     const rows: IncidentRow[] = [];
     for (let after: string | null | undefined; ; ) {
-      const input = after === undefined ? { limit: 200 } : { limit: 200, after };
+      const input = after === undefined ? query : { ...query, after };
       const page = await call<IncidentPage>('query', procedure, input);
       rows.push(...page.rows);
       after = page.next;
@@ -166,8 +172,8 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
 
   return {
     isOfNode: false,
-    incidents: () => rowsOf('alerts.list'),
-    history: () => rowsOf('alerts.history'),
+    incidents: (node) => rowsOf('alerts.list', node),
+    history: (node) => rowsOf('alerts.history', node),
     silences: () => call('query', 'silences.list', {}),
     async maintenance(node) {
       const input = { nodeId: await idOf(node) };

@@ -37,7 +37,7 @@ PartOf=systemd-resolved.service
 Type=oneshot
 RemainAfterExit=yes
 # A bridge without ports is equivalent where the kernel has no dummy driver.
-ExecStart=sh -c 'ip link add ${RESOLVED_LINK} type dummy || ip link add ${RESOLVED_LINK} type bridge'
+ExecStart=sh -c 'ip link add ${RESOLVED_LINK} type dummy 2>/dev/null || ip link add ${RESOLVED_LINK} type bridge'
 ExecStart=ip address add ${LINK_ADDRESS} dev ${RESOLVED_LINK}
 ExecStart=ip link set ${RESOLVED_LINK} arp off up
 ExecStart=resolvectl default-route ${RESOLVED_LINK} no

@@ -53,7 +53,7 @@ function unreachable(socketPath: string, error: NodeJS.ErrnoException): AppError
   }
   return new AppError(
     'UNREACHABLE',
-    `No server is running at ${socketPath}; start it, or set its data directory with --data. For a server on another host, run "opsbro login URL" and add --remote.`,
+    `No server is running at ${socketPath}; start it, or set its data directory with --data. For a server on another host, run "opsbro login URL"; if this host also has a server, then add --remote.`,
     { cause: error },
   );
 }

@@ -50,6 +50,12 @@ test('an alert is listed, acknowledged, unacknowledged and moved to history once
   const variables = { OPSBRO_URL: server.url, OPSBRO_TOKEN: token };
   expect((await built.runProcess(['alerts', 'list'], variables)).code).toBe(2);
   const [{ id } = { id: '' }] = await open();
+  expect(await alerts('list', '--node', 'web-1')).toMatchObject({ code: 0, stderr: '' });
+  for (const command of ['list', 'history'])
+    expect(await alerts(command, '--node', 'web-9')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('web-9 not found'),
+    });
   expect(await alerts('note', id, 'ask', 'Bo')).toMatchObject({ code: 0 });
   expect(await alerts('ack', id, '--for', '2h', 'making', 'room')).toMatchObject({ code: 0 });
   const shown = await alerts('show', id);

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { openAlertClient } from '../../alert-client';
 import { defineCommand } from '../../define-command';
 import { showIncidents } from '../../format/incident-table';
@@ -6,10 +7,13 @@ import { jsonOption } from '../../json-option';
 export default defineCommand({
   path: 'alerts history',
   summary: 'List past alerts, newest first.',
-  options: { json: jsonOption },
+  options: {
+    node: z.string().min(1).optional().describe('Only this node, by name or ID.'),
+    json: jsonOption,
+  },
   arguments: {},
   async run({ options, ...tools }) {
-    const found = await openAlertClient(tools).history();
+    const found = await openAlertClient(tools).history(options.node);
     await showIncidents(found, tools.out, { isJson: options.json, none: 'No past alerts.' });
     return 0;
   },
