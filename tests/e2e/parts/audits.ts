@@ -12,7 +12,11 @@ test('the button and the command export the rules that the page shows', async ()
   const { compliance } = consoleApi(site.launched);
   const { rows } = await until(
     () => compliance.overview.query({ rulesOnly: true }),
-    ({ counts }) => counts.compliant > 0 && counts.pending === 0,
+    // The node may still report the rule of the pack that the previous test deleted.
+    ({ counts, rows }) =>
+      counts.compliant > 0 &&
+      counts.pending === 0 &&
+      !rows.some(({ rules }) => rules.startsWith('store.')),
   );
   const { page, faults } = await goTo(site, '/compliance');
   await page.getByRole('button', { name: 'Export evidence' }).click();
