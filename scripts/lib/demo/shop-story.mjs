@@ -153,6 +153,10 @@ export class ShopStory {
     });
     this.#alertPath = `/alerts/${id}`;
     this.#onChange();
+    await until('waiting for the audit', async () => {
+      const { driftedRules } = await this.#api.query('alerts.one', { id });
+      return driftedRules.length > 0;
+    });
   }
 
   async #deployBrokenRelease() {

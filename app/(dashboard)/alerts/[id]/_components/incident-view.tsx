@@ -8,6 +8,7 @@ import { ErrorCard } from '@/app/_components/ui/error-card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
+import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import type { IncidentDetail } from '@/common/alerting/incident';
 import { MonitorContext } from '../../../monitors/_components/monitor-context';
 import { Evidence } from './evidence';
@@ -47,6 +48,9 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps):
   const explained = explainedMember(members, of);
   const subject = explained ?? members[0];
   const node = subject?.nodeId ? { id: subject.nodeId, name: subject.nodeName } : undefined;
+  // A rule can report its drift after the alert has opened.
+  const causeNode = incident.targetNode ?? node;
+  useRuleUpdates(causeNode === undefined ? [] : [causeNode.id], () => void refetch());
   return (
     <>
       <IncidentHeader incident={incident} mayAct={mayAct} />
@@ -85,7 +89,7 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps):
           )}
         </div>
         <div className="flex min-w-0 flex-1 flex-col gap-5">
-          <LikelyCause incident={incident} member={subject} node={incident.targetNode ?? node} />
+          <LikelyCause incident={incident} member={subject} node={causeNode} />
           {node && subject && subject.severity !== 'ok' && (
             <PeerDifferences node={node} check={subject.check} />
           )}
