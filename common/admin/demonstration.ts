@@ -12,14 +12,14 @@ const happening = z.strictObject({
   /** Description of the event, without the node name. */
   words: line,
   /** The dashboard page that continues the story. */
-  link: z.strictObject({ path: z.string().regex(/^(\/[a-z0-9]+)+$/), label: line }).optional(),
+  link: z.strictObject({ path: z.string().regex(/^(\/[a-z0-9]+)+$/), label: line }).exactOptional(),
 });
 
 /** The fleet of `npm start -- --demo`, as reported by its launcher. */
 export const demonstration = z.strictObject({
   agents: z.int().min(1),
   /** The demo shop's load balancer, on the server's loopback interface. */
-  siteUrl: z.url({ protocol: /^http$/ }).optional(),
+  siteUrl: z.url({ protocol: /^http$/ }).exactOptional(),
   /** Whether events occur automatically. */
   isPlaying: z.boolean(),
   incidents: z.array(incident).max(32),

@@ -41,7 +41,9 @@ export async function* startDemoFleet({ demo: count, data, server, agentUrl, say
     const nodeId = await server.enrol(demoPublicKey(directory), called.name, called.zone);
     const line = await openDemoLine(agentUrl);
     const listen = `${host}:${await freePort(host)}`;
-    yield Object.assign(startDemoAgent({ called, directory, nodeId, line, listen, ...rest }), { dns });
+    yield Object.assign(startDemoAgent({ called, directory, nodeId, line, listen, ...rest }), {
+      dns,
+    });
     await new Promise((resolve) => setTimeout(resolve, STARTS_APART_MS));
   }
   say(`${count} agents`);

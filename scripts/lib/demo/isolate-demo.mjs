@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** The settings that only affect how the dashboard is reached. */
-const KEPT_VARIABLES = /^OPSBRO_(NAMES|ORIGIN|TRUSTED_PROXY|TLS_CERT|TLS_KEY|LOG_LEVEL|INSTALLATION)$/;
+const KEPT_VARIABLES =
+  /^OPSBRO_(NAMES|ORIGIN|TRUSTED_PROXY|TLS_CERT|TLS_KEY|LOG_LEVEL|INSTALLATION)$/;
 
 /**
  * Separates the demo from a real installation, whose database, backups and outputs the environment

@@ -30,7 +30,12 @@ export async function openShopSite({ data, demo }, onChange) {
     const address = demoHost(index);
     const own = publicDirectory(join(directory, name));
     // Every agent sees all sockets of this host, and recognises its own by the port.
-    const node = { name, address, directory: own, port: await freePort(address, SHOP_PORT + index) };
+    const node = {
+      name,
+      address,
+      directory: own,
+      port: await freePort(address, SHOP_PORT + index),
+    };
     const path = join(own, 'shop.conf');
     writeFileSync(path, `port=${node.port}\nrelease=${GOOD_RELEASE}\ndebug=false\n`);
     chmodSync(path, 0o644);
