@@ -28,7 +28,13 @@ function start(detectorIds = ['a.one', 'a.two']) {
     }
   };
   const reporter = new Reporter({
-    ...{ clock, bus, log: new QuietLog(), sink: { add }, checks: { reports: () => [first, check] } },
+    ...{
+      clock,
+      bus,
+      log: new QuietLog(),
+      sink: { add },
+      checks: { reports: () => [first, check] },
+    },
     sources: {
       ...Object.fromEntries(DOCUMENT_KINDS.map((kind) => [kind, () => []])),
       ...{ rules: () => [file], detector: () => detectors },
