@@ -164,6 +164,9 @@ export class ShopStory {
     this.#isDeploying = true;
     clearTimeout(this.#outcomeTimer);
     try {
+      // A manual run gives the canary a remediation slot, which could otherwise be minutes away.
+      const canary = { nodeId: this.#agents[1]?.nodeId, rules: 'shop.release' };
+      await this.#api.mutate('compliance.enforce', canary).catch(() => undefined);
       const files = releaseFiles(this.#site.directory, BROKEN_RELEASE);
       const rollout = { waves: ['canary', 'all'], holdMs: 60_000 };
       const revision = await this.#deploy(`Release ${BROKEN_RELEASE}`, files, rollout);
