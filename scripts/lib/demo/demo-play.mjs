@@ -87,13 +87,12 @@ export class DemoPlay {
 
   /** The next agent without an ongoing incident. */
   #nextAgent() {
-    for (const _ of this.#agents) {
-      // The step is coprime to typical fleet sizes, so every agent is selected eventually.
-      const agent = this.#agents[(this.#turn * 7) % this.#agents.length];
-      this.#turn += 1;
-      if (agent !== undefined && !this.#happening.has(agent)) return agent;
-    }
-    return undefined;
+    const agents = this.#agents;
+    // Each round starts one agent later, so that an agent does not always get the same incident.
+    const first = (this.#turn + Math.floor(this.#turn / agents.length)) % agents.length;
+    this.#turn += 1;
+    const inTurn = [...agents.slice(first), ...agents.slice(0, first)];
+    return inTurn.find((agent) => !this.#happening.has(agent));
   }
 
   /** @param {number} delayMs @param {() => void} act */
