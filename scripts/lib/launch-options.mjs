@@ -18,8 +18,7 @@ Run the server, the dashboard and a local agent.
   --data <dir>    Data directory                   OPSBRO_DATA   ${isCheckout ? './var' : DEFAULT_DATA}
   --name <name>   Node name of this machine        OPSBRO_NAME   the hostname
   --agent <mode>  Local agent: on, off, existing   OPSBRO_AGENT  on
-  --demo          Run a demo site in a temporary data directory
-  --demo <n>      Add the demo to the usual data directory, with 2 to 100 agents
+  --demo [n]      Run a demo site in a temporary data directory; with n, add 2 to 100 agents to the usual one
   --open          Open the dashboard in a browser  OPSBRO_OPEN=1
   --help          Show this help
 `;
