@@ -78,8 +78,24 @@ test.each([
   });
 });
 
+const call = async (procedure: string, input: object) =>
+  JSON.parse(await installed().opsbro('server', 'call', procedure, JSON.stringify(input)));
+
+test('a pack can be deployed', async () => {
+  const changes = [{ path: 'own/pack.yaml', text: 'name: own\nversion: 1.0.0\nsummary: Ours.\n' }];
+  const push = { scope: 'global', base: 0, reason: 'Add a pack', changes };
+  expect(await call('packs.push', push)).toMatchObject({ revision: 1 });
+});
+
 testRestore(installed, '--demo', '2');
 
 test('--demo starts additional agents', async () => {
   await expect.poll(() => liveNodes(installed())).toHaveLength(3);
+});
+
+test("--demo deploys no shop beside the server's own packs, and can still fail a check", async () => {
+  expect(await call('packs.files', { scope: 'global' })).toMatchObject({ revision: 1 });
+  await installed().opsbro('server', 'call', 'demo.trigger', '{"cause":"check"}');
+  const failing = async () => (await call('alerts.list', {})).rows.map(({ check }) => check);
+  await expect.poll(failing, { interval: 3_000, timeout: 60_000 }).toContain('demo.orders');
 });

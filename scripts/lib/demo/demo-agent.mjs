@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { agentEnvironment } from '../agent-environment.mjs';
 import { stopProcess } from '../agent-process.mjs';
 import { root } from '../set-up.mjs';
+import { setOrderFailure } from './order-check.mjs';
 
 const bundle = join(root, 'dist/agent/opsbro.mjs');
 
@@ -68,6 +69,8 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
       await promisify(execFile)(process.execPath, leaving, { cwd: root, env: environment });
       await stopProcess(child);
     },
+    /** @param {boolean} isFailing */
+    setOrderFailure: (isFailing) => setOrderFailure(directory, isFailing),
     /** Loads one CPU, which all agents observe. @param {number} durationMs */
     strain(durationMs) {
       strain = keepBusy(durationMs);

@@ -6,6 +6,7 @@ import { openDemoLine } from './demo-line.mjs';
 import { DEMO_ZONES, demoHost, demoNames } from './demo-names.mjs';
 import { writeDemoSettings } from './demo-settings.mjs';
 import { freePort } from './free-port.mjs';
+import { writeOrderCheck } from './order-check.mjs';
 
 const STARTS_APART_MS = 150;
 const DNS_PORT = 6766;
@@ -18,6 +19,7 @@ const DNS_PORT = 6766;
  * @property {string} data the launcher's data directory
  * @property {string} agentUrl the server URL for agents
  * @property {string} serverKey
+ * @property {boolean} hasShop
  * @property {readonly string[]} flags
  * @property {Pick<import('../server-process.mjs').ServerProcess, 'enrol' | 'demonstrate'>} server
  * @property {(detail: string) => void} say reports progress
@@ -28,7 +30,8 @@ const DNS_PORT = 6766;
  * @param {DemoFleetOptions} options
  * @returns {AsyncGenerator<DemoAgent, void>} yields each as it starts, so that none is orphaned
  */
-export async function* startDemoFleet({ demo: count, data, server, agentUrl, say, ...rest }) {
+export async function* startDemoFleet(options) {
+  const { demo: count, data, server, agentUrl, say, hasShop, ...rest } = options;
   server.demonstrate({ agents: count, isPlaying: false, incidents: [], happening: [] });
   const names = demoNames(count);
   await addZones(consoleApi(data), new Set(names.map(({ zone }) => zone)));
@@ -38,6 +41,7 @@ export async function* startDemoFleet({ demo: count, data, server, agentUrl, say
     const host = demoHost(index);
     const dns = { address: host, port: await freePort(host, index === 0 ? DNS_PORT : 0) };
     writeDemoSettings(directory, { dns, siteDirectory: join(data, 'site', called.name) });
+    writeOrderCheck(directory, !hasShop);
     const nodeId = await server.enrol(demoPublicKey(directory), called.name, called.zone);
     const line = await openDemoLine(agentUrl);
     const listen = `${host}:${await freePort(host)}`;

@@ -1,6 +1,7 @@
 /**
  * @typedef {Pick<ReturnType<typeof import('./demo-agent.mjs').startDemoAgent>,
- *   'name' | 'nodeId' | 'kill' | 'pause' | 'resume' | 'start' | 'leave' | 'cut' | 'mend' | 'strain'>} Victim
+ *   'name' | 'nodeId' | 'kill' | 'pause' | 'resume' | 'start' | 'leave' | 'cut' | 'mend' | 'strain'
+ *   | 'setOrderFailure'>} Victim
  */
 
 /**
@@ -61,3 +62,16 @@ export const INCIDENTS = [
     end: (agent) => agent.start(),
   },
 ];
+
+/**
+ * Replaces the shop's incident of this name where the shop is not deployed.
+ * @type {Incident}
+ */
+export const ORDER_INCIDENT = {
+  name: 'check',
+  title: 'Fail a check',
+  words: 'has a failing order check',
+  endsMs: 40_000,
+  begin: (agent) => agent.setOrderFailure(true),
+  end: (agent) => agent.setOrderFailure(false),
+};

@@ -1,4 +1,4 @@
-import { INCIDENTS } from './demo-incidents.mjs';
+import { INCIDENTS, ORDER_INCIDENT } from './demo-incidents.mjs';
 
 /** The interval between incidents. */
 export const INCIDENT_MS = 60_000;
@@ -35,7 +35,7 @@ export class DemoPlay {
 
   /** @param {string} name */
   cause(name) {
-    const incident = INCIDENTS.find((one) => one.name === name);
+    const incident = [...INCIDENTS, ORDER_INCIDENT].find((one) => one.name === name);
     if (incident !== undefined) this.#happen(incident);
   }
 

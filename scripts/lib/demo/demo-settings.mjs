@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../set-up.mjs';
 
@@ -16,8 +16,6 @@ export function writeDemoSettings(directory, { dns, siteDirectory }) {
   mkdirSync(baseline, { recursive: true, mode: 0o700 });
   // Every agent would audit the same host.
   writeFileSync(join(baseline, 'parameters.yaml'), 'look: false\n');
-  // The demo of version 0.3.0 kept its checks here.
-  rmSync(join(directory, 'packs/local/demo'), { recursive: true, force: true });
   const collectors = collectorNames().map((name) =>
     COLLECTED.has(name) ? `  ${name}: { interval: ${INTERVAL} }` : `  ${name}: { enabled: no }`,
   );

@@ -1,12 +1,10 @@
 import { stage } from '../stages.mjs';
 import { startDemoFleet } from './demo-fleet.mjs';
-import { INCIDENTS } from './demo-incidents.mjs';
+import { INCIDENTS, ORDER_INCIDENT } from './demo-incidents.mjs';
 import { DemoPlay } from './demo-play.mjs';
 import { SHOP_INCIDENTS, ShopStory } from './shop-story.mjs';
 
-const AGENT_INCIDENTS = INCIDENTS.map(({ name, title }) => ({ name, title }));
-
-/** @typedef {Omit<import('./demo-fleet.mjs').DemoFleetOptions, 'say'>} DemoOptions */
+/** @typedef {Omit<import('./demo-fleet.mjs').DemoFleetOptions, 'say' | 'hasShop'>} DemoOptions */
 /** @typedef {import('../server-process.mjs').ServerProcess} ServerProcess */
 
 /** `npm start -- --demo`: a small site on this host, with incidents on demand. */
@@ -28,7 +26,8 @@ export class Demo {
     const show = () => this.#show(server, options.demo);
     await stage('demo', async (report) => {
       this.#story = await ShopStory.open(options, show);
-      for await (const agent of startDemoFleet({ ...options, say: report })) {
+      const hasShop = this.#story !== undefined;
+      for await (const agent of startDemoFleet({ ...options, hasShop, say: report })) {
         this.#agents.push(agent);
         if (this.#isOver) return;
       }
@@ -77,17 +76,19 @@ export class Demo {
 
   /** @param {string} name */
   #cause(name) {
-    if (!SHOP_INCIDENTS.some((one) => one.name === name)) return this.#play?.cause(name);
-    this.#story?.cause(name).catch((error) => log(`Failed to simulate ${name}: ${error.message}`));
+    if (this.#story === undefined || !SHOP_INCIDENTS.some((one) => one.name === name))
+      return this.#play?.cause(name);
+    this.#story.cause(name).catch((error) => log(`Failed to simulate ${name}: ${error.message}`));
   }
 
   /** @param {ServerProcess} server @param {number} agents */
   #show(server, agents) {
     const story = this.#story;
     const { isPlaying, happening } = this.#progress;
+    const incidents = [...(story === undefined ? [ORDER_INCIDENT] : SHOP_INCIDENTS), ...INCIDENTS];
     server.demonstrate({
       ...{ agents, isPlaying, siteUrl: story?.url },
-      incidents: [...(story === undefined ? [] : SHOP_INCIDENTS), ...AGENT_INCIDENTS],
+      incidents: incidents.map(({ name, title }) => ({ name, title })),
       happening: [...(story?.happening() ?? []), ...happening].slice(0, 32),
     });
   }
