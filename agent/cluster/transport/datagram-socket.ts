@@ -72,10 +72,14 @@ export class DatagramSocket {
     this.#socket.send(bytes, port, target, this.#sent);
   }
 
-  /** Enables multicast and broadcast where the host supports them. */
-  enableBroadcast(group: string): void {
+  /** Enables sending to multicast and broadcast addresses where the host supports them. */
+  enableBroadcast(): void {
     attempt(() => this.#socket.setBroadcast(true));
     attempt(() => this.#socket.setMulticastTTL(1));
+  }
+
+  /** Receives a multicast group on every network that supports it. */
+  joinGroup(group: string): void {
     attempt(() => this.#socket.addMembership(group));
     // The call above covers only the network of the default route.
     attempt(() => {

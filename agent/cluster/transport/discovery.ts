@@ -11,7 +11,7 @@ import {
 } from './discovery-message';
 import type { Decrypted } from './frame-cipher';
 import type { Keyring } from './keyring';
-import { type SocketAddress, socketAddressText } from './socket-address';
+import { isLoopback, type SocketAddress, socketAddressText } from './socket-address';
 
 export interface DiscoveryOptions {
   readonly clock: Clock;
@@ -66,20 +66,22 @@ export class Discovery {
 
   /**
    * Enables broadcast on the gossip socket. If that socket cannot receive broadcasts, opens extra
-   * sockets shared with the host's other agents.
+   * sockets shared with the host's other agents. An agent that gossips on loopback listens only there.
    */
   async open(main: DatagramSocket, address: SocketAddress): Promise<void> {
-    main.enableBroadcast(GROUP);
-    const { port, received } = this.#options;
+    const { port, received, isSealed } = this.#options;
+    const isOnNetwork = isSealed && !isLoopback(address.host);
+    main.enableBroadcast();
+    if (isOnNetwork) main.joinGroup(GROUP);
     if (address.port === port && (address.host === ANY || address.host === '::')) return;
     const handlers = { message: received, failed: () => undefined };
-    const places = this.#options.isSealed ? [GROUP, EVERYBODY] : ['127.255.255.255'];
+    const places = isOnNetwork ? [GROUP, EVERYBODY] : ['127.255.255.255'];
     for (const host of places) {
       // Skip a socket that cannot be opened, such as when another agent holds the port exclusively.
       const socket = await DatagramSocket.open({ host, port }, handlers, { isShared: true }).catch(
         () => undefined,
       );
-      if (host === GROUP) socket?.enableBroadcast(GROUP);
+      if (host === GROUP) socket?.joinGroup(GROUP);
       if (socket !== undefined) this.#shared.push(socket);
     }
   }

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
 import {
   broadcastsOf,
@@ -11,7 +12,7 @@ import {
 } from '@/agent/cluster/transport/discovery-message';
 import { Keyring } from '@/agent/cluster/transport/keyring';
 import { FakeClock } from '../../../support/fake-clock';
-import { ringOf, TransportRig, ZONE } from './transport-rig';
+import { DISCOVERY_PORT, ringOf, TransportRig, ZONE } from './transport-rig';
 
 const rigs: TransportRig[] = [];
 afterEach(() => {
@@ -35,7 +36,7 @@ function whoIsFoundBy({ open }: TransportRig) {
 }
 
 describe('agents of one network', () => {
-  test('discover agents with the same key, and their names', async () => {
+  test('discover agents with the same key, and their names', { tags: ['loopback'] }, async () => {
     const asker = await agent(ringOf('k'), 'asker');
     const [web, relay] = [await agent(ringOf('k'), 'web'), await agent(ringOf('k'), 'relay')];
     const stranger = await agent(ringOf('x'), 'stranger');
@@ -45,6 +46,15 @@ describe('agents of one network', () => {
     ]);
     expect(stranger.open.counters.packetsOut).toBe(0);
     expect(stranger.dropped['unknown-key']).toBeGreaterThan(0);
+  });
+
+  test('that gossip on loopback listen only there', { tags: ['linux'] }, async () => {
+    await agent(ringOf('k'), 'web');
+    const port = DISCOVERY_PORT.toString(16).toUpperCase();
+    const sockets = readFileSync('/proc/net/udp', 'utf8').matchAll(/^ *\d+: (\w+):(\w+)/gm);
+    const addresses = [...sockets].filter((one) => one[2] === port).map((one) => one[1]);
+    // 127.255.255.255, in the kernel's byte order.
+    expect(addresses).toEqual(['FFFFFF7F']);
   });
 
   test('without a key find those of the same machine', { tags: ['loopback'] }, async () => {

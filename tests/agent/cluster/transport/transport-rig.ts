@@ -17,7 +17,7 @@ import { QuietLog } from '../../../support/quiet-log';
 
 export const ZONE = 'paris';
 /** Test files run in parallel, so each uses its own discovery port. */
-const DISCOVERY_PORT = 20_000 + (process.pid % 10_000);
+export const DISCOVERY_PORT = 20_000 + (process.pid % 10_000);
 
 export const keyOf = (letter: string) => new Uint8Array(32).fill(letter.charCodeAt(0));
 
