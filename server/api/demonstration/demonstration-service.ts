@@ -41,7 +41,7 @@ export function createDemonstrationService() {
     /** @throws {AppError} CONFLICT if no demo is running; NOT_FOUND for an unknown incident */
     trigger(request: DemonstrationRequest): void {
       if (shown === null || grant === undefined) {
-        throw new AppError('CONFLICT', 'Demo mode is off. Start it with: opsbro start --demo');
+        throw new AppError('CONFLICT', 'Demo mode is off. Start the server with --demo.');
       }
       if ('cause' in request && !shown.incidents.some(({ name }) => name === request.cause)) {
         throw new AppError('NOT_FOUND', `Demo incident ${request.cause} not found.`);
