@@ -15,6 +15,7 @@ import type {
   IncidentMember,
   RelatedChange,
 } from '@/common/alerting/incident';
+import { checkOf } from '@/common/alerting/problem-sources';
 import { formatCount, formatExact, formatPlural } from '@/common/base/format';
 import { type HostChange, RECORDING_DELAY_MS } from '@/common/fleet/host-difference';
 import { EventIcon } from '../../../_components/event-icon';
@@ -46,7 +47,12 @@ interface LikelyCauseProps {
 }
 
 /** What changed in the 30 minutes before an alert, most likely first, with its diff. */
-export function LikelyCause({ incident, member, node }: LikelyCauseProps): ReactElement {
+export function LikelyCause(props: LikelyCauseProps): ReactElement | null {
+  // A rollback's own text names the revision and the check that stopped it.
+  return props.member?.check === checkOf('rollback') ? null : <Causes {...props} />;
+}
+
+function Causes({ incident, member, node }: LikelyCauseProps): ReactElement {
   const startMs = startOf(incident, member);
   const paused = usePausedAtMs() !== null;
   const { data, error, isLoading } = useQuery(
