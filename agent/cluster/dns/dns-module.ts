@@ -78,7 +78,7 @@ export async function startDns(deps: DnsModuleDeps): Promise<DnsModule> {
   const saving = new Job({ clock, pauseMs: REFRESH_MS, run: save, onError }).start();
   return {
     names: () =>
-      [...new NameTable(catalog(), domain, ports).names]
+      [...new NameTable(catalog(), domain, ports).published]
         .filter(([name]) =>
           /.\.(node|group|role|service|zone)\.$/.test(name.slice(0, -domain.length)),
         )

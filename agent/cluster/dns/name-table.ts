@@ -21,6 +21,8 @@ type Candidate = CatalogService & { readonly node: CatalogNode };
 export class NameTable {
   readonly domain: string;
   readonly names = new Map<string, NameEntry>();
+  /** The names of nodes, groups, roles, services and zones, without their mere parents. */
+  readonly published = new Map<string, NameEntry>();
   /** Node names by reverse name, such as `7.2.0.192.in-addr.arpa`. */
   readonly pointers = new Map<string, string[]>();
   readonly #candidates = new Map<NameEntry, Candidate[]>();
@@ -63,7 +65,9 @@ export class NameTable {
     const add = (given: string, kind: string, isListed: boolean, port: NameEntry['port']) => {
       const label = dnsName(given);
       return (label === undefined ? [] : scopes).map((scope) => {
-        const entry = this.#entry(`${label}.${kind}${scope}.${this.domain}`);
+        const fullName = `${label}.${kind}${scope}.${this.domain}`;
+        const entry = this.#entry(fullName);
+        this.published.set(fullName, entry);
         entry.port ??= port;
         if (isListed) entry.nodes.add(node);
         return entry;

@@ -87,7 +87,10 @@ describe('DNS', () => {
     const services = await short('SRV _http._tcp.test.shop.role.opsbro');
     const targets = services.map((line) => short(line.replace('1 1 8080 ', '')));
     expect((await Promise.all(targets)).flat().sort()).toEqual(web);
-    expect((await zone.run('hub', 'gossip', 'dns', 'shop')).stdout).toContain(web[0]);
+    const { stdout: listed } = await zone.run('hub', 'gossip', 'dns', 'shop');
+    expect(listed).toContain(web[0]);
+    // The parent of test.shop.role.opsbro is not a role.
+    expect(listed).not.toMatch(/^\s*shop\.role\.opsbro/m);
   });
 
   test('distinguishes a missing name from missing data, and never recurses', async () => {
