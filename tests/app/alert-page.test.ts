@@ -76,6 +76,7 @@ test('the title is not repeated, but further output is shown', () => {
   expect(beyondTitle('/data is 97 % full', title)).toBe('');
   expect(beyondTitle('/data is 97.5 % full (threshold 95 %)', title)).toBe('threshold 95 %');
   expect(beyondTitle('/data is 97 % full\nlargest: /data/log', title)).toBe('largest: /data/log');
+  expect(beyondTitle('/data is 97 % full. It grows fast.', title)).toBe('It grows fast.');
   expect(beyondTitle('/data is read-only (errors)', title)).toBe('/data is read-only (errors)');
   const opened = { kind: 'opened', text: title.replace('97', '91.5') };
   expect(eventText(opened, title)).toBe('Alert opened');

@@ -99,6 +99,8 @@ test('a broken release stops at its canary, and the shop keeps serving', async (
   expect([...broken]).toEqual(['web-1']);
   await banner.getByRole('link', { name: 'See the deployment' }).click();
   await page.getByText('shop.availability is critical').first().waitFor();
+  await page.getByText('Failed with this revision').waitFor();
+  await page.getByText('not reached').waitFor();
   await until(servingNodes, (nodes) => nodes === 'web-1 web-2 web-3');
   await navigate(page, `${launched.url}/monitors`);
   await page.getByRole('link', { name: 'Shop', exact: true }).waitFor();

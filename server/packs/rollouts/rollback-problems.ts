@@ -2,6 +2,7 @@ import type { Condition } from '@/common/alerting/alert';
 import { checkOf, externalSubject } from '@/common/alerting/problem-sources';
 import { clipped } from '@/common/base/text';
 import { hashOfText } from '@/common/node/text-hash';
+import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import { namesText } from '@/common/patching/patch-gaps';
 import type { ProblemSource } from '@/server/platform/problem-source';
 import { findRollbacks } from './rollout-store';
@@ -23,7 +24,7 @@ export const rollbackProblems: ProblemSource = {
       const left = (await revertedChangesOf(sql, rollout)).filter(({ isLeft }) => isLeft);
       if (left.length === 0 && !nodes.some(({ state }) => state === 'failed')) continue;
       const more = left.slice(REMAINING_CHANGES_SHOWN);
-      const title = `Revision ${revision} of ${scope} was rolled back${left.length > 0 ? ', but some changes remain' : ''}`;
+      const title = titleOf(scope, revision, left.length > 0);
       const lines = [
         `${title}. ${reason}`,
         ...left
@@ -51,6 +52,12 @@ export const rollbackProblems: ProblemSource = {
       ? { text: 'The rollback is over, and no host has reported a remaining change.' }
       : undefined,
 };
+
+function titleOf(scope: string, revision: number, hasRemainingChanges: boolean): string {
+  const where = scope === GLOBAL_SCOPE ? '' : ` of ${scope}`;
+  const rest = hasRemainingChanges ? ', but some changes remain' : '';
+  return `Revision ${revision}${where} was rolled back${rest}`;
+}
 
 function hostsOf(changes: readonly { readonly name: string }[]): string[] {
   return [...new Set(changes.map(({ name }) => name))].sort();

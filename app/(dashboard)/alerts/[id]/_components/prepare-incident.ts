@@ -35,11 +35,11 @@ function wording(text: string): string {
 
 /** The part of a problem's output that the title does not already say. */
 export function beyondTitle(text: string, title: string): string {
-  const ends = [...text.matchAll(/$|\n|; | \(/g)].map(({ index }) => index);
+  const ends = [...text.matchAll(/$|\n|[;.] | \(/g)].map(({ index }) => index);
   const end = ends.findLast((at) => wording(title).includes(wording(text.slice(0, at)))) ?? 0;
   return text
     .slice(end)
-    .replace(/^;?\s*/, '')
+    .replace(/^[;.]?\s*/, '')
     .replace(/^\(([^()]*)\)$/, '$1');
 }
 

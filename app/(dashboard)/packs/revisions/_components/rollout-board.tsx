@@ -68,7 +68,8 @@ function WaveTile({ rollout, index }: { readonly rollout: RolloutView; readonly 
   const reached = nodes.filter((node) => node.wave === index + 1).length;
   const isOver = index + 1 < wave || state === 'done';
   const percent = index + 1 === wave && !isOver ? (heldMs / plan.holdMs) * 100 : 0;
-  const text = index < wave ? `${reached} reached` : 'pending';
+  const laterText = state === 'undone' ? 'not reached' : 'pending';
+  const text = index < wave ? `${reached} reached` : laterText;
   return (
     <li className="flex flex-col gap-1.5 rounded-md border border-line p-2.5">
       <span className="flex justify-between gap-2">

@@ -25,7 +25,12 @@ interface RolloutNodesProps {
   readonly isUndone: boolean;
 }
 
-const HAD_IT = { kind: 'revoked', word: 'Rolled back' } as const;
+/** After a rollback, a row is a record and no longer the node's status. */
+const ROLLED_BACK_LOOKS: typeof LOOKS = {
+  ...LOOKS,
+  failed: { kind: 'revoked', word: 'Failed with this revision' },
+  taken: { kind: 'revoked', word: 'Rolled back' },
+};
 
 /** Nodes that the rollout has reached, failing first. */
 export function RolloutNodes({ nodes, isUndone }: RolloutNodesProps) {
@@ -47,7 +52,7 @@ export function RolloutNodes({ nodes, isUndone }: RolloutNodesProps) {
               </RowTh>
               <Td className="tabular-nums">{wave}</Td>
               <Td className="[overflow-wrap:anywhere]">
-                <Status {...(isUndone && state === 'taken' ? HAD_IT : LOOKS[state])} />
+                <Status {...(isUndone ? ROLLED_BACK_LOOKS : LOOKS)[state]} />
                 {reason !== '' && <span className="block text-small text-ink-3">{reason}</span>}
               </Td>
             </tr>
