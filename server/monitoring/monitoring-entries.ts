@@ -66,9 +66,12 @@ function ruleEntry(event: RuleEvent, isGenerator: boolean): Reported[] {
     const kind = hasChanged ? 'generator-wrote' : 'generator-state';
     return [{ kind, atMs, text: `generator ${rules} ${status}${excerpt}` }];
   }
-  const label = title === undefined ? rule : `"${title}"`;
   const kind = hasChanged ? 'rule-fixed' : 'rule-state';
-  return [{ kind, atMs, text: `rule ${rules} ${label} ${status}${excerpt}` }];
+  return [{ kind, atMs, text: `rule ${rules} ${ruleLabel(rule, title)} ${status}${excerpt}` }];
+}
+
+function ruleLabel(rule: string, title: string | undefined): string {
+  return title === undefined && !rule.includes(' ') ? rule : `"${title ?? rule}"`;
 }
 
 const BY: Readonly<Record<GroupChange['source'], string>> = {

@@ -48,7 +48,7 @@ function AuditResults({ compliance, isFleet }: AuditResultsProps): ReactElement 
   const totals = [
     [audited, audited === 1 ? 'rule audited' : 'rules audited'],
     [scoreOf(counts).kept, 'compliant'],
-    [counts.drifted, 'drifted'],
+    [counts.drifted, 'failing'],
   ] as const;
   const others = INCONCLUSIVE.filter((status) => counts[status] > 0).map(
     (status) => `${RULE_STATUS[status].word}: ${formatCount(counts[status])}.`,
@@ -85,7 +85,8 @@ function AuditResults({ compliance, isFleet }: AuditResultsProps): ReactElement 
 function RuleLine({ row, isFleet }: { row: FailingRule; isFleet: boolean }): ReactElement {
   const { rules, rule, title, counts, isBaseline } = row;
   const state = counts.drifted > 0 ? 'drifted' : 'error';
-  const word = isFleet ? `${state} on ${formatPlural(counts[state], 'node')}` : state;
+  const label = RULE_STATUS[state].word.toLowerCase();
+  const word = isFleet ? `${label} on ${formatPlural(counts[state], 'node')}` : label;
   return (
     <li className="flex items-start gap-3 px-4 py-2">
       <p className="min-w-0 flex-1">

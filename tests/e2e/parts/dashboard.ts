@@ -92,7 +92,7 @@ describe('displayed data', () => {
     const audit = page.getByRole('region', { name: 'Compliance audit' });
     await until(
       () => audit.innerText(),
-      (text) => /[1-9]\d* rules audited\s+\d+ compliant\s+\d+ drifted/.test(text),
+      (text) => /[1-9]\d* rules audited\s+\d+ compliant\s+\d+ failing/.test(text),
     );
     expect(await audit.innerText()).toContain('The built-in rules only report');
     expect(await audit.locator('.text-warning, .text-critical').count()).toBe(0);
