@@ -102,9 +102,21 @@ function idOfUuid(uuid: string): string | undefined {
   return (bytes.readBigUInt64BE(0) ^ bytes.readBigUInt64BE(8)).toString(16);
 }
 
+interface Reading {
+  readonly id: string | undefined;
+  readonly atMs: number;
+  readonly attempts: number;
+}
+
+/** A busy host fails briefly. Waiting after such a failure would outlast the alert's delay. */
+const PROMPT_ATTEMPTS = 10;
 const RETRY_MS = 5 * 60_000;
 const IDS_MAX = 1_024;
-const ids = perHost(() => new Map<string, { id: string | undefined; atMs: number }>());
+const ids = perHost(() => new Map<string, Reading>());
+
+function isCurrent({ id, atMs, attempts }: Reading, nowMs: number): boolean {
+  return id !== undefined || (attempts >= PROMPT_ATTEMPTS && nowMs - atMs < RETRY_MS);
+}
 
 /** Node.js omits the ID from its statfs, so stat(1) runs once each time a file system is mounted. */
 async function readId(
@@ -116,13 +128,13 @@ async function readId(
   const [driver, format] = type === 'xfs' ? [type, ['-c', '%W']] : ['ext4', ['-f', '-c', '%i']];
   const key = `${deviceNumber} ${host.modifiedMs(`/sys/fs/${driver}/${device}`)}`;
   const known = ids(host).get(key);
-  if (known && (known.id !== undefined || host.nowMs() - known.atMs < RETRY_MS)) return known.id;
+  if (known && isCurrent(known, host.nowMs())) return known.id;
   const output = await programOutput(host, ['stat', ...format, point], {
     timeoutMs: 3_000,
     signal,
   }).catch(() => '');
   const id = /^0*([\da-f]+)$/.exec(output.trim())?.[1];
   if (ids(host).size >= IDS_MAX) ids(host).clear();
-  ids(host).set(key, { id, atMs: host.nowMs() });
+  ids(host).set(key, { id, atMs: host.nowMs(), attempts: (known?.attempts ?? 0) + 1 });
   return id;
 }

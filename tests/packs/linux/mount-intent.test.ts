@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import diskHealth from '@/packs/linux/collectors/disk_health';
 import { hostWith } from '../../support/recorded-host';
 import { watchedHost } from './watched-host';
@@ -93,6 +93,38 @@ test('an unreadable identity is unknown, and does not replace the learned one', 
   await see(host({}));
   expect(agent.states('mounts')['/data']).toBe('unknown');
   expect(await see(host({ uuid: OTHER }))).toEqual([expect.stringMatching(DIFFERENT)]);
+});
+
+const TIMED_OUT = { is: 'failed', reason: 'timed out after 3 s' };
+
+test.each([
+  [{ id: ID }, TIMED_OUT, 1],
+  [{ id: ID }, TIMED_OUT, 4],
+  [{ id: ID }, { is: 'failed', reason: 'spawn EAGAIN' }, 2],
+  [{ id: ID }, { is: 'ended', code: 1, stdout: '', stderr: 'Cannot allocate memory' }, 1],
+  [{ type: 'xfs', id: '1700000000' }, TIMED_OUT, 3],
+])(
+  '%j is identified at the next run after stat ends with %j %i times',
+  async (disk, exit, times) => {
+    const { agent, see, restart } = watchedHost('linux', [diskHealth]);
+    await see(host(disk));
+    restart();
+    await see({ ...host(disk), run: async () => exit }, times);
+    await see(host(disk), 1);
+    expect(agent.data.disk_health.mounted).toContainEqual(
+      expect.objectContaining({ name: '/data', identity: expect.any(String) }),
+    );
+    expect(agent.states('mounts')['/data']).toBe('ok');
+  },
+);
+
+test('a stat that keeps failing runs only every five minutes', async () => {
+  const { see } = watchedHost('linux', [diskHealth]);
+  const run = vi.fn(async () => TIMED_OUT);
+  await see({ ...host({}), run }, 10);
+  run.mockClear();
+  await see({ ...host({}), run }, 20);
+  expect(run.mock.calls.filter(([words]) => words[0] === 'stat')).toHaveLength(2);
 });
 
 test('a disk that is known only by its type says so', async () => {
