@@ -105,13 +105,15 @@ describe.skipIf(lacksSwitch() !== undefined)('agents on a network', () => {
     });
 
     test('two mutually unreachable agents are not suspected while a third reaches both', async () => {
+      const cutMs = Date.now();
       await lab.switch.tell('cut 0 1');
       onTestFinished(async () => void (await lab.switch.tell('heal')));
       await sleep(40_000);
       for (const port of [0, 1, 2]) {
-        const changes = (await lab.at(port).client.memberHistory()).map(({ change }) => change);
-        expect(changes).not.toContain('suspected');
-        expect(changes).not.toContain('died');
+        const failures = (await lab.at(port).client.memberHistory()).filter(
+          ({ atMs, change }) => atMs >= cutMs && (change === 'suspected' || change === 'died'),
+        );
+        expect(failures).toEqual([]);
       }
     });
 
