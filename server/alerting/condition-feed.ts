@@ -61,7 +61,7 @@ export class ConditionFeed {
   readonly #deps: ConditionFeedDeps;
   /** By node, then by key. Conditions without a node are under ''. */
   readonly #wrong = new Map<string, Map<string, Condition>>();
-  /** Nodes with a problem that a source expects. They are read again in every round. */
+  /** Nodes with a problem that is expected or may be notified already. They are read again in every round. */
   readonly #deferred = new Set<string>();
   readonly #outdated: OutdatedNodes;
   #listening: Listening;
@@ -173,7 +173,11 @@ export class ConditionFeed {
     );
     const known = new Map(before.map((one) => [one.key, one]));
     const unknown = all.filter(({ key }) => !known.has(key));
-    const expected: Condition[] = [];
+    const awaited = watched.filter((node) => this.#outdated.awaitsLog(node)).map(({ id }) => id);
+    // Another alert's message could otherwise repeat what the agent has already notified of.
+    const expected = unknown.filter(
+      ({ nodeId, severity }) => severity !== 'ok' && awaited.includes(nodeId ?? ''),
+    );
     for (const source of sources)
       expected.push(...((await source.expected?.(unknown, database, clock.wallMs())) ?? []));
     for (const id of nodeIds) this.#deferred.delete(id);

@@ -2,11 +2,14 @@ import type { Condition } from '@/common/alerting/alert';
 import type { Clock } from '@/common/base/clock';
 import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { WatchedNode } from '@/server/monitoring/watched-node-queries';
+import { FALLBACK_LOG_GRACE_MS } from './fallback/notifier-return';
 
 /** The nodes that do not report, whose stored statuses therefore end no alert. */
 export class OutdatedNodes {
   readonly #clock: Clock;
   readonly #quarantinedMs = new Map<string, number>();
+  /** When each formerly quarantined node was first seen to report again. */
+  readonly #returnedMs = new Map<string, number>();
   /** Those with a problem that was kept open. */
   readonly #keptIds = new Set<string>();
   #nodes: ReadonlyMap<string, WatchedNode> = new Map();
@@ -19,10 +22,12 @@ export class OutdatedNodes {
   update(nodes: readonly WatchedNode[]): void {
     const nowMs = this.#clock.nowMs();
     const agents = nodes.filter(({ deviceState }) => deviceState === undefined);
+    const before = [...this.#nodes.keys()].filter((id) => this.wasJustQuarantined(id));
     this.#nodes = new Map(agents.map((node) => [node.id, node]));
+    for (const id of before) if (!this.#nodes.has(id)) this.#returnedMs.set(id, nowMs);
     for (const { id } of agents) if (this.isQuarantined(id)) this.#quarantinedMs.set(id, nowMs);
-    for (const [id, atMs] of this.#quarantinedMs)
-      if (nowMs - atMs >= RETURN_MS_MAX) this.#quarantinedMs.delete(id);
+    deleteUpTo(this.#quarantinedMs, nowMs - RETURN_MS_MAX);
+    deleteUpTo(this.#returnedMs, nowMs - FALLBACK_LOG_GRACE_MS);
   }
 
   isQuarantined(id: string): boolean {
@@ -32,6 +37,14 @@ export class OutdatedNodes {
   /** Whether its agent may still be about to reconnect. */
   wasJustQuarantined(id: string): boolean {
     return this.#quarantinedMs.has(id);
+  }
+
+  /** After a quarantine, an agent uploads its notification log just after its first report. */
+  awaitsLog({ id, lastReportMs }: WatchedNode): boolean {
+    const outdated = this.#nodes.get(id);
+    if (outdated === undefined) return this.#returnedMs.has(id);
+    // That report may have arrived since the last update.
+    return this.wasJustQuarantined(id) && outdated.lastReportMs !== lastReportMs;
   }
 
   /** Keeps the open problems of these nodes, which a fallback notifier may have found later. */
@@ -48,4 +61,8 @@ export class OutdatedNodes {
     for (const id of ids) this.#keptIds.delete(id);
     return ids;
   }
+}
+
+function deleteUpTo(timesMs: Map<string, number>, lastMs: number): void {
+  for (const [id, atMs] of timesMs) if (atMs <= lastMs) timesMs.delete(id);
 }

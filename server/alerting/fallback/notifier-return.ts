@@ -10,7 +10,7 @@ const OFFLINE_MS_MIN = 5_000;
 const TOGETHER_MS = 60_000;
 
 /** Fallback logs and local silences may arrive just after the first report. */
-const FALLBACK_LOG_GRACE_MS = 4_000;
+export const FALLBACK_LOG_GRACE_MS = 4_000;
 
 /**
  * Whether all fallback notifiers have reconnected. Until then, the server could repeat a

@@ -45,6 +45,29 @@ test.each([
   });
 });
 
+const openChecks = async () =>
+  (await rig.database.prisma.alertMember.findMany()).flatMap(({ check }) => check ?? []);
+
+test.each([
+  ['reached only its peers', `"peerState" = 'alive'`, [30_000, 30_000, 60_000]],
+  ['was quarantined', `admission = 'quarantined'`, [2_000, 2_000]],
+  ['was down', `admission = 'active'`, [30_000, 30_000, 60_000]],
+])(
+  "a new problem of a node that %s waits for its agent's notification log",
+  async (_, columns, waitsMs) => {
+    await start();
+    await step(() => rig.offline.add('web') && node(columns))();
+    await node(`admission = 'active'`);
+    await rig.pass(9_000);
+    rig.offline.clear();
+    await rig.check('web', 'linux.memory', 'critical');
+    await rig.pass(2_000);
+    expect(await openChecks()).not.toContain('linux.memory');
+    for (const ms of waitsMs) await rig.pass(ms);
+    expect(await openChecks()).toContain('linux.memory');
+  },
+);
+
 test('a monitor that no node can probe, or whose file no longer loads', async () => {
   await start();
   const monitor = (state: string, output: string) =>
