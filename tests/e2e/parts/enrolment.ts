@@ -48,7 +48,8 @@ test.skipIf(!hasSnmpTools)(
     await uplink.getByText('1 Gbit/s').waitFor();
     await device.set(operStatus(1), 2);
     // A change starts the next poll at once.
-    await page.getByLabel('Watch Gi2').uncheck();
+    await page.getByLabel('Watch Gi2').click();
+    await page.getByRole('checkbox', { name: 'Watch Gi2', checked: false }).waitFor();
     await uplink.getByText('Down').waitFor();
     await page.getByRole('button', { name: 'Speed' }).click();
     await page.getByRole('row').nth(1).getByLabel('Watch Gi2').waitFor();
