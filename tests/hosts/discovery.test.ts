@@ -118,6 +118,11 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
     ['restarts', 'systemctl restart opsbro-agent'],
     ['is down for longer than any timeout', `${STOP}; sleep 25; ${START}`],
     ['is killed', 'systemctl kill -s KILL opsbro-agent; sleep 3'],
+    [
+      'loses a query as it restarts',
+      `systemctl kill -s STOP opsbro-agent; sleep 0.5
+      systemctl kill -s KILL opsbro-agent; systemctl restart opsbro-agent`,
+    ],
     ['restarts repeatedly', 'for n in 1 4 7; do systemctl restart opsbro-agent; sleep $n; done'],
     [
       'has an invalid configuration',
@@ -125,16 +130,19 @@ describe.skipIf(!canRunHosts)('Redis on hosts that ran only the install command'
       systemctl restart opsbro-agent; sleep 12; cp -p /root/agent.yaml .; ${START}`,
     ],
   ])("no lookup fails while the client's own agent %s", async (_title, fault) => {
+    // A lost query reaches the standby only after 5 s, so its state is read between lookups.
     const script = `rm -f /run/recovered
       (${fault}
         opsbro agent wait-initialized --timeout 300
-        timeout 180 sh -c 'while systemctl -q is-active opsbro-dns-standby; do sleep 1; done'
-        sleep 2; touch /run/recovered) >/dev/null 2>&1 &
-      until [ -e /run/recovered ]; do
+        touch /run/recovered) >/dev/null 2>&1 &
+      rounds=0
+      until [ $rounds = 20 ]; do
         echo "resolvectl $(resolvectl query -4 redis.service.opsbro | grep -cwF -e ${first.address} -e ${second.address})"
         echo "glibc $(getent ahostsv4 redis.service.opsbro | grep -c STREAM)"
         echo "node $(getent ahostsv4 cache-1.node.opsbro | grep -c STREAM)"
         sleep 0.1
+        rounds=$((rounds + 1))
+        if [ ! -e /run/recovered ] || systemctl -q is-active opsbro-dns-standby; then rounds=0; fi
       done 2>&1 | sort -u`;
     expect((await sh(app, script)).trim()).toBe('glibc 2\nnode 1\nresolvectl 2');
     expect(await sh(app, 'systemctl show -P ActiveState opsbro-dns-standby')).toContain('inactive');
