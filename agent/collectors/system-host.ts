@@ -142,7 +142,7 @@ function createTextReader(): (path: string) => string {
 }
 
 /** Refers to a file without opening it; see open(2). */
-const O_PATH = 0o10000000;
+export const O_PATH = 0o10000000;
 
 /** Opening a device can have side effects, and the path may change after it was checked. */
 function readRegular(path: string, read: (path: string) => string): string | undefined {

@@ -122,6 +122,35 @@ describe.runIf(canRunPodman()).each(PODMAN_ENGINES)('container logs: %s', (title
     expect(gapsOf(rig)).toBe(0);
   });
 
+  /** Podman's own follower can miss output that just precedes the removal of its file. */
+  async function countAfterExit(options: string, before: string, last: string) {
+    const rig = await watching('podman', `--rm --log-driver k8s-file ${options}`);
+    if (before !== '') await write('podman', before);
+    await countOf(rig);
+    await engine.sh(`cat >in/script <<'END'\n${last}\nexit\nEND
+      sleep 1; echo >in/start; while podman container exists shop; do sleep 0.1; done`);
+    return [await countOf(rig), gapsOf(rig)];
+  }
+
+  test.each([
+    ['one line', '', 'echo old ERROR', 'echo ERROR', 1],
+    ['a terminal', '--tty', 'echo old ERROR', 'echo ERROR', 1],
+    ['standard error', '', 'echo é >&2', 'echo é ERROR >&2', 1],
+    ['no line break', '', 'echo', 'printf ERR; sleep 0.1; printf OR', 1],
+    ['a burst', '', 'echo', `${LONG_LINE}; yes ERROR | head -5000`, 5_001],
+    ['the first output', '', '', 'echo ERROR', 1],
+    ['a long log', '', 'seq 30000', 'echo ERROR', 1],
+    ['a size limit', '--log-opt max-size=1m', 'echo', 'echo ERROR', 1],
+  ])('podman --rm: the last output is counted: %s', async (_, ...row) => {
+    const [options, before, last, count] = row;
+    expect(await countAfterExit(options, before, last)).toEqual([count, 0]);
+  });
+
+  test('podman --rm: a rotation before the exit is a gap', async () => {
+    const [, gaps] = await countAfterExit('--log-opt max-size=50k', 'echo', 'seq 1500; echo ERROR');
+    expect(gaps).toBe(1);
+  });
+
   test.each(['docker', 'podman'])('%s: colours hide no line', async (program) => {
     const rig = await watching(program);
     await countOf(rig);
@@ -131,6 +160,11 @@ describe.runIf(canRunPodman()).each(PODMAN_ENGINES)('container logs: %s', (title
   });
 
   if (title.startsWith('Podman 5')) {
+    test('podman --rm: the last output in the journal is counted', async () => {
+      const last = 'yes ERROR | head -500';
+      expect(await countAfterExit('--log-driver journald', 'echo', last)).toEqual([500, 0]);
+    });
+
     test.each([0, 7])(
       'a journal that was idle for %i s is never read from its start',
       async (seconds) => {

@@ -139,6 +139,11 @@ export class EngineApi {
     }
   }
 
+  /** The user of a rootless engine that was found, and otherwise 0. */
+  get userId(): number {
+    return 'uid' in this.#endpoint ? this.#endpoint.uid : 0;
+  }
+
   /** Selects the engine's API version. Paths stay unversioned if a proxy blocks the ping. */
   async negotiate(signal: AbortSignal): Promise<void> {
     this.#prefix = '';

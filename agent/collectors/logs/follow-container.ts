@@ -64,7 +64,10 @@ export async function followContainer(
   const replaced =
     cursor && !isSame ? await finishReplaced(place, cursor, events, options) : undefined;
   const renamed = replaced ?? cursor?.renamed;
-  if (log === undefined) return { ...whileMissing(name, cursor, options), atMs, renamed };
+  if (log === undefined) {
+    options.lastOutput.release(options.key);
+    return { ...whileMissing(name, cursor, options), atMs, renamed };
+  }
   const known = cursor?.renamed?.id === log.id ? cursor.renamed : undefined;
   // A new container is read from its start.
   const from = isSame ? cursor : cursor && { ...known, runsBehind: 0 };
@@ -81,6 +84,7 @@ async function readCurrent(
   if (runs >= RUNS_BEHIND_MAX) addFlood(reading, `container ${log.name}`);
   const isResumed = from !== undefined && runs < RUNS_BEHIND_MAX;
   const position = await (isResumed ? read(log, from, options) : endOf(log, options));
+  await lastOutput.hold(key, log, options.signal);
   lastOutput.follow(key, log, position.last?.stamp ?? position.since);
   return { ...position, id: log.id, runsBehind: reading.isBehind ? runs + 1 : 0 };
 }
@@ -188,22 +192,17 @@ async function finishReplaced(
   if (id === undefined) return undefined;
   const { reading, lastOutput, key } = options;
   const onLine: OnLine = (text, line) => options.onLine(text, line) || true;
-  const kept = lastOutput.of(key, id);
   const renamed = await findContainerLog(place, options.signal, id);
   if (renamed !== undefined)
     return { ...(await read(renamed, cursor, { ...options, onLine })), id };
+  const kept = await lastOutput.of(key, id, cursor.last?.stamp);
   const reader = new EntryReader(cursor, onLine);
-  const isFound = await reader.readAfter(kept?.entries ?? [], true);
-  if (!isFound) await reader.readNewer(kept?.entries ?? []);
+  const isFound = await reader.readAfter(kept.entries, true);
+  if (!isFound) await reader.readNewer(kept.entries);
   reader.finish();
   // Following ends at the container's first exit.
   const hasRestarted = events.some((event) => event.id === id && event.isStart);
-  if (
-    kept === undefined ||
-    !isFound ||
-    hasRestarted ||
-    (cursor.last === undefined && !kept.isWhole)
-  )
+  if (!kept.hasEnd || !isFound || hasRestarted || (cursor.last === undefined && !kept.isWhole))
     addGap(
       reading,
       `Container ${place.container} was removed before its last lines were searched.`,

@@ -7,6 +7,7 @@ import {
 } from './container-log';
 import type { ObservedStart } from './lost-start';
 import { NameEvents } from './missed-containers';
+import { type KeptOutput, PodmanLogFile, sizeLimitOf } from './podman-log-file';
 
 interface Follower {
   readonly id: string;
@@ -22,6 +23,12 @@ interface Follower {
   hasFailed: boolean;
 }
 
+interface HeldFile {
+  readonly id: string;
+  readonly limitBytes: number;
+  readonly file: PodmanLogFile | undefined;
+}
+
 const BYTES_MAX = 1_048_576;
 const ENTRY_BYTES = 100;
 const TAIL = 100;
@@ -29,6 +36,7 @@ const TAIL = 100;
 /** Follows containers, because removing one deletes the lines that it wrote since the last run. */
 export class LastOutput {
   readonly #followers = new Map<string, Follower>();
+  readonly #files = new Map<string, HeldFile>();
   readonly #events = new Map<string, NameEvents>();
 
   /** @param key a log alert */
@@ -61,10 +69,42 @@ export class LastOutput {
     void read(follower, log, stamp);
   }
 
-  /** @returns `undefined` unless the container was followed to its end */
-  of(key: string, id: string): Pick<Follower, 'entries' | 'isWhole'> | undefined {
+  /** Holds Podman's log file. Every run does so again, because the file may have been replaced. */
+  async hold(key: string, log: ContainerLog, signal: AbortSignal): Promise<void> {
+    if (log.path === '' || log.needsSince) return this.release(key);
+    const known = this.#files.get(key);
+    const limitBytes =
+      (known?.id === log.id && known.limitBytes) || (await sizeLimitOf(log, signal));
+    const file = await PodmanLogFile.hold(log, limitBytes);
+    this.release(key);
+    this.#files.set(key, { id: log.id, limitBytes, file });
+  }
+
+  /** Frees the disk space of a deleted file. */
+  release(key: string): void {
+    this.#files.get(key)?.file?.close();
+    this.#files.delete(key);
+  }
+
+  /**
+   * @param stamp the time up to which the log was read
+   * @returns the last entries of a removed container, and whether they are known to reach its end
+   */
+  async of(
+    key: string,
+    id: string,
+    stamp: string | undefined,
+  ): Promise<KeptOutput & { readonly hasEnd: boolean }> {
     const follower = this.#followers.get(key);
-    return follower?.id === id && !follower.hasFailed ? follower : undefined;
+    const followed = follower?.id === id && !follower.hasFailed ? follower : undefined;
+    const held = this.#files.get(key);
+    const isFile = held?.id === id;
+    const stored = isFile ? await held.file?.tail(BYTES_MAX, stamp) : undefined;
+    // A limit in Podman's own configuration can also replace the file.
+    const isCurrent = stored !== undefined && lastSecondOf(stored) >= lastSecondOf(followed);
+    if (isCurrent) return { ...stored, hasEnd: true };
+    const { entries = [], isWhole = false } = followed ?? {};
+    return { entries, isWhole, hasEnd: followed !== undefined && !isFile };
   }
 
   /** Also known if following failed, as a rotation can cause. */
@@ -86,6 +126,7 @@ export class LastOutput {
       stream.abort();
       this.#followers.delete(key);
     }
+    for (const key of this.#files.keys()) if (!keys.includes(key)) this.release(key);
     for (const [key, events] of this.#events) {
       if (keys.includes(key)) continue;
       events.close();
@@ -117,6 +158,10 @@ async function read(
     follower.hasFailed = true;
   }
   follower.hasEnded = true;
+}
+
+function lastSecondOf(output: KeptOutput | undefined): number {
+  return Math.floor(Date.parse(output?.entries.at(-1)?.stamp ?? '') / 1_000) || 0;
 }
 
 function dropOlderHalf(follower: Follower): void {

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
-import { z } from 'zod';
 import { type ContainerLog, type LogEntry, logEntries } from './container-log';
+import { sizeLimitOf } from './podman-log-file';
 
 /** What the agent observed of a container before its first read. */
 export interface ObservedStart {
@@ -12,10 +12,6 @@ export interface ObservedStart {
 
 /** A container can fill a smaller log before the agent has reacted to its start event. */
 const SAFE_BYTES = 1_000_000;
-
-const podmanInspect = z.object({
-  HostConfig: z.object({ LogConfig: z.object({ Size: z.string() }) }),
-});
 
 /** Whether the first lines of a log without a position were rotated away, or may have been. */
 export async function mayHaveLostStart(
@@ -41,8 +37,5 @@ async function mayBeReplaced(log: ContainerLog, signal: AbortSignal): Promise<bo
   if (log.path === '' || log.startedMs === 0) return false;
   const stats = await stat(log.path).catch(() => undefined);
   if (stats?.birthtimeMs) return stats.birthtimeMs > log.startedMs + 1;
-  const found = await log.api
-    .get(`/libpod/containers/${log.id}/json`, podmanInspect, signal)
-    .catch(() => undefined);
-  return found === undefined || Number.parseFloat(found.HostConfig.LogConfig.Size) > 0;
+  return Number.isFinite(await sizeLimitOf(log, signal));
 }

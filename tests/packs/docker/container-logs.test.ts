@@ -80,7 +80,9 @@ test.each([
   await docker.run();
   if (restarts) docker.event('a');
   // The follower is not awaited, so its result is given.
-  using _of = vi.spyOn(LastOutput.prototype, 'of').mockReturnValue({ entries: [], isWhole: true });
+  using _of = vi
+    .spyOn(LastOutput.prototype, 'of')
+    .mockResolvedValue({ entries: [], isWhole: true, hasEnd: true });
   docker.remove('a');
   docker.start('b', `${stamp(1)}ERROR\r\n`);
   expect(await docker.run()).toEqual([1, gaps]);
