@@ -148,29 +148,21 @@ test('it enrols, gossips with a Linux agent and is live on the dashboard', async
 
 test('deployed packs replace each other', async () => {
   write(join(work, 'packs/shop/pack.yaml'), 'name: shop\nversion: 1.0.0\nsummary: Test.\n');
+  // Other tests load this machine, and a check that starts to fail would hold the rollout.
+  for (const check of ['linux/checks/cpu', 'linux/checks/load-average', 'windows/checks/cpu'])
+    write(join(work, `packs/${check}.yaml`), 'enabled: false\n');
   for (const name of ['first', 'second']) {
     write(
       join(work, 'packs/shop/checks/revision.yaml'),
       `summary: Revision\ncritical_if: "False"\nok_output: ${name} revision\n`,
     );
-    // A push is refused until the previous rollout has finished.
+    const plan = ['--waves', 'all', '--hold', '10s'];
+    server('packs', 'push', join(work, 'packs'), '--reason', name, ...plan);
     await expect
-      .poll(
-        () =>
-          server(
-            'packs',
-            'push',
-            join(work, 'packs'),
-            '--reason',
-            name,
-            '--waves',
-            'all',
-            '--hold',
-            '10s',
-          ),
-        { interval: 5_000 },
-      )
-      .toMatch(/revision/i);
+      .poll(() => JSON.parse(server('packs', 'rollout', 'status', '--json'))[0], {
+        interval: 5_000,
+      })
+      .toMatchObject({ state: 'done', reason: '', why: name });
     await expect.poll(() => output('monitoring state')).toContain(`${name} revision`);
   }
 });
