@@ -99,7 +99,7 @@ async function looks(durationMs: number): Promise<void> {
   });
   // With a shared database, a request waits there for a server that holds the connection.
   while (!isIdle) {
-    await Promise.race([idle, sleep(20)]);
+    await Promise.race([idle, sleep(20, undefined, { ref: false })]);
     if (!isIdle) await clock.advance(100);
   }
 }
