@@ -28,6 +28,14 @@ function isLast(all: readonly Condition[], at: number): boolean {
   return all.findLastIndex(({ key }) => key === all[at]?.key) === at;
 }
 
+/** Whether a subject recovers from a problem and then fails again. */
+function hasRelapse(all: readonly Condition[]): boolean {
+  return all.some(({ key, severity }, at) => {
+    const fails = (other: Condition) => other.key === key && other.severity !== 'ok';
+    return severity === 'ok' && all.slice(0, at).some(fails) && all.slice(at).some(fails);
+  });
+}
+
 /** All notifications when the updates arrive in this order, one second apart. */
 function heard(conditions: readonly Condition[]) {
   const room = new Watchroom();
@@ -53,7 +61,10 @@ test(`i) notifications do not depend on the arrival order of reports (seed ${see
     );
   fc.assert(
     fc.property(shuffled, ([inOrder, mixed]) => {
-      expect(heard(mixed)).toEqual(heard(inOrder));
+      // A relapse reopens its own incident, so the grouping shows whether the recovery was seen.
+      const compared = (all: readonly Condition[]) =>
+        heard(all).map((one) => (hasRelapse(inOrder) ? { ...one, id: '', titles: [] } : one));
+      expect(compared(mixed)).toEqual(compared(inOrder));
     }),
     { seed, numRuns },
   );

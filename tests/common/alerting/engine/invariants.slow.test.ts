@@ -25,7 +25,7 @@ const RULES: readonly (readonly [Rule, string])[] = [
   ['e', 'nothing is notified twice, across restarts or under another name'],
   ['f', 'a silence applies on its days and hours, also across DST changes'],
   ['g', 'problems behind a down or just recovered node or relay are inhibited'],
-  ['h', 'flapping starts and ends alternately'],
+  ['h', 'only a rise to critical is notified between the start and end of flapping'],
   ['ack', 'an acknowledged incident gets weekly reminders, but no escalation or worsening update'],
   ['taken', 'acknowledgements stay in sync with channels that support them'],
   ['needs', 'problems explained by a role dependency are inhibited'],

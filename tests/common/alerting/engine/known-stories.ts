@@ -38,4 +38,14 @@ export const KNOWN_STORIES: readonly Story[] = [
       pass(23 * HOUR),
     ],
   },
+  // A flapping warning becomes critical, which is notified.
+  {
+    startMs,
+    events: [
+      { ...flaps, severity: 'warning' },
+      pass(6 * MINUTE),
+      { ...flaps, severity: 'critical' },
+      pass(6 * MINUTE),
+    ],
+  },
 ];

@@ -112,7 +112,9 @@ export class ToldLedger {
     const isReminder = isSame && atMs - known.atMs >= HOUR - SECOND;
     if (isReminder) return;
     if (isSame) this.#fault('e', `${name} is ${severity}, as before`);
-    if (known.isFlapping && change.isFlapping) this.#fault('h', `${name} starts flapping twice`);
+    const isNewlyCritical = severity === 'critical' && known.severity !== 'critical';
+    if (known.isFlapping && change.isFlapping && !isNewlyCritical)
+      this.#fault('h', `${name} starts flapping twice`);
   }
 
   #fault(rule: Rule, text: string): void {

@@ -36,7 +36,7 @@ export class WatchedFleet {
     checkOf(name, 'linux.disks', 'ok', { zone, groups, causes: ['role:linux.base'] }),
     checkOf(name, 'linux.memory', 'ok', { zone, groups, causes: CAUSES[name] }),
   ]).concat(['/', '/my data'].map((item) => checkOf('n2', 'linux.inodes', 'ok', { item })));
-  /** Names of the subjects whose last problem ended by removal. */
+  /** Names of the subjects that were removed while failing, and have not reported since. */
   readonly removed = new Set<string>();
   readonly #worked = new Set<string>();
 
@@ -80,7 +80,7 @@ export class WatchedFleet {
     const known = this.#heard.get(condition.key);
     if ((known?.order ?? 0) >= (condition.order ?? 0)) return;
     this.#heard.set(condition.key, condition);
-    if (condition.severity !== 'ok') this.removed.delete(nameOf(condition));
+    this.removed.delete(nameOf(condition));
     if (known?.severity !== condition.severity) this.#changedMs.set(condition.key, nowMs);
     if (condition.severity !== 'ok') this.#endedMs.delete(condition.key);
     else if ((known?.severity ?? 'ok') !== 'ok') this.#endedMs.set(condition.key, nowMs);
