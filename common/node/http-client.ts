@@ -82,7 +82,9 @@ export async function openDirect(
 ): Promise<IncomingMessage> {
   const send = new URL(url).protocol === 'https:' ? (await import('node:https')).request : request;
   const { method = 'GET', headers = {}, body } = options;
-  const settings = { method, headers, signal: signalOf(options), agent: false, ...connection };
+  // Without its own `timeout`, a request inherits that of its agent: 5 seconds for the global one.
+  const defaults = { agent: false, timeout: 0 };
+  const settings = { method, headers, signal: signalOf(options), ...defaults, ...connection };
   return new Promise<IncomingMessage>((resolve, reject) => {
     const outgoing = send(url, settings, resolve).on('error', reject);
     outgoing.on('timeout', () => outgoing.destroy(new Error('no response'))).end(body);
