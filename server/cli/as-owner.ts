@@ -3,6 +3,7 @@ import { open } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { AppError, messageOf } from '@/common/base/errors';
+import { withoutLeftovers } from './empty-directories';
 
 /** The owner of the server's directory, if root is working in another user's data. */
 export function otherOwnerOf(directory: string): Pick<Stats, 'uid' | 'gid'> | undefined {
@@ -47,7 +48,7 @@ export async function asOwnerWithFile<Result>(
     throw new AppError('INVALID', `Cannot copy ${file} to ${directory}: ${messageOf(cause)}.`);
   };
   const source = await open(file).catch(unreadable);
-  return await asOwner(directory, async () => {
+  const withCopy = async (): Promise<Result> => {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     const copy = join(mkdtempSync(join(directory, 'restore-')), basename(file));
     try {
@@ -59,5 +60,6 @@ export async function asOwnerWithFile<Result>(
     } finally {
       rmSync(dirname(copy), { recursive: true, force: true });
     }
-  });
+  };
+  return await asOwner(directory, () => withoutLeftovers(directory, withCopy));
 }

@@ -7,6 +7,7 @@ import {
 } from '@/common/node/remote/credentials';
 import { parseToken } from '@/server/access/tokens/token-format';
 import type { CliTools } from './define-command';
+import { holdsNothing } from './empty-directories';
 import type { CliEnvironment } from './env';
 
 type Options = Readonly<Record<string, unknown>>;
@@ -55,7 +56,7 @@ async function defaultChoice(
   if (await isRunning(tools))
     return (await knowsToken(tools, environment)) ? 'local' : 'local-with-warning';
   const { service, data, databaseUrl, remote } = environment;
-  const hasData = canWrite(tools.places.serverDirectory({}));
+  const hasData = hasWritableData(tools.places.serverDirectory({}));
   if (hasData && (service ?? data) !== undefined) return 'local';
   // These work while no server runs, and a restore even on a host that has never had one.
   const worksOffline = needsHost || (path === 'backup' && (hasData || databaseUrl !== undefined));
@@ -126,10 +127,10 @@ async function knowsToken(
   }
 }
 
-function canWrite(directory: string): boolean {
+function hasWritableData(directory: string): boolean {
   try {
     accessSync(directory, constants.W_OK);
-    return true;
+    return !holdsNothing(directory);
   } catch {
     return false;
   }

@@ -10,6 +10,7 @@ import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';
 import { asOwner } from './as-owner';
 import { defaultServerData } from './default-data';
+import { withoutLeftovers } from './empty-directories';
 import type { CliEnvironment } from './env';
 import { loadPostgres } from './load-postgres';
 
@@ -75,7 +76,7 @@ export function createCliLocations(environment: CliEnvironment, projectDirectory
     work: (directory: string) => Promise<Result>,
   ): Promise<Result> {
     const folder = serverDirectory(options);
-    return asOwner(folder, async () => {
+    const withLock = async (): Promise<Result> => {
       if (serviceAt(options) !== undefined) assertServiceData(dirname(folder));
       mkdirSync(folder, { recursive: true, mode: 0o700 });
       const directory = resolveDataDirectory(join(folder, 'pg'));
@@ -87,7 +88,8 @@ export function createCliLocations(environment: CliEnvironment, projectDirectory
       } finally {
         await lock.release();
       }
-    });
+    };
+    return asOwner(folder, () => withoutLeftovers(folder, withLock));
   }
 
   return {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { AppError } from '@/common/base/errors';
 import { isSourceCheckout } from '@/common/node/install-layout.mjs';
 import { consolePath } from '@/server/api/console/console-path';
+import { holdsNothing } from './empty-directories';
 import { readUserDataDirectory } from './env';
 import type { InstalledService } from './installed-service';
 import { SERVICE_DATA_DIRECTORY } from './service-unit';
@@ -17,7 +18,10 @@ export function defaultServerData(projectDirectory: string, service?: InstalledS
   const own = isCheckout ? join(projectDirectory, 'var') : readUserDataDirectory();
   if (isCheckout && !service?.commandLine.includes(join(projectDirectory, 'dist'))) return own;
   const candidates = new Set([own, service?.data ?? SERVICE_DATA_DIRECTORY]);
-  const existing = [...candidates].filter((data) => existsSync(data));
+  // A service's directory is empty until its first start, or a restore.
+  const existing = [...candidates].filter((data) =>
+    data === own ? !holdsNothing(data) : existsSync(data),
+  );
   const running = existing.find((data) => existsSync(consolePath(join(data, 'server'))));
   if (running !== undefined) return running;
   if (service !== undefined && existing.length > 1 && mayManage(service.data)) {

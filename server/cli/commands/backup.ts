@@ -24,6 +24,7 @@ import {
 import { asOwnerWithFile, otherOwnerOf } from '../as-owner';
 import { closing } from '../cli-locations';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
+import { withoutLeftovers } from '../empty-directories';
 import { loadPostgres } from '../load-postgres';
 import { databaseUrlFileOption, flag, SERVER_OPTIONS, text } from '../options';
 
@@ -81,10 +82,11 @@ interface Written {
 }
 
 async function backup(tools: CliTools, options: BackupOptions): Promise<void> {
-  const { out } = tools;
+  const { out, places } = tools;
   if (options.to !== undefined) assertWritable(resolve(options.to));
   const { file, sizeBytes } =
-    (await byServer(tools, options)) ?? (await backUpDirectly(tools, options));
+    (await byServer(tools, options)) ??
+    (await withoutLeftovers(places.backupDirectory(options), () => backUpDirectly(tools, options)));
   out.done();
   if (options.json) return out.json({ file, sizeBytes, keys: options.keys });
   out.line(

@@ -1,7 +1,12 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { copyDataDirectory, copyTemplate, createDataDirectory } from '../create-data-directory';
+import {
+  copyDataDirectory,
+  copyTemplate,
+  createDataDirectory,
+  syncTree,
+} from '../create-data-directory';
 import { openPgliteSession, openScratchSession } from './pglite-session';
 import type { TransferSession } from './transfer-session';
 
@@ -26,7 +31,24 @@ export async function openFreshDatabase(
   return await openPgliteSession(directory);
 }
 
-/** The same without fsync, for a database that is deleted after use. */
+/** Fills a fresh database, then closes and syncs it. A failure removes its directory. */
+export async function fillFreshDatabase<Result>(
+  directory: string,
+  template: string | undefined,
+  fill: (session: TransferSession) => Promise<Result>,
+): Promise<Result> {
+  try {
+    const session = await openFreshDatabase(directory, template);
+    const result = await fill(session).finally(() => session.close());
+    syncTree(directory);
+    return result;
+  } catch (error) {
+    rmSync(directory, { recursive: true, force: true });
+    throw error;
+  }
+}
+
+/** Like `openFreshDatabase`, without fsync, for a database that is deleted after use. */
 export async function openScratchDatabase(
   directory: string,
   template: string | undefined = TEMPLATES.find(isTemplate),

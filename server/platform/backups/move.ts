@@ -2,11 +2,10 @@ import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import { syncTree } from '@/server/db/create-data-directory';
 import { syncDirectory } from '@/server/db/durable-node-fs';
 import { type MoveOptions, moveDatabase } from '@/server/db/transfer/copy-database';
 import type { TransferResult } from '@/server/db/transfer/fill-database';
-import { openFreshDatabase } from '@/server/db/transfer/fresh-database';
+import { fillFreshDatabase } from '@/server/db/transfer/fresh-database';
 import { rowsOf, type TransferSession } from '@/server/db/transfer/transfer-session';
 import type { AuditLink } from '../audit/audit-chain';
 import type { AuditAuthor } from '../audit/audit-change';
@@ -52,16 +51,10 @@ export async function moveToDirectory(
 ): Promise<TransferResult> {
   assertNoDatabase(directory);
   const draft = `${directory}.moving`;
-  const target = await openFreshDatabase(draft, options.template);
-  let filled: TransferResult;
-  let link: AuditLink;
-  try {
-    filled = await moveDatabase(source, target, options);
-    link = await record(source, target, options);
-  } finally {
-    await target.close();
-  }
-  syncTree(draft);
+  const { filled, link } = await fillFreshDatabase(draft, options.template, async (target) => ({
+    filled: await moveDatabase(source, target, options),
+    link: await record(source, target, options),
+  }));
   rmSync(directory, { recursive: true, force: true });
   renameSync(draft, directory);
   syncDirectory(dirname(directory));

@@ -2,7 +2,6 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Clock } from '@/common/base/clock';
 import { assertOwner } from '@/server/db/assert-owner';
-import { syncTree } from '@/server/db/create-data-directory';
 import { readMigrations } from '@/server/db/migrate';
 import { type BackupHeader, madeAtText } from '@/server/db/transfer/backup-format';
 import { levelOf } from '@/server/db/transfer/backup-schema-version';
@@ -13,7 +12,7 @@ import {
   fillDatabase,
   type TransferResult,
 } from '@/server/db/transfer/fill-database';
-import { openFreshDatabase } from '@/server/db/transfer/fresh-database';
+import { fillFreshDatabase } from '@/server/db/transfer/fresh-database';
 import { readBackup } from '@/server/db/transfer/read-backup';
 import { type StageOptions, stageFolder } from '@/server/db/transfer/server-files';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';
@@ -52,14 +51,9 @@ export async function restoreDirectory(options: RestoreDirectoryOptions): Promis
   const { directory, file, clock } = options;
   const content = await check(options);
   const draft = `${directory}.restoring`;
-  const session = await openFreshDatabase(draft, options.template);
-  let filled: AuditedTransfer;
-  try {
-    filled = await fill(session, content, options);
-  } finally {
-    await session.close();
-  }
-  syncTree(draft);
+  const filled = await fillFreshDatabase(draft, options.template, (session) =>
+    fill(session, content, options),
+  );
   const place = basename(directory);
   const wallMs = clock.wallMs();
   const folder = dirname(directory);

@@ -12,9 +12,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { asOwnerWithFile } from '@/server/cli/as-owner';
 import { createCliLocations } from '@/server/cli/cli-locations';
+import { defaultServerData } from '@/server/cli/default-data';
 import type { CliEnvironment } from '@/server/cli/env';
 import { serviceOf } from '@/server/cli/installed-service';
 import { recordLastDatabase } from '@/server/db/last-database';
@@ -29,7 +30,10 @@ beforeEach(() => {
   data = join(root, 'my data');
   mkdirSync(join(data, 'server'), { recursive: true });
 });
-afterEach(() => rmSync(root, { recursive: true }));
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(root, { recursive: true });
+});
 
 function locations(change: Partial<CliEnvironment> = {}) {
   return createCliLocations({ data: undefined, databaseUrl: undefined, user: '', ...change }, root);
@@ -90,6 +94,24 @@ test('unreadable service settings do not select the embedded database', () => {
     `Environment="OPSBRO_DATA=${data}"\nEnvironmentFiles=${root} (ignore_errors=yes)`,
   );
   expect(() => locations({ service }).databaseUrl({ data })).toThrow('as root');
+});
+
+test('a failed command keeps the files that it has written', async () => {
+  const fresh = join(root, 'fresh');
+  const failing = locations().withDirectory({ data: fresh }, async (directory) => {
+    writeFileSync(`${directory}.swap`, '[]');
+    throw new Error('interrupted');
+  });
+  await expect(failing).rejects.toThrow('interrupted');
+  expect(readdirSync(join(fresh, 'server'))).toContain('pg.swap');
+});
+
+test("a user's empty data directory does not compete with that of the service", () => {
+  vi.stubEnv('XDG_DATA_HOME', root);
+  mkdirSync(join(root, 'opsbro', 'server', 'pg.lock'), { recursive: true });
+  expect(defaultServerData(root, serviceWith(''))).toBe(data);
+  recordLastDatabase(join(root, 'opsbro', 'server'), undefined);
+  expect(() => defaultServerData(root, serviceWith(''))).toThrow('two data directories');
 });
 
 test.skipIf(process.getuid?.() !== 0)(

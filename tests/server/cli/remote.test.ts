@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, mkdirSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openAlertClient } from '@/agent/cli/alert-client';
@@ -7,6 +7,7 @@ import { writeLogin } from '@/common/node/remote/login-file';
 import { readRemoteSettings } from '@/common/node/remote/remote-settings';
 import { HOST_COMMANDS } from '@/server/cli/choose-server';
 import { COMMANDS } from '@/server/cli/command-list';
+import { recordLastDatabase } from '@/server/db/last-database';
 import { apiToken } from '@/tests/support/api-token';
 import { type ConsoleRig, runServerCommandIn, startConsoleRig } from '@/tests/support/console-rig';
 import { admin, startTestServer, type TestServer } from '@/tests/support/test-server';
@@ -240,11 +241,41 @@ describe('on a server host', () => {
   test("a stopped server is not reported with another's status", async () => {
     const data = local.folder();
     mkdirSync(join(data, 'server'));
+    recordLastDatabase(join(data, 'server'), undefined);
     expect((await run('status', variables, data)).stderr).toContain('No server is running');
   });
 
   test('a restore on a new host still reads its file, after a warning', async () => {
     const { stderr } = await run('restore missing.backup');
     expect(stderr).toMatch(/^Warning: .* must run on the server host.*\n.*missing\.backup/);
+  });
+});
+
+describe('on a host without a server', () => {
+  test.each([
+    'backup',
+    'backup --to OUT/a.backup',
+    'check',
+    'restore missing.backup',
+    'restore IN/damaged.backup',
+    'restore IN/damaged.backup --database-url-file IN/url',
+    'backup --database-url-file IN/url',
+    'move --to-postgres --database-url-file IN/url',
+    'move --from-postgres --database-url-file IN/url',
+    'builds publish IN',
+    'setup-link',
+    'packs pull OUT/packs',
+  ])('%s fails and leaves nothing behind', async (words) => {
+    const out = local.folder();
+    const input = local.folder({ 'damaged.backup': 'text', url: `postgresql:///none?host=${out}` });
+    const line = words.replaceAll('IN', input).replace(' OUT', ` ${out}`);
+    expect((await run(line, {}, join(out, 'new', 'data'))).code).not.toBe(0);
+    expect(readdirSync(out)).toEqual([]);
+  });
+
+  test('empty directories from a failed command of 0.4.0 do not select this host', async () => {
+    const data = local.folder();
+    mkdirSync(join(data, 'server', 'pg.lock'), { recursive: true });
+    expect((await run('status', variables, data)).stdout).toContain(server.url);
   });
 });

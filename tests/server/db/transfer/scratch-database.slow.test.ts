@@ -1,7 +1,11 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { openFreshDatabase, openScratchDatabase } from '@/server/db/transfer/fresh-database';
+import {
+  fillFreshDatabase,
+  openFreshDatabase,
+  openScratchDatabase,
+} from '@/server/db/transfer/fresh-database';
 import { findTestTemplate } from '../../../support/test-database';
 import { testFolder } from './transfer-rig';
 
@@ -38,4 +42,14 @@ test('the database of a real restore is synced', async () => {
   const { opening, writing } = await countSyncs(openFreshDatabase);
   expect(opening).toBeGreaterThan(0);
   expect(writing).toBeGreaterThan(0);
+});
+
+test('a restore or move that fails leaves no partial database', async () => {
+  using folder = testFolder();
+  const draft = folder.file('pg.restoring');
+  const filling = fillFreshDatabase(draft, await findTestTemplate(), (session) =>
+    session.script('SELECT FROM missing'),
+  );
+  await expect(filling).rejects.toThrow('missing');
+  expect(fs.existsSync(draft)).toBe(false);
 });
