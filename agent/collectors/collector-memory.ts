@@ -19,7 +19,7 @@ export class CollectorMemory {
   constructor(file?: MemoryFile) {
     const stored = file && new StoredState({ ...file, form: z.record(z.string(), z.unknown()) });
     this.#values = new Map(Object.entries(stored?.read() ?? {}));
-    const write = (): void => stored?.write(Object.fromEntries(this.#values));
+    const write = (): void => void stored?.write(Object.fromEntries(this.#values));
     this.#writer = file && new StateWriter({ clock: file.clock, write });
   }
 

@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { RetentionClock } from '@/agent/platform/retention-clock';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import { unlinkIfThere, writeFileAtomic } from '@/common/node/atomic-file';
-import type { FileHash, KnownChange, Permissions } from './change';
+import { type FileHash, type KnownChange, objectOf, type Permissions } from './change';
+import { type Discarded, DiscardedChanges } from './discarded-changes';
 import { FileBackups } from './file-backups';
 
 /** A path's state before a change. */
@@ -43,6 +44,20 @@ export interface JournalEntry {
 /** A change whose previous state is backed up. */
 type Prepared = Pick<JournalEntry, 'change' | 'before'>;
 
+export interface ChangeJournalDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** The changes that a pass may still restore. No limit removes them. */
+  readonly open: { openIds(): ReadonlySet<string>; release(id: string): void };
+}
+
+/** The changes that a rollback cannot revert, because the journal no longer has them. */
+export interface JournalGaps {
+  readonly discarded: readonly Discarded[];
+  /** The error for each entry. */
+  readonly unreadable: readonly string[];
+}
+
 const RETENTION_MS = 30 * 86_400_000;
 const RETAINED_MAX = 1_000;
 const ID = /^[0-9a-z]{9}-[0-9a-f]{8}$/;
@@ -65,9 +80,15 @@ export class ChangeJournal {
   readonly #log: Log;
   readonly #copies: FileBackups;
   readonly #retention: RetentionClock;
+  readonly #open: ChangeJournalDeps['open'];
+  readonly #discarded: DiscardedChanges;
+  /** The IDs of reverted changes, once the journal has been read for them. */
+  #undone: Set<string> | undefined;
   #stamp = 0;
 
-  constructor(directory: string, { clock, log }: { readonly clock: Clock; readonly log: Log }) {
+  constructor(directory: string, { clock, log, open }: ChangeJournalDeps) {
+    this.#open = open;
+    this.#discarded = new DiscardedChanges({ log, path: join(directory, 'discarded') });
     this.#directory = directory;
     this.#copies = new FileBackups(directory);
     this.#retention = new RetentionClock(directory, clock);
@@ -88,7 +109,8 @@ export class ChangeJournal {
     this.#stamp = Math.max(atMs, this.#stamp + 1);
     const id = `${this.#stamp.toString(36).padStart(9, '0')}-${randomBytes(4).toString('hex')}`;
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    this.#purge();
+    // A revert needs older entries and their backups.
+    if (!by.rule.startsWith(UNDO)) this.#purge();
     try {
       const begun = { id, atMs, ...by, ...(await prepare(this.#copies.folderOf(id))) };
       writeFileAtomic(this.#pathOf(id, BEGUN), JSON.stringify(begun));
@@ -107,10 +129,12 @@ export class ChangeJournal {
     }
     renameSync(this.#pathOf(id, BEGUN), this.#pathOf(id));
     this.#copies.settle(id, true);
+    if (entry.rule.startsWith(UNDO)) this.#undone?.add(entry.rule.slice(UNDO.length));
   }
 
   /** Discards the entry of a change that was not applied. */
   drop({ id }: JournalEntry): void {
+    this.#open.release(id);
     unlinkIfThere(this.#pathOf(id, BEGUN));
     this.#copies.settle(id, false);
   }
@@ -120,41 +144,69 @@ export class ChangeJournal {
     return this.#readable(this.#ids(BEGUN), BEGUN);
   }
 
-  has(id: string): boolean {
-    return ID.test(id) && this.#ids().includes(id);
-  }
-
-  /** @throws {AppError} NOT_FOUND */
+  /** @throws {AppError} NOT_FOUND; INVALID if its entry is damaged */
   find(id: string): JournalEntry {
-    if (!this.has(id)) {
+    if (!ID.test(id) || !existsSync(this.#pathOf(id))) {
       const message = `change ${id.slice(0, 40)} not found; changes are kept for 30 days`;
       throw new AppError('NOT_FOUND', message);
     }
-    return this.#read(this.#pathOf(id));
+    return this.#read(id);
+  }
+
+  /**
+   * The entry of an open change, even if it could not be marked as finished.
+   * @throws {AppError} INVALID
+   */
+  findOpen(id: string): JournalEntry {
+    return this.#read(id, existsSync(this.#pathOf(id, BEGUN)) ? BEGUN : '');
   }
 
   /** Changes by rules, oldest first, except reverted ones. */
   since(fromMs: number): readonly JournalEntry[] {
-    const ids = this.#ids().filter((id) => timeOf(id) >= fromMs);
-    const entries = this.#readable(ids);
-    const undone = new Set(entries.map(({ rule }) => rule).filter((rule) => rule.startsWith(UNDO)));
-    return entries.filter(({ id, rule }) => !rule.startsWith(UNDO) && !undone.has(UNDO + id));
+    const undone = this.#undoneIds();
+    const ids = this.#ids().filter((id) => timeOf(id) >= fromMs && !undone.has(id));
+    return this.#readable(ids).filter(({ rule }) => !rule.startsWith(UNDO));
+  }
+
+  /** What `since` lacks. */
+  gapsSince(fromMs: number): JournalGaps {
+    const undone = this.#undoneIds();
+    const ids = this.#ids().filter((id) => timeOf(id) >= fromMs && !undone.has(id));
+    const unreadable = ids.filter((id) => this.#readable([id]).length === 0).map(damagedText);
+    return { discarded: this.#discarded.since(fromMs), unreadable };
+  }
+
+  #undoneIds(): ReadonlySet<string> {
+    this.#undone ??= new Set(
+      this.#ids()
+        .flatMap((id) => this.#readable([id]).map(({ rule }) => rule))
+        .filter((rule) => rule.startsWith(UNDO))
+        .map((rule) => rule.slice(UNDO.length)),
+    );
+    return this.#undone;
   }
 
   /** Logs and skips unreadable entries. */
   #readable(ids: readonly string[], end = ''): readonly JournalEntry[] {
     return ids.flatMap((id) => {
       try {
-        return [this.#read(this.#pathOf(id, end))];
+        return [this.#read(id, end)];
       } catch (error) {
-        this.#log.warn('failed to read a stored change', { id, reason: messageOf(error) });
+        const reason = messageOf(AppError.is(error) ? error.cause : error);
+        this.#log.warn('failed to read a stored change', { id, reason });
         return [];
       }
     });
   }
 
-  #read(path: string): JournalEntry {
-    return JSON.parse(readFileSync(path, 'utf8')) as JournalEntry;
+  #read(id: string, end = ''): JournalEntry {
+    try {
+      const entry = JSON.parse(readFileSync(this.#pathOf(id, end), 'utf8')) as JournalEntry;
+      if (entry.rule && entry.change?.is && entry.before?.is) return entry;
+      throw new Error('the entry is incomplete');
+    } catch (cause) {
+      throw new AppError('INVALID', damagedText(id), { cause });
+    }
   }
 
   #pathOf(id: string, end = ''): string {
@@ -173,17 +225,36 @@ export class ChangeJournal {
   }
 
   #purge(): void {
-    const ids = this.#ids();
-    const nowMs = this.#retention.read(ids.map(timeOf).at(-1));
+    const open = this.#open.openIds();
+    const all = this.#ids();
+    const ids = all.filter((id) => !open.has(id));
+    const nowMs = this.#retention.read(all.map(timeOf).at(-1));
     const ageMs = (id: string) => nowMs - timeOf(id);
     const surplus = Math.max(0, ids.length + 1 - RETAINED_MAX);
     const gone = new Set(ids.filter((id, at) => at < surplus || ageMs(id) > RETENTION_MS));
-    for (const id of gone) unlinkIfThere(this.#pathOf(id));
+    this.#discarded.add([...gone].flatMap((id) => this.#summaryOf(id)));
+    for (const id of gone) {
+      unlinkIfThere(this.#pathOf(id));
+      this.#undone?.delete(id);
+    }
     // Remove partial entries left by an agent that exited while writing.
     for (const id of this.#ids(`${BEGUN}.new`)) unlinkIfThere(this.#pathOf(id, `${BEGUN}.new`));
     const known = new Set([...ids, ...this.#ids(BEGUN)]);
-    this.#copies.purge((id) => !gone.has(id) && (known.has(id) || ageMs(id) < PREPARED_MS));
+    this.#copies.purge((id) => !gone.has(id) && (known.has(id) || ageMs(id) < PREPARED_MS), open);
   }
+
+  /** Empty unless a rollback would have to revert it. */
+  #summaryOf(id: string): Discarded[] {
+    return this.#readable([id]).flatMap(({ rule, version, type, atMs, change }) =>
+      type === undefined || this.#undoneIds().has(id)
+        ? []
+        : [{ rule, version, type, atMs, objects: [objectOf(change)] }],
+    );
+  }
+}
+
+function damagedText(id: string): string {
+  return `the journal entry of change ${id} is missing or damaged`;
 }
 
 function timeOf(id: string): number {

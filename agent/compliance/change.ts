@@ -185,6 +185,11 @@ export function objectOf(change: Change): string {
   return change.is === 'command' ? change.object : change.path;
 }
 
+/** Whether a restore reverts it. Directories and the effects of programs stay. */
+export function writesFile({ is }: Change): boolean {
+  return is !== 'command' && is !== 'directory';
+}
+
 /** The services that a change stops, if only for a moment. */
 export function interruptedBy(change: Change): readonly string[] {
   if (change.is !== 'command' || change.interrupts !== true) return [];

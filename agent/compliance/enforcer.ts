@@ -11,19 +11,22 @@ import {
   interruptedBy,
   type KnownChange,
   objectOf,
+  writesFile,
 } from './change';
 import type { ChangeBudget } from './change-budget';
-import { type ChangeJournal, type JournalEntry, UNDO } from './change-journal';
+import { type ChangeJournal, type JournalEntry, type JournalGaps, UNDO } from './change-journal';
 import { isRestored, type StateView, withState } from './command-state';
+import { failureReason } from './files/failure-reason';
 import type { FileWriter } from './files/file-writer';
 import { approveChange } from './packages/simulate-change';
 import type { PauseSwitch } from './pause-switch';
 import { postCommand } from './post-command';
+import { compareWithPrevious, type Unrestored, unrestoredText } from './previous-state';
 import type { ChangeAuthor, RemediationLoops } from './remediation-loops';
 import { failureText, type Hold } from './rule-outcome';
 import { runCommand } from './run-command';
-import { applyParts, partsOf, rollBackParts } from './tree-parts';
-import { undoOf } from './undo-change';
+import { applyParts, filePartsOf, partsOf, rollBackParts } from './tree-parts';
+import { undoOf, undoOfFile } from './undo-change';
 import { unpack } from './unpack';
 
 export interface EnforcerDeps extends StateView {
@@ -56,9 +59,11 @@ export interface ChangeOptions {
   readonly sharedWith?: readonly ChangeAuthor[];
   /** Whether it counts towards the changes per minute if it succeeds. */
   readonly usesBudget?: boolean;
-  /** Receives the change's ID once its backup exists, before the host changes. */
+  /** Receives the change's ID once its backup exists. If it throws, the host is not changed. */
   readonly onBegin?: ((id: string) => void) | undefined;
 }
+
+type Author = Pick<JournalEntry, 'rule' | 'version' | 'type'>;
 
 /**
  * The only path by which rules change the host. Immediately before each change it checks the pause
@@ -110,18 +115,46 @@ export class Enforcer {
   }
 
   /**
-   * Reverts a file change of a pass that failed.
-   * @returns `undefined` if the change was never made or is already reverted
-   * @throws {AppError} if the file has changed since
+   * Reverts a file change of a pass that failed. Call `unrestored` after the last one.
+   * @returns the ID of the reverting change, if one was needed and could be recorded
+   * @throws {AppError} if the file has changed since, or its backup is lost
    */
   async restore(id: string): Promise<string | undefined> {
-    const { journal, files } = this.#deps;
-    if (!journal.has(id)) return undefined;
-    const entry = journal.find(id);
-    const { change } = entry;
-    if (change.is === 'file' && ((await files.text(change.path)) ?? null) === change.was)
-      return undefined;
-    return this.#carryOut(undoOf(entry), { rule: UNDO + id });
+    const { journal, writer, log } = this.#deps;
+    const entry = journal.findOpen(id);
+    const change = await this.#reversalOf(entry);
+    if (change === undefined || change.is === 'command') return undefined;
+    const begun = await this.#begin(change, { rule: UNDO + id }).catch((error: unknown) => {
+      log.warn('restoring without a journal entry', { id, reason: messageOf(error) });
+    });
+    if (begun !== undefined) return this.#complete(begun);
+    // A full disk must not keep rejected files in place.
+    for (const part of change.is === 'tree' ? change.parts : [change])
+      await writer.apply(part, tempName(entry));
+    return undefined;
+  }
+
+  /**
+   * Compares the files of these changes with their state before the first one.
+   * @param ids oldest first
+   * @returns those that differ, by change; the path is empty if the change's entry is lost
+   */
+  async unrestored(ids: readonly string[]): Promise<Map<string, readonly Unrestored[]>> {
+    const found = new Map<string, readonly Unrestored[]>();
+    const entries = ids.flatMap((id) => {
+      try {
+        return [this.#deps.journal.findOpen(id)];
+      } catch (error) {
+        found.set(id, [{ path: '', reason: failureText(error) }]);
+        return [];
+      }
+    });
+    const left = new Map((await this.#compare(entries)).map((each) => [each.path, each]));
+    for (const entry of entries) {
+      const own = filePartsOf(entry).flatMap(([{ path }]) => left.get(path) ?? []);
+      found.set(entry.id, own);
+    }
+    return found;
   }
 
   /** Records a compliant run and the changes that it needed. */
@@ -144,15 +177,18 @@ export class Enforcer {
     const reason = pause.reason();
     if (reason !== undefined) throw new AppError('FORBIDDEN', reason);
     const entry = journal.find(id);
-    const change = undoOf(entry);
-    if (await isRestored(entry.change, this.#deps))
-      throw new AppError('CONFLICT', `${objectOf(change)} is already in its previous state`);
-    return this.#carryOut(change, { rule: UNDO + id });
+    const change = await this.#reversalOf(entry);
+    if (change !== undefined) return this.#revert(entry, change);
+    throw new AppError('CONFLICT', `${objectOf(entry.change)} is already in its previous state`);
   }
 
   /** Changes by rules, oldest first, except reverted ones. */
   changesSince(fromMs: number): readonly JournalEntry[] {
     return this.#deps.journal.since(fromMs);
+  }
+
+  gapsSince(fromMs: number): JournalGaps {
+    return this.#deps.journal.gapsSince(fromMs);
   }
 
   /**
@@ -161,11 +197,11 @@ export class Enforcer {
    * @throws {AppError} CONFLICT if the target has changed or the change is irreversible
    */
   async revert(entry: JournalEntry): Promise<Enforced | undefined> {
-    const change = undoOf(entry);
-    if (await isRestored(entry.change, this.#deps)) return undefined;
+    const change = await this.#reversalOf(entry);
+    if (change === undefined) return undefined;
     const hold = this.#forbidden(change, entry.type);
     if (hold !== undefined) return { is: 'refused', ...hold };
-    return { is: 'made', id: await this.#carryOut(change, { rule: UNDO + entry.id }) };
+    return { is: 'made', id: await this.#revert(entry, change) };
   }
 
   /**
@@ -196,51 +232,128 @@ export class Enforcer {
 
   /** Call at startup to clean up changes interrupted by an agent exit. */
   async recover(): Promise<void> {
-    const { journal, writer, log } = this.#deps;
+    const { journal, log } = this.#deps;
     for (const entry of journal.interrupted()) {
-      const { change, rule } = entry;
-      log.warn('a change was interrupted', { change: changeText(change), rule });
-      const fresh = tempName(entry);
-      const parts = partsOf(entry);
-      try {
-        for (const [part] of parts) await writer.clear(part, fresh);
-        await rollBackParts(parts, writer, fresh);
-        if (change.is !== 'command' && change.is !== 'tree') await writer.clear(change, fresh);
-        if (change.is === 'tree') journal.drop(entry);
-        else journal.finish(entry);
-      } catch (error) {
+      log.warn('a change was interrupted', { change: changeText(entry.change), rule: entry.rule });
+      await this.#cleanUp(entry).catch((error: unknown) => {
         log.warn('failed to clean up an interrupted change', { reason: messageOf(error) });
-      }
+      });
     }
   }
 
-  async #carryOut(
-    change: Change,
-    by: Pick<JournalEntry, 'rule' | 'version' | 'type'>,
-    onBegin?: ChangeOptions['onBegin'],
-  ) {
-    const { journal, log } = this.#deps;
-    const entry = await journal.begin(by, async (folder) => {
-      const known = change.is === 'unpack' ? await unpack(change, folder, this.#deps) : change;
-      const before = await backUp(known, folder, this.#deps);
-      return { change: await withState(known, 'before', this.#deps), before };
-    });
-    onBegin?.(entry.id);
+  async #cleanUp(entry: JournalEntry): Promise<void> {
+    const { journal, writer, log } = this.#deps;
+    const { change, rule } = entry;
+    const fresh = tempName(entry);
+    for (const [part] of filePartsOf(entry)) await writer.clear(part, fresh);
+    await rollBackParts(partsOf(entry), writer, fresh);
+    // The entry of a revert that never happened would hide its change from a rollback.
+    const isRevert = rule.startsWith(UNDO) && writesFile(change);
+    if (change.is !== 'tree' && !isRevert) return journal.finish(entry);
+    const reason = await this.#settleFailed(entry);
+    if (reason !== undefined && change.is === 'tree')
+      log.warn('part of an interrupted change remains', { reason });
+  }
+
+  /** The change that reverts what is not in its previous state; `undefined` if everything is. */
+  async #reversalOf(entry: JournalEntry): Promise<KnownChange | undefined> {
+    const { change } = entry;
+    if (change.is === 'command') {
+      const reversal = undoOf(entry);
+      return (await isRestored(change, this.#deps)) ? undefined : reversal;
+    }
+    const differing = await compareWithPrevious(filePartsOf(entry), this.#deps.files);
+    if (differing.length === 0) return undefined;
+    if (change.is !== 'tree') return undoOf(entry);
+    const paths = new Set(differing.map(({ path }) => path));
+    const parts = partsOf(entry).filter(([{ path }]) => paths.has(path));
+    return { ...change, parts: parts.map((part) => undoOfFile(...part)).toReversed() };
+  }
+
+  /** @throws {AppError} CONFLICT if a file still differs from its backup afterwards */
+  async #revert(entry: JournalEntry, reversal: KnownChange): Promise<string> {
+    const id = await this.#carryOut(reversal, { rule: UNDO + entry.id });
+    const left = await this.#compare([entry]);
+    if (left.length > 0) throw new AppError('CONFLICT', unrestoredText(left));
+    return id;
+  }
+
+  /** A new directory may stay, because other files can be in it. */
+  #compare(entries: readonly JournalEntry[]): Promise<Unrestored[]> {
+    const parts = entries.flatMap(filePartsOf).filter(([{ is }]) => is !== 'directory');
+    return compareWithPrevious(parts, this.#deps.files);
+  }
+
+  async #carryOut(change: Change, by: Author, onBegin?: ChangeOptions['onBegin']): Promise<string> {
+    const entry = await this.#begin(change, by);
     try {
-      journal.finish(entry, await withState(await this.#apply(entry), 'after', this.#deps));
+      onBegin?.(entry.id);
     } catch (error) {
-      // A failed command may have had effects. A failed file change has none.
-      if (change.is === 'command')
-        journal.finish(entry, await withState(entry.change, 'after', this.#deps));
-      else journal.drop(entry);
+      this.#deps.journal.drop(entry);
       throw error;
     }
-    log.info('change applied', {
-      change: changeText(change),
-      rule: by.rule,
-      id: entry.id,
+    return this.#complete(entry);
+  }
+
+  /** @throws {AppError} if no backup can be kept */
+  async #begin(change: Change, by: Author): Promise<JournalEntry> {
+    try {
+      return await this.#deps.journal.begin(by, async (folder) => {
+        const known = change.is === 'unpack' ? await unpack(change, folder, this.#deps) : change;
+        const before = await backUp(known, folder, this.#deps);
+        return { change: await withState(known, 'before', this.#deps), before };
+      });
+    } catch (cause) {
+      if (AppError.is(cause)) throw cause;
+      const message = `${objectOf(change)} was not changed: failed to back it up in the agent's data directory: ${failureReason(cause)}`;
+      throw new AppError('INVALID', message, { cause });
+    }
+  }
+
+  async #complete(entry: JournalEntry): Promise<string> {
+    const { id, change, rule } = entry;
+    const applied = await this.#apply(entry).catch(async (error: unknown) => {
+      throw await this.#recordFailure(entry, error);
     });
-    return entry.id;
+    await this.#finish(entry, applied);
+    this.#deps.log.info('change applied', { change: changeText(change), rule, id });
+    return id;
+  }
+
+  /** If this fails, the entry and its backup stay, and the next agent finishes it. */
+  async #finish(entry: JournalEntry, applied: KnownChange): Promise<void> {
+    const { journal, log } = this.#deps;
+    const change = await withState(applied, 'after', this.#deps);
+    try {
+      journal.finish(entry, change);
+    } catch (error) {
+      log.warn('failed to record a change', { id: entry.id, reason: messageOf(error) });
+    }
+  }
+
+  /** @returns the error to report */
+  async #recordFailure(entry: JournalEntry, error: unknown): Promise<unknown> {
+    const { change } = entry;
+    // A failed command may have had effects.
+    if (change.is === 'command') await this.#finish(entry, change);
+    else if (change.is !== 'tree' && AppError.is(error) && error.code === 'CONFLICT')
+      this.#deps.journal.drop(entry);
+    else {
+      const left = await this.#settleFailed(entry);
+      if (left !== undefined) return new AppError('INVALID', `${messageOf(error)}; ${left}`);
+    }
+    return error;
+  }
+
+  /**
+   * Discards the entry of a failed file change, unless some of it is in effect.
+   * @returns what is in effect, and how to revert it
+   */
+  async #settleFailed(entry: JournalEntry): Promise<string | undefined> {
+    const left = await this.#compare([entry]);
+    if (left.length === 0) return void this.#deps.journal.drop(entry);
+    await this.#finish(entry, entry.change);
+    return `${unrestoredText(left)}; to try again, run "opsbro compliance undo ${entry.id}"`;
   }
 
   /** @returns the change as applied */

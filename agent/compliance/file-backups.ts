@@ -28,11 +28,15 @@ export class FileBackups {
     rmSync(isMade ? join(folder, UNPACKED) : folder, { recursive: true, force: true });
   }
 
-  /** @param isKnown whether the journal has a change, or may have it soon */
-  purge(isKnown: (id: string) => boolean): void {
+  /**
+   * @param isKnown whether the journal has a change, or may have it soon
+   * @param open the changes that may still be restored, which no limit removes
+   */
+  purge(isKnown: (id: string) => boolean, open: ReadonlySet<string> = new Set()): void {
     const ids = readdirSync(this.#directory)
       .filter((name) => name.endsWith(END))
-      .map((name) => name.slice(0, -END.length));
+      .map((name) => name.slice(0, -END.length))
+      .filter((id) => !open.has(id));
     const known = ids.filter(isKnown).sort().reverse();
     let bytes = 0;
     const kept = new Set(

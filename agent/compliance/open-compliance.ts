@@ -86,7 +86,8 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     forcePath: join(ownerDirectory, 'force-audit'),
     fleet: () => fleet?.pause(),
   });
-  const journal = new ChangeJournal(join(directory, 'changes'), { clock, log });
+  const states = new StepStates({ log, directory });
+  const journal = new ChangeJournal(join(directory, 'changes'), { clock, log, open: states });
   const budget = new ChangeBudget({ log, directory, limits: options.limits });
   const enforcer = createEnforcer(options, { directory, machine, pause, run, journal, budget });
   const recovered = recover(enforcer, log);
@@ -98,8 +99,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
   };
   const passes = new PassQueue({
     ...options,
-    ...{ root, machine, enforcer, budget, pause, turn, kinds },
-    states: new StepStates({ log, directory }),
+    ...{ root, machine, enforcer, budget, pause, turn, kinds, states },
     ready: recovered.then(() => fleet?.ready),
   });
   const keeping = (source: RuleSource, onRun = options.onRun) => {

@@ -8,7 +8,13 @@ import { undoOfFile } from './undo-change';
 type Writer = Pick<FileWriter, 'apply' | 'rollBack'>;
 
 /** A part of a change, with its previous state. */
-type Part = readonly [change: FilesChange, before: Before];
+export type Part = readonly [change: FilesChange, before: Before];
+
+/** Like `partsOf`, but also for the change of a single file. */
+export function filePartsOf(entry: Pick<JournalEntry, 'change' | 'before'>): Part[] {
+  const { change, before } = entry;
+  return change.is === 'command' || change.is === 'tree' ? partsOf(entry) : [[change, before]];
+}
 
 export function partsOf({ change, before }: Pick<JournalEntry, 'change' | 'before'>): Part[] {
   if (change.is !== 'tree' || before.is !== 'parts') return [];

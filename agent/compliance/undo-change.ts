@@ -69,12 +69,22 @@ function fetchedHash({ path, hash }: Extract<FilesChange, { is: 'download' }>) {
 }
 
 /** Restores only the permissions that the change set, if they are unchanged since. */
-function rightsBack(change: FilesChange, { mode, uid, gid }: Permissions) {
+function rightsBack(change: FilesChange, before: Permissions) {
+  const { mode, uid, gid } = before;
   const given = 'rights' in change ? change.rights : {};
   const rights: Permissions = {
+    // Without its previous content, the file may hold a program of the owner that it had meanwhile.
+    ...(change.is !== 'rights' && setIdMode(given, before)),
     ...(given.mode !== undefined && mode !== undefined && { mode }),
     ...(given.uid !== undefined && uid !== undefined && { uid }),
     ...(given.gid !== undefined && gid !== undefined && { gid }),
   };
   return { rights, wasRights: given };
+}
+
+/** The previous mode, if it has a setuid or setgid bit that a new owner may have cleared. */
+export function setIdMode({ uid, gid }: Permissions, before: Permissions): Permissions {
+  const { mode = 0 } = before;
+  const isSameOwner = (uid ?? before.uid) === before.uid && (gid ?? before.gid) === before.gid;
+  return isSameOwner || (mode & 0o6000) === 0 ? {} : { mode };
 }

@@ -14,14 +14,22 @@ import { hasFailed } from './pass/verify-services';
 
 export interface UndoRevisionDeps {
   readonly clock: Clock;
-  readonly enforcer: Pick<Enforcer, 'changesSince' | 'revert' | 'repeat' | 'startAgain'>;
+  readonly enforcer: Pick<
+    Enforcer,
+    'changesSince' | 'gapsSince' | 'revert' | 'repeat' | 'startAgain'
+  >;
   readonly machine: MachineView;
   /** All rule runners, including generators. */
   readonly keepers: readonly Pick<Compliance, 'enforcedRules'>[];
 }
 
+const DISCARDED =
+  'the journal no longer has the oldest changes of this rule; check everything that it manages';
+const DAMAGED = "check the files that this revision's rules manage";
+
 /** The outcome of reverting one rule's changes. */
 interface Undoing {
+  type?: string;
   readonly entries: JournalEntry[];
   /** The IDs of the reverting changes. */
   readonly changes: string[];
@@ -40,7 +48,15 @@ export async function undoRevision(
 ): Promise<readonly RuleEvent[]> {
   const { clock, enforcer, keepers } = deps;
   const present = new Set(keepers.flatMap(rulesOf));
+  const isRemoved = ({ rule, version }: { rule: string; version?: string | undefined }): boolean =>
+    packs.includes(packOf(rule)) && !present.has(`${rule} ${version}`);
   const undoings = new Map<string, Undoing>();
+  const undoingOf = (rule: string): Undoing => {
+    const undoing = undoings.get(rule) ?? { entries: [], changes: [], done: [], left: [] };
+    undoings.set(rule, undoing);
+    return undoing;
+  };
+  const { discarded, unreadable } = enforcer.gapsSince(sinceMs);
   const newest = enforcer
     .changesSince(sinceMs)
     .flatMap((entry) => [entry, ...(entry.sharedWith ?? []).map((by) => ({ ...entry, ...by }))])
@@ -49,23 +65,29 @@ export async function undoRevision(
     ...newest.filter(writesFiles),
     ...newest.filter((one) => !writesFiles(one)),
   ]) {
-    const { rule, version } = entry;
-    if (!packs.includes(packOf(rule)) || present.has(`${rule} ${version}`)) continue;
-    const undoing = undoings.get(rule) ?? { entries: [], changes: [], done: [], left: [] };
-    undoings.set(rule, undoing);
+    if (!isRemoved(entry)) continue;
+    const undoing = undoingOf(entry.rule);
     undoing.entries.push(entry);
     if (entry.type === undefined) continue;
+    undoing.type = entry.type;
     await attempt(undoing, `restore ${objectOf(entry.change)}`, () => enforcer.revert(entry));
   }
+  for (const { rule, type, objects } of discarded.filter(isRemoved)) {
+    undoingOf(rule).type = type;
+    undoingOf(rule).left.push(`failed to restore ${objects.join(', ')}: ${DISCARDED}`);
+  }
+  // The rule of a damaged entry is unknown.
+  for (const reason of unreadable)
+    undoingOf(`${packs[0]}.journal: Change journal`).left.push(`${reason}; ${DAMAGED}`);
   const ran = new Map<string, Enforced>();
   for (const undoing of undoings.values()) await runAgain(undoing, deps, ran);
   const atMs = clock.wallMs();
   // For changes that are already reverted, only commands remain.
   const all = [...undoings].filter(([, { done, left }]) => done.length + left.length > 0);
-  return all.map(([author, { entries, changes, done, left }]) => {
+  return all.map(([author, { type, changes, done, left }]) => {
     const at = author.indexOf(': ');
     const [id, rule] = [author.slice(0, at), author.slice(at + 2)];
-    const rules = entries.some(({ type }) => type === 'generator') ? reportedGeneratorId(id) : id;
+    const rules = type === 'generator' ? reportedGeneratorId(id) : id;
     const text = `${rolledBackText(scope, revision)}${[...new Set([...left, ...done])].join('; ')}`;
     const to = left.length > 0 ? 'error' : 'not-eligible';
     return { rules, rule, atMs, text, changes, from: 'fixed', to };

@@ -32,14 +32,19 @@ export class StoredState<State> {
     }
   }
 
-  /** Never throws. With a full disk, the state lasts only until the agent exits. */
-  write(state: State): void {
+  /**
+   * Never throws. With a full disk, the state lasts only until the agent exits.
+   * @returns whether it was saved
+   */
+  write(state: State): boolean {
     const { path, log } = this.#deps;
     try {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       writeFileAtomic(path, `${JSON.stringify(state)}\n`);
+      return true;
     } catch (error) {
       log.warn('failed to save state', { path, reason: messageOf(error) });
+      return false;
     }
   }
 }

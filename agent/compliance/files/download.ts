@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -14,10 +14,14 @@ type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
  * @returns the hash of the download
  * @throws {AppError} INVALID for a server error or a hash mismatch
  */
-export async function download({ url, hash }: DownloadChange, file: FileHandle): Promise<FileHash> {
+export async function download(change: DownloadChange, file: FileHandle): Promise<FileHash> {
+  const { url, hash, path } = change;
   const algorithm = hash?.algorithm ?? 'sha256';
+  const lost = `the agent's copy of ${path} is missing or damaged`;
+  if (isCopy(url) && !existsSync(fileURLToPath(url))) throw new AppError('NOT_FOUND', lost);
   const digits = await fetchInto(file, url, algorithm);
   if (hash === undefined || digits === hash.digits) return { algorithm, digits };
+  if (isCopy(url)) throw new AppError('INVALID', lost);
   const message = `discarded ${url}: its ${algorithm} is ${digits}, expected ${hash.digits}`;
   throw new AppError('INVALID', message);
 }
@@ -35,10 +39,13 @@ export async function writePieces(file: FileHandle, pieces: Pieces, algorithm: s
   return hash.digest('hex');
 }
 
+function isCopy(url: string): boolean {
+  return url.startsWith('file:');
+}
+
 async function fetchInto(file: FileHandle, url: string, algorithm: string): Promise<string> {
   try {
-    const isKept = url.startsWith('file:');
-    const pieces = isKept ? createReadStream(fileURLToPath(url)) : await piecesOf(url);
+    const pieces = isCopy(url) ? createReadStream(fileURLToPath(url)) : await piecesOf(url);
     return await writePieces(file, pieces, algorithm);
   } catch (cause) {
     const why = cause instanceof Error && cause.cause !== undefined ? cause.cause : cause;

@@ -1,14 +1,19 @@
+import { objectOf, writesFile } from '../change';
 import type { Commands } from '../pending-commands';
 import { controlsService, isPreparation, postCommand, reloadedServices } from '../post-command';
-import { failureText, type Hold } from '../rule-outcome';
+import { pathList, unrestoredText } from '../previous-state';
+import type { Hold } from '../rule-outcome';
 import { nextCommand, type SharedCommand } from './command-order';
 import { causeText, dependsOn, partnersOf } from './dependencies';
 import { recordFailure } from './failures';
 import type { Plan } from './plan';
+import { restoreFiles } from './restore-files';
 import { runVerified } from './run-verified';
 import { watchServices } from './service-watch';
 import type { Step } from './step';
 import { hasFailed, ServiceCrash } from './verify-services';
+
+const RESTORED = '; the previous files were restored';
 
 /** Runs the commands of a pass, and restores the files of a change that cannot be completed. */
 export class Activation {
@@ -207,7 +212,8 @@ export class Activation {
     const hasCrashed = owners.some((step) => this.#crashed.has(step));
     const needsRecovery = isRestored && !(await this.#repeat(change));
     const isDisruptive = isRestored && (hasCrashed || (!needsRecovery && this.#interrupts(change)));
-    const remark = needsRecovery && !hasCrashed ? ', but the command fails with them too' : '';
+    const isUnrelated = needsRecovery && !hasCrashed && note === RESTORED;
+    const remark = isUnrelated ? ', but the command fails with them too' : '';
     for (const step of change) step.hold({ code: 'failed', reason: reason + note + remark });
     recordFailure(change, { isRestored, needsRecovery, isDisruptive }, deps);
   }
@@ -225,32 +231,23 @@ export class Activation {
 
   /** @returns a suffix for the reason; empty if no file had changed */
   async #restore(change: readonly Step[]): Promise<string> {
-    const { enforcer, states } = this.#plan.deps;
+    const { deps } = this.#plan;
     // A step with a change that stays in place keeps all of its pending commands.
     const changed = change.filter((step) =>
       step.applied.length > 0 || step.planned.length === 0
-        ? (states.of(step.key).open ?? []).length > 0
+        ? step.restorable.length > 0
         : step.isOpen,
     );
-    const ids = changed.flatMap((step) =>
-      (states.of(step.key).open ?? []).map((id) => ({ step, id })),
-    );
+    const hasFiles = changed.some((step) => step.restorable.length > 0);
     await this.#plan.invalidate();
     for (const step of changed) step.owed = this.#attempted.get(step) ?? step.owed;
-    const problems: string[] = [];
-    let note = '';
-    for (const { step, id } of ids.toSorted((a, b) => (a.id < b.id ? 1 : -1))) {
-      const made = await enforcer
-        .restore(id)
-        .catch((error) => void problems.push(failureText(error)));
-      if (made === undefined) continue;
-      step.changeIds.push(made);
-      note = '; the previous files were restored';
-    }
-    for (const { key } of change) states.update(key, { open: undefined });
-    if (problems.length > 0) return `; failed to restore the previous files: ${problems[0]}`;
+    const unrestored = await restoreFiles(changed, deps);
+    for (const { key } of change) deps.states.update(key, { open: undefined });
+    if (unrestored.length > 0) return `; ${unrestoredText(unrestored)}`;
     for (const step of changed) step.owed = this.#attempted.get(step) ?? [];
-    return note;
+    if (!hasFiles) return '';
+    const kept = change.flatMap((step) => (step.keepsFiles ? step.applied.filter(writesFile) : []));
+    return kept.length === 0 ? RESTORED : `${RESTORED}, except ${pathList(kept.map(objectOf))}`;
   }
 
   /** Lets the services load the restored files. @returns whether all commands succeeded */

@@ -1,5 +1,5 @@
 import { AppError } from '@/common/base/errors';
-import type { Change } from '../change';
+import { type Change, objectOf, writesFile } from '../change';
 import type { Finding } from '../define-rule-type';
 import type { Hold } from '../rule-outcome';
 import type { Plan } from './plan';
@@ -59,11 +59,8 @@ async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold
     ruleType: step.rule.type.name,
     usesBudget: !step.isRequested && step.failure === undefined,
     onBegin(id) {
-      // Files that a rule's own program has acted on cannot be restored alone.
-      if (!step.isOpen || step.runsProgram || change.is === 'command' || change.is === 'directory')
-        return;
-      states.update(step.key, { open: [...(states.of(step.key).open ?? []), id] });
-      states.save();
+      if (step.isOpen && !step.keepsFiles && writesFile(change))
+        states.addOpen(step.key, id, objectOf(change));
     },
   });
   if (made.is === 'refused') return made;

@@ -146,7 +146,8 @@ function isExcused(step: Step, cause: Step): boolean {
   // The host is as it was when this step last complied.
   const { failure } = cause;
   const isUnaffected = !step.isChanged && !step.isOpen && !failure?.partners.includes(step.key);
-  return failure?.isRestored === true && step.isEnforced && isUnaffected;
+  const isRestored = failure?.isRestored === true && cause.restorable.length === 0;
+  return isRestored && step.isEnforced && isUnaffected;
 }
 
 /** Whether two steps with a common command are parts of one change, not of unrelated ones. */

@@ -24,7 +24,10 @@ export interface PassDeps {
   readonly machine: MachineView;
   /** The file system root. */
   readonly root: string;
-  readonly enforcer: Pick<Enforcer, 'make' | 'refusal' | 'ran' | 'restore' | 'startAgain'>;
+  readonly enforcer: Pick<
+    Enforcer,
+    'make' | 'refusal' | 'ran' | 'restore' | 'unrestored' | 'startAgain'
+  >;
   readonly budget: ChangeBudget;
   readonly pause: Pick<PauseSwitch, 'reason' | 'isExempt'>;
   readonly turn: Pick<RemediationSlot, 'waitMs' | 'staggerMs' | 'take'>;

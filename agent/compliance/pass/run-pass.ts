@@ -118,6 +118,7 @@ export class Pass {
     const { enforcer, states } = this.#plan.deps;
     if (!step.isCompliant || step.owed.length > 0) return;
     enforcer.ran(step.author, step.applied);
-    states.update(step.key, { settled: definitionMark(step.file, step.rule), failure: undefined });
+    const settled = definitionMark(step.file, step.rule);
+    states.update(step.key, { settled, failure: undefined, unrestored: undefined });
   }
 }

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { StoredState } from '@/agent/platform/stored-state';
+import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 
 const failure = z.object({
@@ -35,6 +36,8 @@ const stepState = z.object({
   failure: failure.optional(),
   /** The IDs of its file changes, from the start of a shared change until its commands succeed. */
   open: z.array(z.string()).optional(),
+  /** The IDs of its file changes after an incomplete restore, until it complies. */
+  unrestored: z.array(z.string()).optional(),
   /** The services of its last commands, until they have stayed up. */
   watched: z.array(watchedService).optional(),
 });
@@ -47,6 +50,8 @@ const state = z.object({
   deployedMs: z.record(z.string(), z.number()),
   /** Files that hold or held a secret. Their diffs are never shown. */
   secretFiles: z.array(z.string()),
+  /** The path of each open change, to name the file if its journal entry is lost. */
+  paths: z.record(z.string(), z.string()).optional(),
 });
 
 /** What passes remember about enforced rules, across restarts. */
@@ -55,12 +60,16 @@ export class StepStates {
   readonly #steps: Map<string, StepState>;
   readonly #deployedMs: Map<string, number>;
   readonly #secretFiles: Set<string>;
+  readonly #paths: Map<string, string>;
+  readonly #path: string;
   #isSaved = true;
 
   constructor({ log, directory }: { readonly log: Log; readonly directory: string }) {
-    this.#stored = new StoredState({ log, path: join(directory, 'steps.json'), form: state });
+    this.#path = join(directory, 'steps.json');
+    this.#stored = new StoredState({ log, path: this.#path, form: state });
     const stored = this.#stored.read();
     this.#steps = new Map(Object.entries(stored?.steps ?? {}));
+    this.#paths = new Map(Object.entries(stored?.paths ?? {}));
     this.#secretFiles = new Set(stored?.secretFiles);
     this.#deployedMs = new Map(Object.entries(stored?.deployedMs ?? {}));
   }
@@ -74,6 +83,35 @@ export class StepStates {
     if (JSON.stringify(updated) === JSON.stringify(this.of(key))) return;
     this.#steps.set(key, updated);
     this.#isSaved = false;
+  }
+
+  /**
+   * Adds a file change to a step's open change, before the file is written.
+   * @throws {AppError} INVALID if the next agent would not know of it
+   */
+  addOpen(key: string, id: string, path: string): void {
+    this.#paths.set(id, path);
+    this.update(key, { open: [...(this.of(key).open ?? []), id] });
+    if (this.save()) return;
+    const message = `${path} was not changed: failed to save ${this.#path}; check the free space and permissions there`;
+    throw new AppError('INVALID', message);
+  }
+
+  /** The file changes that a restore may still need. */
+  openIds(): ReadonlySet<string> {
+    const steps = [...this.#steps.values()];
+    return new Set(steps.flatMap(({ open = [], unrestored = [] }) => [...open, ...unrestored]));
+  }
+
+  pathOf(id: string): string | undefined {
+    return this.#paths.get(id);
+  }
+
+  /** Removes a file change that needs no restore from its open change. */
+  release(id: string): void {
+    for (const [key, { open }] of this.#steps)
+      if (open?.includes(id)) this.update(key, { open: open.filter((other) => other !== id) });
+    this.save();
   }
 
   /** Forgets removed rules, so that they count as changed if they return. */
@@ -108,11 +146,15 @@ export class StepStates {
     this.save();
   }
 
-  save(): void {
-    if (this.#isSaved) return;
+  /** @returns false if writing failed */
+  save(): boolean {
+    if (this.#isSaved) return true;
     this.#isSaved = true;
-    this.#stored.write({
+    const open = this.openIds();
+    for (const id of this.#paths.keys()) if (!open.has(id)) this.#paths.delete(id);
+    return this.#stored.write({
       version: 1,
+      paths: Object.fromEntries(this.#paths),
       secretFiles: [...this.#secretFiles],
       steps: Object.fromEntries(this.#steps),
       deployedMs: Object.fromEntries(this.#deployedMs),

@@ -118,6 +118,17 @@ export class Step {
     return this.isEnforced && this.#deps.states.of(this.key).open !== undefined;
   }
 
+  /** The IDs of the file changes that a restore reverts. */
+  get restorable(): string[] {
+    const { open = [], unrestored = [] } = this.#deps.states.of(this.key);
+    return [...new Set([...unrestored, ...open])];
+  }
+
+  /** Files that a rule's own program has acted on cannot be restored alone. */
+  get keepsFiles(): boolean {
+    return this.runsProgram;
+  }
+
   /** It has changes that nothing is known to hold. */
   get isDue(): boolean {
     return this.isEnforced && this.result.state === 'drifted' && this.result.hold === undefined;

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import {
   chmodSync,
   existsSync,
+  linkSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -125,6 +126,23 @@ test('a pause during extraction leaves no changes', async () => {
   });
   expect((await enforce(unpack)).reason).toContain('somebody paused');
   expect([machine.text('/opt/site/bin/run'), machine.names('/opt/site')]).toEqual(['old', ['bin']]);
+});
+
+test('an extraction that cannot be rolled back names its files and keeps their backups', async () => {
+  const { machine, open } = rig;
+  machine.put('/opt/site/bin/run', 'old');
+  archive('/opt/site.tgz');
+  const reason = vi.spyOn(open.pause, 'reason').mockImplementation(() => {
+    if (machine.text('/opt/site/bin/run') === 'old') return undefined;
+    if (!bytes('/held')) linkSync(machine.at('/opt/site/bin/run'), machine.at('/held'));
+    return 'somebody paused';
+  });
+  const failure = (await enforce(unpack)).reason ?? '';
+  expect(failure).toContain('failed to restore /opt/site/bin/run');
+  reason.mockRestore();
+  unlinkSync(machine.at('/held'));
+  await open.enforcer.undo(/compliance undo ([\w-]+)/.exec(failure)?.[1] ?? '');
+  expect(machine.text('/opt/site/bin/run')).toBe('old');
 });
 
 test('an interrupted extraction is rolled back on restart', async () => {

@@ -1,3 +1,4 @@
+import { renameSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { undoRevision } from '@/agent/compliance/undo-revision';
 import { ComplianceRig } from './compliance-rig';
@@ -98,13 +99,87 @@ test('changes are rolled back when a rule reverts to audit mode', async () => {
   expect(rig.machine.text('/etc/a')).toBe('before');
 });
 
-test('an unreadable change does not block the others', async () => {
+test('an unreadable change is reported, and does not block the others', async () => {
   rig.load({ ours: rules('one') });
   await rig.run('ours');
   rig.machine.put('/data/compliance/changes/zzzzzzzzz-00000000.json', '{');
   rig.load({});
-  expect(await undo(0)).toMatchObject([{ rule: 'text', to: 'not-eligible' }]);
+  expect(await undo(0)).toMatchObject([
+    { rule: 'text', to: 'not-eligible' },
+    { to: 'error', text: expect.stringContaining('zzzzzzzzz-00000000 is missing or damaged') },
+  ]);
   expect(rig.machine.text('/etc/a')).toBe('before');
+});
+
+/** Adds later changes of another pack, up to the journal's limit. */
+function fillJournal(): void {
+  const later = (rig.clock.wallMs() + 1_000).toString(36).padStart(9, '0');
+  const change = { is: 'command', object: 'true', words: ['true'] };
+  for (let at = 0; at < 1_000; at++) {
+    const id = `${later}-${String(at).padStart(8, '0')}`;
+    const entry = { id, rule: 'other.file: a', change, before: { is: 'nothing' } };
+    rig.machine.put(`/data/compliance/changes/${id}.json`, JSON.stringify(entry));
+  }
+}
+
+const REMOVAL =
+  'summary: x\nmode: enforce\nrules:\n  - file-content: {file: /etc/a, present: false}\n';
+
+test('a rollback names the files whose changes have left the journal', async () => {
+  rig.load({ ours: REMOVAL });
+  await rig.run('ours');
+  fillJournal();
+  rig.load({ kept: OTHER });
+  await rig.run('kept');
+  await rig.open.compliance.stop();
+  rig.open = rig.start();
+  rig.load({ kept: OTHER });
+  expect(await undo(0)).toMatchObject([
+    { rules: 'test.ours', to: 'error', text: expect.stringContaining('failed to restore /etc/a') },
+  ]);
+  expect(await undo(rig.clock.wallMs() + 5_000)).toEqual([]);
+});
+
+test('a change that was reverted before it left the journal is not reported', async () => {
+  rig.load({ ours: REMOVAL });
+  const [{ changes }] = await rig.run('ours');
+  rig.load({ kept: OTHER });
+  await rig.open.enforcer.undo(changes[0]);
+  fillJournal();
+  await rig.run('kept');
+  expect(await undo(0)).toEqual([]);
+});
+
+test.each(['rollback', 'undo'])('a full journal keeps the backup during its %s', async (how) => {
+  rig.load({ ours: REMOVAL });
+  const [{ changes }] = await rig.run('ours');
+  fillJournal();
+  rig.load({});
+  await (how === 'undo' ? rig.open.enforcer.undo(changes[0]) : undo(0));
+  expect(rig.machine.text('/etc/a')).toBe('before');
+});
+
+test('a rollback that an exit interrupted before its first write is completed', async () => {
+  rig.load({ ours: rules('one') });
+  await rig.run('ours');
+  rig.load({});
+  const [{ changes }] = await undo(0);
+  const entry = rig.machine.at(`/data/compliance/changes/${changes[0]}.json`);
+  renameSync(entry, `${entry}.begun`);
+  rig.machine.put('/etc/a', 'one');
+  rig.open = rig.start();
+  await rig.open.passes.exclusively(() => undo(0));
+  expect(rig.machine.text('/etc/a')).toBe('before');
+});
+
+test('an undo names the file whose backup is damaged', async () => {
+  rig.load({ ours: REMOVAL });
+  const [{ changes }] = await rig.run('ours');
+  rig.load({});
+  rig.machine.put(`/data/compliance/changes/${changes[0]}.copies/old`, 'x');
+  await expect(rig.open.enforcer.undo(changes[0])).rejects.toThrow(
+    'copy of /etc/a is missing or damaged',
+  );
 });
 
 test('manually modified or no longer allowed changes are skipped and reported', async () => {
