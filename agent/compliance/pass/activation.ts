@@ -18,6 +18,7 @@ const RESTORED = '; the previous files were restored';
 /** Runs the commands of a pass, and restores the files of a change that cannot be completed. */
 export class Activation {
   readonly #plan: Plan;
+  readonly #revisit: (step: Step) => Promise<void>;
   /** The commands that may have read each step's new files. They run again after a restore. */
   readonly #attempted = new Map<Step, Commands>();
   /** The steps whose files made a running service exit. */
@@ -25,8 +26,10 @@ export class Activation {
   /** The services that exited. */
   readonly #exited = new Set<string>();
 
-  constructor(plan: Plan) {
+  /** @param revisit applies a step again if it has drifted */
+  constructor(plan: Plan, revisit: (step: Step) => Promise<void>) {
     this.#plan = plan;
+    this.#revisit = revisit;
     for (const step of plan.steps.filter((each) => each.isEnforced && each.owed.length > 0)) {
       const current = step.commands.map((words) => JSON.stringify(words));
       const isEdited = step.owed.some((words) => !current.includes(JSON.stringify(words)));
@@ -46,13 +49,19 @@ export class Activation {
     step.owed = step.commands;
   }
 
-  /** Runs the commands that a step's program may need, unless they wait for further changes. */
-  async prepare(step: Step): Promise<void> {
+  /**
+   * Runs the commands that a step may need, unless they wait for further changes.
+   * @param hasFailed the step failed without them, so each waits only for the steps that list it
+   * @returns whether any command was attempted
+   */
+  prepare(step: Step, hasFailed = false): Promise<boolean> {
     const { steps } = this.#plan;
-    await this.#runAll((owner) => {
+    return this.#runAll((owner) => {
       const [words = []] = owner.owed;
       if (!owner.isVisited || controlsService(words)) return false;
-      const group = [owner, ...steps.filter((other) => owner.sharesCommand(other))];
+      const isPartner = (other: Step): boolean =>
+        owner.sharesCommand(other) && (!hasFailed || other.hasCommand(words));
+      const group = [owner, ...steps.filter(isPartner)];
       const isNeeded = group.some((each) => dependsOn(step, each, this.#plan));
       const isComplete = group.every((each) => each.isVisited && !each.isDue);
       return isNeeded && (isComplete || isPreparation(words));
@@ -102,14 +111,26 @@ export class Activation {
     }
   }
 
-  async #runAll(isReady: (step: Step) => boolean): Promise<void> {
-    for (;;) {
+  /** @returns whether any command was attempted */
+  async #runAll(isReady: (step: Step) => boolean): Promise<boolean> {
+    for (let count = 0; ; count++) {
       const owing = this.#plan.steps.filter(
         (step) => step.isEnforced && step.isCompliant && step.owed.length > 0 && isReady(step),
       );
       const next = nextCommand(new Map(owing.map((step) => [step, step.owed])));
-      if (next === undefined) return;
+      if (next === undefined) return count > 0;
       await this.#activate(next);
+      await this.#revisitAfter(next);
+    }
+  }
+
+  /** A command may build or overwrite a file that a later rule manages, which must then follow it. */
+  async #revisitAfter({ words, owners }: SharedCommand<Step>): Promise<void> {
+    if (controlsService(words) || !owners.every((owner) => owner.isCompliant)) return;
+    for (const step of this.#plan.steps) {
+      const isLater = owners.some((owner) => dependsOn(step, owner, this.#plan));
+      if (isLater && step.isVisited && step.isEnforced && !step.hasCommand(words))
+        await this.#revisit(step);
     }
   }
 

@@ -1,3 +1,4 @@
+import { objectOf } from '../change';
 import { outcome } from '../rule-outcome';
 import { Activation } from './activation';
 import { applyStep } from './apply-step';
@@ -25,7 +26,7 @@ export class Pass {
     this.#plan = plan;
     this.#safeguards = safeguards;
     this.#control = control;
-    this.#activation = new Activation(plan);
+    this.#activation = new Activation(plan, (step) => this.#revisit(step));
   }
 
   async run(): Promise<void> {
@@ -51,11 +52,7 @@ export class Pass {
       return;
     }
     await this.#refresh(step);
-    // A unit or a package may be unknown until an earlier rule's command has run.
-    if (step.isEnforced && (step.runsProgram || step.result.hold === 'manual')) {
-      await this.#activation.prepare(step);
-      await this.#refresh(step);
-    }
+    if (step.isEnforced) await this.#prepare(step);
     if (step.isDue && step.commands.length > 0) await this.#refreshLater();
     step.isVisited = true;
     this.#markSecretFiles(step);
@@ -64,6 +61,34 @@ export class Pass {
     if (overBudget !== undefined) step.hold(overBudget);
     if (step.isDue) await this.#apply(step);
     else if (this.#isAbandoned(step)) await this.#activation.abandon(step);
+  }
+
+  async #prepare(step: Step): Promise<void> {
+    // A unit or a package may be unknown until an earlier rule's command has run.
+    if (step.runsProgram || step.result.hold === 'manual') {
+      await this.#activation.prepare(step);
+      await this.#refresh(step);
+    }
+    // An inspection may need what such a command creates, such as a file's owner.
+    const hasFailed = step.result.state === 'error' && step.failure === undefined;
+    if (hasFailed && (await this.#activation.prepare(step, true))) await this.#refresh(step);
+  }
+
+  /** A step that an earlier rule's command has not affected keeps its result. */
+  async #revisit(step: Step): Promise<void> {
+    const { result, planned, cause } = step;
+    const { states } = this.#plan.deps;
+    if (this.#control.isStopped() || (!step.isCompliant && result.hold !== 'manual')) return;
+    await step.inspect(this.#plan.viewOf(step));
+    if (!step.isDue) return void Object.assign(step, { result, planned, cause });
+    // The command has replaced these files, so a restore returns to its output.
+    const paths = step.planned.filter(({ is }) => is === 'file').map(objectOf);
+    for (const id of step.restorable) {
+      if (step.changeIds.includes(id) && paths.includes(states.pathOf(id) ?? ''))
+        states.release(id);
+    }
+    this.#safeguards.apply(step);
+    await this.#visit(step);
   }
 
   #markSecretFiles({ secrets, resolved }: Step): void {
@@ -89,11 +114,32 @@ export class Pass {
   }
 
   async #apply(step: Step): Promise<void> {
+    await this.#attempt(step);
+    if (mayLackInput(step) && !(await this.#attemptPrepared(step))) return;
+    if (this.#isAbandoned(step)) await this.#activation.abandon(step);
+    else if (step.result.hold === 'failed') recordFailure([step], {}, this.#plan.deps);
+  }
+
+  async #attempt(step: Step): Promise<void> {
     this.#activation.open(step);
     const work = applyStep(step, this.#plan);
     await (step.runsProgram ? this.#control.duringProgram(work) : work);
-    if (this.#isAbandoned(step)) await this.#activation.abandon(step);
-    else if (step.result.hold === 'failed') recordFailure([step], {}, this.#plan.deps);
+  }
+
+  /**
+   * Tries a failed step again after the pending commands of earlier rules, if there are any.
+   * @returns false if one of them failed, and the step was restored with it
+   */
+  async #attemptPrepared(step: Step): Promise<boolean> {
+    const { result } = step;
+    const due = outcome('drifted');
+    step.result = due;
+    const isPrepared = await this.#activation.prepare(step, true);
+    if (step.result !== due) return false;
+    step.result = isPrepared ? { ...due, differences: result.differences } : result;
+    if (isPrepared) applyDependencies(step, this.#plan);
+    if (step.isDue) await this.#attempt(step);
+    return true;
   }
 
   /** A pause also forbids restoring, so the change stays open until it ends. */
@@ -121,4 +167,13 @@ export class Pass {
     const settled = definitionMark(step.file, step.rule);
     states.update(step.key, { settled, failure: undefined, unrestored: undefined });
   }
+}
+
+/**
+ * Whether it may have failed for lack of what an earlier rule's command creates, such as a directory.
+ * A service may need later files instead, and no command may read a change that a validator rejected.
+ */
+function mayLackInput({ result, planned, startsService }: Step): boolean {
+  const hasValidator = planned.some((change) => change.is === 'file' && change.check !== undefined);
+  return result.hold === 'failed' && !startsService && !hasValidator;
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { hashOfText } from '@/common/node/text-hash';
 import type { Change } from '../change';
 import type { CompiledRule } from '../compiled-rules';
@@ -158,6 +159,10 @@ export class Step {
     other.#consumers ??= ruleConsumers(other.rule);
     const isShared = this.#consumers.some((each) => other.#consumers?.includes(each));
     return other !== this && other.isEnforced && isShared;
+  }
+
+  hasCommand(words: readonly string[]): boolean {
+    return this.commands.some((own) => isDeepStrictEqual(own, words));
   }
 
   setResolution(found: ResolvedRule | Unresolved): void {

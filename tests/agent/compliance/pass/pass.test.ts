@@ -187,6 +187,55 @@ test("a post-command runs before a later rule's program", async () => {
   expect(await rig.run('web')).toMatchObject([{ state: 'fixed' }, { state: 'fixed' }]);
 });
 
+const shell = (script: string) => ['sh', '-c', `cd ${rig.machine.root}/etc; ${script}`];
+
+test.each([[[]], [['reload']]])(
+  'a rule edits the file that an earlier command builds, before its reload (shared: %j)',
+  async (shared) => {
+    const build = [shell('cp source a; echo build >>../calls'), ...shared.map(() => rig.reload)];
+    const edit = { 'file-line': { file: '/etc/a', match: '^open', line: 'closed' } };
+    for (const version of ['1', '2']) {
+      const source = write('source', `open\n${version}\n`, { post_commands: build });
+      rig.deploy({ rules: { web: [source, { ...edit, post_commands: [rig.reload] }] } });
+      expect(await rig.run('web')).toMatchObject([{ state: 'fixed' }, { state: 'fixed' }]);
+      expect(rig.calls()).toEqual(['build', 'reload closed old']);
+      expect(rig.files('a')).toEqual([`closed\n${version}\n`]);
+    }
+  },
+);
+
+test.each<[string, object]>([
+  ['directory', write('built/b', 'x')],
+  ['owner', { 'file-content': { file: '/etc/c', content: 'x', owner: 'built' } }],
+  ['file', { 'file-rights': { file: '/etc/built/a', permissions: '600' } }],
+])('a rule finds the %s that an earlier command creates', async (_, rule) => {
+  const account = `built:x:${process.getuid()}:0::/:/bin/sh`;
+  const build = shell(`mkdir built; touch built/a; echo ${account} >>passwd`);
+  const rules = [
+    write('a', 'new', { post_commands: [build, rig.reload] }),
+    { ...rule, post_commands: [rig.reload] },
+  ];
+  rig.deploy({ rules: { web: rules } });
+  expect(await rig.run('web')).toMatchObject([{ state: 'fixed' }, { state: 'fixed' }]);
+  expect(rig.calls()).toEqual(['reload new old']);
+});
+
+test('a command of any kind still runs once, after the later files that it reads', async () => {
+  const load = shell('echo $(cat a b c) >>../calls');
+  const rules = [write('a', '1', { post_commands: [load] }), write('b', '2')];
+  rig.deploy({ rules: { web: [...rules, write('c', '3', { post_commands: [rig.reload] })] } });
+  expect((await rig.run('web')).map(({ state }) => state)).toEqual(['fixed', 'fixed', 'fixed']);
+  expect(rig.calls()).toEqual(['123', 'reload 1 2']);
+});
+
+test('a failed reload returns a built file to the output of its command', async () => {
+  const edit = { 'file-line': { file: '/etc/a', match: '^(old|built)', line: 'bad' } };
+  const source = write('source', 'built\n', { post_commands: [shell('cp source a')] });
+  rig.deploy({ rules: { web: [source, { ...edit, post_commands: [rig.reload] }] } });
+  expect((await rig.run('web'))[1].reason).toContain('the previous files were restored');
+  expect(rig.calls()).toEqual(['reload bad old', 'reload built old']);
+});
+
 test.each([
   ['two', 'after forms a cycle: test.two after test.one after test.two'],
   ['twa', 'no other rule file or generator is named twa; did you mean two'],
