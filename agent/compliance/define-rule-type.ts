@@ -25,6 +25,8 @@ export interface RuleType<Parameters = unknown> {
   readonly supportsWindows?: true;
   /** The documentation is generated from each parameter's description. */
   readonly parameters: z.ZodType<Parameters>;
+  /** A path that the rule could not create if a directory with files were there. */
+  reserves?(wanted: Parameters): string | undefined;
   /**
    * Inspects the host read-only and proposes changes.
    * @throws {AppError} if the state cannot be determined

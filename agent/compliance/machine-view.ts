@@ -21,6 +21,8 @@ export interface MachineView {
   readonly files: FileReader;
   /** Set only on Windows. */
   readonly windows?: WindowsMachine | undefined;
+  /** In a pass: the paths that its rules create, and that must not be directories beforehand. */
+  readonly reservedPaths?: (() => readonly string[]) | undefined;
   accounts(): Promise<Accounts>;
   /** Looks up currently installed packages by name. */
   packages(): Promise<InstalledPackages>;

@@ -14,6 +14,7 @@ export interface RunViewDeps {
   readonly root: string;
   /** Collects the paths of all inspected files. */
   readonly looked: Set<string>;
+  readonly reservedPaths?: MachineView['reservedPaths'];
 }
 
 /** Maximum age of cached reads. */
@@ -30,6 +31,7 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly preview: MachineView['preview'];
   readonly service: MachineView['service'];
   readonly firewallChain: MachineView['firewallChain'];
+  readonly reservedPaths: MachineView['reservedPaths'];
   readonly #deps: RunViewDeps;
   readonly #folders: DirectoryHandles;
   #accounts: Promise<Accounts> | undefined;
@@ -50,6 +52,7 @@ export class RunView implements MachineView, AsyncDisposable {
     this.preview = machine.preview;
     this.service = machine.service;
     this.firewallChain = machine.firewallChain;
+    this.reservedPaths = deps.reservedPaths;
   }
 
   accounts(): Promise<Accounts> {
@@ -65,9 +68,9 @@ export class RunView implements MachineView, AsyncDisposable {
 
   /** For rules that are inspected together. Kernel settings, for example, all read sysctl.d. */
   forBatch(): MachineView {
-    const { windows, provider, preview, service, firewallChain } = this;
+    const { windows, provider, preview, service, firewallChain, reservedPaths } = this;
     return {
-      ...{ windows, provider, preview, service, firewallChain },
+      ...{ windows, provider, preview, service, firewallChain, reservedPaths },
       files: sharingReads(this.files),
       accounts: () => this.accounts(),
       packages: () => this.packages(),

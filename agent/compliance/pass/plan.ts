@@ -85,7 +85,12 @@ export class Plan implements AsyncDisposable {
   }
 
   viewOf({ file }: Step): RunView {
-    const view = this.#views.get(file) ?? new RunView({ ...this.deps, looked: file.looked });
+    const reservedPaths = (): string[] =>
+      this.steps
+        .filter((step) => step.isEnforced || step.file === file)
+        .flatMap((step) => step.reservedPaths);
+    const view =
+      this.#views.get(file) ?? new RunView({ ...this.deps, looked: file.looked, reservedPaths });
     this.#views.set(file, view);
     return view;
   }

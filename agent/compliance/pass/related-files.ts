@@ -44,7 +44,16 @@ export function isRelated(
   const isSamePack = file.compiled.file.pack === other.compiled.file.pack;
   return (
     (isSamePack && file.kind !== other.kind) ||
+    mayReserveHome(file, other) ||
     order.get(other.key)?.after.includes(file.key) === true
+  );
+}
+
+/** Whether a user of the first file may have its home created by the other. */
+function mayReserveHome(file: PassFile, other: PassFile): boolean {
+  return (
+    enforcedRules(file).some(({ type }) => type.name === 'user') &&
+    enforcedRules(other).some(({ type }) => type.reserves !== undefined)
   );
 }
 

@@ -148,6 +148,10 @@ export class Step {
     return this.planned.some((change) => change.is === 'command');
   }
 
+  get reservedPaths(): string[] {
+    return this.resolved?.items.flatMap((item) => this.rule.type.reserves?.(item) ?? []) ?? [];
+  }
+
   get startsService(): boolean {
     const isStart = (item: unknown): boolean => Object(item).running === true;
     return this.rule.type.name === 'service' && this.resolved?.items.every(isStart) === true;

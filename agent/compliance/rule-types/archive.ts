@@ -14,6 +14,7 @@ export const archive = defineRuleType({
       'File that exists after extraction, ideally with the version in its name.',
     ),
   }),
+  reserves: ({ creates }) => creates,
   async inspect({ file, directory, creates }, { files }) {
     if ((await files.facts(creates)) !== undefined) return COMPLIANT;
     const differences = [{ what: creates, expected: `extracted from ${file}`, found: 'nothing' }];

@@ -22,6 +22,7 @@ export const command = defineRuleType({
     creates: path.describe('File that the command creates.'),
     present: yesOrNo.default(true).describe('Set to false if the command removes the file.'),
   }),
+  reserves: ({ creates, present }) => (present ? creates : undefined),
   async inspect({ run, creates, present }, { files }) {
     const isThere = (await files.facts(creates)) !== undefined;
     if (isThere === present) return COMPLIANT;

@@ -23,6 +23,7 @@ export const gitCheckout = defineRuleType({
       .regex(COMMIT, 'expected a 40-digit commit hash, not a branch')
       .describe('Full commit hash.'),
   }),
+  reserves: ({ directory }) => directory,
   async inspect({ directory, url, commit }, { files }) {
     const head = await headOf(files, directory);
     const found = head && (await commitOf(files, directory, head));

@@ -22,6 +22,7 @@ export const symlink = defineRuleType({
       path: ['target'],
       error: 'expected a target, or present: false',
     }),
+  reserves: ({ link, present }) => (present === false ? undefined : link),
   async inspect({ link, target = '', present = true }, { files }) {
     if (!present) return absentLinkFinding(link, files);
     const facts = await files.facts(link);

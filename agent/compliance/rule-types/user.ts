@@ -2,10 +2,11 @@ import { z } from 'zod';
 import type { GroupAccount, UserAccount } from '../accounts';
 import { COMPLIANT, defineRuleType, type Finding, joinFindings } from '../define-rule-type';
 import { listOrText } from '../formats/list-parameter';
+import type { MachineView } from '../machine-view';
 import { accountId, accountName, path, yesOrNo } from '../parameter-schemas';
 import { EXPIRE, lockFinding } from '../users/account-lock';
 import { absentUserFinding, lockedUserFinding } from '../users/end-access';
-import { homeFinding } from '../users/home-directory';
+import { homeFinding, isHomeReserved } from '../users/home-directory';
 import { userCommand } from '../users/user-command';
 
 const parameters = z
@@ -27,7 +28,7 @@ const parameters = z
     create_home: yesOrNo
       .optional()
       .describe(
-        'Create a missing home directory. Default: only for a new user, unless home_dir is outside /home.',
+        'Create a missing home directory. Default: only for a new user, unless home_dir is outside /home or another rule creates that path.',
       ),
     groups: listOrText(z.array(accountName).max(256))
       .optional()
@@ -71,7 +72,7 @@ export const user = defineRuleType({
     if (found === undefined && wanted.create === false) return COMPLIANT;
     const gid = groups.find((group) => group.name === wanted.gid)?.gid ?? wanted.gid;
     const wrong = wrongAttributes({ ...wanted, gid }, found, groups);
-    if (found === undefined) return creationFinding(wanted, wrong);
+    if (found === undefined) return creationFinding(wanted, wrong, machine);
     const changed = {
       ...found,
       uid: wanted.uid ?? found.uid,
@@ -128,12 +129,14 @@ function optionsOf(attributes: readonly Attribute[]): string[] {
   return attributes.flatMap(([option, , expected]) => [option, String(expected)]);
 }
 
-function creationFinding(
+async function creationFinding(
   { name, locked, home_dir, create_home }: DesiredUser,
   attributes: readonly Attribute[],
-): Finding {
+  machine: MachineView,
+): Promise<Finding> {
   // Elsewhere, the home is usually a service's directory, which a package or another rule creates.
-  const createsHome = create_home ?? home_dir?.startsWith('/home/') ?? true;
+  const isUsual = home_dir?.startsWith('/home/') ?? true;
+  const createsHome = create_home ?? (isUsual && !(await isHomeReserved(name, home_dir, machine)));
   const options = [
     ...optionsOf(attributes),
     ...(createsHome ? ['--create-home'] : []),

@@ -236,6 +236,29 @@ test('a failed reload returns a built file to the output of its command', async 
   expect(rig.calls()).toEqual(['reload bad old', 'reload built old']);
 });
 
+const HOME_LINK = { symlink: { link: '/home/app', target: '/srv' } };
+const CHECKOUT = { directory: '/home/app', url: '/repository', commit: '0'.repeat(40) };
+
+test.each<[string, object, object, boolean]>([
+  ['a link there', {}, HOME_LINK, false],
+  ['a link above it', { home_dir: '/home/app/data' }, HOME_LINK, false],
+  ['a checkout there', {}, { 'git-checkout': CHECKOUT }, false],
+  ['a command for it', {}, { command: { run: ['true'], creates: '/home/app' } }, false],
+  ['a link, but create_home', { create_home: true }, HOME_LINK, true],
+  ['a link elsewhere', { home_dir: '/home/apple' }, HOME_LINK, true],
+  ['a link inside it', {}, { symlink: { link: '/home/app/data', target: '/srv' } }, true],
+  ['a link that does not apply', {}, { ...HOME_LINK, if: 'False' }, true],
+  ['authorized keys', {}, { 'authorized-keys': { user: 'app', keys: [] } }, true],
+])('whether useradd creates the home, with %s', async (_, user, rule, createsHome) => {
+  const account = { user: { name: 'app', ...user } };
+  for (const rules of [{ web: [account, rule] }, { web: [account], other: [rule] }]) {
+    rig.deploy({ rules });
+    const [{ planned }] = await rig.open.compliance.plan('web');
+    expect(planned[0].text).toMatch(/^run useradd/);
+    expect(planned[0].text.includes('--create-home')).toBe(createsHome);
+  }
+});
+
 test.each([
   ['two', 'after forms a cycle: test.two after test.one after test.two'],
   ['twa', 'no other rule file or generator is named twa; did you mean two'],
