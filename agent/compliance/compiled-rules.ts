@@ -35,7 +35,10 @@ export interface CompiledRules {
 }
 
 export interface CompiledRule {
-  readonly definition: Pick<RuleDefinition, 'name' | 'title' | 'why' | 'after'>;
+  readonly definition: Pick<
+    RuleDefinition,
+    'name' | 'title' | 'why' | 'after' | 'keepOnFailure' | 'isIndependent'
+  >;
   readonly type: RuleType;
   /** A generator's output path, as defined. */
   readonly target?: string;

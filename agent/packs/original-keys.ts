@@ -30,7 +30,7 @@ const KNOWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   generator: [
     ...NOTES,
     ...['generate_if', 'if_group', 'path', 'template', 'command'],
-    ...['partial_start', 'partial_end', 'if_partial_missing'],
+    ...['partial_start', 'partial_end', 'if_partial_missing', 'keep_on_failure', 'independent'],
   ],
 };
 

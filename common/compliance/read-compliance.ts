@@ -39,6 +39,10 @@ export interface RuleDefinition {
   readonly after?: readonly string[] | undefined;
   /** An expression for the items to which it is applied. */
   readonly forEach?: string | undefined;
+  /** Its new files stay if its change fails. */
+  readonly keepOnFailure?: boolean | undefined;
+  /** It neither waits for nor holds the steps with the same command. */
+  readonly isIndependent?: boolean | undefined;
   /** At least one. The first whose condition is true defines the desired state. */
   readonly environments: readonly RuleEnvironment[];
   /** The rule's location in its file. */
@@ -83,6 +87,12 @@ export const afterNames = z.preprocess(
   z.array(line.min(1).max(200), 'expected a name or a list of names').max(256),
 );
 
+/** The keys with which a rule or generator leaves the all-or-nothing change of its command. */
+export const changeKeys = {
+  keep_on_failure: z.boolean().optional(),
+  independent: z.boolean().optional(),
+};
+
 function commands(isOriginal: boolean) {
   return z.array(command(isOriginal)).max(32);
 }
@@ -104,6 +114,7 @@ function ruleForms(isOriginal: boolean) {
     variables: z.record(z.string().regex(/^[A-Za-z_]\w{0,63}$/), expression).default({}),
     environments: z.array(environment).min(1).max(64).optional(),
     post_commands: commands(isOriginal).default([]),
+    ...changeKeys,
   };
   return {
     /** Original format: `type: file-rights` with parameters as a sibling key. */
@@ -197,7 +208,7 @@ function readRule(
   const read = (isTyped ? forms.typed : forms.keyed).safeParse(document);
   if (!read.success) return misplaced(definitionProblem(read.error, 'a rule', document), keys);
   const { name, title, why, if: condition = null, variables, environments, ...others } = read.data;
-  const { post_commands, after, for_each: forEach, ...rest } = others;
+  const { post_commands, after, for_each: forEach, keep_on_failure, independent, ...rest } = others;
   const typed = isTyped ? (rest as Typed) : typeIn(rest);
   if (typeof typed === 'string') return misplaced({ path: [], message: typed }, keys);
   const { type, parameters } = typed;
@@ -211,6 +222,8 @@ function readRule(
     variables,
     after,
     forEach,
+    keepOnFailure: keep_on_failure,
+    isIndependent: independent,
     keys,
     environments: environments?.map((each, at) => ({
       name: each.name ?? String(at + 1),

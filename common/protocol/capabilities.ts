@@ -24,6 +24,7 @@ export const CAPABILITIES = {
   'agent-problems': 'alerts on pack files that do not load',
   'pack-impact': 'finding the nodes that a change affects',
   'ordered-rules': 'keys of rules, generators and parameters that are newer than version 0.3.0',
+  'independent-steps': 'keep_on_failure and independent in rules and generators',
   'zone-nodes': 'waiting for the key-value data of offline nodes',
   'zone-modules': 'the DNS and Raft switches of zones',
 } as const;

@@ -16,6 +16,10 @@ const AFTER = 'Rule files and generators that run first, such as base.users or g
 const FOR_EACH =
   'A list, or an expression that gives one. Each entry is available as {{item.name}}.';
 const VARIABLES = 'Named expressions, available as {{variables.NAME}}.';
+const CHANGE_KEYS = {
+  keep_on_failure: 'true keeps the new files if a command fails, instead of restoring them.',
+  independent: 'true applies it without waiting for the other steps that have the same command.',
+};
 const POST_COMMANDS = 'Commands to run after a change, such as [[systemctl, reload, nginx]].';
 
 /** Rule parameters are described by their rule types. */
@@ -161,6 +165,7 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
       for_each: FOR_EACH,
       variables: VARIABLES,
       post_commands: POST_COMMANDS,
+      ...CHANGE_KEYS,
       type: "The rule type, if its parameters are under the key parameters instead of the type's name.",
       parameters: 'The parameters of the rule type that type names.',
       environments: 'Alternative parameters. The first whose condition is true applies.',
@@ -186,6 +191,7 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
     match: 'RE2 pattern. The one rendered line replaces the matching lines.',
     check: 'Command that validates the new file, such as [haproxy, -c, -f, "{file}"].',
     command: 'Command to run after a change.',
+    ...CHANGE_KEYS,
   },
   dashboard: {
     enabled: 'false disables this dashboard.',

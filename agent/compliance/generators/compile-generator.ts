@@ -61,7 +61,12 @@ export function compileGenerator(
     services,
     rules: [
       {
-        definition: { name, why: '' },
+        definition: {
+          name,
+          why: '',
+          keepOnFailure: read.keep_on_failure,
+          isIndependent: read.independent,
+        },
         type: generatedFile,
         target: read.path,
         version: createHash('sha256')

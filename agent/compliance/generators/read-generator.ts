@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { duration, expression, itemList, line, summary } from '@/common/base/definition-schema';
 import type { ComplianceMode } from '@/common/compliance/compliance';
-import { afterNames, command } from '@/common/compliance/read-compliance';
+import { afterNames, changeKeys, command } from '@/common/compliance/read-compliance';
 import { path, rightsSchema } from '../parameter-schemas';
 
 /** Delimits the generated part of a file. The rest is left unchanged. */
@@ -17,6 +17,7 @@ const written = {
   partial_start: mark,
   partial_end: mark,
   if_partial_missing: z.enum(['append']).optional(),
+  ...changeKeys,
 };
 
 const ownForm = z.strictObject({
@@ -61,6 +62,8 @@ const originalForm = z
     partial_start: rest.partial_start,
     partial_end: rest.partial_end,
     if_partial_missing: rest.if_partial_missing,
+    keep_on_failure: rest.keep_on_failure,
+    independent: rest.independent,
   }));
 
 export type GeneratorDefinition = Partial<z.output<typeof ownForm>> & z.output<typeof originalForm>;

@@ -4,7 +4,7 @@ import { controlsService, isPreparation, postCommand, reloadedServices } from '.
 import { pathList, unrestoredText } from '../previous-state';
 import type { Hold } from '../rule-outcome';
 import { nextCommand, type SharedCommand } from './command-order';
-import { causeText, dependsOn, partnersOf } from './dependencies';
+import { causeText, dependsOn, independenceHint, partnersOf } from './dependencies';
 import { recordFailure } from './failures';
 import type { Plan } from './plan';
 import { restoreFiles } from './restore-files';
@@ -14,6 +14,7 @@ import type { Step } from './step';
 import { hasFailed, ServiceCrash } from './verify-services';
 
 const RESTORED = '; the previous files were restored';
+const KEEP_HINT = '; to keep the new files, set keep_on_failure: true';
 
 /** Runs the commands of a pass, and restores the files of a change that cannot be completed. */
 export class Activation {
@@ -41,7 +42,7 @@ export class Activation {
   /** Stores what belongs to a step's change before it is made, for an agent that exits meanwhile. */
   open(step: Step): void {
     const { steps, deps } = this.#plan;
-    const isDependent = steps.some((other) => other.isOpen && dependsOn(step, other, this.#plan));
+    const isDependent = steps.some((other) => other.isOpen && this.#isRestoredWith(step, other));
     if (step.commands.length === 0 && (!isDependent || step.runsProgram)) return;
     for (const { key } of [step, ...partnersOf(step, this.#plan)])
       deps.states.update(key, { open: deps.states.of(key).open ?? [] });
@@ -68,6 +69,16 @@ export class Activation {
     });
   }
 
+  /** Runs the commands of the independent rules before a step, except reloads and restarts. */
+  async runIndependent(step: Step): Promise<void> {
+    await this.#runAll(
+      (owner) =>
+        owner.isIndependent &&
+        !controlsService(owner.owed[0] ?? []) &&
+        dependsOn(step, owner, this.#plan),
+    );
+  }
+
   /** Runs each remaining command once. */
   async finish(): Promise<void> {
     const { steps, deps } = this.#plan;
@@ -86,7 +97,7 @@ export class Activation {
       const { hold: code = 'failed', reason } = cause.result;
       const text = `not applied, because ${causeText(step, cause.cause ?? cause)}`;
       if (step === cause) step.result = { ...step.result, reason: reason + note };
-      else step.hold({ code, reason: text + note });
+      else step.hold({ code, reason: text + note + independenceHint(step, cause, this.#plan) });
     }
     const needsRecovery = note !== '' && !(await this.#repeat(change));
     recordFailure(change, { isRestored: note !== '', needsRecovery }, this.#plan.deps);
@@ -235,7 +246,10 @@ export class Activation {
     const isDisruptive = isRestored && (hasCrashed || (!needsRecovery && this.#interrupts(change)));
     const isUnrelated = needsRecovery && !hasCrashed && note === RESTORED;
     const remark = isUnrelated ? ', but the command fails with them too' : '';
-    for (const step of change) step.hold({ code: 'failed', reason: reason + note + remark });
+    for (const step of change) {
+      const hint = note.startsWith(RESTORED) && !step.keepsFiles ? KEEP_HINT : '';
+      step.hold({ code: 'failed', reason: reason + note + remark + hint });
+    }
     recordFailure(change, { isRestored, needsRecovery, isDisruptive }, deps);
   }
 
@@ -245,9 +259,13 @@ export class Activation {
     const open = this.#plan.steps.filter((step) => step.isOpen);
     for (const step of change) {
       for (const other of open)
-        if (step.sharesCommand(other) || dependsOn(other, step, this.#plan)) change.add(other);
+        if (step.sharesCommand(other) || this.#isRestoredWith(other, step)) change.add(other);
     }
     return this.#plan.steps.filter((step) => change.has(step));
+  }
+
+  #isRestoredWith(step: Step, earlier: Step): boolean {
+    return !earlier.keepsOnFailure && dependsOn(step, earlier, this.#plan);
   }
 
   /** @returns a suffix for the reason; empty if no file had changed */

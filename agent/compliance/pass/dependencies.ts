@@ -53,10 +53,11 @@ export function applyDependencies(step: Step, plan: Plan): void {
       !isProvisional(other, plan) &&
       !isExcused(step, other),
   );
-  if (failed !== undefined) block(step, failed, 'unknown');
+  if (failed !== undefined) block(step, failed, 'unknown', '');
   else if (!hasOwnReason && step.isEnforced && step.resolved !== undefined && !step.isCompliant) {
     const cause = findCause(step, plan, new Set([step]));
-    if (cause !== undefined) block(step, cause, blockedState(step, cause));
+    if (cause !== undefined)
+      block(step, cause, blockedState(step, cause), independenceHint(step, cause, plan));
   }
 }
 
@@ -65,16 +66,24 @@ function blockedState({ isDue }: Step, { result }: Step): 'drifted' | 'unknown' 
   return isDue && result.state !== 'error' ? 'drifted' : 'unknown';
 }
 
-function block(step: Step, cause: Step, state: 'drifted' | 'unknown'): void {
+function block(step: Step, cause: Step, state: 'drifted' | 'unknown', hint: string): void {
   const { hold: code = 'failed', reason } = cause.result;
   step.cause = cause;
   if (state === 'unknown') step.result = { ...step.result, differences: [] };
   // These hold the whole host, and the server recognises their wording.
   const isShared = code === 'slot' || code === 'paused';
   step.hold(
-    { code, reason: isShared ? reason : `skipped because ${causeText(step, cause)}` },
+    { code, reason: isShared ? reason : `skipped because ${causeText(step, cause)}${hint}` },
     state,
   );
+}
+
+/** A suffix for the reason of a step that only a common command ties to its cause. */
+export function independenceHint(step: Step, cause: Step, plan: Plan): string {
+  const isPartner = step.sharesCommand(cause) && !dependsOn(step, cause, plan);
+  return isPartner
+    ? '; they have the same command, so set independent: true to apply it alone'
+    : '';
 }
 
 /** Such as `site.nginx: TLS key failed`. */

@@ -51,6 +51,7 @@ export class Pass {
       step.result = { ...outcome('unknown', 'the agent is stopping'), hold: 'pending' };
       return;
     }
+    await this.#activation.runIndependent(step);
     await this.#refresh(step);
     if (step.isEnforced) await this.#prepare(step);
     if (step.isDue && step.commands.length > 0) await this.#refreshLater();

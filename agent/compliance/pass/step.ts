@@ -125,9 +125,17 @@ export class Step {
     return [...new Set([...unrestored, ...open])];
   }
 
+  get keepsOnFailure(): boolean {
+    return this.rule.definition.keepOnFailure === true;
+  }
+
   /** Files that a rule's own program has acted on cannot be restored alone. */
   get keepsFiles(): boolean {
-    return this.runsProgram;
+    return this.keepsOnFailure || this.runsProgram;
+  }
+
+  get isIndependent(): boolean {
+    return this.rule.definition.isIndependent === true;
   }
 
   /** It has changes that nothing is known to hold. */
@@ -159,6 +167,7 @@ export class Step {
 
   /** Whether the same command or service reads the changes of both. */
   sharesCommand(other: Step): boolean {
+    if (this.isIndependent || other.isIndependent) return false;
     this.#consumers ??= ruleConsumers(this.rule);
     other.#consumers ??= ruleConsumers(other.rule);
     const isShared = this.#consumers.some((each) => other.#consumers?.includes(each));

@@ -1,3 +1,4 @@
+import { changeKeys } from '@/common/compliance/read-compliance';
 import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
 import {
   GLOBAL_SCOPE,
@@ -14,19 +15,43 @@ import { textsOf } from '../pack-editor';
 import { shippedPacks } from '../shipped-packs';
 import { newerSyntax } from './newer-syntax';
 
-const NEEDED: Capability = 'ordered-rules';
 const NAMES_MAX = 5;
 
-/** One warning for each file of a changed pack that is too new for an agent of the scope. */
-export async function findOldAgentWarnings(
+/** What the agents of a version lack. An older version also lacks all that the later ones do. */
+interface Generation {
+  readonly has: readonly Capability[];
+  readonly lacks: Capability;
+  readonly isUnknown: (syntax: string) => boolean;
+}
+
+const GENERATIONS: readonly Generation[] = [
+  { has: [], lacks: 'ordered-rules', isUnknown: () => true },
+  {
+    has: ['ordered-rules'],
+    lacks: 'independent-steps',
+    isUnknown: (syntax) => Object.hasOwn(changeKeys, syntax),
+  },
+];
+
+/** Warnings for each file of a changed pack that is too new for an agent of the scope. */
+export async function findOldAgentWarnings(sql: Sql, draft: PackDraft): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const generation of GENERATIONS)
+    warnings.push(...(await warningsFor(sql, draft, generation)));
+  return warnings;
+}
+
+async function warningsFor(
   sql: Sql,
   { scope, changes }: PackDraft,
+  { has, lacks, isUnknown }: Generation,
 ): Promise<string[]> {
   const { rows } = await sql.query<{ name: string }>(
     `SELECT name FROM "Node"
      WHERE admission = 'active' AND ${HAS_AGENT} AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})
-       AND COALESCE(NOT capabilities ? $4, "lastReportAt" IS NOT NULL) ORDER BY name`,
-    [scope, GLOBAL_SCOPE, scopeOfZone(''), NEEDED],
+       AND COALESCE(NOT capabilities ? $4, "lastReportAt" IS NOT NULL)
+       AND COALESCE(capabilities, '[]') ?& $5::text[] ORDER BY name`,
+    [scope, GLOBAL_SCOPE, scopeOfZone(''), lacks, has],
   );
   if (rows.length === 0) return [];
   const names = rows
@@ -41,9 +66,10 @@ export async function findOldAgentWarnings(
   return [...packs].flatMap((pack) => {
     const { secrets } = new LayeredParameters(pack, [shippedPacks(), ...lower, texts]);
     return [...texts].flatMap(([path, text]) => {
-      if (path === `${pack}/${RULE_MODES_FILE}` && text !== '')
+      if (path === `${pack}/${RULE_MODES_FILE}` && text !== '' && isUnknown(RULE_MODES_FILE))
         return `${path}: the agent on ${names}${more} ignores this file, so each rule keeps the mode of its own file there. Upgrade the agent.`;
-      const newer = path.startsWith(`${pack}/`) ? newerSyntax({ path, text }, secrets) : [];
+      const used = path.startsWith(`${pack}/`) ? newerSyntax({ path, text }, secrets) : [];
+      const newer = used.filter(isUnknown);
       if (newer.length === 0) return [];
       return `${path}: the agent on ${names}${more} does not support: ${newer.join(', ')}. It will reject the revision or fail to run this file. Upgrade the agent.`;
     });
@@ -59,7 +85,7 @@ export async function withOldAgentWarnings(
   const changes = files.map(({ path, after }) => ({ path, text: after }));
   const warnings = await findOldAgentWarnings(sql, { ...target, changes });
   return files.map((file) => {
-    const warning = warnings.find((each) => each.startsWith(`${file.path}: `));
-    return warning === undefined ? file : { ...file, warning };
+    const warning = warnings.filter((each) => each.startsWith(`${file.path}: `)).join(' ');
+    return warning === '' ? file : { ...file, warning };
   });
 }

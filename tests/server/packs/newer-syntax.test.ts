@@ -18,6 +18,8 @@ test.each([
     'system-user.locked',
   ],
   ['generators/a.yaml', '{ path: /a, after: b, for_each: c }', 'after, for_each'],
+  [RULES, rule('motd: { text: a }, independent: true'), 'independent'],
+  ['generators/a.yaml', '{ path: /a, keep_on_failure: true }', 'keep_on_failure'],
   ['generators/templates/a.tpl', "{{ parameters['key'] }}", 'the secret key'],
   [RULES, rule('name: a, cron-job: { name: a, present: false }'), ''],
   [RULES, `# parameters.key\n${rule('motd: { text: "{{parameters.key_file}}" }')}`, ''],

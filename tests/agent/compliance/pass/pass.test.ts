@@ -49,7 +49,9 @@ test('a failed reload restores the files, and a correction of one applies both',
   rig.deploy(pair('new', 'bad'));
   await rig.wait();
   expect(rig.calls()).toEqual(['reload new bad', 'reload old old']);
-  expect(rig.outstanding().a).toMatch(/^failed: .*invalid.*; the previous files were restored$/);
+  expect(rig.outstanding().a).toMatch(
+    /^failed: .*invalid.*; the previous files were restored; to keep the new files, set keep_on_failure: true$/,
+  );
   rig.deploy(pair('new', 'good'));
   await rig.wait(1, 1);
   expect(rig.calls()).toEqual(['reload new good']);
@@ -234,6 +236,59 @@ test('a failed reload returns a built file to the output of its command', async 
   rig.deploy({ rules: { web: [source, { ...edit, post_commands: [rig.reload] }] } });
   expect((await rig.run('web'))[1].reason).toContain('the previous files were restored');
   expect(rig.calls()).toEqual(['reload bad old', 'reload built old']);
+});
+
+test('with keep_on_failure, the new files stay and the command is retried', async () => {
+  rig.machine.put('/broken', '');
+  const kept = { keep_on_failure: true };
+  rig.deploy({
+    rules: { web: [write('a', 'new', { post_commands: [rig.reload], ...kept }), write('c', 'x')] },
+    generators: { b: { text: 'new', command: rig.reload, ...kept } },
+  });
+  await rig.wait();
+  expect([rig.files('a', 'b', 'c'), rig.calls()]).toEqual([
+    ['new', 'new', 'x'],
+    ['reload new new'],
+  ]);
+  expect(rig.outstanding().b).toMatch(/^failed: (?!.*(restored|keep_on_failure))/);
+  rmSync(rig.machine.at('/broken'));
+  await rig.wait(15);
+  expect([rig.calls(), rig.outstanding()]).toEqual([['reload new new'], {}]);
+});
+
+test('keep_on_failure keeps only the files of its own step, and names them', async () => {
+  rig.deploy(pair('bad', 'new', rig.reload, { keep_on_failure: true }));
+  await rig.wait();
+  expect(rig.calls()).toEqual(['reload bad new', 'reload old new']);
+  expect(rig.outstanding().a).toContain('the previous files were restored, except /etc/b');
+});
+
+test.each([
+  ['lacks a value', { text: "{{ kv_get('absent') }}" }],
+  ['is rejected by its check', { text: 'x', check: ['false'] }],
+])('independent applies a step although another with its command %s', async (_, broken) => {
+  const deploy = (a: object, b: object) =>
+    rig.deploy({
+      generators: { a: { command: rig.reload, ...a }, b: { command: rig.reload, ...broken, ...b } },
+    });
+  deploy({ text: '1' }, {});
+  await rig.wait();
+  expect(rig.outstanding().a).toMatch(/because test\.generators\.b .*set independent: true/);
+  deploy({ text: '2', independent: true }, {});
+  await rig.wait();
+  deploy({ text: '3' }, { independent: true });
+  await rig.wait();
+  expect(rig.calls()).toEqual(['reload 2 old', 'reload 3 old']);
+  expect(Object.keys(rig.outstanding())).toEqual(['b']);
+});
+
+test("an independent rule's command precedes the next rule, but its reload is shared", async () => {
+  const first = { post_commands: [shell('cp b c'), rig.reload], independent: true };
+  rig.deploy({
+    rules: { web: [write('a', 'new', first), write('b', 'new', { post_commands: [rig.reload] })] },
+  });
+  await rig.wait();
+  expect([rig.files('c'), rig.calls()]).toEqual([['old'], ['reload new new']]);
 });
 
 const HOME_LINK = { symlink: { link: '/home/app', target: '/srv' } };

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { CAPABILITIES } from '@/common/protocol/capabilities';
+import { findOldAgentWarnings } from '@/server/packs/status/old-agent-queries';
+import { startTestServer } from '../../support/test-server';
+import { addNodes } from '../fleet/nodes/fleet';
+
+test('each agent is warned about the keys that its own version lacks', async () => {
+  await using server = await startTestServer();
+  const announced = { v3: [], v4: ['ordered-rules'], v5: Object.keys(CAPABILITIES) };
+  const nodes = Object.keys(announced).map((id) => ({ id, ageMs: 0 }));
+  await addNodes(server, nodes, Date.now());
+  for (const [id, capabilities] of Object.entries(announced))
+    await server.database.prisma.node.update({ where: { id }, data: { capabilities, name: id } });
+  const changes = [
+    { path: 'site/generators/a.yaml', text: '{ path: /a, after: b, independent: true }' },
+    { path: 'site/generators/b.yaml', text: '{ path: /b }' },
+  ];
+  expect(
+    await findOldAgentWarnings(server.database, { scope: 'global', base: 0, changes }),
+  ).toEqual([
+    expect.stringContaining('a.yaml: the agent on v3 does not support: after, independent.'),
+    expect.stringContaining('a.yaml: the agent on v4 does not support: independent.'),
+  ]);
+});
