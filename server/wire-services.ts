@@ -52,6 +52,7 @@ import { createCollectorStore } from './monitoring/collectors/collector-store';
 import { DeployedMonitors } from './monitors/deployed-monitors';
 import { openMonitorsModule } from './monitors/monitors-module';
 import { ParentFeed } from './monitors/parents/parent-feed';
+import { authoriseNodeChanges } from './packs/effects/authorise-effects';
 import { createFormWriter } from './packs/form-writer';
 import { createCustomCheckService } from './packs/forms/custom-check-service';
 import { createHostAccessService } from './packs/forms/host-access-service';
@@ -134,7 +135,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
   const { database, clock, log } = deps;
   const platform = await openPlatformModule(deps);
   const { lifecycle, claims, audit, timeline } = platform;
-  const base = { ...deps, ...platform, ...createStores(database) };
+  const base = { ...deps, ...platform, ...createStores(database), authoriseNodeChanges };
   const retention = new RetentionJob({
     ...base,
     // Samples must expire on the server that seals them.

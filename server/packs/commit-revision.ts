@@ -48,7 +48,11 @@ export interface RevisionChange {
   /** Records the shipped versions that the files are based on. */
   mark?(sql: Sql, changed: readonly FileDifference[]): Promise<readonly FileDifference[]>;
   /** Throws if the change is not allowed. */
-  check?(changed: readonly FileDifference[], before: StoredRevision): void | Promise<void>;
+  check?(
+    changed: readonly FileDifference[],
+    before: StoredRevision,
+    after: readonly RevisionFile[],
+  ): void | Promise<void>;
 }
 
 /**
@@ -66,7 +70,7 @@ export async function commitRevision(
   const next = await change.next(sql, before);
   const files = checkedFiles(next.files);
   const changed = differencesOf(before.files, files);
-  await change.check?.(changed, before);
+  await change.check?.(changed, before, files);
   if (changed.length === 0 && !(await hasNodeAhead(sql, scope))) {
     throw new AppError('INVALID', 'No changes to deploy.');
   }

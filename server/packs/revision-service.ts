@@ -38,6 +38,7 @@ import {
   restoring,
   revisionOf,
 } from './commit-revision';
+import { authoriseRevision } from './effects/authorise-effects';
 import { checkMonitorParents } from './monitor-parents';
 import { checkParameters, maskDraft, saveSecretFiles } from './parameter-changes';
 import { keepingManifests, previewPush } from './preview-push';
@@ -238,10 +239,11 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
     await checkZone(sql, scope);
     const state = await admit(sql, { ...wanted, isBesideRollout: open !== undefined }, nowMs);
     const paths: string[] = [];
-    const check = async (changed: readonly FileDifference[], before: StoredRevision) => {
+    const check: RevisionChange['check'] = async (changed, before, after) => {
       if (before.number !== base) throw overtaken(scope, base, before.number);
       paths.push(...changed.map(({ path }) => path));
       authoriseRules(changed, by, nowMs, await packsWithRules(sql));
+      await authoriseRevision(sql, { scope, before: before.files, after }, by);
     };
     const change = { scope, reason, author, by, next, check, ...(mark !== undefined && { mark }) };
     const beside = open && (await commitBesideRollout(sql, deps, open, change));

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, parse, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { projectDirectoryOf } from '@/common/node/project-directory';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
@@ -8,6 +8,7 @@ import type { PackTexts } from '@/common/packs/edits/pack-edit';
 const DEFINITION = /\.(?:ya?ml|tpl|md)$/;
 
 let shipped: PackTexts | undefined;
+let collectors: ReadonlyMap<string, string> | undefined;
 
 /** The packs shipped with this server, which do not change at runtime. */
 export function shippedPacks(): PackTexts {
@@ -17,6 +18,18 @@ export function shippedPacks(): PackTexts {
 
 export function shippedNames(): string[] {
   return [...new Set([...shippedPacks().keys()].map((path) => path.split('/', 1)[0] ?? ''))];
+}
+
+/** The pack of each built-in collector. */
+export function shippedCollectors(): ReadonlyMap<string, string> {
+  collectors ??= new Map(
+    shippedNames().flatMap((pack) => {
+      const directory = join(packsDirectory(), pack, 'collectors');
+      const files = existsSync(directory) ? readdirSync(directory) : [];
+      return files.map((file) => [parse(file).name, pack] as const);
+    }),
+  );
+  return collectors;
 }
 
 function packsDirectory(): string {

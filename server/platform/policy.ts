@@ -43,10 +43,7 @@ export function authorise(
     );
   }
   if (policy.grant !== undefined && !user.grants.includes(policy.grant)) {
-    throw new AppError(
-      'FORBIDDEN',
-      `This requires the "${policy.grant}" permission. An admin can grant it in Settings → Users.`,
-    );
+    throw missingPermission(policy.grant);
   }
   if (source.kind === 'token') checkScope(policy, source, call);
   if (source.kind === 'browser' && policy.proven && nowMs - source.provenMs > PROVEN_MS_MAX) {
@@ -75,6 +72,20 @@ function checkScope(
   const names = [...STANDARD_AREAS].find((pair) => pair.includes(area)) ?? [area];
   if (['*', ...names].some((name) => source.scopes.includes(`${name}:${right}`))) return;
   throw missingScope(source.name, `${area}:${right}`);
+}
+
+/** Why the actor cannot use a permission; undefined if it can. */
+export function missingGrant({ user, source }: Actor, grant: Grant): AppError | undefined {
+  if (!user.grants.includes(grant)) return missingPermission(grant);
+  const isInScope = source.kind !== 'token' || source.scopes.includes(grant);
+  return isInScope ? undefined : missingScope(source.name, grant);
+}
+
+function missingPermission(grant: Grant): AppError {
+  return new AppError(
+    'FORBIDDEN',
+    `This requires the "${grant}" permission. An admin can grant it in Settings → Users.`,
+  );
 }
 
 function missingScope(tokenName: string, scope: string): AppError {

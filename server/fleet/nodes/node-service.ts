@@ -6,6 +6,7 @@ import {
   type AssignmentResult,
   type GroupAssignment,
 } from '@/common/fleet/group-assignment';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
 import type { NodeDetail, NodeEdit, NodePage, NodeRow } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
 import type { Database, Sql } from '@/server/db/database';
@@ -15,6 +16,7 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { findInventory } from './inventory-queries';
+import type { AuthoriseNodeChanges, NodeChange } from './node-change';
 import { findNodesByHealth, findRowDetails, type HealthMoment } from './node-health-queries';
 import type { EditedNode, NewNode, NodeStore } from './node-store';
 
@@ -22,6 +24,7 @@ export interface NodeServiceDeps {
   readonly database: Database;
   readonly nodes: NodeStore;
   readonly maintenanceAt: (nowMs: number) => Promise<MaintenanceTest>;
+  readonly authoriseNodeChanges: AuthoriseNodeChanges;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
   readonly bus: Bus;
@@ -85,7 +88,7 @@ function nodeQueries(deps: NodeServiceDeps) {
 }
 
 function nodeChanges(deps: NodeServiceDeps) {
-  const { database, nodes, audit, timeline, bus } = deps;
+  const { database, nodes, audit, timeline, bus, authoriseNodeChanges } = deps;
 
   async function save(sql: Sql, edit: NodeEdit, by: Actor): Promise<EditedNode> {
     const edited = (await nodes.edit(sql, edit)) ?? missing(edit.nodeId);
@@ -114,10 +117,14 @@ function nodeChanges(deps: NodeServiceDeps) {
   return {
     /**
      * Saves a node's settings and pushes them to the agent, which confirms the revision.
-     * @throws {AppError} NOT_FOUND
+     * @throws {AppError} NOT_FOUND; FORBIDDEN
      */
     async edit(edit: NodeEdit, by: Actor): Promise<NodeDetail> {
-      const edited = await database.transaction((sql) => save(sql, edit, by));
+      const edited = await database.transaction(async (sql) => {
+        const saved = await save(sql, edit, by);
+        await authoriseNodeChanges(sql, changesOf(saved), by);
+        return saved;
+      });
       await announce(edited, by);
       const { after } = edited;
       return (await findRowDetails(database, [after], await momentOf(deps)))(after);
@@ -139,6 +146,7 @@ function nodeChanges(deps: NodeServiceDeps) {
         const wanted = found.flatMap((node) => groupEdit(node, group, isAssigned) ?? []);
         const edits: EditedNode[] = [];
         for (const edit of wanted) edits.push(await save(sql, edit, by));
+        await authoriseNodeChanges(sql, edits.flatMap(changesOf), by);
         return { found, edits };
       });
       for (const edited of edits) await announce(edited, by);
@@ -164,6 +172,16 @@ function nodeChanges(deps: NodeServiceDeps) {
 
 function missing(nodeId: string): never {
   throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
+}
+
+/** Empty for an SNMP device, which has no agent that could apply a rule. */
+function changesOf({ before, after }: EditedNode): NodeChange[] {
+  const groups = [...before.groups, ...after.groups].filter(
+    (group) => before.groups.includes(group) !== after.groups.includes(group),
+  );
+  const names = before.name === after.name ? [] : [before.name, after.name];
+  if (after.deviceState !== undefined || groups.length + names.length === 0) return [];
+  return [{ zone: after.zone || DEFAULT_ZONE, groups, names }];
 }
 
 type NodeSettings = Pick<

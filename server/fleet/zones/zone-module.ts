@@ -8,6 +8,7 @@ import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { AuthoriseNodeChanges } from '../nodes/node-change';
 import { createAgentZones } from './agent-zones';
 import { advanceRaftCreation } from './raft-creation';
 import { ZoneKeys } from './zone-keys';
@@ -19,6 +20,7 @@ import { addZone } from './zone-store';
 export interface ZoneModuleDeps {
   readonly lifecycle: Lifecycle;
   readonly database: Database;
+  readonly authoriseNodeChanges: AuthoriseNodeChanges;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
   readonly bus: Bus;

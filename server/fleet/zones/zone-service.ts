@@ -10,6 +10,7 @@ import { differences } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { AuthoriseNodeChanges } from '../nodes/node-change';
 import { type MovePreviewDeps, previewMove } from './move-preview';
 import { planRaft } from './raft-creation';
 import { switchStatus } from './switch-status';
@@ -35,6 +36,7 @@ import {
 
 export interface ZoneServiceDeps extends MovePreviewDeps {
   readonly database: Database;
+  readonly authoriseNodeChanges: AuthoriseNodeChanges;
   readonly audit: AuditService;
   readonly timeline: TimelineService;
   readonly bus: Bus;
@@ -45,6 +47,8 @@ export interface ZoneServiceDeps extends MovePreviewDeps {
 export type ZoneService = ReturnType<typeof createZoneService>;
 
 const AWAITED_SHOWN_MAX = 8;
+/** Everything that a node learns through gossip. */
+const CLUSTER = ['members', 'gossip', 'leader'] as const;
 
 /** Zone management. */
 export function createZoneService(deps: ZoneServiceDeps) {
@@ -108,6 +112,8 @@ function treeChanges(deps: ZoneServiceDeps) {
       await changed(deps, async (sql, zones) => {
         const { note, parent } = found(zones, edit.name);
         checkParent(zones, edit);
+        if (parent !== edit.parent)
+          await deps.authoriseNodeChanges(sql, [{ zone: edit.name, cluster: ['members'] }], by);
         await saveZone(sql, edit);
         const change = differences({ note, parent }, { note: edit.note, parent: edit.parent });
         await audit.record(sql, { by, action: 'zone.edit', ...target(edit.name), ...change });
@@ -134,7 +140,7 @@ function treeChanges(deps: ZoneServiceDeps) {
     async moveNode(nodeId: string, name: string, by: Actor): Promise<void> {
       const text = await database.transaction(async (sql) => {
         found(await listZones(sql), name);
-        return moveNode(sql, audit, { nodeId, zone: name, by });
+        return moveNode(sql, deps, { nodeId, zone: name, by });
       });
       if (text === undefined) return;
       bus.publish({ kind: 'zones', nodeId });
@@ -158,6 +164,7 @@ function keyChanges(deps: ZoneServiceDeps) {
       await changed(deps, async (sql, zones) => {
         const zone = found(zones, name);
         if (zone.hasGossip === isOn) return;
+        await deps.authoriseNodeChanges(sql, [{ zone: name, cluster: CLUSTER }], by);
         await setGossip(sql, name, isOn);
         if (isOn) await keys.first(sql, name, clock.wallMs());
         else await dropKeys(sql, name);
@@ -216,6 +223,8 @@ function moduleChanges(deps: ZoneServiceDeps) {
     async switchModule(name: string, module: ZoneModule, isOn: boolean, by: Actor): Promise<void> {
       await changed(deps, async (sql, zones) => {
         if (found(zones, name)[SWITCH_COLUMNS[module]] === isOn) return;
+        if (module === 'raft')
+          await deps.authoriseNodeChanges(sql, [{ zone: name, cluster: ['leader'] }], by);
         await setModule(sql, name, module, isOn);
         await deps.audit.record(sql, {
           by,
@@ -302,13 +311,14 @@ function target(name: string) {
 /** @returns the timeline text; undefined if the node is already in the zone */
 async function moveNode(
   sql: Sql,
-  audit: AuditService,
+  { audit, authoriseNodeChanges }: ZoneServiceDeps,
   { nodeId, zone, by }: { readonly nodeId: string; readonly zone: string; readonly by: Actor },
 ): Promise<string | undefined> {
   const rows = await lockNodeZone(sql, nodeId);
   const [node] = rows;
   if (node === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
   if (node.before === zone) return undefined;
+  await authoriseNodeChanges(sql, [{ zone: node.before, newZone: zone, cluster: CLUSTER }], by);
   await saveNodeZone(sql, nodeId, zone === DEFAULT_ZONE ? '' : zone);
   await audit.record(sql, {
     by,

@@ -3,6 +3,7 @@ import type { Log } from '@/common/base/log';
 import type { TlsView } from '@/common/fleet/enrolment';
 import { openServerIdentity } from '@/server/access/identity/server-identity';
 import type { Database } from '@/server/db/database';
+import type { AuthoriseNodeChanges } from '@/server/fleet/nodes/node-change';
 import { ZoneKeys } from '@/server/fleet/zones/zone-keys';
 import { openZoneSecret } from '@/server/fleet/zones/zone-secret';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
@@ -16,6 +17,7 @@ import { createRejectionLog } from './rejection-log';
 
 export interface EnrolmentModuleDeps {
   readonly database: Database;
+  readonly authoriseNodeChanges: AuthoriseNodeChanges;
   readonly audit: AuditService;
   readonly entries: TimelineStore;
   readonly samples: Pick<SampleStore, 'forget'>;

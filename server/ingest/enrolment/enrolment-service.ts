@@ -9,12 +9,14 @@ import type {
   ServerKeysView,
   TlsView,
 } from '@/common/fleet/enrolment';
+import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { signerOfSeed } from '@/common/node/ed25519';
 import { composeFile } from '@/common/protocol/compose-file';
 import { installCommand } from '@/common/protocol/install-command';
 import { formatJoinString } from '@/common/protocol/join-string';
 import type { ServerIdentity } from '@/server/access/identity/server-identity';
 import type { Database } from '@/server/db/database';
+import type { AuthoriseNodeChanges } from '@/server/fleet/nodes/node-change';
 import { addZone } from '@/server/fleet/zones/zone-store';
 import type { Actor } from '@/server/platform/actor';
 import { parseAddressRange } from '@/server/platform/address-range';
@@ -27,6 +29,7 @@ import { type EnrolmentFilter, watchEnrolment } from './watch-enrolment';
 export interface EnrolmentServiceDeps {
   readonly database: Database;
   readonly identity: ServerIdentity;
+  readonly authoriseNodeChanges: AuthoriseNodeChanges;
   readonly audit: AuditService;
   readonly bus: Bus;
   readonly clock: Clock;
@@ -66,6 +69,8 @@ function tokensOf(deps: EnrolmentServiceDeps) {
         expiresAt: new Date(now + expiresInMs),
       };
       await database.transaction(async (sql) => {
+        const change = { zone: DEFAULT_ZONE, newZone: token.zone || DEFAULT_ZONE, groups };
+        await deps.authoriseNodeChanges(sql, [change], by);
         if (token.zone !== '') {
           await addZone(sql, { name: token.zone, note: '', parent: null }, now);
         }

@@ -35,7 +35,7 @@ export async function commitBesideRollout(
   const target = await revisionOf(sql, scope);
   const next = await change.next(sql, target);
   const changed = differencesOf(target.files, next.files);
-  await check?.(changed, target);
+  await check?.(changed, target, next.files);
   const inFlight = await findChanged(sql, scope, rollout.revision);
   const rulePacks = await findRulePacks(sql);
   const isRelated = ({ path }: FileDifference) =>

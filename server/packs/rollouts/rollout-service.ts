@@ -9,6 +9,8 @@ import {
 import type { RolloutPolicyChange } from '@/common/packs/rollout-policy';
 import type { Actor } from '@/server/platform/actor';
 import { authoriseRules } from '../authorise-rules';
+import { revisionOf } from '../commit-revision';
+import { authoriseRevision } from '../effects/authorise-effects';
 import { findChanged, packsWithRules } from '../revision-store';
 import {
   type ChangeTools,
@@ -81,6 +83,9 @@ export function createRolloutService(deps: ChangeTools) {
         }
         const changed = await findChanged(sql, scope, revision);
         authoriseRules(changed, by, clock.wallMs(), await packsWithRules(sql));
+        const before = (await revisionOf(sql, scope, rollout.base)).files;
+        const after = (await revisionOf(sql, scope, revision)).files;
+        await authoriseRevision(sql, { scope, before, after }, by);
         return { state: 'running', reason: '' };
       }),
 

@@ -79,6 +79,11 @@ export function createPackSecretService(deps: PackSecretDeps): PackSecretService
     async remove({ pack, name, scope: typed }, by) {
       await database.transaction(async (sql) => {
         const scope = storedScope(typed, await nodeOfScope(sql, typed));
+        // The secret of a wider scope would replace it in its files.
+        const bound = (await listPackSecrets(sql, OWNER_PREFIX))
+          .filter((each) => each.pack === pack && each.name === name && each.scope === scope)
+          .flatMap(({ destinations }) => destinations);
+        authoriseFiles(bound, by, deps.clock.wallMs());
         await secrets.delete(sql, { owner: PREVIOUS_OWNER_PREFIX + pack, name, scope });
         if ((await secrets.delete(sql, { owner: OWNER_PREFIX + pack, name, scope })) === 0) {
           throw new AppError(
