@@ -33,12 +33,14 @@ import { Watches } from './monitoring/watches';
 import type { Packs } from './packs/pack-store';
 import { Patching } from './patching/patching';
 import type { AgentEvents } from './platform/agent-events';
+import type { FileGuard } from './platform/private-files';
 import { createReporter } from './reporting/create-reporter';
 import { EvidenceReporter } from './reporting/evidence-reporter';
 import { MembershipReporter } from './reporting/membership-reporter';
 import type { Reporter } from './reporting/reporter';
 import type { AgentDeps } from './runtime/agent-deps';
 import { type AgentProblem, agentProblems } from './runtime/agent-problems';
+import { agentFileGuard } from './runtime/file-guard';
 import { isHostShuttingDown } from './runtime/host-shutdown';
 import { Monitoring } from './runtime/monitoring';
 import { ClusterUplink } from './uplink/cluster-uplink';
@@ -87,7 +89,12 @@ export class Agent {
     this.#deps = deps;
     this.#startedMs = clock.wallMs();
     this.#startedNowMs = clock.nowMs();
+    const fileGuard = agentFileGuard(deps, {
+      packs: () => this.#packs.tree.packs,
+      secretFiles: () => this.monitoring.enforcement.passes.deps.states.secretFiles(),
+    });
     this.watches = new Watches({
+      fileGuard,
       allowedLogs: config.logs,
       groups: () => this.groups.names(),
       names: () => [uplink.nodeId, this.name, host.hostname],
@@ -122,7 +129,7 @@ export class Agent {
       cluster: this.cluster,
       modules: this.modules,
     });
-    this.#evaluators = this.#createEvaluators();
+    this.#evaluators = this.#createEvaluators(fileGuard);
     this.#takeFunctions(packs);
     this.monitoring = this.#createMonitoring();
     this.#reporter = this.#createReporter();
@@ -344,16 +351,18 @@ export class Agent {
     });
   }
 
-  #createEvaluators(): AgentEvaluators {
+  #createEvaluators(fileGuard: FileGuard): AgentEvaluators {
     const { clock, random, variables, config } = this.#deps;
+    const facts = createMachineFacts({
+      cluster: clusterFacts(this, hostingDrivers(this.#runner)),
+      environment: variables,
+    });
     return createAgentEvaluators({
       clock,
       random,
       runner: this.#runner,
-      facts: createMachineFacts({
-        cluster: clusterFacts(this, hostingDrivers(this.#runner)),
-        environment: variables,
-      }),
+      facts,
+      guardedFacts: facts.withGuard(fileGuard),
       configuration: () =>
         configurationFacts(
           config,

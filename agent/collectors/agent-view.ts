@@ -1,3 +1,4 @@
+import type { FileGuard } from '@/agent/platform/private-files';
 import type { AccountInventory } from '@/common/fleet/host-account';
 import type { Watch } from '@/common/monitoring/watch';
 import type { CollectorParameters } from './define-collector';
@@ -12,6 +13,8 @@ export interface AgentView {
   serverUrl(): string | null;
   /** Whether the host's owner allows reading this file or journal unit. */
   isLogAllowed(source: string): boolean;
+  /** Refuses files with secrets or private data, even if they are allowed as logs. */
+  readonly fileGuard?: FileGuard | undefined;
   /** Keeps lines as evidence. They must not be in collector data, which every viewer can read. */
   keepMatchedLines(check: string, lines: readonly string[]): void;
   /** Sends the accounts to the server. Only admins may see them, so they are not collector data. */

@@ -4,11 +4,13 @@ import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import type { ModuleConfig } from '@/agent/config/module-settings';
 import { collectorParameters } from '@/agent/packs/collector-parameters';
 import type { Pack } from '@/agent/packs/pack-tree';
+import type { FileGuard } from '@/agent/platform/private-files';
 import type { AccountInventory } from '@/common/fleet/host-account';
 import { isWatch, type Watch, watch, watchAppliesTo } from '@/common/monitoring/watch';
 
 export interface WatchesDeps {
   readonly allowedLogs: ModuleConfig['logs'];
+  readonly fileGuard?: FileGuard;
   readonly groups: () => ReadonlySet<string>;
   /** This node's ID and names. */
   readonly names: () => readonly string[];
@@ -26,6 +28,7 @@ const LINE_LENGTH_MAX = 500;
 
 /** Gives collectors the watches of the loaded packs, and holds the last lines that they matched. */
 export class Watches implements AgentView {
+  readonly fileGuard: FileGuard | undefined;
   readonly #deps: WatchesDeps;
   #packs: readonly Pack[] = [];
   #watches = new Map<string, Watch>();
@@ -33,6 +36,7 @@ export class Watches implements AgentView {
 
   constructor(deps: WatchesDeps) {
     this.#deps = deps;
+    this.fileGuard = deps.fileGuard;
   }
 
   load(packs: readonly Pack[]): void {

@@ -76,6 +76,7 @@ export function overlayPack(
     name,
     manifest: { ...discovery, ...main.manifest, ...(service && { service }) },
     level: strongest.level,
+    isFromHost: parts.every(({ level, isHostOnly }) => level === 'core' || isHostOnly),
     directories: parts.map(({ level, directory }) => ({ level, path: directory.path })).reverse(),
     parameters: parameters.parameters,
     files: { ...laid, checks },

@@ -20,6 +20,8 @@ export interface Pack {
   readonly manifest: PackManifest;
   /** The highest level that contributes to it. */
   readonly level: PackLevel;
+  /** No file of it comes from a server or a peer. */
+  readonly isFromHost?: boolean;
   /** All of its directories, highest precedence first. */
   readonly directories: readonly PackDirectoryAt[];
   /** By name. */

@@ -5,8 +5,16 @@ import { type RootScope, treeScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
 import type { Pack } from './pack-tree';
 
+interface ParameterScope extends RootScope {
+  readonly isFromHost: boolean;
+}
+
 /** The values of `{{parameters.…}}` in a pack's expressions. Secrets are missing. */
-export function parameterScope({ name, parameters }: Pick<Pack, 'name' | 'parameters'>): RootScope {
+export function parameterScope({
+  name,
+  parameters,
+  isFromHost,
+}: Pick<Pack, 'name' | 'parameters' | 'isFromHost'>): ParameterScope {
   const open = parameters.filter(({ definition }) => definition.secret !== true);
   const values: Json = Object.fromEntries(
     open.map((each): [string, Json] => [each.name, each.value as Json]),
@@ -26,5 +34,11 @@ export function parameterScope({ name, parameters }: Pick<Pack, 'name' | 'parame
         ? new Missing(`parameters.${path.segments[0]} is secret and not available to expressions`)
         : tree.lookup(path),
     origin: tree.origin,
+    isFromHost: isFromHost === true,
   };
+}
+
+/** Whether these are the parameters of a pack that only the host's owner can change. */
+export function isFromHost(parameters: Partial<ParameterScope> | undefined): boolean {
+  return parameters?.isFromHost === true;
 }

@@ -47,3 +47,11 @@ function excerpt(text: string, { start, end }: Span): string {
   const indent = ' '.repeat(lead.length + start - from);
   return `  ${lead}${line}${to < lineEnd ? '…' : ''}\n  ${indent}${'^'.repeat(width)}`;
 }
+
+/** Thrown by a host query for a file that must not be read. */
+export class PrivateFileError extends Error {
+  constructor(path: string, reason: string) {
+    super(`Reading ${path} is not allowed, because ${reason}. Use another file.`);
+    this.name = 'PrivateFileError';
+  }
+}

@@ -2,11 +2,11 @@ import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import type { HostTools } from './define-function';
-import { OperationError } from './errors';
+import { OperationError, PrivateFileError } from './errors';
 import type { EvaluationContext, HostQuery } from './frame';
 import type { HostFacts } from './host-facts';
 import { LIMITS, type Meter } from './limits';
-import { Missing, type Value } from './values';
+import { Missing, Refusal, type Value } from './values';
 
 const TIMEOUT_MS = 5_000;
 
@@ -38,6 +38,7 @@ export async function queryHost(
     return await withinTime(answer, { clock, limitMs, name, control });
   } catch (error) {
     if (error instanceof OperationError) throw error;
+    if (error instanceof PrivateFileError) return new Refusal(error.message);
     return new Missing(`${name}: ${messageOf(error)}`);
   }
 }

@@ -71,6 +71,9 @@ export class Missing {
 /** A value that may exist, but has not been synchronised. No default or test can replace it. */
 export class Unknown extends Missing {}
 
+/** The result of reading a private file. A check that meets it is unknown. */
+export class Refusal extends Unknown {}
+
 /** Whether a default applies. */
 export function isAbsent(value: Value): boolean {
   return value instanceof Missing && !(value instanceof Unknown);

@@ -1,12 +1,12 @@
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { Meter } from '@/common/expression/limits';
-import { type Path, pathText } from '@/common/expression/path';
+import { createPath, type Path, pathText } from '@/common/expression/path';
 import { pathsOf } from '@/common/expression/paths-of';
 import type { Program } from '@/common/expression/program';
 import { findIn, type RootScope } from '@/common/expression/scope';
 import { reprOf } from '@/common/expression/show';
-import { isTrue, Missing, type Value, WholeFloat } from '@/common/expression/values';
+import { isTrue, Missing, Refusal, type Value, WholeFloat } from '@/common/expression/values';
 import type { CheckResult } from './check';
 import type { CheckDefinition } from './check-definition';
 import { REASON_CODE_FORM, type ResultCodes } from './check-traits';
@@ -75,7 +75,13 @@ export async function resolveCheck(
     const around = await contextOfCheck(check, surroundings);
     const found: (Value | null)[] = [];
     for (const each of conditionsOf(check)) found.push((await each?.resolve(around)) ?? null);
-    return evaluateConditions(check, found, around);
+    const result = evaluateConditions(check, found, around);
+    const variables = check.variables.map(([name]) =>
+      around.scope.lookup(createPath('variables', [name])),
+    );
+    // Neither `unknown_if_missing: false` nor a default may turn a refused read into OK.
+    const refusal = [...found, ...variables].find((value) => value instanceof Refusal);
+    return refusal !== undefined && result.state === 'ok' ? lackingValue(refusal) : result;
   } catch (error) {
     return failed(error);
   }

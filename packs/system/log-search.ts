@@ -149,7 +149,7 @@ async function read(
     search.file = await followFile(source, search.file, {
       ...sink,
       backlogBytesMax: BACKLOG_BYTES_MAX,
-      complete: { host, signal: archiveSignal, allowsTruncation },
+      complete: { host, signal: archiveSignal, allowsTruncation, guard: agent.fileGuard },
     });
     if (!hasFile(search.file, source)) sink.reading.problem ||= missingText(source);
   } else

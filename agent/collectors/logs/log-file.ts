@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
+import { PrivateFileError } from '@/common/expression/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { HostFileError } from '../host';
 import { decompress } from './decompress';
@@ -50,10 +51,12 @@ export class LogFile implements AsyncDisposable {
       handle = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       const stats = await handle.stat();
       if (!stats.isFile()) throw new Error('it is not a regular file');
+      await complete?.guard?.(handle, path, CHUNK_BYTES);
       return new LogFile(path, handle, stats, complete);
     } catch (error) {
       await handle?.close();
       if (hasErrno(error, 'ENOENT')) return undefined;
+      if (error instanceof PrivateFileError) throw error;
       const cause = hasErrno(error, 'ELOOP') ? 'it is a symbolic link; use its target' : error;
       throw new HostFileError(path, { cause });
     }

@@ -1,3 +1,4 @@
+import type { FileGuard } from '@/agent/platform/private-files';
 import { messageOf } from '@/common/base/errors';
 import { type Host, HostFileError } from '../host';
 
@@ -40,6 +41,7 @@ export interface CompleteRead {
   readonly host: Pick<Host, 'exists' | 'streamOutput' | 'wallMs'>;
   /** Ends decompression. */
   readonly signal: AbortSignal;
+  readonly guard?: FileGuard | undefined;
   /** A file that is overwritten is no gap. */
   readonly allowsTruncation?: boolean;
 }

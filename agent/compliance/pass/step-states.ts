@@ -135,6 +135,10 @@ export class StepStates {
     this.#isSaved = false;
   }
 
+  secretFiles(): ReadonlySet<string> {
+    return this.#secretFiles;
+  }
+
   hasSecret(path: string): boolean {
     return this.#secretFiles.has(path);
   }

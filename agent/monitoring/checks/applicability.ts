@@ -2,7 +2,7 @@ import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { isGroupName } from '@/common/expression/group-set/group-set';
 import { createPath } from '@/common/expression/path';
-import { isTrue, Missing, type Value } from '@/common/expression/values';
+import { isTrue, Missing, Refusal, type Value } from '@/common/expression/values';
 import { CollectorAbsence, CollectorFailure } from '../expression/collector-scope';
 import type { CompiledCheck } from './compiled-check';
 
@@ -10,7 +10,7 @@ import type { CompiledCheck } from './compiled-check';
 export type Applicability =
   | {
       readonly applies: true;
-      /** Set if the condition reads a failing collector. The check is then unknown and does not run. */
+      /** Set if the condition reads a failing collector or a private file. The check is then unknown and does not run. */
       readonly failure?: Missing;
     }
   | {
@@ -35,12 +35,7 @@ export async function applicability(
   if (condition === null) return { applies: true };
   try {
     const value = await condition.resolve(around);
-    if (value instanceof Missing) {
-      const { reason } = value;
-      return value instanceof CollectorFailure
-        ? { applies: true, failure: value }
-        : { applies: false, reason, isAbsent: value instanceof CollectorAbsence };
-    }
+    if (value instanceof Missing) return withoutValue(value);
     if (isTrue(value)) return { applies: true };
     return { applies: false, reason: `${condition.text} is not true here` };
   } catch (error) {
@@ -48,6 +43,12 @@ export async function applicability(
     const reason = `if: ${error.sentence}`;
     return hasResult ? { applies: true, failure: new Missing(reason) } : { applies: false, reason };
   }
+}
+
+function withoutValue(value: Missing): Applicability {
+  return value instanceof CollectorFailure || value instanceof Refusal
+    ? { applies: true, failure: value }
+    : { applies: false, reason: value.reason, isAbsent: value instanceof CollectorAbsence };
 }
 
 /** Why a check's values are temporarily absent. */

@@ -1,7 +1,7 @@
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import type { Template } from '@/common/expression/template';
-import { isTrue, Missing } from '@/common/expression/values';
+import { isTrue, Missing, Refusal } from '@/common/expression/values';
 import type { DetectorState, ExplainedGroup } from '@/common/monitoring/detection';
 import { type CompiledDetector, groupsIn } from './compiled-detector';
 
@@ -23,6 +23,7 @@ export async function evaluateDetector(
 ): Promise<Detected> {
   try {
     const value = await detector.condition.resolve(around);
+    if (value instanceof Refusal) return without('error', value.reason, true);
     if (value instanceof Missing) return without('not-matched', value.reason, true);
     if (!isTrue(value)) return without('not-matched', '', false);
     return matched(detector.groups.map((template) => explainGroup(template, around)));

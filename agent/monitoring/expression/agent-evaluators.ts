@@ -5,8 +5,11 @@ import type { CollectorValues } from './collector-scope';
 import { createEvaluator, type Evaluator, type EvaluatorDeps } from './evaluator';
 import { restrictedFacts } from './restricted-facts';
 
-export interface AgentEvaluatorsDeps extends Omit<EvaluatorDeps, 'host' | 'collectors'> {
+export interface AgentEvaluatorsDeps
+  extends Omit<EvaluatorDeps, 'host' | 'ownerHost' | 'collectors'> {
   readonly facts: HostFacts;
+  /** For packs with deployed files. Default: `facts`. */
+  readonly guardedFacts?: HostFacts;
   readonly runner: CollectorRunner;
 }
 
@@ -21,13 +24,13 @@ export interface AgentEvaluators {
 }
 
 export function createAgentEvaluators(deps: AgentEvaluatorsDeps): AgentEvaluators {
-  const { facts, runner } = deps;
+  const { facts, guardedFacts = facts, runner } = deps;
   const collectors: CollectorValues = {
     names: () => runner.names(),
     report: (name) => runner.status(name),
     data: (name) => (runner.has(name) ? runner.tree(name) : undefined),
   };
-  const own = createEvaluator({ ...deps, collectors, host: facts });
+  const own = createEvaluator({ ...deps, collectors, host: guardedFacts, ownerHost: facts });
   const reserved = createEvaluator({ ...deps, collectors, host: restrictedFacts(facts) });
   return {
     own,

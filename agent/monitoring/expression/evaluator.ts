@@ -1,3 +1,4 @@
+import { isFromHost } from '@/agent/packs/parameter-scope';
 import type { Clock } from '@/common/base/clock';
 import type { Json } from '@/common/base/json';
 import type { Random } from '@/common/base/random';
@@ -23,6 +24,8 @@ export interface EvaluatorDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly host: HostFacts;
+  /** For the host's owner: `evaluate`, and packs without deployed files. Default: `host`. */
+  readonly ownerHost?: HostFacts;
   readonly collectors: CollectorValues;
   /** The values of `{{configuration.…}}`. */
   readonly configuration: () => Json;
@@ -52,7 +55,7 @@ const NO_PARAMETERS: RootScope = {
 };
 
 export function createEvaluator(deps: EvaluatorDeps): Evaluator {
-  const { clock, random, host, collectors, configuration } = deps;
+  const { clock, random, host, ownerHost = host, collectors, configuration } = deps;
   let language = createLanguage();
   const regex = createRegex();
   const collector = collectorScope(collectors, clock);
@@ -64,7 +67,7 @@ export function createEvaluator(deps: EvaluatorDeps): Evaluator {
   const surroundings = (roots: Readonly<Record<string, RootScope>> = {}): EvaluationContext => ({
     clock,
     random,
-    host,
+    host: isFromHost(roots.parameters) ? ownerHost : host,
     regex,
     scope: scopeOf({
       parameters: NO_PARAMETERS,
@@ -84,6 +87,9 @@ export function createEvaluator(deps: EvaluatorDeps): Evaluator {
     markOf: collector.markOf,
     functions: () => describeFunctions(language.functions.values()),
     evaluate: async (text, parameters) =>
-      createProgram(text, language).explain(surroundings(parameters && { parameters })),
+      createProgram(text, language).explain({
+        ...surroundings(parameters && { parameters }),
+        host: ownerHost,
+      }),
   };
 }

@@ -3,6 +3,8 @@ import { constants } from 'node:fs';
 import { type FileHandle, lstat, open, opendir, stat } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
+import type { FileGuard } from '@/agent/platform/private-files';
+import { PrivateFileError } from '@/common/expression/errors';
 import type { ClusterFacts, FileStatus, HostFacts } from '@/common/expression/host-facts';
 import { createPackageReader } from './installed-packages';
 import { addressOf, connects, nameOf } from './network-queries';
@@ -14,19 +16,45 @@ export interface MachineFactsOptions {
   readonly root?: string;
 }
 
+export interface MachineFacts extends HostFacts {
+  /** The same queries, but the guard must accept each file whose content is read. */
+  withGuard(guard: FileGuard): HostFacts;
+}
+
+/** Throws to refuse an open file. */
+type Approve = (file: FileHandle) => Promise<void> | undefined;
+
 /** Non-blocking, in case the path is a FIFO. */
 const OPEN_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 const PIECE_BYTES = 65_536;
+/** As much as an expression can search. */
+const GUARDED_BYTES = 1_048_576;
 /** Variable names whose values must not appear in check output. */
 const SECRET_NAME = /secret|token|passw|key|credential|auth|cookie|seed/i;
 const PLATFORMS: Readonly<Record<string, string>> = { win32: 'windows' };
 
 /** The host queries available to expressions. */
-export function createMachineFacts({ cluster, environment, root }: MachineFactsOptions): HostFacts {
+export function createMachineFacts({
+  cluster,
+  environment,
+  root,
+}: MachineFactsOptions): MachineFacts {
   const queries = new FileQueries();
   const at = (path: string) => (root === undefined ? path : join(root, path));
   const hasPackage = createPackageReader(at);
-  return {
+  const readers = (guard?: FileGuard): Pick<HostFacts, 'readText' | 'fileDigest'> => {
+    const approval =
+      (path: string): Approve =>
+      (file) =>
+        guard?.(file, at(path), GUARDED_BYTES);
+    return {
+      readText: (path, bytesMax, signal) =>
+        queries.ask(signal, () => readStart(at(path), bytesMax, approval(path))),
+      fileDigest: (path, algorithm, signal) =>
+        queries.ask(signal, () => digestOf(at(path), algorithm, signal, approval(path))),
+    };
+  };
+  const facts: HostFacts = {
     platform: PLATFORMS[platform()] ?? platform(),
     variable: (name) => (SECRET_NAME.test(name) ? undefined : environment[name]),
     fileKind: (path, signal) => queries.ask(signal, async () => (await statusOf(at(path)))?.type),
@@ -34,9 +62,7 @@ export function createMachineFacts({ cluster, environment, root }: MachineFactsO
     listDirectory: (path, countMax, signal) =>
       queries.ask(signal, () => namesIn(at(path), countMax).catch(() => undefined)),
     isLink: (path, signal) => queries.ask(signal, () => isLink(at(path))),
-    readText: (path, bytesMax, signal) => queries.ask(signal, () => readStart(at(path), bytesMax)),
-    fileDigest: (path, algorithm, signal) =>
-      queries.ask(signal, () => digestOf(at(path), algorithm, signal)),
+    ...readers(),
     textDigest: (text, algorithm) => createHash(algorithm).update(text, 'utf8').digest('hex'),
     connects,
     addressOf,
@@ -44,6 +70,7 @@ export function createMachineFacts({ cluster, environment, root }: MachineFactsO
     hasPackage: (name, signal) => queries.ask(signal, () => hasPackage(name, signal)),
     cluster,
   };
+  return { ...facts, withGuard: (guard) => ({ ...facts, ...readers(guard) }) };
 }
 
 async function statusOf(path: string): Promise<FileStatus | undefined> {
@@ -66,10 +93,14 @@ async function isLink(path: string): Promise<boolean> {
   return found?.isSymbolicLink() ?? false;
 }
 
-async function readStart(path: string, bytesMax: number): Promise<string | undefined> {
+async function readStart(
+  path: string,
+  bytesMax: number,
+  approve: Approve,
+): Promise<string | undefined> {
   const decoder = new TextDecoder();
   const pieces: string[] = [];
-  const isRead = await readPieces(path, bytesMax, (piece) => {
+  const isRead = await readPieces(path, bytesMax, approve, (piece) => {
     pieces.push(decoder.decode(piece, { stream: true }));
     return true;
   });
@@ -80,9 +111,10 @@ async function digestOf(
   path: string,
   algorithm: string,
   signal: AbortSignal,
+  approve: Approve,
 ): Promise<string | undefined> {
   const hash = createHash(algorithm);
-  const isRead = await readPieces(path, Number.POSITIVE_INFINITY, (piece) => {
+  const isRead = await readPieces(path, Number.POSITIVE_INFINITY, approve, (piece) => {
     hash.update(piece);
     return !signal.aborted;
   });
@@ -93,11 +125,13 @@ async function digestOf(
 async function readPieces(
   path: string,
   bytesMax: number,
+  approve: Approve,
   take: (piece: Uint8Array) => boolean,
 ): Promise<boolean> {
   let file: FileHandle | undefined;
   try {
     file = await open(path, OPEN_FLAGS);
+    await approve(file);
     const buffer = Buffer.allocUnsafe(PIECE_BYTES);
     for (let left = bytesMax; left > 0; ) {
       const { bytesRead } = await file.read(buffer, 0, Math.min(PIECE_BYTES, left), null);
@@ -106,7 +140,8 @@ async function readPieces(
       left -= bytesRead;
     }
     return true;
-  } catch {
+  } catch (error) {
+    if (error instanceof PrivateFileError) throw error;
     return false;
   } finally {
     await file?.close();
