@@ -22,7 +22,7 @@ export const GRANT_LABELS: Readonly<Record<Grant, Words>> = {
   },
   enforce: {
     label: 'Enforce rules',
-    help: 'Can change nodes through rules, patch runs and shared values. Not included in any role.',
+    help: 'Can change nodes through rules, patch runs and shared values, and edit the groups and detectors that rules depend on. Not included in any role.',
   },
 };
 
