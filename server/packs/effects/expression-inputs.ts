@@ -10,6 +10,7 @@ import type { Path } from '@/common/expression/path';
 import { ROOTS } from '@/common/expression/scope';
 import { type CallNode, childrenOf, type Node } from '@/common/expression/syntax';
 import { createTemplate } from '@/common/expression/template';
+import { DRAINING_GROUP } from '@/common/fleet/patch';
 import { ANY, groupInputs, type Input, type InputKind } from './input';
 
 /** Accepts every name, because hosts add functions. These see only their arguments. */
@@ -32,6 +33,8 @@ const any = (kind: InputKind): Input => ({ kind, name: ANY });
 const ofMembers = (inputs: readonly Input[]): Input[] =>
   [any('members'), ...inputs].map((input) => ({ ...input, ofMembers: true }));
 const NODE_SETTINGS: readonly Input[] = [...groupInputs(ANY), any('name'), any('zone')];
+/** Lists of members omit this group. */
+const DRAINING = groupInputs(DRAINING_GROUP);
 
 const EXPRESSION_KEY = /^(?:.*_)?if$|^for_each$|^variables$/;
 /** Their text is only displayed, or run as it is. */
@@ -176,6 +179,7 @@ function callInputs({ function: { name }, positional, named }: CallNode): Input[
     return given === undefined ? '' : (literalOf(given) ?? ANY);
   };
   const group = argument(0, 'group');
+  const listed = group === '' ? [] : groupInputs(group);
   switch (name) {
     case 'is_in_group':
       return groupInputs(group);
@@ -185,10 +189,11 @@ function callInputs({ function: { name }, positional, named }: CallNode): Input[
       return [{ kind: 'detected-group', name: group }];
     case 'ok_nodes':
     case 'gossip_get_alive_nodes':
+      return ofMembers([...listed, ...DRAINING]);
     case 'gossip_count_nodes':
-      return ofMembers(group === '' ? [] : groupInputs(group));
+      return ofMembers(listed);
     case 'service_members':
-      return ofMembers([{ kind: 'service', name: argument(0, 'service') }]);
+      return ofMembers([{ kind: 'service', name: argument(0, 'service') }, ...DRAINING]);
     case 'service_health':
       return [{ kind: 'service', name: argument(0, 'name') }];
     case 'gossip_get_zone': {

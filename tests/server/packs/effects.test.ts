@@ -158,6 +158,8 @@ const GUARDED: readonly (readonly [string, Edit | Files, Edit | Files, string])[
   ['a group that a template tests', generator("{% for n in nodes.values() if 'web' in n.groups %}x{% endfor %}"), add('web'), SITE],
   ['a group that a template selects', generator("{{ nodes.values() | selectattr('groups', 'contains', 'web') | length }}"), add('web'), SITE],
   ['a group in a template that prints nodes', generator('{{ nodes | to_json }}'), add('db'), SITE],
+  ['the group that drains a node', BACKENDS, add('opsbro::draining'), SITE],
+  ['a detector that drains a service', MEMBERS, detector('opsbro::draining'), SITE],
   ['a group of a role', { ...MEMBERS, ...CHECK, ...ROLE }, add('db'), 'the role other.app'],
   ['a group of a rule that a rollout removes', all(WEB, push({ 'shop/compliance/app.yaml': null }, 'global', ROLLOUT)), add('web'), APP],
   ['a name with an override', { ...PORT, ...overrides('shop', { nodes: { special: { port: 1 } } }) }, rename('Special'), 'the node name special'],
