@@ -23,10 +23,10 @@ export function readProcedures(directory: string): {
     const project = api.updateSnapshot({ openProject: config }).getProject(config);
     const file = project?.program.getSourceFile(`${directory}/${SHAPE_FILE}`);
     const module = file && project?.checker.getSymbolAtLocation(file);
-    const shape = [...(module?.getExports().values() ?? [])].find(
-      ({ name }) => name === 'ApiShape',
-    );
-    if (project === undefined || shape === undefined)
+    const exported = [...(module?.getExports().values() ?? [])];
+    const shape = exported.find(({ name }) => name === 'ApiShape');
+    const released = exported.find(({ name }) => name === 'ReleasedTypes');
+    if (project === undefined || shape === undefined || released === undefined)
       throw new Error(`${SHAPE_FILE} was not found.`);
     const { checker } = project;
     const types = new TypeSchemas(checker);
@@ -34,6 +34,8 @@ export function readProcedures(directory: string): {
     const procedures = areas.flatMap((area) =>
       members(checker, area).map((verb) => procedureOf(checker, types, area, verb)),
     );
+    for (const member of checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(released)))
+      types.of(typeOf(checker, member), member.name);
     return { procedures, schemas: Object.fromEntries([...types.named].sort(byName)) };
   } finally {
     api.close();

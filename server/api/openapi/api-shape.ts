@@ -1,4 +1,5 @@
 import type { inferProcedureInput, inferProcedureOutput } from '@trpc/server';
+import type { MonitorResult } from '@/common/monitoring/monitor-view';
 import type { AppRouter } from '../app-router';
 
 type Area = keyof AppRouter['_def']['record'];
@@ -12,3 +13,8 @@ export type ApiShape = {
     };
   };
 };
+
+/** @public Types that a released client exported, although no response names them any more. */
+export interface ReleasedTypes {
+  monitorResult: MonitorResult;
+}
