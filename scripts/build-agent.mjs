@@ -18,6 +18,7 @@ import {
   definitionFiles,
   packNames,
   sizePlugins,
+  withOneByteCharacters,
 } from './lib/agent-bundle.mjs';
 import { packAgent } from './lib/agent-manifest.mjs';
 import { packRuntimes, storedRuntimes } from './lib/node-runtime.mjs';
@@ -134,7 +135,7 @@ async function writeCode() {
   ];
   for (const { path, text } of files) {
     await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, text);
+    await writeFile(path, withOneByteCharacters(text));
   }
 }
 

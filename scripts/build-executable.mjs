@@ -27,6 +27,7 @@ import {
   definitionFiles,
   packNames,
   sizePlugins,
+  withOneByteCharacters,
 } from './lib/agent-bundle.mjs';
 
 /** The sentinel in the Node.js binary that indicates an injected application. */
@@ -69,6 +70,7 @@ async function bundle(outfile) {
     define: { ...(await buildConstants(version)), 'import.meta.url': '"file:///"' },
     plugins: [builtInPacks(), ...sizePlugins()],
   });
+  await writeFile(outfile, withOneByteCharacters(await readFile(outfile, 'utf8')));
 }
 
 /** Populates the table of embedded packs, which is empty in other builds. */

@@ -36,6 +36,17 @@ export async function buildConstants(version) {
   };
 }
 
+/**
+ * V8 keeps a script's source in the heap, with two bytes per character if any is outside Latin-1.
+ * esbuild's `charset` does not escape those in regular expressions.
+ * @param {string} code
+ */
+export function withOneByteCharacters(code) {
+  return code.replace(/\\.|[\u0100-\uffff]/gs, (found) =>
+    found.length === 1 ? `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}` : found,
+  );
+}
+
 /** Drops zod's 50 unused locales (300 kB). */
 function withoutLocales() {
   return {
