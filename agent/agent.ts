@@ -165,7 +165,7 @@ export class Agent {
     uplink.sink.event({
       kind: 'agent-started',
       atMs: clock.wallMs(),
-      text: `agent ${version} started`,
+      text: `agent ${version} started${this.#deps.crashLog?.startNote ?? ''}`,
     });
     this.watches.load(this.#packs.tree.packs);
     this.monitoring.load(this.#packs.tree.packs, this.#packs.tree.faults);
@@ -261,6 +261,15 @@ export class Agent {
       raftProblem: this.modules.raftProblem,
       uptimeMs: this.#deps.clock.nowMs() - this.#startedNowMs,
     });
+  }
+
+  /** The result of `agent_get_crashes()`. */
+  crashes(): { age_seconds: number; cause: string }[] {
+    const { crashLog, clock } = this.#deps;
+    return (crashLog?.recent() ?? []).map(({ atMs, cause }) => ({
+      age_seconds: Math.round(Math.abs(clock.wallMs() - atMs) / 1_000),
+      cause,
+    }));
   }
 
   info(): AgentInfo {

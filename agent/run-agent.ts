@@ -19,6 +19,7 @@ import { socketPath } from './api/local/socket-path';
 import type { GossipSeams } from './cluster/cluster';
 import { type Identity, openIdentity } from './cluster/identity';
 import { systemGossip } from './cluster/system-gossip';
+import type { Host } from './collectors/host';
 import { createSystemHost } from './collectors/system-host';
 import type { AgentConfig } from './config/config';
 import type { EffectiveSetting } from './config/effective-settings';
@@ -31,7 +32,9 @@ import { trimHeap } from './platform/heap-trimmer';
 import { processMeter } from './platform/process-meter';
 import { version } from './platform/version';
 import { protectDirectories } from './platform/windows/protect-directories';
+import type { CrashLog } from './runtime/crash-log';
 import { packValidators } from './runtime/pack-validators';
+import { watchCrashes } from './runtime/watch-crashes';
 import { machineIds } from './uplink/enrol/machine-ids';
 import { newEpoch } from './uplink/epoch';
 import { type DraftRevisionDeps, withDraft } from './uplink/pushed-packs/draft-revision';
@@ -77,9 +80,21 @@ export async function runAgent(
   const { log } = output;
   for (const reason of sources.warnings) log.warn('configuration warning', { reason });
   const server = await openLocalServer(path, log.part('local-api'));
+  const host = Object.assign(createSystemHost(systemClock, config.plugins.privileged), {
+    allowsUpdates: config.updates.allow.includes('install'),
+  });
+  const crashLog = await watchCrashes({
+    clock: systemClock,
+    log,
+    host,
+    dataDirectory: config.dataDirectory,
+    bootId: machineIds(host).bootId,
+  });
   try {
-    await live(config, sources, { log, logTap }, server);
+    await live(config, sources, { log, logTap, host, crashLog }, server);
   } finally {
+    // An agent that refuses to start has printed its reason.
+    crashLog.end();
     await server.close();
     await output.close();
   }
@@ -105,10 +120,17 @@ function openLog(
   }
 }
 
+interface Surroundings {
+  readonly log: Log;
+  readonly logTap: LogTap;
+  readonly host: Host;
+  readonly crashLog: CrashLog;
+}
+
 async function live(
   config: AgentConfig,
   sources: ConfigSources,
-  { log, logTap }: { readonly log: Log; readonly logTap: LogTap },
+  { log, logTap, host, crashLog }: Surroundings,
   server: LocalServer,
 ): Promise<void> {
   const stopAsked = stopRequest();
@@ -125,7 +147,16 @@ async function live(
   const { dataDirectory } = config;
   const gossip = systemGossip({ clock: systemClock, log, dataDirectory });
   const places = { directory: pushedDirectory(dataDirectory), packs };
-  const parts = { config, log, packs: await packs.open(), identity, gossip, places };
+  const parts = {
+    config,
+    log,
+    host,
+    crashLog,
+    packs: await packs.open(),
+    identity,
+    gossip,
+    places,
+  };
   const store = openSampleStore(config, { clock: systemClock, log: log.part('store') });
   const { configPath, ownerDirectory } = sources;
   const { agent, uplink } = await createAgent({ ...parts, store, configPath, ownerDirectory });
@@ -174,6 +205,7 @@ async function live(
   process.on('SIGHUP', () => void packs.reload());
   const stopTrimming = startTrimming();
   const why = await stopAsked.asked;
+  crashLog.end();
   stopTrimming();
   packs.stop();
   peers.stop();
@@ -217,6 +249,8 @@ interface AgentParts {
   readonly configPath: string;
   readonly ownerDirectory: string | undefined;
   readonly log: Log;
+  readonly host: Host;
+  readonly crashLog: CrashLog;
   readonly packs: Packs;
   readonly identity: Identity;
   readonly gossip: GossipSeams;
@@ -225,12 +259,9 @@ interface AgentParts {
 }
 
 async function createAgent({ places, ...parts }: AgentParts) {
-  const { config, configPath, log, packs, identity, gossip, store } = parts;
+  const { config, configPath, log, host, crashLog, packs, identity, gossip, store } = parts;
   const clock = systemClock;
   const random = systemRandom();
-  const host = Object.assign(createSystemHost(clock, config.plugins.privileged), {
-    allowsUpdates: config.updates.allow.includes('install'),
-  });
   const uplink = createUplink({
     clock,
     random,
@@ -260,6 +291,7 @@ async function createAgent({ places, ...parts }: AgentParts) {
     uplink,
     packs,
     process,
+    crashLog,
     variables,
     gossip,
     store,

@@ -2,7 +2,9 @@ import type { AlertStatus } from '@/agent/alerting/fallback/fallback-alerting';
 import type { KvStatus } from '@/agent/cluster/kv/key-values';
 import type { SampleStoreStatus } from '@/agent/metrics/sample-store';
 import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
+import type { HeapUsage } from '@/agent/platform/process-meter';
 import type { AgentDeps } from '@/agent/runtime/agent-deps';
+import type { Crash } from '@/agent/runtime/crash-log';
 import type { UplinkStatus } from '@/agent/uplink/uplink-status';
 import { COMMIT } from '@/common/base/commit';
 import type { CollectorState } from '@/common/fleet/collector';
@@ -29,7 +31,9 @@ export function agentInfo(deps: AgentDeps, { groups, ...facts }: AgentFacts): Ag
     uplink: uplink.status(),
     store: store?.status() ?? null,
     rssBytes: process.rssBytes(),
+    heap: process.heap?.(),
     cpuMs: process.cpuMs(),
+    crashes: deps.crashLog?.recent() ?? [],
   };
 }
 
@@ -56,6 +60,10 @@ export interface AgentInfo {
   readonly alerts: AlertStatus;
   readonly collectors: Readonly<Record<CollectorState, number>>;
   readonly rssBytes: number;
+  /** Absent for agents before version 0.5.0. */
+  readonly heap?: HeapUsage | undefined;
   /** CPU time since the start. */
   readonly cpuMs: number;
+  /** Recent crashes, newest first. Absent for agents before version 0.5.0. */
+  readonly crashes?: readonly Crash[];
 }

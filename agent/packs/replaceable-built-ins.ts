@@ -7,6 +7,7 @@ import type { PackError } from './pack-tree';
 // takes precedence. The upgrade tests fail for a new built-in function that is not listed here.
 
 export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set([
+  'agent_get_crashes',
   'agent_get_problems',
   'collectors_get_outages',
   'compliance_get_rules',

@@ -1,9 +1,18 @@
+import { getHeapStatistics } from 'node:v8';
+
+/** The JavaScript heap. The process aborts when it reaches the limit. */
+export interface HeapUsage {
+  readonly usedBytes: number;
+  readonly limitBytes: number;
+}
+
 /** This process's resource usage. */
 export interface ProcessMeter {
   readonly pid: number;
   /** CPU milliseconds used by all threads. */
   cpuMs(): number;
   rssBytes(): number;
+  heap?(): HeapUsage;
 }
 
 /** This process's resource usage, as measured by the kernel. */
@@ -15,5 +24,9 @@ export function processMeter(): ProcessMeter {
       return (user + system) / 1_000;
     },
     rssBytes: () => process.memoryUsage.rss(),
+    heap() {
+      const { used_heap_size, heap_size_limit } = getHeapStatistics();
+      return { usedBytes: used_heap_size, limitBytes: heap_size_limit };
+    },
   };
 }

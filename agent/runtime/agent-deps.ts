@@ -10,6 +10,7 @@ import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { PackDraft } from '@/common/packs/pack-revision';
+import type { CrashLog } from './crash-log';
 
 /** Loads the packs with a draft applied, for a single use. */
 export type WithDraft = <Found>(
@@ -30,6 +31,8 @@ export interface AgentDeps {
   readonly uplink: Uplink;
   readonly packs: Packs;
   readonly process: ProcessMeter;
+  /** How earlier agents of this data directory ended. */
+  readonly crashLog?: Pick<CrashLog, 'startNote' | 'recent'> | undefined;
   readonly gossip: GossipSeams;
   readonly courier: ChannelSender;
   /** The local sample store. Without one, samples are only reported. */

@@ -71,6 +71,8 @@ export interface ClusterFacts {
   collectorOutages(): Value;
   /** What keeps the agent from monitoring its host. */
   agentProblems(): Value;
+  /** The agent's recent crashes, each with `age_seconds` and `cause`. */
+  agentCrashes(): Value;
   isHostingDriverActive(name: string): Value;
   /** A value from the zone's key-value store. */
   keyValue(key: string): Value;

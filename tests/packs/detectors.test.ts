@@ -33,6 +33,7 @@ const noCluster = {
   complianceState: () => '',
   driftedRules: () => [],
   agentProblems: () => [],
+  agentCrashes: () => [],
   collectorOutages: () => [],
   failedHandlers: () => [],
   isHostingDriverActive: () => false,

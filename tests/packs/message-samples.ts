@@ -231,6 +231,7 @@ export const SAMPLES = {
     resolved: ['Raft in paris is no longer failing'],
   },
   'system.collectors': { name: ['redis'], problem: ['Redis denied access (incorrect password)'] },
+  'system.crashes': { count: [2], cause: ['it ran out of heap memory'] },
   'system.handlers': { name: ['mail.mail'], detail: ['connection refused'] },
   'system.rules': {
     ...rule,

@@ -30,8 +30,12 @@ async function titleFor(pack, check, state: string): Promise<string | undefined>
     },
   };
   const roots = { collector: values, item: values, parameters: parameterScope(pack) };
+  // The variables of this check come from a function that asks the agent.
   const around = await contextOfCheck(check, (variables) =>
-    surroundings(() => ({}))({ ...roots, variables }),
+    surroundings(() => ({}))({
+      ...roots,
+      variables: check.id === 'system.crashes' ? values : variables,
+    }),
   );
   const output = (state === 'missing' ? check.items.missingOutput : check.outputs[state]).fill(
     around,
@@ -43,7 +47,10 @@ async function titleFor(pack, check, state: string): Promise<string | undefined>
   };
   const severity = isOk || state === 'missing' ? 'critical' : state;
   const about = item ? { item: item.name, text: itemOutput(item, output) } : { text: output };
-  const condition = checkOf('db-1', check.id, isOk ? 'ok' : severity, about);
+  const condition = checkOf('db-1', check.id, isOk ? 'ok' : severity, {
+    ...about,
+    traits: check.traits,
+  });
   return titleOf([{ condition, severity, isFlapping: false }], isOk ? 'over' : 'now');
 }
 

@@ -60,6 +60,7 @@ interface KnownAgent {
     };
   };
   problems?(): readonly { name: string; problem: string; resolved: string }[];
+  crashes?(): readonly { age_seconds: number; cause: string }[];
   readonly collectorOutages?: { list(): { name: string; problem: string }[] };
   readonly reactions?: {
     readonly handlers: { reports(): readonly { id: string; state: string; text: string }[] };
@@ -123,6 +124,7 @@ export function clusterFacts(
       listRules(agent, { mode: 'all', packs, hasGenerators: false }, violationItems),
     collectorOutages: () => fromJson(agent.collectorOutages?.list() ?? []),
     agentProblems: () => fromJson(agent.problems?.() ?? []),
+    agentCrashes: () => fromJson(agent.crashes?.() ?? []),
     failedHandlers: () =>
       withHandlers(agent, (all) =>
         all.filter(({ failed }) => failed).map(({ name, detail }) => `${name}: ${detail}`),

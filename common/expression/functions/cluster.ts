@@ -275,6 +275,16 @@ export const CLUSTER_FUNCTIONS = [
     ask: (_given, { cluster }) => cluster.agentProblems(),
   }),
   defineFunction({
+    name: 'agent_get_crashes',
+    group: 'gossip',
+    summary: "Lists the agent's latest crash and those in the 24 hours before it, newest first.",
+    parameters: [],
+    returns: 'a list of mappings with age_seconds and cause; empty a day after the latest crash',
+    examples: [['agent_get_crashes()', '[]']],
+    needs: 'host',
+    ask: (_given, { cluster }) => cluster.agentCrashes(),
+  }),
+  defineFunction({
     name: 'handlers_get_failed',
     group: 'gossip',
     summary: 'Lists the pack handlers whose last run failed or whose files are invalid.',

@@ -59,6 +59,8 @@ function printInfo(info: AgentInfo, { cluster, handlers }: Parts, out: Output): 
       `${formatVersion(info.version, info.commit)}, pid ${info.pid}, up ${formatDuration(upMs)}`,
     ],
     ['cost', `${byteText(info.rssBytes)} of memory, ${cpuPercent.toFixed(2)} % CPU`],
+    ...heapLines(info),
+    ...crashLines(info, out, nowMs),
     ['data', info.dataDirectory],
     ...(info.isContainerAgent ? [['container', CONTAINER_LIMITS] as const] : []),
     ['server', serverText(info, out, nowMs)],
@@ -71,6 +73,18 @@ function printInfo(info: AgentInfo, { cluster, handlers }: Parts, out: Output): 
     ['handlers', handlersText(handlers, out)],
   ];
   for (const [title, text] of lines) out.line(`${out.paint('dim', title.padEnd(11))} ${text}`);
+}
+
+function heapLines({ heap }: AgentInfo): [string, string][] {
+  if (heap === undefined) return [];
+  return [['heap', `${byteText(heap.usedBytes)} of at most ${byteText(heap.limitBytes)}`]];
+}
+
+function crashLines({ crashes = [] }: AgentInfo, out: Output, nowMs: number): [string, string][] {
+  const [latest] = crashes;
+  if (latest === undefined) return [];
+  const count = out.paint('yellow', `▲ ${crashes.length} in 24 hours`);
+  return [['crashes', `${count}; the last was ${formatAgo(latest.atMs, nowMs)}: ${latest.cause}`]];
 }
 
 const LINK_MARKS: Record<AgentInfo['uplink']['state'], readonly [Paint, string]> = {

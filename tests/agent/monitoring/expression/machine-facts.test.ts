@@ -32,6 +32,7 @@ const cluster: ClusterFacts = {
   rules: () => fromJson([{ name: 'ssh.hardened: no root over SSH', state: 'drifted', detail: '' }]),
   handlers: () => fromJson([{ name: 'mail.mail', failed: true, detail: 'refused' }]),
   agentProblems: () => [],
+  agentCrashes: () => [],
   collectorOutages: () => fromJson([{ name: 'redis', problem: 'password required' }]),
   serviceHealth: () => 'passing',
   failedHandlers: () => ['mail.mail: connect ECONNREFUSED 127.0.0.1:25'],
