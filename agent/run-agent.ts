@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { execArgv } from 'node:process';
 import { getHeapSpaceStatistics } from 'node:v8';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
@@ -28,6 +29,7 @@ import { SampleStore } from './metrics/sample-store';
 import { packLocations, pushedDirectory } from './packs/pack-locations';
 import { PackStore, type Packs } from './packs/pack-store';
 import { environmentVariables } from './platform/env';
+import { hasEarlierHeapLimit } from './platform/heap-limit';
 import { trimHeap } from './platform/heap-trimmer';
 import { processMeter } from './platform/process-meter';
 import { version } from './platform/version';
@@ -292,6 +294,7 @@ async function createAgent({ places, ...parts }: AgentParts) {
     packs,
     process,
     crashLog,
+    hasEarlierHeapLimit: hasEarlierHeapLimit([variables.NODE_OPTIONS, ...execArgv].join(' ')),
     variables,
     gossip,
     store,

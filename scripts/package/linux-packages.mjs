@@ -18,11 +18,13 @@ const HAS_SERVICE = `grep -qs ${EXECUTABLE} /etc/systemd/system/${NAME}.service 
 
 const AFTER_INSTALL = `if ! ${HAS_SERVICE}; then
   echo 'To start the agent, run "opsbro agent join" and then "opsbro agent service-install".'
-elif [ -d /run/systemd/system ]; then
-  ${EXECUTABLE} agent service-update || echo 'Failed to update the unit of ${NAME}.' >&2
-  systemctl try-restart ${NAME}.service || echo 'Failed to restart ${NAME}.' >&2
-elif /etc/init.d/${NAME} status >/dev/null 2>&1; then
-  /etc/init.d/${NAME} restart || echo 'Failed to restart ${NAME}.' >&2
+else
+  ${EXECUTABLE} agent service-update || echo 'Failed to update the service ${NAME}.' >&2
+  if [ -d /run/systemd/system ]; then
+    systemctl try-restart ${NAME}.service || echo 'Failed to restart ${NAME}.' >&2
+  elif /etc/init.d/${NAME} status >/dev/null 2>&1; then
+    /etc/init.d/${NAME} restart || echo 'Failed to restart ${NAME}.' >&2
+  fi
 fi`;
 
 const BEFORE_REMOVE = `if ${HAS_SERVICE}; then

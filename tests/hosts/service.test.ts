@@ -113,8 +113,42 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
   unlessSystemd('an agent that is killed is started again', async () => {
     const { pid } = await connectedAgent(host);
     await host.sh(`kill -9 ${pid}`);
-    const { pid: next } = await connectedAgent(host, (other) => other !== pid);
+    const { pid: next, crashes } = await connectedAgent(host, (other) => other !== pid);
     expect(next).not.toBe(pid);
+    expect(crashes).toMatchObject([{ cause: 'the cause is unknown' }]);
+  });
+
+  onSystemd('the timeline names the signal that ended the agent, and no restart', async () => {
+    const { pid: stopped } = await connectedAgent(host);
+    await host.sh('systemctl restart opsbro-agent');
+    const { pid, nodeId } = await connectedAgent(host, (other) => other !== stopped);
+    await host.sh(`kill -ABRT ${pid}`);
+    const { crashes } = await connectedAgent(host, (other) => other !== pid);
+    expect(crashes).toMatchObject([{ cause: 'it was killed by SIGABRT' }]);
+    await expect
+      .poll(async () => JSON.stringify(await server.admin().timeline.list({ nodeId })), {
+        timeout: 120_000,
+      })
+      .toContain('started after a crash: it was killed by SIGABRT');
+  });
+
+  test('service-update replaces the heap limit of an earlier version', async () => {
+    const file =
+      machine.kind === 'systemd'
+        ? '/etc/systemd/system/opsbro-agent.service'
+        : '/etc/init.d/opsbro-agent';
+    const heapLimitMb = async (script: string) => {
+      const { pid } = await connectedAgent(host);
+      const ran = await host.sh(`set -e; ${script}; ${ASK[machine.kind]('restart')}`);
+      expect(ran).toMatchObject({ code: 0 });
+      return (await connectedAgent(host, (other) => other !== pid)).heap.limitBytes / 2 ** 20;
+    };
+    const current = (await host.sh(`cat ${file}`)).output;
+    const reload = machine.kind === 'systemd' ? 'systemctl daemon-reload' : ':';
+    const downgrade = `sed -i 's/old-space-size=[0-9]*/old-space-size=64/' ${file}; ${reload}`;
+    expect(await heapLimitMb(downgrade)).toBeLessThan(100);
+    expect(await heapLimitMb('opsbro agent service-update')).toBeGreaterThan(384);
+    expect((await host.sh(`cat ${file}`)).output).toBe(current);
   });
 
   unlessSystemd('after a boot it runs again', async () => {

@@ -55,7 +55,8 @@ RestartSec=2
 RestartPreventExitStatus=78
 KillMode=mixed
 TimeoutStopSec=15
-MemoryMax=256M
+# Room for the heap limit, Node.js itself and plugins.
+MemoryMax=768M
 TasksMax=128
 OOMPolicy=continue
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { loadConfig } from '@/agent/config/load-config';
+import { withCurrentHeapLimit } from '@/agent/platform/heap-limit';
 import { AppError } from '@/common/base/errors';
 import { runOrThrow, systemMachine } from '@/common/node/machine';
 import { placeFile } from '@/common/node/place-file';
@@ -11,18 +12,28 @@ import { systemdUnit, UNIT_HEADER } from '../../service/systemd-unit';
 
 export default defineCommand({
   path: 'agent service-update',
-  summary: 'Update the installed systemd unit, without enabling or restarting it.',
+  summary: 'Update the installed service, without enabling or restarting it.',
   options: {},
   arguments: {},
   async run(given) {
     requireRoot('opsbro agent service-update');
     const machine = systemMachine();
     const { manager, paths } = installedService(machine) ?? {};
-    if (manager?.kind !== 'systemd') {
-      given.out.line('The agent is not installed as a systemd service.');
+    if (manager === undefined || manager.kind === 'windows') {
+      given.out.line('The agent is not installed as a systemd, OpenRC or System V service.');
       return 0;
     }
     const installed = readFileSync(manager.file, 'utf8');
+    if (manager.kind !== 'systemd') {
+      // An init script has no drop-ins, so it may hold an administrator's edits.
+      const script = withCurrentHeapLimit(installed);
+      if (script === installed) given.out.line(`${manager.file} is up to date.`);
+      else {
+        placeFile(manager.file, script, 0o755);
+        given.out.line(`Updated the heap limit in ${manager.file}.`);
+      }
+      return 0;
+    }
     if (paths === undefined || !installed.startsWith(UNIT_HEADER)) {
       throw new AppError(
         'INVALID',
