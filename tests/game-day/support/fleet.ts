@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { inject, vi } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { inject } from 'vitest';
 import { callServer } from '@/tests/package/support/call-server';
 import type { RootKind } from '../../hosts/support/debian-root';
 import { sh, startHost, type TestHost } from '../../hosts/support/host';
@@ -33,11 +34,28 @@ function kindOf(setUps: readonly HostSetUp[]): RootKind {
   return setUps.find(({ kind }) => kind)?.kind ?? 'services';
 }
 
+interface Builds {
+  /** The directory of everything built from this checkout. */
+  readonly packages: string;
+  readonly tarball: string;
+}
+
 /** Only the server's host has Node.js and the installed server. */
-async function optionsOf(name: HostName) {
+async function optionsOf(name: HostName, { packages, tarball }: Builds) {
   if (name !== 'h1') return { hasNode: false };
-  const layer = await serverLayer(inject('packages'), inject('tarball'));
+  const layer = await serverLayer(packages, tarball);
   return { layer, hasNode: true };
+}
+
+/** Tries for five minutes. Unlike `vi.waitFor`, it also works in a benchmark. */
+async function retry(work: () => Promise<unknown>, attemptsLeft = 60): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    if (attemptsLeft === 0) throw error;
+    await sleep(5_000);
+    await retry(work, attemptsLeft - 1);
+  }
 }
 
 const NETWORK_ID = Number(process.env.OPSBRO_GAME_DAY_NETWORK ?? 247);
@@ -48,6 +66,12 @@ export class Fleet {
   changes: readonly Notified[] = [];
   readonly #hosts = new Map<HostName, TestHost>();
   readonly #cleanUps: (() => PromiseLike<unknown>)[] = [];
+  readonly #builds: Builds;
+
+  /** @param builds Default: those of the suite's global set-up */
+  constructor(builds: Builds = { packages: inject('packages'), tarball: inject('tarball') }) {
+    this.#builds = builds;
+  }
 
   /** Starts the server's host and those that the set-ups name. */
   async start(
@@ -63,7 +87,7 @@ export class Fleet {
       const disks = own.flatMap(({ disk }) => disk ?? []);
       const devices = await Promise.all(disks.map(() => this.#createDisk()));
       const hasFullPackageLists = own.some((each) => each.hasFullPackageLists);
-      const extras = { ...(await optionsOf(name)), hasFullPackageLists };
+      const extras = { ...(await optionsOf(name, this.#builds)), hasFullPackageLists };
       const host = await startHost({ network, name, kind: kindOf(own), devices, ...extras });
       this.#hosts.set(name, this.#own(host));
       await this.act(name, `echo '127.0.1.1 ${name}' >>/etc/hosts; : >/etc/resolv.conf`);
@@ -119,7 +143,7 @@ export class Fleet {
   async #installAgent(name: HostName): Promise<void> {
     const { oneLiner, joinString } = await this.call('enrolment.create', {});
     if (INSTALLATIONS[name] === 'deb') {
-      await copyAgentPackages(inject('packages'), this.host(name).root);
+      await copyAgentPackages(this.#builds.packages, this.host(name).root);
       await this.act(name, 'dpkg -i /srv/opsbro-agent*.deb');
       await this.act(
         name,
@@ -138,10 +162,7 @@ export class Fleet {
       'linux.oom-kills',
     ]) {
       const edit = { check, scope: {}, enabled: false };
-      await vi.waitFor(() => this.call('packs.setThresholds', edit), {
-        timeout: 300_000,
-        interval: 5_000,
-      });
+      await retry(() => this.call('packs.setThresholds', edit));
     }
   }
 
