@@ -9,8 +9,9 @@ export const GATE_PATHS = [
   'tests/integration',
   'tests/hostile',
   // Compatibility.
-  'tests/upgrade/release-4-data.test.ts',
+  'tests/upgrade/release-5-data.test.ts',
   'tests/upgrade/accepted-files.test.ts',
+  'tests/upgrade/client-types.test.ts',
   'tests/upgrade/configuration-files.test.ts',
   'tests/upgrade/declared-surface.test.ts',
   'tests/upgrade/mixed-fleet.test.ts',

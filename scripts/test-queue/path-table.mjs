@@ -8,7 +8,7 @@
  * @property {boolean} [runsPostgres]
  */
 
-const NEWEST_DATA = 'tests/upgrade/release-4-data.test.ts';
+const NEWEST_DATA = 'tests/upgrade/release-5-data.test.ts';
 
 /** @type {readonly PathRule[]} */
 export const PATH_TABLE = [

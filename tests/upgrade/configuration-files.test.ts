@@ -9,6 +9,7 @@ import {
   RELEASE_2,
   RELEASE_3,
   RELEASE_4,
+  RELEASE_5,
 } from './support/paths';
 import { cliJson, eventually, runCli, type Untyped } from './support/processes';
 import { writeFiles } from './support/write-files';
@@ -126,17 +127,22 @@ test.each([
   },
 );
 
-test('agent.yaml with the keys of release 4 loads without a warning', async () => {
-  const data = join(deployment.directory, 'settings');
-  writeFiles(data, { 'agent.yaml': readFileSync(join(RELEASE_4.fixtures, 'agent.yaml'), 'utf8') });
-  for (const installation of [RELEASE_4.installation, CURRENT]) {
-    expect(await runCli(installation, ['agent', 'print', 'name'], { OPSBRO_DATA: data })).toEqual({
-      code: 0,
-      stdout: 'web-9\n',
-      stderr: '',
-    });
-  }
-});
+test.each([RELEASE_4, RELEASE_5])(
+  'agent.yaml with the keys of release $number loads without a warning',
+  async (release) => {
+    const data = join(deployment.directory, `settings-${release.number}`);
+    writeFiles(data, { 'agent.yaml': readFileSync(join(release.fixtures, 'agent.yaml'), 'utf8') });
+    for (const installation of [release.installation, CURRENT]) {
+      expect(await runCli(installation, ['agent', 'print', 'name'], { OPSBRO_DATA: data })).toEqual(
+        {
+          code: 0,
+          stdout: 'web-9\n',
+          stderr: '',
+        },
+      );
+    }
+  },
+);
 
 test.each([
   ['local.json', '{"comment": "mine", "name": "web-9"}', /^web-9$/m],
@@ -159,6 +165,7 @@ test.each([
   { release: RELEASE_2, dormant: [] },
   { release: RELEASE_3, dormant: [] },
   { release: RELEASE_4, dormant: [] },
+  { release: RELEASE_5, dormant: [] },
 ])(
   'only rules that release $release.number did not run stop at auditing',
   async ({ release, dormant }) => {

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { AgentUnderTest } from './support/agent-under-test';
 import { Deployment } from './support/deployment';
 import { jsonPaths } from './support/field-paths';
-import { CURRENT, RELEASE_2, RELEASE_3, RELEASE_4 } from './support/paths';
+import { CURRENT, RELEASE_2, RELEASE_3, RELEASE_4, RELEASE_5 } from './support/paths';
 import { eventually } from './support/processes';
 import { expectNothingRemoved } from './support/snapshot';
 
@@ -21,7 +21,7 @@ async function acquireLock(agent: AgentUnderTest): Promise<number> {
   return Number(stdout);
 }
 
-test.each([RELEASE_2, RELEASE_3, RELEASE_4])(
+test.each([RELEASE_2, RELEASE_3, RELEASE_4, RELEASE_5])(
   'a voter keeps the log of release $number and forms a quorum with an old voter',
   async ({ installation }) => {
     const deployment = new Deployment();

@@ -64,13 +64,18 @@ export class AgentUnderTest {
     return this.cli('agent', 'join', '--join-file', `${directory}.join`);
   }
 
-  async start(): Promise<void> {
-    this.#program = startProgram([cliPath(this.installation), 'agent', 'start'], this.variables);
+  async start(...flags: string[]): Promise<void> {
+    const words = [cliPath(this.installation), 'agent', 'start', ...flags];
+    this.#program = startProgram(words, this.variables);
     await untilReady(this.#program, () => this.api('/v1/agent'));
   }
 
   async stop(): Promise<void> {
     await this.#program?.stop();
+  }
+
+  async kill(): Promise<void> {
+    await this.#program?.stop('SIGKILL');
   }
 
   cli(...args: string[]): Promise<Untyped> {

@@ -26,7 +26,7 @@ export const RELEASE_2 = release(2, '0e43cffc');
 export const RELEASE_3 = release(3, 'dfa1dc3d');
 export const RELEASE_4 = release(4, 'c0d6745a');
 export const RELEASE_5 = release(5, '9794c88c');
-export const RELEASES = [RELEASE_1, RELEASE_2, RELEASE_3, RELEASE_4];
+export const RELEASES = [RELEASE_1, RELEASE_2, RELEASE_3, RELEASE_4, RELEASE_5];
 export const NEWEST_RELEASE = RELEASES.at(-1) as Release;
 
 /** A custom pack that every version loads. */

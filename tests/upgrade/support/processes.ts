@@ -13,7 +13,7 @@ export type Variables = Readonly<Record<string, string>>;
 export interface Program {
   readonly output: { stdout: string; stderr: string };
   readonly exited: Promise<number | null>;
-  stop(): Promise<unknown>;
+  stop(signal?: NodeJS.Signals): Promise<unknown>;
 }
 
 /** Runs a Node.js program without the caller's settings, such as DATABASE_URL. */
@@ -32,8 +32,8 @@ export function startProgram(args: readonly string[], variables: Variables = {})
   return {
     output,
     exited,
-    stop() {
-      child.kill();
+    stop(signal) {
+      child.kill(signal);
       return exited;
     },
   };

@@ -24,6 +24,7 @@ import { type PopulatedRelease4, REMOVED_SECRET } from './populate-release-4';
 import type { Untyped } from './processes';
 import { itemStates, release3State } from './release-3-state';
 import { testRelease4State } from './release-4-state';
+import { expectRelease5State } from './release-5-state';
 import { expectRollback } from './rollback';
 import { PASSWORD, type ServerUnderTest } from './server-under-test';
 import { expectNothingRemoved } from './snapshot';
@@ -86,6 +87,7 @@ function describeDeployment(
     if (release.number >= number) test(title, run);
   };
   const [sinceRelease2, sinceRelease3, sinceRelease4] = [since(2), since(3), since(4)];
+  const sinceRelease5 = since(5);
   const describeAgents = (title: string, declare: () => void) => {
     if (parts.includes('agents')) describe(title, declare);
   };
@@ -339,6 +341,10 @@ function describeDeployment(
           changes: [],
         });
       },
+    );
+
+    sinceRelease5('keeps services, the draft, rule modes and the file secret', () =>
+      expectRelease5State(server, data.nodeId),
     );
 
     if (release.number >= 4)

@@ -21,6 +21,9 @@ const VOLATILE = new Set([
   'health',
   // No node polls the device while the agent is stopped.
   'deviceState',
+  // These count only nodes that are online.
+  'convergence',
+  'running',
 ]);
 
 /** Drops volatile fields and generated sentences. The values that `populate` writes have no spaces. */

@@ -9,6 +9,7 @@ import { populate } from './populate';
 import { populateRelease2, release2State } from './populate-release-2';
 import { populateRelease3 } from './populate-release-3';
 import { populateRelease4 } from './populate-release-4';
+import { populateRelease5 } from './populate-release-5';
 import { eventually, type Untyped } from './processes';
 import { release3State } from './release-3-state';
 import { release4State } from './release-4-state';
@@ -39,6 +40,8 @@ export async function writeReleaseData(
   if (release.number >= 2) await populateRelease2(original, agent);
   const data3 =
     release.number >= 3 ? await populateRelease3(deployment, original, agent) : undefined;
+  // Before release 4, whose tests roll back to one of its revisions.
+  if (release.number >= 5) await populateRelease5(original, agent);
   const data4 =
     release.number >= 4 ? await populateRelease4(deployment, original, agent) : undefined;
   await oldAgent.join(data.joinString);
