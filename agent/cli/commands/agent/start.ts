@@ -6,6 +6,7 @@ import { effectiveSettings } from '@/agent/config/effective-settings';
 import { configFilePath, configLayers, loadConfig } from '@/agent/config/load-config';
 import { isContainerAgent } from '@/agent/platform/container';
 import { type Environment, forgetJoinString } from '@/agent/platform/env';
+import { applyExecutableFlags } from '@/agent/platform/executable-flags';
 import { version } from '@/agent/platform/version';
 import { systemMachine } from '@/common/node/machine';
 import { systemClock } from '@/common/node/system-clock';
@@ -73,6 +74,7 @@ export default defineCommand({
       out.line(`The agent is running with pid ${await startDaemon(config.dataDirectory)}.`);
       return 0;
     }
+    applyExecutableFlags();
     warnings.push(...(await joinFromEnvironment(environment, config.dataDirectory)));
     const { runAgent } = await import('@/agent/run-agent');
     await runAgent(
