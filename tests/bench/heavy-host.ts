@@ -8,7 +8,7 @@
  * OPSBRO_TEST_PACKAGES names a directory that keeps the built packages, and
  * OPSBRO_GAME_DAY_NETWORK separates concurrent runs.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -82,17 +82,22 @@ async function measureCycle(fleet: Fleet, startMs: number) {
     liveMinMb: Math.min(...live),
     liveMaxMb: Math.max(...live),
     peakRssMb: Math.round(Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) / 1_024),
-    notified: fleet.changes.filter(({ receivedMs }) => receivedMs >= startMs).length,
+    monitorsUp: (await fleet.call('monitors.page', {})).counts.up,
+    sentByAgent: readFileSync(notifications, 'utf8')
+      .split('\n')
+      .filter((line) => line.includes(`"sender":"${host.address}"`))
+      .filter((line) => Date.parse(JSON.parse(line).received) >= startMs).length,
     restarts: Number(await unitFact('NRestarts')),
     heapCrashes,
   };
 }
 
 const work = mkdtempSync(join(tmpdir(), 'opsbro-bench-heavy-'));
+const notifications = join(work, 'notifications.jsonl');
 const packages = resolve(process.env.OPSBRO_TEST_PACKAGES || work);
 const fleet = new Fleet({ packages, tarball: await pack(packages) });
 try {
-  await fleet.start([{ host: name, prepare: PREPARE }], join(work, 'notifications.jsonl'));
+  await fleet.start([{ host: name, prepare: PREPARE }], notifications);
   let startMs = Date.now();
   await traceHeap(fleet.host(name));
   await fleet.act(name, 'opsbro agent wait-initialized --timeout 300');
@@ -112,7 +117,7 @@ try {
   console.table(rows);
   console.info(`limit ${limitMb} MB: ${(limitMb / peakMb).toFixed(1)} times the peak`);
   console.info(`live heap in the second half: ${(growth * 100).toFixed(1)} % growth`);
-  const hasWorked = last.restarts === 0 && rows.every(({ notified }) => notified > 0);
+  const hasWorked = last.restarts === 0 && rows.every(({ sentByAgent }) => sentByAgent > 0);
   if (!hasWorked || growth > GROWTH_MAX || limitMb < HEADROOM * peakMb) process.exitCode = 1;
 } finally {
   await fleet.stop();
