@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { RetentionClock } from '@/agent/platform/retention-clock';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
@@ -39,6 +40,8 @@ export interface JournalEntry {
   readonly sharedWith?: readonly { readonly rule: string; readonly version: string }[];
   readonly change: KnownChange;
   readonly before: Before;
+  /** What a restore returns to, if it also reverts earlier writes; see `absorb`. */
+  readonly origin?: Before;
 }
 
 /** A change whose previous state is backed up. */
@@ -158,7 +161,26 @@ export class ChangeJournal {
    * @throws {AppError} INVALID
    */
   findOpen(id: string): JournalEntry {
-    return this.#read(id, existsSync(this.#pathOf(id, BEGUN)) ? BEGUN : '');
+    const entry = this.#read(id, existsSync(this.#pathOf(id, BEGUN)) ? BEGUN : '');
+    return { ...entry, before: entry.origin ?? entry.before };
+  }
+
+  /**
+   * Lets the restore of a write revert the previous write of its file too, which then needs no
+   * entry of its own. It does nothing if the file changed between them.
+   */
+  absorb(id: string, earlierId: string): void {
+    const [entry, earlier] = this.#readable([id, earlierId]);
+    if (entry?.change.is !== 'file' || earlier?.change.is !== 'file') return;
+    const { was, rights } = entry.change;
+    if (was !== earlier.change.content || !isDeepStrictEqual(rights, earlier.change.rights)) return;
+    try {
+      const origin = earlier.origin ?? earlier.before;
+      writeFileAtomic(this.#pathOf(id), JSON.stringify({ ...entry, origin }));
+      this.#open.release(earlierId);
+    } catch (error) {
+      this.#log.warn('failed to merge two stored changes', { id, reason: messageOf(error) });
+    }
   }
 
   /** Changes by rules, oldest first, except reverted ones. */

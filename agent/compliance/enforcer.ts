@@ -157,6 +157,11 @@ export class Enforcer {
     return found;
   }
 
+  /** See `ChangeJournal.absorb`. */
+  absorb(id: string, earlierId: string): void {
+    this.#deps.journal.absorb(id, earlierId);
+  }
+
   /** Records a compliant run and the changes that it needed. */
   ran(author: ChangeAuthor, remediated: readonly Change[]): void {
     const { loops, clock } = this.#deps;

@@ -5,6 +5,9 @@ import type { Hold } from '../rule-outcome';
 import type { Plan } from './plan';
 import type { Step } from './step';
 
+/** Per file. Further writes are restored together with the last one. */
+const OPEN_WRITES_MAX = 10;
+
 /** Makes a step's changes and sets its result. An item that fails does not stop the others. */
 export async function applyStep(step: Step, plan: Plan): Promise<void> {
   const holds = skippedItem(step);
@@ -64,10 +67,20 @@ async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold
     },
   });
   if (made.is === 'refused') return made;
+  limitWrites(step, made.id, plan);
   step.applied.push(change);
   step.changeIds.push(made.id);
   if (step.isChanged) states.markDeployed(step.pack, clock.wallMs());
   return undefined;
+}
+
+/** A change stays open while its service is stopped, and must not fill the disk meanwhile. */
+function limitWrites(step: Step, id: string, { deps: { enforcer, states } }: Plan): void {
+  const path = states.pathOf(id);
+  const earlier = step.restorable.filter((other) => other !== id && states.pathOf(other) === path);
+  const last = earlier.at(-1);
+  if (path !== undefined && last !== undefined && earlier.length >= OPEN_WRITES_MAX)
+    enforcer.absorb(id, last);
 }
 
 function stillDiffers({ differences: [first], remark }: Finding): string {

@@ -26,7 +26,7 @@ export interface PassDeps {
   readonly root: string;
   readonly enforcer: Pick<
     Enforcer,
-    'make' | 'refusal' | 'ran' | 'restore' | 'unrestored' | 'startAgain'
+    'make' | 'refusal' | 'ran' | 'restore' | 'unrestored' | 'absorb' | 'startAgain'
   >;
   readonly budget: ChangeBudget;
   readonly pause: Pick<PauseSwitch, 'reason' | 'isExempt'>;

@@ -102,6 +102,17 @@ test('an open change outlasts the limit on the size of backups', async () => {
   expect(rig.files('c', 'd')).toEqual(['c', 'd']);
 });
 
+test('a file that keeps changing while its service is stopped holds ten entries', async () => {
+  rig.open.machine.service = async () => ({ isThere: true, isRunning: false });
+  for (let version = 0; version < 14; version++) {
+    rig.deploy({ rules: { web: [reloading(write('a', `bad ${version}`))] } });
+    await rig.run('web');
+  }
+  expect([rig.files('a'), rig.open.passes.deps.states.openIds().size]).toEqual([['bad 13'], 10]);
+  expect(await completeChange()).toMatch(RESTORED);
+  expect(rig.calls()).toEqual(['reload bad 13 old', 'reload old old']);
+});
+
 test('new, large and binary files, links and modes are restored', async () => {
   const { machine } = rig;
   const large = Buffer.alloc(5 * 1_024 ** 2, 0xff);
