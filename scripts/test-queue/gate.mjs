@@ -15,6 +15,7 @@ export const GATE_PATHS = [
   'tests/upgrade/configuration-files.test.ts',
   'tests/upgrade/declared-surface.test.ts',
   'tests/upgrade/mixed-fleet.test.ts',
+  'tests/upgrade/pack-behaviour.test.ts',
   'tests/upgrade/pack-surface.test.ts',
   // Safety properties.
   'tests/simulation/gossip.test.ts',

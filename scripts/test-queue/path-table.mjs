@@ -42,6 +42,7 @@ export const PATH_TABLE = [
     paths: ['agent/alerting', 'common/alerting', 'server/alerting'],
     runs: ['tests/game-day/game-day.test.ts'],
   },
+  { paths: ['agent/compliance'], runs: ['tests/upgrade/pack-behaviour.test.ts'] },
   { paths: ['common/protocol'], runs: ['tests/upgrade/mixed-fleet.test.ts'] },
   // These tests start the built programs, and use most of them.
   {
