@@ -8,6 +8,7 @@ import {
   line,
   summary,
 } from '@/common/base/definition-schema';
+import { coerceBoolean } from '@/common/base/typed-values';
 import { splitArguments } from '@/common/monitoring/plugin-arguments';
 import type { ComplianceMode } from './compliance';
 import { translateSpecification } from './specification-form';
@@ -89,8 +90,8 @@ export const afterNames = z.preprocess(
 
 /** The keys with which a rule or generator leaves the all-or-nothing change of its command. */
 export const changeKeys = {
-  keep_on_failure: z.boolean().optional(),
-  independent: z.boolean().optional(),
+  keep_on_failure: z.preprocess(coerceBoolean, z.boolean()).optional(),
+  independent: z.preprocess(coerceBoolean, z.boolean()).optional(),
 };
 
 function commands(isOriginal: boolean) {

@@ -276,7 +276,7 @@ test.each([
   expect(rig.outstanding().a).toMatch(/because test\.generators\.b .*set independent: true/);
   deploy({ text: '2', independent: true }, {});
   await rig.wait();
-  deploy({ text: '3' }, { independent: true });
+  deploy({ text: '3' }, { independent: 'yes' });
   await rig.wait();
   expect(rig.calls()).toEqual(['reload 2 old', 'reload 3 old']);
   expect(Object.keys(rig.outstanding())).toEqual(['b']);
