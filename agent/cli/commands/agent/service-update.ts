@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { loadConfig } from '@/agent/config/load-config';
-import { withCurrentHeapLimit } from '@/agent/platform/heap-limit';
+import { withCurrentHeapLimit } from '@/agent/heap-limit';
 import { AppError } from '@/common/base/errors';
 import { runOrThrow, systemMachine } from '@/common/node/machine';
 import { placeFile } from '@/common/node/place-file';

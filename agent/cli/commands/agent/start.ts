@@ -6,11 +6,11 @@ import { effectiveSettings } from '@/agent/config/effective-settings';
 import { configFilePath, configLayers, loadConfig } from '@/agent/config/load-config';
 import { isContainerAgent } from '@/agent/platform/container';
 import { type Environment, forgetJoinString } from '@/agent/platform/env';
-import { applyExecutableFlags } from '@/agent/platform/executable-flags';
 import { version } from '@/agent/platform/version';
 import { systemMachine } from '@/common/node/machine';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
+import { applyExecutableFlags } from '../../executable-flags';
 import { requireServiceData } from '../../service/data-mount';
 
 const words = z.string().optional();
