@@ -26,6 +26,11 @@ export class StateWriter {
     this.#writeWithin(isChange ? SOON_MS : EVENTUALLY_MS);
   }
 
+  /** Writes after the current tick, before anything else can report the change. */
+  rememberNow(): void {
+    this.#writeWithin(0);
+  }
+
   /** Marks the state as dirty in a way that a crash may lose. */
   rememberLazily(): void {
     this.#writeWithin(LAZILY_MS);

@@ -5,7 +5,7 @@ import { type LoadFailureOf, NO_LOAD_FAILURE } from '@/agent/packs/load-failure'
 import { type CollectorTiming, RunSchedule } from '@/agent/platform/run-schedule';
 import { StateWriter } from '@/agent/platform/state-writer';
 import { rankOf } from '@/common/base/check-counts';
-import type { ResultState } from '@/common/base/check-state';
+import { isProblem, type ResultState } from '@/common/base/check-state';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -408,10 +408,19 @@ export class CheckRunner {
     this.#remember(changes);
     if (entry.items.hasLearned) this.#stateWriter.remember(true);
     else this.#stateWriter.rememberLazily();
-    if (!entry.isSteady) this.#unsteady.add(check.id);
-    if (this.#unsteady.has(check.id)) this.#unsteadyWriter.remember(false);
+    this.#rememberUnsteady(entry, changes);
     entry.items.hasLearned = false;
     this.#deps.onChange?.(entry.report, changes);
+  }
+
+  /** After a crash, an older state would close the alert of a reported problem, or open it again. */
+  #rememberUnsteady({ check, isSteady }: CheckEntry, changes: readonly CheckHistoryEntry[]): void {
+    const isAlerting = changes.some(
+      (one) => one.kind === 'state' && (isProblem(one.from) || isProblem(one.to)),
+    );
+    if (isAlerting || !isSteady) this.#unsteady.add(check.id);
+    if (isAlerting) this.#unsteadyWriter.rememberNow();
+    else if (this.#unsteady.has(check.id)) this.#unsteadyWriter.remember(false);
   }
 
   #remember(changes: readonly CheckHistoryEntry[]): void {
