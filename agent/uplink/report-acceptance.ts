@@ -15,6 +15,7 @@ export class ReportAcceptance {
   readonly #clock: Clock;
   readonly #rejectedChecks = new Map<string, string>();
   #acceptedMs: number;
+  #hasEarlierRun = false;
   #rejection: Rejection | undefined;
 
   constructor(clock: Clock) {
@@ -43,6 +44,12 @@ export class ReportAcceptance {
     this.#acceptedMs = this.#clock.nowMs();
     this.#rejection = undefined;
     if (!wasAccepting) this.onResumed(previousMs);
+  }
+
+  /** The first statuses of this run may wait behind the reports of an earlier one, however long that takes. */
+  noteEarlierRun(): void {
+    if (!this.#hasEarlierRun) this.onResumed(Number.NEGATIVE_INFINITY);
+    this.#hasEarlierRun = true;
   }
 
   /** Records the end of a connection or of an attempt to connect. */

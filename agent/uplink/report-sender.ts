@@ -65,6 +65,7 @@ export class ReportSender {
       if (kind === 'taken') {
         this.#outbox.acknowledge(report.epoch, report.sequence, report.sequence);
         if (report.epoch === this.#current.epoch) this.#current.accepted.note(report.sequence);
+        else this.#acceptance.noteEarlierRun();
       } else {
         const { epoch, sequence } = report;
         this.#log.warn('report rejected', { epoch, sequence, kind, reason });

@@ -38,3 +38,11 @@ test('accepted samples do not hide a rejected check status', () => {
   acceptance.noteResponse(STATUS, TAKEN);
   expect([...acceptance.rejectedChecks]).toEqual([]);
 });
+
+test('the backlog of an earlier run makes all statuses repeat, once', () => {
+  const acceptance = new ReportAcceptance(new FakeClock());
+  acceptance.onResumed = vi.fn();
+  acceptance.noteEarlierRun();
+  acceptance.noteEarlierRun();
+  expect(acceptance.onResumed.mock.calls).toEqual([[Number.NEGATIVE_INFINITY]]);
+});
