@@ -79,6 +79,7 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
             isMissing: z.boolean().exactOptional(),
             variant: machineText(64).exactOptional(),
             isRinging: z.boolean().exactOptional(),
+            isUnconfirmed: z.boolean().exactOptional(),
           }),
         ),
       }),

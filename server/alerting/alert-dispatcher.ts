@@ -2,6 +2,7 @@ import type { MessageSource } from '@/common/alerting/alert-message';
 import type { AlertEffects } from '@/common/alerting/engine/alert-effects';
 import { AlertEngine } from '@/common/alerting/engine/alert-engine';
 import type { AlertSettings, ChildLink } from '@/common/alerting/engine/alert-settings';
+import { OWED_MS_MAX } from '@/common/alerting/engine/notifier';
 import type { Clock } from '@/common/base/clock';
 import type { Database } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
@@ -15,7 +16,7 @@ import { mergeFallbackLog } from './fallback/merge-fallback-log';
 import type { FrozenAgents } from './frozen-agents';
 import { type AckRequest, findAckRequests } from './incidents/ack-store';
 import type { Suppressions } from './incidents/incident-record';
-import { dropStrayMembers, readSavedAlerts } from './incidents/incident-store';
+import { dropStrayMembers, readSavedAlerts, resumeOwedIncidents } from './incidents/incident-store';
 
 /** The parents of nodes and monitors. */
 export interface ParentResults {
@@ -73,6 +74,7 @@ export class AlertDispatcher {
     const { database } = deps;
     await mergeFallbackLog(deps);
     await dropStrayMembers(database);
+    await resumeOwedIncidents(database, deps.clock.wallMs() - OWED_MS_MAX);
     const saved = await readSavedAlerts(database);
     const settings = await readSettings(deps);
     const known = saved.incidents

@@ -23,6 +23,8 @@ export class AlertConfigStore implements AlertFollower {
   /** Undefined when the server is up to date. */
   #unreported: SavedAlerts | undefined;
   #isWithheld = false;
+  /** The file holds more than `#unreported`. */
+  #isSending = false;
 
   constructor(dataDirectory: string, log: Log) {
     this.#log = log;
@@ -61,8 +63,15 @@ export class AlertConfigStore implements AlertFollower {
   /** Records notifications sent by this agent or reported by a peer. */
   keep(notified: SavedAlerts): void {
     this.#unreported = notified;
+    this.#isSending = false;
     this.#notificationFile.write(notified);
     for (const notify of this.#listeners) notify();
+  }
+
+  /** Records a delivery in progress. Only the next run reads it, unless `keep` follows. */
+  keepForCrash(notified: SavedAlerts): void {
+    this.#isSending = true;
+    this.#notificationFile.write(notified);
   }
 
   reported(notified: SavedAlerts): void {
@@ -70,7 +79,7 @@ export class AlertConfigStore implements AlertFollower {
     if (this.#config !== undefined)
       this.#storeConfig({ ...this.#config, told: this.notificationLog });
     this.#unreported = undefined;
-    this.#notificationFile.write(null);
+    if (!this.#isSending) this.#notificationFile.write(null);
   }
 
   onUnreported(notify: () => void): Cancel {

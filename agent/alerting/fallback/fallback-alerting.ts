@@ -10,6 +10,7 @@ import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
 import type { MemberView, NotifierState } from '@/common/fleet/member';
 import type { CheckReport } from '@/common/monitoring/check-report';
+import { withoutExpired } from '@/common/node/delivery/apply-effects';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { NodeAlertRequest } from '@/common/protocol/node-alerts';
 import { AlertConfigStore } from './alert-config-store';
@@ -89,6 +90,8 @@ export class FallbackAlerting {
    * This agent sent notifications, possibly before a restart, that the current notifier may lack.
    */
   #isOwing: boolean;
+  /** The notifier continues only some of the alerts in the log. */
+  #isPartial = false;
   #cancel: Cancel = () => undefined;
 
   constructor(deps: FallbackAlertingDeps) {
@@ -106,16 +109,15 @@ export class FallbackAlerting {
       isAgentStopped: (member) => hosts.isAgentStopped(member),
       notificationLog: () => {
         const rejected = this.#server.rejection ? [deps.self(), ...this.#members()] : [];
-        return inheritedAlerts(this.configStore.notificationLog, this.#role, rejected);
+        const saved = this.configStore.notificationLog;
+        const inherited = inheritedAlerts(saved, this.#role, rejected);
+        this.#isPartial = inherited !== saved;
+        return inherited;
       },
       notes: () => this.#notes(),
+      onSending: (notified) => this.configStore.keepForCrash(this.#whole(notified)),
       onNotified: (notified) => {
-        const { configStore } = this;
-        // A partial log would make the other alerts look expired.
-        const isPartial = leftOutIdsOf(this.#role) !== undefined;
-        configStore.keep(
-          isPartial ? mergeSaved(configStore.config?.told ?? notified, notified) : notified,
-        );
+        this.configStore.keep(this.#whole(notified));
         this.#spread(this.#members());
       },
     });
@@ -187,6 +189,13 @@ export class FallbackAlerting {
     this.#cancel = atNextTick(clock, LOOK_EVERY_MS, () => this.#look());
   }
 
+  /** Adds the alerts that the notifier does not continue, which would otherwise be forgotten. */
+  #whole(notified: SavedAlerts): SavedAlerts {
+    if (!this.#isPartial) return notified;
+    const whole = mergeSaved(this.configStore.notificationLog, notified);
+    return withoutExpired(whole, this.#deps.clock.wallMs());
+  }
+
   #findRole(members: readonly MemberView[], canNotify: boolean): AlertRole {
     const { isAlone, hasServer, isRevoked, isQuarantined } = this.#server;
     const hasLostServer = isAlone && hasServer && !isRevoked;
@@ -238,6 +247,9 @@ export class FallbackAlerting {
     this.#role = role;
     this.#roleMs = this.#deps.clock.nowMs();
     this.#post.forget();
+    // A report from an earlier outage would resolve the alerts that have opened since.
+    if (before.is !== 'tell') this.#problems.forgetUpTo(this.#roleMs - REPEAT_MS - SETTLE_MS);
+    else if (role.is !== 'tell') this.#problems.forgetUpTo(this.#roleMs);
     // Without the flag, the peer stops notifying and uploads its log.
     if (before.is === 'say' && before.isLeftOut) this.#logTransition(before.to);
     void this.#notifier.close().then((hasNotified) => {
@@ -255,7 +267,7 @@ export class FallbackAlerting {
     );
     const watched = selected.length > 0 ? selected : [self()];
     const { id } = self().metadata;
-    this.#problems.note(id, problemReportOf(id, checks()));
+    this.#problems.note(id, problemReportOf(id, checks()), clock.nowMs());
     this.#notifier.look(
       dispatcherSettings(this.#planOf(watched), watched),
       watched,
@@ -320,7 +332,7 @@ export class FallbackAlerting {
     if (sender === undefined) return false;
     switch (request.kind) {
       case 'problems':
-        this.#problems.note(id, request);
+        this.#problems.note(id, request, this.#deps.clock.nowMs());
         this.#leftOut.notePeer(id, request.isLeftOut === true);
         return true;
       case 'silences':

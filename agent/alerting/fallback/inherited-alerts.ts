@@ -1,6 +1,7 @@
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { MemberView } from '@/common/fleet/member';
 import { notificationStateOf } from '@/common/node/delivery/notification-state';
+import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
 import type { AlertRole } from './alert-role';
 
 /** The members for which this agent notifies while the server still notifies of everything else. */
@@ -25,12 +26,14 @@ export function inheritedAlerts(
     );
   }
   if (rejected.length === 0) return saved;
-  // To the server they are not reporting, which their being alive does not resolve.
+  // To the server they are not reporting, which their being alive does not resolve. It does resolve
+  // an alert that an agent opened.
   const aliveIds = new Set(
     rejected.filter(({ state }) => state === 'alive').map(({ metadata }) => metadata.id),
   );
   return notificationStateOf(
     saved,
-    ({ kind, nodeId }) => kind !== 'node' || !aliveIds.has(nodeId ?? ''),
+    ({ kind, nodeId }, incidentId) =>
+      kind !== 'node' || !aliveIds.has(nodeId ?? '') || Number(incidentId) >= AGENT_NUMBERS.first,
   );
 }

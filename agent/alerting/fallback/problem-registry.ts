@@ -17,11 +17,17 @@ import { nodeFieldsOf } from './node-conditions';
 
 /** The problems that members have reported. */
 export class ProblemRegistry {
-  readonly #reported = new Map<string, ProblemReport>();
+  readonly #reported = new Map<string, { report: ProblemReport; atMs: number }>();
 
   /** Replaces all of the node's problems. */
-  note(nodeId: string, report: ProblemReport): void {
-    this.#reported.set(nodeId, report);
+  note(nodeId: string, report: ProblemReport, atMs: number): void {
+    this.#reported.set(nodeId, { report, atMs });
+  }
+
+  /** The alerts of those nodes stay as they are until they report again. */
+  forgetUpTo(lastMs: number): void {
+    for (const [nodeId, { atMs }] of this.#reported)
+      if (atMs <= lastMs) this.#reported.delete(nodeId);
   }
 
   /**
@@ -40,7 +46,7 @@ export class ProblemRegistry {
       ({ nodeId }) => nodeId ?? '',
     );
     for (const member of members) {
-      const report = this.#reported.get(member.metadata.id);
+      const report = this.#reported.get(member.metadata.id)?.report;
       if (report === undefined) continue;
       const { problems, subjects } = report;
       const own = known.get(member.metadata.id) ?? [];

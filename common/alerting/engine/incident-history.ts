@@ -32,7 +32,7 @@ export function takeHistory(incident: OpenIncident, nowMs: number): readonly Inc
   const texts = [
     ...childTexts(children),
     ...(incident.departures.length > 0 ? [listText(incident.departures.splice(0), '; ')] : []),
-    ...(ended.length > 0 ? [endedTitle(ended)] : []),
+    ...(ended.length > 0 ? [endedTitle(incident.id, ended)] : []),
   ];
   const closing = incident.closedMs === null ? -1 : texts.length - 1;
   const changes = texts.map((text, at) => line(at === closing ? 'closed' : 'changed', text));

@@ -14,15 +14,31 @@ export function mergeSaved(one: SavedAlerts, other: SavedAlerts): SavedAlerts {
   const incidents = joinBy([...one.incidents, ...other.incidents], ({ id }) => id, joinIncidents);
   const single = closeDuplicates([...incidents.values()].sort(byAge));
   const names = new Map(single.map((incident) => [incident.id, endedSubjects(incident)]));
+  const told = [...notified.values()].map((each) => renamed(each, names.get(each.incidentId)));
   return {
     lastNumber: Math.max(one.lastNumber, other.lastNumber),
-    incidents: single,
-    told: [...notified.values()].map((each) => renamed(each, names.get(each.incidentId))),
+    incidents: unsettledIfOwed(single, told),
+    told,
     channels: [
       ...joinBy([...one.channels, ...other.channels], ({ channelId }) => channelId, joinSent),
     ].map(([, channel]) => channel),
     endedSilenceIds: [...new Set([...one.endedSilenceIds, ...other.endedSilenceIds])].sort(),
   };
+}
+
+/** An incident is not final while a channel awaits its end, whatever a notifier that did not know of that message concluded. */
+export function unsettledIfOwed(
+  incidents: readonly Incident[],
+  told: readonly NotifiedIncident[],
+): Incident[] {
+  const owed = new Set(told.filter(awaitsEnd).map(({ incidentId }) => incidentId));
+  return incidents.map((incident) =>
+    incident.isSettled && owed.has(incident.id) ? { ...incident, isSettled: false } : incident,
+  );
+}
+
+function awaitsEnd({ subjects }: NotifiedIncident): boolean {
+  return Object.values(subjects).some((one) => one.severity !== 'ok' || one.isUnconfirmed);
 }
 
 function joinBy<Item>(
@@ -44,12 +60,18 @@ function notificationKey({ channelId, incidentId }: NotifiedIncident): string {
 }
 
 function mergeNotified(one: NotifiedIncident, other: NotifiedIncident): NotifiedIncident {
-  const [older, newer] = inOrder(one, other, one.lastMs - other.lastMs);
+  const difference = one.lastMs - other.lastMs || unconfirmedOf(one) - unconfirmedOf(other);
+  const [older, newer] = inOrder(one, other, difference);
   return {
     ...newer,
     messages: Math.max(one.messages, other.messages),
     subjects: { ...older.subjects, ...newer.subjects },
   };
+}
+
+/** A message in flight follows the last confirmed one. */
+function unconfirmedOf({ subjects }: NotifiedIncident): number {
+  return Object.values(subjects).filter(({ isUnconfirmed }) => isUnconfirmed).length;
 }
 
 function joinIncidents(one: Incident, other: Incident): Incident {
@@ -115,6 +137,14 @@ export function endedKey(key: string, incidentId: string): string {
   return `${key} in ${incidentId}`;
 }
 
+/** Whether a subject only records that it has moved from this incident to another. */
+export function hasMoved(
+  { condition, isGone }: Pick<IncidentSubject, 'condition' | 'isGone'>,
+  incidentId: string,
+): boolean {
+  return isGone && condition.key.endsWith(endedKey('', incidentId));
+}
+
 /** Maps the original keys of moved subjects to their ended keys. */
 function endedSubjects({ id, subjects }: Incident): ReadonlyMap<string, string> {
   const keys = new Set(subjects.map(({ condition }) => condition.key));
@@ -124,30 +154,44 @@ function endedSubjects({ id, subjects }: Incident): ReadonlyMap<string, string> 
   return new Map(pairs.filter(([before]) => !keys.has(before)));
 }
 
+/** The incident that a subject belongs to, with the subject's state in it. */
+interface Home {
+  readonly incident: Incident;
+  readonly subject: IncidentSubject;
+}
+
 /** @param incidents oldest first */
 function closeDuplicates(incidents: readonly Incident[]): Incident[] {
-  const homes = new Map<string, Incident>();
+  const homes = new Map<string, Home>();
   return incidents.map((incident) => {
     if (incident.isSettled) return incident;
     const duplicates = new Set<string>();
-    for (const { condition } of incident.subjects) {
-      const home = homes.get(condition.key);
-      if (home === undefined || wasOverBefore(home, incident)) homes.set(condition.key, incident);
-      else duplicates.add(condition.key);
+    for (const subject of incident.subjects) {
+      const { key } = subject.condition;
+      const home = homes.get(key);
+      if (home === undefined || wasOverBefore(home, { incident, subject }))
+        homes.set(key, { incident, subject });
+      else duplicates.add(key);
     }
     return duplicates.size === 0 ? incident : withoutDuplicates(incident, duplicates, homes);
   });
 }
 
-/** Consecutive incidents are not duplicates, even while the first one's recovery is pending. */
-function wasOverBefore({ closedMs }: Incident, { openedMs }: Incident): boolean {
-  return closedMs !== null && closedMs <= openedMs;
+/**
+ * Consecutive failures are not duplicates, even while the first one's recovery is pending or its
+ * incident continues for other subjects.
+ */
+function wasOverBefore({ incident, subject }: Home, next: Home): boolean {
+  const { openedMs } = next.incident;
+  if (incident.closedMs !== null && incident.closedMs <= openedMs) return true;
+  const startMs = next.subject.condition.severity === 'ok' ? openedMs : next.subject.changedMs;
+  return subject.condition.severity === 'ok' && subject.changedMs <= startMs;
 }
 
 function withoutDuplicates(
   incident: Incident,
   duplicates: ReadonlySet<string>,
-  homes: ReadonlyMap<string, Incident>,
+  homes: ReadonlyMap<string, Home>,
 ): Incident {
   const known = new Set(incident.subjects.map(({ condition }) => condition.key));
   const subjects = incident.subjects.flatMap((subject): IncidentSubject[] => {
@@ -156,7 +200,7 @@ function withoutDuplicates(
     const key = endedKey(condition.key, incident.id);
     // The subject already moved once and then fired again in this incident.
     if (known.has(key)) return [];
-    const text = `merged into #${homes.get(condition.key)?.id}`;
+    const text = `merged into #${homes.get(condition.key)?.incident.id}`;
     const ended = { ...condition, key, severity: 'ok', isFlapping: false, text } as const;
     return [{ ...subject, condition: ended, isGone: true }];
   });

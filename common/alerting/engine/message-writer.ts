@@ -89,7 +89,10 @@ function idOf(pending: readonly PendingNotification[], channelId: string): strin
     // The number alone is not stable: an incident recreated after a crash may get a different one.
     const isFresh = conditions.some(({ sinceMs }) => sinceMs > openedMs - OLD_MS);
     const number = isFresh ? [] : [id];
-    return [cause, ledgers.get(channelId)?.messages, ...number, ...subjects.sort()].join('\n');
+    const { messages, previousMs } = ledgers.get(channelId) ?? {};
+    // If two notifiers have each sent a problem, a receiver needs the end of both messages.
+    const previous = previousMs ? [previousMs] : [];
+    return [cause, messages, ...previous, ...number, ...subjects.sort()].join('\n');
   });
   return digestOf([channelId, ...facts.sort()].join('\n\n'));
 }
@@ -150,7 +153,7 @@ function titleFor(
     return kind === 'reminder' ? still : `${still}; ${ringing?.reason ?? who}`;
   }
   const ended = changes.map(({ subject }) => subject);
-  return endedTitle(ended, relays);
+  return endedTitle(incident.id, ended, relays);
 }
 
 /** Open subjects as last notified. During a silence, their current state may differ. */

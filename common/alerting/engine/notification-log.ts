@@ -1,4 +1,4 @@
-import { isWorse, type Severity } from '../alert';
+import { type Condition, isWorse, type Severity } from '../alert';
 import type { NotifiedIncident, NotifiedSubject } from './notified';
 
 /** One channel's notifications about one open incident. */
@@ -7,6 +7,8 @@ export class NotificationLog {
   readonly subjects: Map<string, NotifiedSubject>;
   messages: number;
   lastMs: number;
+  /** The time of the message before the one being written; 0 if there was none. It is not saved. */
+  previousMs = 0;
   takenBy: string | null;
   /** Number of subjects last notified as firing. */
   open = 0;
@@ -38,6 +40,17 @@ export class NotificationLog {
     if (isWorse(subject.severity, this.worst)) this.worst = subject.severity;
     this.subjects.set(key, subject);
     this.isChanged = true;
+  }
+
+  /**
+   * If it is unconfirmed whether the channel knows a subject as failing, assumes what needs a message.
+   * @param worst its peak severity
+   */
+  assumeOutdated({ key, severity }: Condition, worst: Severity): void {
+    const notified = this.subjects.get(key);
+    if (!notified?.isUnconfirmed || (notified.severity === 'ok') !== (severity === 'ok')) return;
+    const assumed = severity === 'ok' ? worst : 'ok';
+    this.record(key, { severity: assumed, isFlapping: false, isUnconfirmed: true });
   }
 
   shift(byMs: number): void {

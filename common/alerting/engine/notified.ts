@@ -22,11 +22,27 @@ export interface NotifiedSubject {
   readonly variant?: string;
   /** For a channel that rings: whether this subject is a reason to. */
   readonly isRinging?: boolean;
+  /** Another message, which opened or ended it, may have been the last to arrive. */
+  readonly isUnconfirmed?: boolean;
 }
 
 export function notifiedAs(condition: Condition): NotifiedSubject {
   const { severity, isFlapping, isMissing, variant } = condition;
   return { severity, isFlapping, ...(isMissing && { isMissing }), ...(variant && { variant }) };
+}
+
+/** Marks the subjects that are failing in only one of two logs. They keep their state in `notified`. */
+export function withUnconfirmed(
+  notified: NotifiedIncident,
+  other: NotifiedIncident,
+): NotifiedIncident {
+  const subjects = { ...notified.subjects };
+  for (const [key, { severity }] of Object.entries(other.subjects)) {
+    const own = subjects[key] ?? { severity: 'ok', isFlapping: false };
+    if ((own.severity === 'ok') !== (severity === 'ok'))
+      subjects[key] = { ...own, isUnconfirmed: true };
+  }
+  return { ...notified, subjects };
 }
 
 /** Whether a condition is new or worse to a channel that was last notified of `from`. */

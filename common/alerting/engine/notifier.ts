@@ -20,8 +20,8 @@ import { Routing } from './routing';
  */
 export const PART_MAX = 50;
 
-/** Matches the retention of queued messages. */
-const PAUSED_MS_MAX = 7 * 86_400_000;
+/** How long a recovery that cannot be sent is owed. Matches the retention of queued messages. */
+export const OWED_MS_MAX = 7 * 86_400_000;
 
 type Suppressions = Pick<ComparisonContext, 'holdOf' | 'silenceOf'>;
 
@@ -114,7 +114,7 @@ export class Notifier {
   /** Whether a channel still awaits a recovery. Disabled channels count for one week. */
   hasPendingRecovery({ ledgers, closedMs }: OpenIncident, nowMs: number): boolean {
     const { pausedChannelIds = [] } = this.#settings;
-    const isRecent = closedMs !== null && nowMs - closedMs < PAUSED_MS_MAX;
+    const isRecent = closedMs !== null && nowMs - closedMs < OWED_MS_MAX;
     return [...ledgers.values()].some(({ channelId, open }) => {
       if (open === 0) return false;
       const isPaused = isRecent && pausedChannelIds.includes(channelId);
@@ -165,6 +165,7 @@ function record(
     if (notified !== undefined) ledger.record(key, { ...notified, isRinging });
   }
   ledger.messages += 1;
+  ledger.previousMs = ledger.lastMs;
   ledger.lastMs = nowMs;
   ledger.takenBy = ledger.open === 0 ? null : (incident.ack?.by ?? null);
   ledger.isChanged = true;

@@ -1,6 +1,8 @@
-import { type Condition, isOtherVariant, isWorse, type Severity } from '../alert';
+import { grouped } from '@/common/base/grouped';
+import { type Condition, isOtherVariant, isWorse, type Severity, subjectName } from '../alert';
 import type { Acknowledgement } from '../silence';
 import type { Incident, IncidentSubject } from './incident';
+import { hasMoved } from './merge-saved';
 import { NotificationLog } from './notification-log';
 import type { NotifiedIncident } from './notified';
 import { CATCH_UP_MS, declaresRelations, isSameFault } from './symptoms';
@@ -169,6 +171,11 @@ export class OpenIncident {
       .some((other) => other.condition.severity !== 'ok' && !isNotified(other));
   }
 
+  /** Makes a message due on each channel whose knowledge of the subject is unconfirmed. */
+  assumeOutdated({ condition, worst }: Subject): void {
+    for (const log of this.ledgers.values()) log.assumeOutdated(condition, worst);
+  }
+
   notificationLogOf(channelId: string): NotificationLog {
     const known = this.ledgers.get(channelId);
     if (known !== undefined) return known;
@@ -246,14 +253,30 @@ export function currentView({ condition, worst }: Subject): Named {
   return { condition, severity, isFlapping: condition.isFlapping };
 }
 
-/** Names recovered subjects apart from those that are no longer monitored. */
-export function endedTitle(ended: readonly Subject[], relays?: readonly string[]): string {
-  return (['over', 'gone'] as const)
-    .flatMap((tense) => {
-      const own = ended.filter(({ isGone }) => isGone === (tense === 'gone'));
-      return own.length === 0 ? [] : titleOf(own.map(worstView), tense, relays);
-    })
-    .join('; ');
+/** Names recovered subjects apart from those that are no longer monitored, or in another incident. */
+export function endedTitle(
+  incidentId: string,
+  ended: readonly Subject[],
+  relays?: readonly string[],
+): string {
+  const moved = ended.filter((subject) => hasMoved(subject, incidentId));
+  const others = ended.filter((subject) => !hasMoved(subject, incidentId));
+  const titles = (['over', 'gone'] as const).flatMap((tense) => {
+    const own = others.filter(({ isGone }) => isGone === (tense === 'gone'));
+    return own.length === 0 ? [] : titleOf(own.map(worstView), tense, relays);
+  });
+  const merges = [...grouped(moved, ({ condition }) => condition.text)].map(
+    ([merge, own]) => `duplicate alert for ${namesOfMoved(own)}, ${merge}`,
+  );
+  return [...titles, ...merges].join('; ');
+}
+
+/** Their text names the other incident, so no title can quote it. */
+function namesOfMoved(moved: readonly Subject[]): string {
+  const [first] = moved.map(({ condition }) =>
+    [subjectName(condition), condition.nodeName].filter(Boolean).join(' on '),
+  );
+  return moved.length === 1 ? `${first}` : `${first} and ${moved.length - 1} more`;
 }
 
 function worstView({ condition, worst }: Subject): Named {

@@ -89,6 +89,7 @@ export function compareWithNotified(incident: OpenIncident, court: ComparisonCon
 
   const drafts = new Drafts(incident, court);
   for (const { subject, hold } of subjects) {
+    incident.assumeOutdated(subject);
     if (!drafts.awaitsResults(subject)) drafts.compare(subject, hold);
     if (subject.condition.severity === 'ok') continue;
     if (hold === null) drafts.addRecipients(subject);

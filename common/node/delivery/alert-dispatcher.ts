@@ -31,6 +31,8 @@ export interface AlertDispatcherDeps {
   readonly notes: () => readonly string[];
   /** Called when the notification log changes. */
   readonly onNotified: (notified: SavedAlerts) => void;
+  /** Called around each delivery, with the log from which to resume after a crash. */
+  readonly onSending?: (notified: SavedAlerts) => void;
 }
 
 /** The input of one evaluation. */
@@ -91,6 +93,7 @@ export class AlertDispatcher {
     const { incidents, told, endedSilenceIds } = effects;
     if ([incidents, told, endedSilenceIds].every(({ length }) => length === 0)) return;
     const byChannel = [...grouped(messages, ({ channelId }) => channelId).values()];
+    if (messages.length > 0) this.#deps.onSending?.(this.#store.inFlight());
     this.#sending = Promise.all(byChannel.map((own) => this.#sendAll(own))).then(() => {
       this.#sending = undefined;
       this.#deps.onNotified(this.notificationLog);
@@ -137,7 +140,11 @@ export class AlertDispatcher {
 
   /** Sends one channel's messages, stopping at the first that needs a retry. */
   async #sendAll(messages: readonly OutgoingMessage[]): Promise<void> {
-    for (const one of messages) if (!(await this.#send(one))) return;
+    for (const one of messages) {
+      const isSent = await this.#send(one);
+      this.#deps.onSending?.(this.#store.inFlight());
+      if (!isSent) return;
+    }
     for (const { channelId } of messages) this.#store.reached(channelId);
   }
 

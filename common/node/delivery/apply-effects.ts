@@ -13,24 +13,29 @@ export function applyEffects(
   effects: Pick<AlertEffects, 'incidents' | 'told' | 'channels' | 'endedSilenceIds'>,
   nowMs: number,
 ): SavedAlerts {
-  const notified = replaced(saved.told, effects.told, notificationKey);
+  const changed = {
+    lastNumber: saved.lastNumber,
+    incidents: replaced(saved.incidents, effects.incidents, ({ id }) => id),
+    told: replaced(saved.told, effects.told, notificationKey),
+    channels: replaced(saved.channels, effects.channels, ({ channelId }) => channelId),
+    endedSilenceIds: [...new Set([...saved.endedSilenceIds, ...effects.endedSilenceIds])],
+  };
+  return withoutExpired(changed, nowMs);
+}
+
+/** Removes the final incidents whose retention has ended. */
+export function withoutExpired(saved: SavedAlerts, nowMs: number): SavedAlerts {
   const recent = new Set(
-    notified
+    saved.told
       .filter(({ lastMs }) => lastMs > nowMs - REMEMBERED_MS)
       .map(({ incidentId }) => incidentId),
   );
-  const incidents = replaced(saved.incidents, effects.incidents, ({ id }) => id).filter(
+  const incidents = saved.incidents.filter(
     ({ id, isSettled, closedMs }) =>
       !isSettled || recent.has(id) || (closedMs ?? 0) > nowMs - REMEMBERED_MS,
   );
   const ids = new Set(incidents.map(({ id }) => id));
-  return {
-    lastNumber: saved.lastNumber,
-    incidents,
-    told: notified.filter(({ incidentId }) => ids.has(incidentId)),
-    channels: replaced(saved.channels, effects.channels, ({ channelId }) => channelId),
-    endedSilenceIds: [...new Set([...saved.endedSilenceIds, ...effects.endedSilenceIds])],
-  };
+  return { ...saved, incidents, told: saved.told.filter(({ incidentId }) => ids.has(incidentId)) };
 }
 
 function notificationKey({ incidentId, channelId }: NotifiedIncident): string {

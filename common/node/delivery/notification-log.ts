@@ -1,5 +1,10 @@
 import type { AlertEffects, SavedAlerts } from '@/common/alerting/engine/alert-effects';
-import type { NotifiedChannel, NotifiedIncident } from '@/common/alerting/engine/notified';
+import { unsettledIfOwed } from '@/common/alerting/engine/merge-saved';
+import {
+  type NotifiedChannel,
+  type NotifiedIncident,
+  withUnconfirmed,
+} from '@/common/alerting/engine/notified';
 import { applyEffects } from './apply-effects';
 import type { DeliveryOutcome } from './delivery-outcome';
 import { cappedPauseMs, earlyRetryMs, newProblemsOf } from './early-retry';
@@ -111,18 +116,25 @@ export class NotificationLog {
       ...this.#saved.told.filter(({ channelId }) => !this.#unreached.has(channelId)),
       ...[...this.#unreached.values()].flatMap((one) => one.told),
     ];
-    const owed = new Set(notified.filter(isOpen).map(({ incidentId }) => incidentId));
-    const incidents = this.#saved.incidents.map((incident) =>
-      incident.isSettled && owed.has(incident.id) ? { ...incident, isSettled: false } : incident,
-    );
+    const incidents = unsettledIfOwed(this.#saved.incidents, notified);
     const channels = [
       ...this.#saved.channels.filter(({ channelId }) => !this.#unreached.has(channelId)),
       ...[...this.#unreached.values()].flatMap((one) => one.sent),
     ];
     return { ...this.#saved, told: notified, incidents, channels };
   }
-}
 
-function isOpen({ subjects }: NotifiedIncident): boolean {
-  return Object.values(subjects).some(({ severity }) => severity !== 'ok');
+  /** The state from which to resume after a crash, which leaves deliveries in progress unconfirmed. */
+  inFlight(): SavedAlerts {
+    const known = this.known();
+    const keyOf = ({ incidentId, channelId }: NotifiedIncident) => `${incidentId} ${channelId}`;
+    const told = new Map(known.told.map((one) => [keyOf(one), one]));
+    for (const sent of this.#saved.told) {
+      if (this.#unreached.get(sent.channelId)?.retryMs !== null) continue;
+      const nothing = { ...sent, messages: 0, lastMs: 0, takenBy: null, subjects: {} };
+      told.set(keyOf(sent), withUnconfirmed(told.get(keyOf(sent)) ?? nothing, sent));
+    }
+    const all = [...told.values()];
+    return { ...known, told: all, incidents: unsettledIfOwed(known.incidents, all) };
+  }
 }

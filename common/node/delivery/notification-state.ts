@@ -11,14 +11,14 @@ const TEXT_CHARACTERS_MAX = 200;
  */
 export function notificationStateOf(
   saved: SavedAlerts,
-  isSelected: (condition: Condition) => boolean,
+  isSelected: (condition: Condition, incidentId: string) => boolean,
   bytesMax = Number.POSITIVE_INFINITY,
 ): SavedAlerts {
   const notified = grouped(saved.told, ({ incidentId }) => incidentId);
   let bytes = bytesOf(saved.channels);
   const parts = saved.incidents.toReversed().flatMap((incident) => {
     const subjects = incident.subjects
-      .filter(({ condition }) => isSelected(condition))
+      .filter(({ condition }) => isSelected(condition, incident.id))
       .map((subject) => ({ ...subject, condition: brief(subject.condition) }));
     const keys = new Set(subjects.map(({ condition }) => condition.key));
     const known = (notified.get(incident.id) ?? []).flatMap((one) => notifiedOf(one, keys));

@@ -92,6 +92,19 @@ export async function addAgentDelivery(
   );
 }
 
+/** Whether a message that was queued before an agent's notification arrives after it. */
+export async function isOvertaken(
+  sql: Sql,
+  { incidentId, channelId, lastMs }: NotifiedIncident,
+): Promise<boolean> {
+  const { rows } = await sql.query(
+    `SELECT FROM "AlertDelivery" WHERE "incidentIds" @> ARRAY[$1::int8] AND "channelId" = $2
+       AND "createdAt" < $3 AND (state = 'waiting' OR state = 'delivered' AND at > $3) LIMIT 1`,
+    [BigInt(incidentId), channelId, new Date(lastMs)],
+  );
+  return rows.length > 0;
+}
+
 /** The list title, such as `linux.disks is critical on db-1, and 2 more`. */
 function titleOf({ incidents, leftOut }: AlertMessage): string {
   const [first] = incidents;

@@ -22,6 +22,7 @@ import { readSavedAlerts } from '../incidents/incident-store';
 import { markUndelivered } from '../incidents/notification-queries';
 import { listRoutes } from '../route-store';
 import { findSilences } from '../silences/silence-store';
+import { withFallbackLogs } from './merge-fallback-log';
 import { findAgentsWithout, findAnnouncer, findNotifiers, findStandalone } from './notifier-store';
 import { withResolvedRotas } from './resolved-rotas';
 
@@ -126,7 +127,11 @@ export class FallbackConfigCache {
     const roles = await findFleetRoles(database);
     const fittingRoles = fitting(roles, 'roles');
     const notifiers = await findNotifiers(database);
-    const saved = await markUndelivered(database, await readSavedAlerts(database));
+    const saved = await withFallbackLogs(
+      database,
+      async (settledIds) => markUndelivered(database, await readSavedAlerts(database, settledIds)),
+      clock.wallMs(),
+    );
     const subjects = saved.incidents.flatMap((incident) => incident.subjects);
     return {
       notifiers,

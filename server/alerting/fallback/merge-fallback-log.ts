@@ -1,13 +1,13 @@
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Incident } from '@/common/alerting/engine/incident';
-import { mergeSaved } from '@/common/alerting/engine/merge-saved';
-import type { NotifiedIncident } from '@/common/alerting/engine/notified';
+import { mergeSaved, unsettledIfOwed } from '@/common/alerting/engine/merge-saved';
+import { type NotifiedIncident, withUnconfirmed } from '@/common/alerting/engine/notified';
 import type { Clock } from '@/common/base/clock';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
 import { listChannels } from '../channels/channel-store';
-import { addAgentDelivery } from '../channels/delivery-store';
+import { addAgentDelivery, isOvertaken } from '../channels/delivery-store';
 import { addEvents } from '../incidents/event-store';
 import { IncidentRecord } from '../incidents/incident-record';
 import {
@@ -55,11 +55,46 @@ async function join(
 ): Promise<readonly Incident[]> {
   const ids = fallbackLog.told.incidents.map(({ id }) => id);
   const saved = await readSavedAlerts(sql, ids);
-  const joined = mergeSaved(saved, trustedEntries(fallbackLog, saved, nowMs));
+  const merged = mergeSaved(saved, trustedEntries(fallbackLog, saved, nowMs));
+  const joined = await withLateMessages(sql, saved, merged);
   const incidents = await writeChanges(sql, saved, joined, fallbackLog.nodeName);
   const { nodeIds, told: notifications } = fallbackLog;
   await endSilencesOf(sql, notifications.endedSilenceIds, { nodeIds: [...nodeIds], nowMs });
   return incidents;
+}
+
+/**
+ * A message that was queued when the server stopped arrives after those that an agent sent
+ * meanwhile. What they opened or ended is then unconfirmed, so that the engine sends it again.
+ */
+async function withLateMessages(
+  sql: Sql,
+  saved: SavedAlerts,
+  merged: SavedAlerts,
+): Promise<SavedAlerts> {
+  const known = new Map(saved.told.map((one) => [notificationKey(one), one]));
+  const told: NotifiedIncident[] = [];
+  for (const one of merged.told) {
+    const queued = known.get(notificationKey(one));
+    const isLate = queued && queued.lastMs < one.lastMs && (await isOvertaken(sql, one));
+    told.push(isLate ? withUnconfirmed(one, queued) : one);
+  }
+  return { ...merged, told, incidents: unsettledIfOwed(merged.incidents, told) };
+}
+
+/**
+ * The stored state with the logs that are not merged yet. An agent discards its log once it is
+ * uploaded, which may be long before alerting starts or resumes.
+ */
+export async function withFallbackLogs(
+  sql: Sql,
+  read: (settledIds: readonly string[]) => Promise<SavedAlerts>,
+  nowMs: number,
+): Promise<SavedAlerts> {
+  // Read first, so that a log that is merged meanwhile is found in the stored state.
+  const logs = await findFallbackLogs(sql);
+  const saved = await read(logs.flatMap(({ told }) => told.incidents.map(({ id }) => id)));
+  return logs.reduce((all, one) => mergeSaved(all, trustedEntries(one, all, nowMs)), saved);
 }
 
 /** Stores what this server sent from memory. */

@@ -1,5 +1,6 @@
 import type { Condition } from '@/common/alerting/alert';
 import { sharedText } from '@/common/alerting/engine/cause';
+import { hasMoved } from '@/common/alerting/engine/merge-saved';
 import {
   type Suppression,
   suppressionText,
@@ -67,6 +68,10 @@ export async function findIncident(
 
 interface StoredMember {
   readonly condition: Condition;
+  readonly incidentId: string;
+  readonly isSettled: boolean;
+  /** It is a check that has recovered, and its node has an open alert. */
+  readonly isNodeDown: boolean;
   readonly isGone: boolean;
   readonly isNodeRemoved: boolean;
   readonly hold: Suppression | null;
@@ -74,7 +79,9 @@ interface StoredMember {
   readonly output: string | null;
   readonly evidence: EvidenceSummary | null;
   /** The channels for which the problem was queued and its resolution was not. */
-  readonly recipients: readonly { readonly id: string; readonly name: string }[] | null;
+  readonly recipients:
+    | readonly { readonly id: string; readonly name: string; readonly isOn: boolean }[]
+    | null;
   /** The channels for which any of its changes was queued. */
   readonly queuedFor: readonly string[];
 }
@@ -97,11 +104,16 @@ async function findMembers(
 ): Promise<readonly IncidentMember[]> {
   const { rows } = await database.query<StoredMember>(
     `SELECT member.condition, member."isGone", member.hold,
+       incident.id::text AS "incidentId", incident."isSettled",
+       member.severity = 'ok' AND member.condition->>'kind' = 'check' AND EXISTS (
+         SELECT FROM "AlertMember" node WHERE node."nodeId" = member."nodeId"
+           AND node.key = 'node:' || member."nodeId" AND node.severity <> 'ok') AS "isNodeDown",
        member."nodeId" <> '' AND NOT EXISTS (
          SELECT FROM "Node" WHERE id = member."nodeId") AS "isNodeRemoved",
        CASE WHEN member.condition->>'item' IS NULL THEN now.output ELSE item->>'output' END AS output,
        (${EVIDENCE}) AS evidence,
-       (SELECT jsonb_agg(jsonb_build_object('id', channel.id, 'name', channel.name) ORDER BY channel.name)
+       (SELECT jsonb_agg(jsonb_build_object('id', channel.id, 'name', channel.name,
+          'isOn', channel."isOn") ORDER BY channel.name)
         FROM "AlertTold" told JOIN "AlertChannel" channel ON channel.id = told."channelId"
         WHERE told."incidentId" = member."incidentId"
           AND coalesce(told.members->member.key->>'severity', 'ok') <> 'ok') AS recipients,
@@ -152,13 +164,25 @@ function memberOf(stored: StoredMember, undeliveredOf: FindUndelivered): Inciden
   };
 }
 
-function whyOf({ condition, hold, isGone, recipients }: StoredMember): string {
+function whyOf(stored: StoredMember): string {
+  const { condition, hold, isGone, recipients } = stored;
+  if (hasMoved(stored, stored.incidentId)) return 'duplicate alert';
   if (isGone) return 'no longer monitored';
   // The delivery state explains this, with the channel's name.
   if (withheldBy(hold).length > 0) return '';
   if (hold !== null) return suppressionText(hold, utcText);
-  if (condition.severity === 'ok') return recipients ? 'resolved notification pending' : 'OK';
+  if (condition.severity === 'ok') return recoveryText(stored);
   return recipients ? '' : 'notification pending';
+}
+
+/** Only a notification that is about to be queued is called pending. */
+function recoveryText({ recipients, isSettled, isNodeDown }: StoredMember): string {
+  if (recipients === null) return 'OK';
+  if (isSettled) return 'resolved notification not sent';
+  if (isNodeDown) return 'resolved notification withheld until the node reports';
+  return recipients.some(({ isOn }) => isOn)
+    ? 'resolved notification pending'
+    : 'resolved notification withheld: the channel is disabled';
 }
 
 async function findEvents(database: Database, id: bigint): Promise<readonly IncidentEvent[]> {

@@ -163,6 +163,22 @@ export async function dropStrayMembers(sql: Sql): Promise<void> {
   );
 }
 
+/**
+ * Resumes the final incidents whose end an enabled channel still awaits. Version 0.4.0 could adopt
+ * an incident as final from an agent that did not know of the server's notification.
+ */
+export async function resumeOwedIncidents(sql: Sql, closedAfterMs: number): Promise<void> {
+  await sql.query(
+    `UPDATE "AlertIncident" incident SET "isSettled" = false
+     WHERE "isSettled" AND "closedAt" > $1 AND EXISTS (
+       SELECT FROM "AlertTold" told
+       JOIN "AlertChannel" channel ON channel.id = told."channelId" AND channel."isOn"
+       JOIN "AlertMember" member ON member."incidentId" = told."incidentId"
+       WHERE told."incidentId" = incident.id AND told.members->member.key->>'severity' <> 'ok')`,
+    [new Date(closedAfterMs)],
+  );
+}
+
 /** JSON keys map to column names. */
 export async function writeMembers(sql: Sql, rows: readonly MemberRow[]): Promise<void> {
   await sql.query(

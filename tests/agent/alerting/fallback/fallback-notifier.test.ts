@@ -36,9 +36,13 @@ test('every stop call waits until the notification log is written', async () => 
   });
   const members = [viewOf(1)];
   const about = { sinceMs: 0, text: 'full', isFlapping: false } as const;
-  problems.note(memberIdOf(1), {
-    problems: [{ check: 'linux.disks', severity: 'critical', ...about }],
-  });
+  problems.note(
+    memberIdOf(1),
+    {
+      problems: [{ check: 'linux.disks', severity: 'critical', ...about }],
+    },
+    0,
+  );
   telling.look(dispatcherSettings(PLAN, members), members);
 
   const ends = ['first', 'second'].map((who) => telling.close().then(() => happened.push(who)));
