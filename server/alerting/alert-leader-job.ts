@@ -30,6 +30,8 @@ export class AlertLeaderJob {
   #dispatcher: AlertDispatcher | undefined;
   readonly #pending = new PendingEvents();
   #notifiers: NotifierReturn;
+  /** When evaluation was suspended, until it has resumed. */
+  #suspendedMs: number | undefined;
   #error: string | undefined;
   /** Since when reports have arrived, while waiting for fallback notifiers. */
   #listening: Listening | undefined;
@@ -93,9 +95,11 @@ export class AlertLeaderJob {
 
   /** It resumes as after a restart: nodes get time to report, and notifiers to upload their logs. */
   #suspend(): void {
+    const { database, clock } = this.#deps;
     this.#dispatcher = undefined;
     this.#listening = undefined;
-    this.#notifiers = new NotifierReturn(this.#deps.database, this.#deps.clock);
+    this.#suspendedMs ??= clock.wallMs();
+    this.#notifiers = new NotifierReturn(database, clock, this.#suspendedMs);
   }
 
   async #round(nowMs: number): Promise<void> {
@@ -109,6 +113,7 @@ export class AlertLeaderJob {
       before ??
       (await AlertDispatcher.open(this.#deps, this.#dispatcher?.listening ?? this.#listening));
     this.#dispatcher = dispatcher;
+    this.#suspendedMs = undefined;
     this.#listening = undefined;
     if (!isNew && nowMs - this.#lookedMs > STALL_MS) dispatcher.restartGracePeriod();
     const isAll = isNew || this.#pending.isAll;

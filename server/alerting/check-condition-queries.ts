@@ -17,6 +17,8 @@ interface StoredState
     'state' | 'since' | 'output' | 'isFlapping' | 'neverWorked' | 'items' | keyof ResultCodes
   > {
   readonly nodeId: string;
+  /** The latest time that the status covers, by the node's clock. Null before its first result. */
+  readonly asOf: Date | null;
   readonly check: string;
   readonly definition: { readonly summary: string; readonly traits: CheckTraits | null } | null;
 }
@@ -33,6 +35,12 @@ const NEVER_WORKED = `("neverWorked" OR state IN ('unknown', 'stale')
   AND NOT EXISTS (SELECT FROM "CheckEvent" event
     WHERE event."nodeId" = "NodeCheck"."nodeId" AND event."check" = "NodeCheck"."check"
       AND event."from" IN ('ok', 'warning', 'critical')))`;
+
+export interface StoredConditions {
+  readonly conditions: readonly Condition[];
+  /** The subjects whose stored status is older than their alert's start, or than their last recovery. */
+  readonly outdated: readonly Condition[];
+}
 
 /** Nodes with a failing check. */
 export async function findFailingNodes(sql: Sql): Promise<readonly string[]> {
@@ -51,14 +59,14 @@ export async function findCheckConditions(
   sql: Sql,
   nodes: ReadonlyMap<string, WatchedNode>,
   before: readonly Condition[],
-): Promise<readonly Condition[]> {
+): Promise<StoredConditions> {
   const { rows } = await sql.query<StoredState>(
     `SELECT "nodeId", "check", state, since, output, "isFlapping", items, "reasonCode",
-       "failedCollector", ${NEVER_WORKED} AS "neverWorked", ${DEFINITION} AS definition
+       "failedCollector", ${NEVER_WORKED} AS "neverWorked", ${DEFINITION} AS definition,
+       greatest("lastResultAt", CASE WHEN state <> 'pending' THEN since END) AS "asOf"
      FROM "NodeCheck"
      WHERE "nodeId" = ANY($1::text[]) AND applies AND (rank <= ${LAST_PROBLEM} OR "isFlapping"
-       OR (state <> 'pending' OR items IS NOT NULL)
-         AND ("nodeId", "check") IN (SELECT * FROM unnest($2::text[], $3::text[])))`,
+       OR ("nodeId", "check") IN (SELECT * FROM unnest($2::text[], $3::text[])))`,
     [
       [...nodes.keys()],
       before.map(({ nodeId }) => nodeId ?? ''),
@@ -72,7 +80,37 @@ export async function findCheckConditions(
       return node === undefined ? [] : checkConditions(row, node);
     })
     .filter(({ key, severity, isFlapping }) => severity !== 'ok' || isFlapping || keys.has(key));
-  return withOpenChecks(conditions, before);
+  const asOfMs = new Map(
+    rows.map(({ nodeId, check, asOf }) => [checkKey(nodeId, check), asOf?.getTime() ?? 0]),
+  );
+  const isBefore = ({ nodeId, check }: Condition, atMs: number): boolean =>
+    (asOfMs.get(checkKey(nodeId ?? '', check ?? '')) ?? atMs) < Math.floor(atMs);
+  const fresh = conditions.filter(({ key }) => !keys.has(key));
+  const recoveredMs = await findRecoveries(sql, fresh);
+  return {
+    conditions: withOpenChecks(conditions, before),
+    outdated: [
+      ...before.filter((one) => isBefore(one, one.sinceMs)),
+      ...fresh.filter((one) => isBefore(one, recoveredMs.get(one.key) ?? 0)),
+    ],
+  };
+}
+
+/** When these subjects last recovered in any alert, by key. */
+async function findRecoveries(
+  sql: Sql,
+  conditions: readonly Condition[],
+): Promise<ReadonlyMap<string, number>> {
+  if (conditions.length === 0) return new Map();
+  const { rows } = await sql.query<{ key: string; atMs: number }>(
+    `SELECT key, max(least((condition->>'sinceMs')::float8,
+       extract(epoch FROM "changedAt")::float8 * 1000)) AS "atMs"
+     FROM "AlertMember"
+     WHERE "nodeId" = ANY($1::text[]) AND key = ANY($2::text[]) AND severity = 'ok' AND NOT "isGone"
+     GROUP BY key`,
+    [[...new Set(conditions.map(({ nodeId }) => nodeId ?? ''))], conditions.map(({ key }) => key)],
+  );
+  return new Map(rows.map(({ key, atMs }) => [key, atMs]));
 }
 
 function checkConditions(row: StoredState, node: WatchedNode): Condition[] {

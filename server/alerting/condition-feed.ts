@@ -168,6 +168,7 @@ export class ConditionFeed {
     );
     const stored = await findCheckConditions(database, nodes, before);
     const all = this.#outdated.withOpenProblems(
+      nodeIds,
       stored,
       before.filter(({ nodeId }) => nodes.has(nodeId ?? '')),
     );

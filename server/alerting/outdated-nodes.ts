@@ -2,16 +2,19 @@ import type { Condition } from '@/common/alerting/alert';
 import type { Clock } from '@/common/base/clock';
 import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { WatchedNode } from '@/server/monitoring/watched-node-queries';
+import type { StoredConditions } from './check-condition-queries';
 import { FALLBACK_LOG_GRACE_MS } from './fallback/notifier-return';
 
-/** The nodes that do not report, whose stored statuses therefore end no alert. */
+/** The nodes whose stored statuses end no alert: they do not report, or are still catching up. */
 export class OutdatedNodes {
   readonly #clock: Clock;
   readonly #quarantinedMs = new Map<string, number>();
   /** When each formerly quarantined node was first seen to report again. */
   readonly #returnedMs = new Map<string, number>();
-  /** Those with a problem that was kept open. */
+  /** Those with a status that was ignored. */
   readonly #keptIds = new Set<string>();
+  /** Since when a reporting node has had a stored status that is older than its alert. */
+  readonly #behindMs = new Map<string, number>();
   #nodes: ReadonlyMap<string, WatchedNode> = new Map();
 
   constructor(clock: Clock) {
@@ -47,12 +50,42 @@ export class OutdatedNodes {
     return this.wasJustQuarantined(id) && outdated.lastReportMs !== lastReportMs;
   }
 
-  /** Keeps the open problems of these nodes, which a fallback notifier may have found later. */
-  withOpenProblems(stored: readonly Condition[], open: readonly Condition[]): readonly Condition[] {
-    const kept = open.filter(({ nodeId }) => this.#nodes.has(nodeId ?? ''));
-    for (const { nodeId } of kept) this.#keptIds.add(nodeId ?? '');
-    const keys = new Set(kept.map(({ key }) => key));
-    return [...stored.filter(({ key }) => !keys.has(key)), ...kept];
+  /**
+   * Keeps the open problems of these nodes, and the recoveries, which a fallback notifier may have
+   * found later.
+   * @param nodeIds those whose statuses were read
+   */
+  withOpenProblems(
+    nodeIds: readonly string[],
+    { conditions: stored, outdated }: StoredConditions,
+    open: readonly Condition[],
+  ): readonly Condition[] {
+    const behindIds = this.#reviewBehind(nodeIds, new Set(outdated.map(({ nodeId }) => nodeId)));
+    const isSilent = ({ nodeId }: Condition): boolean => this.#nodes.has(nodeId ?? '');
+    const ignored = [
+      ...open.filter(isSilent),
+      ...outdated.filter((one) => isSilent(one) || behindIds.has(one.nodeId ?? '')),
+    ];
+    for (const { nodeId } of ignored) this.#keptIds.add(nodeId ?? '');
+    const keys = new Set(ignored.map(({ key }) => key));
+    return [
+      ...stored.filter(({ key }) => !keys.has(key)),
+      ...open.filter(({ key }) => keys.has(key)),
+    ];
+  }
+
+  /** The wait is limited, because a node's clock may have been set back. */
+  #reviewBehind(nodeIds: readonly string[], behind: ReadonlySet<string | null>): Set<string> {
+    const nowMs = this.#clock.nowMs();
+    const awaited = new Set<string>();
+    for (const id of nodeIds) {
+      const sinceMs = this.#behindMs.get(id) ?? nowMs;
+      if (behind.has(id) && !this.#nodes.has(id) && nowMs - sinceMs < RETURN_MS_MAX) {
+        awaited.add(id);
+        this.#behindMs.set(id, sinceMs);
+      } else this.#behindMs.delete(id);
+    }
+    return awaited;
   }
 
   /** The nodes that report again, and whose problems must be read once more. */

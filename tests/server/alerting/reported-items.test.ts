@@ -98,7 +98,10 @@ test('an alert from an agent without items does not recover when the agent is up
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.look();
   expect(rig.receiver.messages.splice(0)).toHaveLength(1);
-  const report = reporting();
+  const agent = new RunningChecks(shippedPack('linux'));
+  // The upgraded agent has the same clock, by which its results are newer than the alert.
+  agent.clock.jumpWall(rig.clock.wallMs() + 60_000 - agent.clock.wallMs());
+  const report = reporting(agent);
   expect(await report({ '/': 10, '/data': 100 })).toEqual([['/data critical']]);
   expect((await report({ '/': 10, '/data': 10 })).flat().sort()).toEqual(['/data ok', 'check ok']);
 });

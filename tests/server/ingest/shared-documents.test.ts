@@ -193,7 +193,7 @@ test('fleet queries give the same results for shared documents as for own rows',
     hosts: await findHostDefinitions(database),
     use: await findPackUse(database, ['a', 'b'], ['site', 'gone']),
     history: await PRESENT.packs(database, ['a', 'b']),
-    conditions: await findCheckConditions(database, watched, []),
+    conditions: (await findCheckConditions(database, watched, [])).conditions,
   });
   const shared = await read();
   expect(shared).toMatchObject({

@@ -51,3 +51,16 @@ test('the wait for a missing notifier is bounded, and skipped if it was already 
   rig.clock.freeze(4_000);
   expect(await others.isOver()).toBe(true);
 });
+
+test('after a suspension, it also waits if one notifier has already reported', async () => {
+  const suspendedMs = rig.clock.wallMs();
+  rig.clock.freeze(100_000);
+  const notifiers = new NotifierReturn(rig.database, rig.clock, suspendedMs);
+  await rig.report('web-1');
+  rig.clock.freeze(2_000);
+  expect(await notifiers.isOver()).toBe(false);
+  await rig.report('web-2');
+  expect(await notifiers.isOver()).toBe(false);
+  rig.clock.freeze(4_000);
+  expect(await notifiers.isOver()).toBe(true);
+});
