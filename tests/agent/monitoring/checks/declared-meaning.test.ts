@@ -154,6 +154,8 @@ test("an older agent's built-in checks mean what the current ones declare", () =
     const { id, traits } = compileCheck(file, language);
     // Only their own agent reads these two kinds.
     if (['system.agent', 'system.rules'].includes(id)) continue;
+    // No older agent has it.
+    if (id === 'system.crashes') continue;
     expect(resolveTraits(id, undefined), id).toEqual(traits);
   }
 });
