@@ -69,8 +69,16 @@ export class ServerProcess {
   async catchUp(): Promise<void> {
     this.#clock.freeze(this.#world.clock.wallMs() - this.#clock.wallMs());
     do {
-      await Promise.allSettled(this.#work);
+      await this.drain();
       if (this.isUp) await this.#clock.advance(0);
+    } while (this.#work.size > 0);
+  }
+
+  /** Waits for the statements in progress, and for those that they lead to. */
+  async drain(): Promise<void> {
+    do {
+      await Promise.allSettled(this.#work);
+      await new Promise(setImmediate);
     } while (this.#work.size > 0);
   }
 

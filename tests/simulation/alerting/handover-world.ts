@@ -94,7 +94,14 @@ export class HandoverWorld implements AsyncDisposable {
       const node = new SimulatedNode(this, number);
       const names = { id: node.id, name: node.name, hostname: node.name };
       const role = { mayRelay: hasGossip, isLone: !hasGossip, capabilities: ['check-items'] };
-      await database.prisma.node.create({ data: { ...names, ...role, publicKey: newPublicKey() } });
+      await database.prisma.node.create({
+        data: {
+          ...names,
+          ...role,
+          publicKey: newPublicKey(),
+          enrolledAt: new Date(this.startMs),
+        },
+      });
       this.nodes.push(node);
     }
   }

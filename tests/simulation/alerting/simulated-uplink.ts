@@ -39,6 +39,8 @@ export class SimulatedUplink {
   #live: StoredReport[] = [];
   #link: { server: ServerProcess; ended: AbortController; sinceMs: number } | undefined;
   #retryMs: number;
+  /** Uploads wait for the next step, so that the database's real speed cannot change a story. */
+  readonly #uploads: (() => void)[] = [];
 
   constructor(world: HandoverWorld, node: SimulatedNode, clock: Clock) {
     [this.#world, this.#node, this.#clock] = [world, node, clock];
@@ -76,6 +78,8 @@ export class SimulatedUplink {
       if (!isReachable) return this.#fail();
       this.#connect(server);
     }
+    for (const upload of this.#uploads.splice(0)) upload();
+    await server.drain();
     const { outbox } = this.#node;
     const live = this.#live.splice(0);
     const backlog = outbox.filter((one) => !live.includes(one)).slice(0, BACKLOG_PER_STEP);
@@ -97,7 +101,8 @@ export class SimulatedUplink {
     const isOpen = () => !ended.signal.aborted && server.isUp && !this.#node.isCut;
     const link: Pick<ServerLink, 'ended' | 'alerts' | 'reportNotifications'> = {
       ended: new Promise((resolve) => ended.signal.addEventListener('abort', resolve as never)),
-      async reportNotifications(saved) {
+      reportNotifications: async (saved) => {
+        await new Promise<void>((resolve) => this.#uploads.push(resolve));
         if (isOpen()) await server.agents.recordNotifications(id, savedAlerts.parse(saved));
         if (!isOpen()) throw new AppError('UNREACHABLE', 'no connection');
       },
