@@ -58,6 +58,7 @@ export class AlertDispatcher {
   #settings = '';
   #holds: Suppressions = new Map();
   #holdsDueMs = 0;
+  #hasEvaluated = false;
 
   private constructor(
     deps: AlertDispatcherDeps,
@@ -101,6 +102,10 @@ export class AlertDispatcher {
     this.#feed.restartGracePeriod();
   }
 
+  isCurrent(nodeId: string): boolean {
+    return this.#hasEvaluated && this.#feed.isCurrent(nodeId);
+  }
+
   everything(): Promise<Changed> {
     return this.#feed.everything();
   }
@@ -125,6 +130,7 @@ export class AlertDispatcher {
     const effects: AlertEffects = this.#engine.advance(this.#deps.clock.wallMs());
     this.#explain(effects.incidents.length > 0);
     await this.#writer.write(effects, { acks, holds: this.#holds });
+    this.#hasEvaluated = true;
     return effects.messages.length > 0;
   }
 

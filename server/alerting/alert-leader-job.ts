@@ -56,6 +56,11 @@ export class AlertLeaderJob {
     return this.#error;
   }
 
+  /** Whether alerts have been evaluated with the node's current status. */
+  isCurrent(nodeId: string): boolean {
+    return this.#dispatcher?.isCurrent(nodeId) ?? false;
+  }
+
   start(): void {
     void this.#follow();
     this.#job.wakeWithin(0);

@@ -54,7 +54,13 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
   const courier = createChannelSender({ clock, programs: alertPrograms });
   const claim = claims.claim('alerts');
   const source = { name: hostname(), url: origin };
-  const worker = new DeliveryWorker({ ...deps, courier, claim, seal });
+  const worker = new DeliveryWorker({
+    ...deps,
+    courier,
+    claim,
+    seal,
+    isCurrent: (nodeId): boolean => leaderJob.isCurrent(nodeId),
+  });
   const leaderJob = new AlertLeaderJob({
     ...deps,
     claim,

@@ -40,6 +40,8 @@ export interface StoredConditions {
   readonly conditions: readonly Condition[];
   /** The subjects whose stored status is older than their alert's start, or than their last recovery. */
   readonly outdated: readonly Condition[];
+  /** The earlier problems whose check has no stored status. */
+  readonly absent: readonly Condition[];
 }
 
 /** Nodes with a failing check. */
@@ -93,6 +95,7 @@ export async function findCheckConditions(
       ...before.filter((one) => isBefore(one, one.sinceMs)),
       ...fresh.filter((one) => isBefore(one, recoveredMs.get(one.key) ?? 0)),
     ],
+    absent: before.filter(({ nodeId, check }) => !asOfMs.has(checkKey(nodeId ?? '', check ?? ''))),
   };
 }
 

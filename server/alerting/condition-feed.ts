@@ -82,6 +82,11 @@ export class ConditionFeed {
     return this.#listening;
   }
 
+  /** Whether the node reports, and has had time to send its statuses and its notification log. */
+  isCurrent(nodeId: string): boolean {
+    return this.#outdated.isCurrent(nodeId);
+  }
+
   /** All inputs with a current or previous problem. */
   async everything(): Promise<Changed> {
     const failing = await findFailingNodes(this.#deps.database);

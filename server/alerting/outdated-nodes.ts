@@ -1,9 +1,13 @@
 import type { Condition } from '@/common/alerting/alert';
 import type { Clock } from '@/common/base/clock';
+import { grouped } from '@/common/base/grouped';
 import { RETURN_MS_MAX } from '@/common/fleet/node';
 import type { WatchedNode } from '@/server/monitoring/watched-node-queries';
 import type { StoredConditions } from './check-condition-queries';
 import { FALLBACK_LOG_GRACE_MS } from './fallback/notifier-return';
+
+/** After its first report, a node still has to repeat its statuses and upload its log. */
+const CATCH_UP_MS = 10_000;
 
 /** The nodes whose stored statuses end no alert: they do not report, or are still catching up. */
 export class OutdatedNodes {
@@ -15,6 +19,10 @@ export class OutdatedNodes {
   readonly #keptIds = new Set<string>();
   /** Since when a reporting node has had a stored status that is older than its alert. */
   readonly #behindMs = new Map<string, number>();
+  /** When each node was last found not to report. */
+  readonly #silentMs = new Map<string, number>();
+  /** By node, the checks whose status was stored when its problems were last read. */
+  readonly #storedChecks = new Map<string, ReadonlySet<string | null>>();
   #nodes: ReadonlyMap<string, WatchedNode> = new Map();
 
   constructor(clock: Clock) {
@@ -29,8 +37,14 @@ export class OutdatedNodes {
     this.#nodes = new Map(agents.map((node) => [node.id, node]));
     for (const id of before) if (!this.#nodes.has(id)) this.#returnedMs.set(id, nowMs);
     for (const { id } of agents) if (this.isQuarantined(id)) this.#quarantinedMs.set(id, nowMs);
+    for (const { id } of agents) this.#silentMs.set(id, nowMs);
+    deleteUpTo(this.#silentMs, nowMs - CATCH_UP_MS);
     deleteUpTo(this.#quarantinedMs, nowMs - RETURN_MS_MAX);
     deleteUpTo(this.#returnedMs, nowMs - FALLBACK_LOG_GRACE_MS);
+  }
+
+  isCurrent(id: string): boolean {
+    return !this.#silentMs.has(id);
   }
 
   isQuarantined(id: string): boolean {
@@ -57,9 +71,11 @@ export class OutdatedNodes {
    */
   withOpenProblems(
     nodeIds: readonly string[],
-    { conditions: stored, outdated }: StoredConditions,
+    found: StoredConditions,
     open: readonly Condition[],
   ): readonly Condition[] {
+    const { conditions: stored } = found;
+    const outdated = [...found.outdated, ...this.#neverStored(nodeIds, found)];
     const behindIds = this.#reviewBehind(nodeIds, new Set(outdated.map(({ nodeId }) => nodeId)));
     const isSilent = ({ nodeId }: Condition): boolean => this.#nodes.has(nodeId ?? '');
     const ignored = [
@@ -72,6 +88,20 @@ export class OutdatedNodes {
       ...stored.filter(({ key }) => !keys.has(key)),
       ...open.filter(({ key }) => keys.has(key)),
     ];
+  }
+
+  /** A check that began to apply while an agent notified is absent until its status arrives. */
+  #neverStored(
+    nodeIds: readonly string[],
+    { conditions, absent }: StoredConditions,
+  ): readonly Condition[] {
+    const unseen = absent.filter(
+      ({ nodeId, check }) => !this.#storedChecks.get(nodeId ?? '')?.has(check),
+    );
+    for (const id of nodeIds) this.#storedChecks.delete(id);
+    for (const [id, own] of grouped(conditions, ({ nodeId }) => nodeId ?? ''))
+      this.#storedChecks.set(id, new Set(own.map(({ check }) => check)));
+    return unseen;
   }
 
   /** The wait is limited, because a node's clock may have been set back. */

@@ -29,6 +29,7 @@ import {
   mergeQueued,
   type QueuedDelivery,
 } from './delivery-store';
+import { findHeldAlerts, separateHeldAlerts } from './held-recoveries';
 import { isLate, markLate, mergeMessages, withResolutions } from './late-message';
 import { findThreads, saveThreads } from './thread-store';
 
@@ -41,6 +42,8 @@ export interface DeliveryWorkerDeps {
   readonly log: Log;
   /** Only the claim holder sends. */
   readonly claim: Claim;
+  /** Whether alerts have been evaluated with the node's current status. Default: always. */
+  readonly isCurrent?: (nodeId: string) => boolean;
 }
 
 /**
@@ -119,7 +122,7 @@ export class DeliveryWorker {
   async #empty(channelId: string): Promise<void> {
     const { database, clock } = this.#deps;
     while (!this.#job.signal.aborted) {
-      const waiting = await findQueued(database, channelId);
+      const waiting = await this.#sendable(channelId);
       const [first] = waiting;
       if (first === undefined) return;
       const restMs = nextAttemptMs(first, waiting) - clock.wallMs();
@@ -144,6 +147,22 @@ export class DeliveryWorker {
         });
       }
     }
+  }
+
+  /** The queued messages, without the recoveries that must wait. */
+  async #sendable(channelId: string): Promise<readonly QueuedDelivery[]> {
+    const { database, clock, isCurrent = () => true } = this.#deps;
+    const waiting = await findQueued(database, channelId);
+    const held = await findHeldAlerts(database, waiting, { nowMs: clock.wallMs(), isCurrent });
+    if (held.size === 0) return waiting;
+    const sendable = waiting.filter(({ message }) =>
+      message.incidents.some(({ id }) => !held.has(id)),
+    );
+    const mixed = sendable.find(({ message }) => message.incidents.some(({ id }) => held.has(id)));
+    const channel = mixed && (await findChannel(database, channelId));
+    if (mixed === undefined || channel === undefined) return sendable;
+    await this.#written((sql) => separateHeldAlerts(sql, channel, mixed, held));
+    return this.#sendable(channelId);
   }
 
   /** Merges late messages into as few as the channel allows. */

@@ -113,6 +113,15 @@ export async function findEnded(
   );
 }
 
+/** Those of these incidents that are open. */
+export async function findOpenIds(sql: Sql, ids: readonly string[]): Promise<readonly string[]> {
+  const { rows } = await sql.query<{ id: bigint }>(
+    `SELECT id FROM "AlertIncident" WHERE id = ANY($1::int8[]) AND "closedAt" IS NULL`,
+    [ids.map(BigInt)],
+  );
+  return rows.map(({ id }) => String(id));
+}
+
 /** Ignores agent-assigned numbers until the server has used all lower ones. */
 async function readLastNumber(sql: Sql): Promise<number> {
   const { rows } = await sql.query<{ own: bigint; any: bigint }>(

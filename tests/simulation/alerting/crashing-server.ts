@@ -39,9 +39,14 @@ export class ServerProcess {
       sources: PROBLEM_SOURCES,
       parents: new ParentFeed({ database, bus, clock }),
     };
-    const worker = new DeliveryWorker({ ...deps, courier: world.courierOf('server', this) });
+    const worker = new DeliveryWorker({
+      ...deps,
+      courier: world.courierOf('server', this),
+      isCurrent: (nodeId) => leader.isCurrent(nodeId),
+    });
     const onMessages = () => worker.wake();
-    new AlertLeaderJob({ ...deps, onMessages, isSuspended: () => world.isDiskFull }).start();
+    const leader = new AlertLeaderJob({ ...deps, onMessages, isSuspended: () => world.isDiskFull });
+    leader.start();
     worker.start();
     this.agents = createAgentAlerts({ ...deps, sourceName: 'ops' } as never);
   }

@@ -115,6 +115,29 @@ describe('outdated statuses', () => {
     },
   );
 
+  test.each(['disk', 'billing.service', 'backup.service'] as const)(
+    'that lack a check which began to apply during the outage do not close the alert of %s',
+    async (fault) => {
+      await using world = await HandoverWorld.start({ groupWaitMs: 0 });
+      world.server.crash();
+      await world.database.query('DELETE FROM "NodeCheck"');
+      world.node.faults.add(fault);
+      await world.pass(150);
+      world.startServer();
+      // Over a slow link, the log and reports without this check arrive long before its status.
+      const { id: nodeId, process } = world.node;
+      world.node.isCut = true;
+      await world.server.agents.recordNotifications(nodeId, process.alerts.configStore.unreported);
+      for (let report = 0; report < 6; report++) {
+        await world.server.ingest({ nodeId }, []);
+        await world.pass(5);
+      }
+      world.node.isCut = false;
+      await world.pass(180);
+      expect(historyOf(world, fault)).toEqual(['web-1 problem']);
+    },
+  );
+
   test('do not open an alert that an agent has resolved', async () => {
     await using world = await HandoverWorld.start({ groupWaitMs: 0 });
     world.node.faults.add('disk');
@@ -150,6 +173,75 @@ describe('outdated statuses', () => {
     world.node.clockOffsetMs = -7_200_000;
     world.heal(world.node, 'disk');
     await world.pass(120);
+    expect(historyOf(world, 'disk')).toEqual(['server problem, server recovery']);
+  });
+});
+
+describe('a recovery that was queued when the server crashed', () => {
+  /** @param alsoFails a problem that starts at the same time as the recovery */
+  async function crashWithRecovery(world: HandoverWorld, fault, alsoFails?): Promise<void> {
+    world.node.faults.add(fault);
+    await world.pass(120);
+    world.heal(world.node, fault);
+    if (alsoFails) world.node.faults.add(alsoFails);
+    world.crashesSender = 'before';
+    await world.pass(100, () => !world.server.isUp);
+  }
+
+  test.each([
+    ['disk', 0, 30],
+    ['disk', 240, 30],
+    ['disk', 240, 600],
+    ['billing.service', 240, 30],
+    ['backup.service', 0, 600],
+  ] as const)(
+    'is never the last message while %s fails again (node away %i s, server %i s longer)',
+    async (fault, cutSeconds, downSeconds) => {
+      await using world = await HandoverWorld.start();
+      await crashWithRecovery(world, fault);
+      world.node.faults.add(fault);
+      await world.pass(100 + downSeconds);
+      // It may directly precede the message about the relapse.
+      const endsWithRecovery = () =>
+        world.received
+          .flatMap(({ message }) => message.incidents.flatMap(({ changes }) => changes))
+          .findLast((change) => subjectOf(change) === `web-1 ${fault}`).to === 'ok';
+      world.node.isCut = cutSeconds > 0;
+      world.startServer();
+      await world.pass(cutSeconds, endsWithRecovery);
+      world.node.isCut = false;
+      await world.pass(240, endsWithRecovery);
+      expect(endsWithRecovery(), world.titles.join('\n')).toBe(false);
+      world.heal(world.node, fault);
+      await world.pass(120);
+      for (const history of historyOf(world, fault)) expect(history).toMatch(/recovery$/);
+    },
+  );
+
+  test('is sent once the node reports, and holds back no problem meanwhile', async () => {
+    await using world = await HandoverWorld.start();
+    await crashWithRecovery(world, 'disk', 'backup.service');
+    world.node.process.crash();
+    await world.pass(30);
+    world.startServer();
+    await world.pass(240);
+    expect(historyOf(world, 'node')).toEqual(['server problem']);
+    expect(historyOf(world, 'disk')).toEqual(['server problem']);
+    world.node.start();
+    await world.pass(120);
+    expect(historyOf(world, 'disk')).toEqual(['server problem, server recovery']);
+    expect(historyOf(world, 'backup.service')).toEqual(['server problem']);
+  });
+
+  test('is sent after an hour if the node stays away', async () => {
+    await using world = await HandoverWorld.start();
+    await crashWithRecovery(world, 'disk');
+    world.node.process.crash();
+    await world.pass(3_500);
+    world.startServer();
+    await world.pass(60);
+    expect(historyOf(world, 'disk')).toEqual(['server problem']);
+    await world.pass(90);
     expect(historyOf(world, 'disk')).toEqual(['server problem, server recovery']);
   });
 });
