@@ -40,7 +40,7 @@ export interface StoredConditions {
   readonly conditions: readonly Condition[];
   /** The subjects whose stored status is older than their alert's start, or than their last recovery. */
   readonly outdated: readonly Condition[];
-  /** The earlier problems whose check has no stored status. */
+  /** The problems whose check has no stored status, and which began after all those of their node. */
   readonly absent: readonly Condition[];
 }
 
@@ -95,8 +95,28 @@ export async function findCheckConditions(
       ...before.filter((one) => isBefore(one, one.sinceMs)),
       ...fresh.filter((one) => isBefore(one, recoveredMs.get(one.key) ?? 0)),
     ],
-    absent: before.filter(({ nodeId, check }) => !asOfMs.has(checkKey(nodeId ?? '', check ?? ''))),
+    absent: await findUnreported(
+      sql,
+      before.filter(({ nodeId, check }) => !asOfMs.has(checkKey(nodeId ?? '', check ?? ''))),
+    ),
   };
+}
+
+/** Those that began after the newest stored status of their node. */
+async function findUnreported(
+  sql: Sql,
+  conditions: readonly Condition[],
+): Promise<readonly Condition[]> {
+  if (conditions.length === 0) return [];
+  const { rows } = await sql.query<{ nodeId: string; asOf: Date }>(
+    `SELECT "nodeId", max(greatest("lastResultAt", since)) AS "asOf" FROM "NodeCheck"
+     WHERE "nodeId" = ANY($1::text[]) GROUP BY 1`,
+    [[...new Set(conditions.map(({ nodeId }) => nodeId ?? ''))]],
+  );
+  const newestMs = new Map(rows.map(({ nodeId, asOf }) => [nodeId, asOf.getTime()]));
+  return conditions.filter(
+    ({ nodeId, sinceMs }) => (newestMs.get(nodeId ?? '') ?? sinceMs) < sinceMs,
+  );
 }
 
 /** When these subjects last recovered in any alert, by key. */

@@ -120,7 +120,8 @@ describe('outdated statuses', () => {
     async (fault) => {
       await using world = await HandoverWorld.start({ groupWaitMs: 0 });
       world.server.crash();
-      await world.database.query('DELETE FROM "NodeCheck"');
+      const check = { disk: 'disk', 'billing.service': 'services' }[fault] ?? 'failed';
+      await world.database.query('DELETE FROM "NodeCheck" WHERE "check" = $1', [`test.${check}`]);
       world.node.faults.add(fault);
       await world.pass(150);
       world.startServer();
