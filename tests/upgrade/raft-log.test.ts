@@ -45,9 +45,15 @@ test.each([RELEASE_2, RELEASE_3, RELEASE_4, RELEASE_5])(
     const after = await acquireLock(upgraded);
     expect(after).toBeGreaterThan(before);
     expect(await acquireLock(old)).toBeGreaterThan(after);
+    // During an election, which a busy machine can cause at any time, there is no leader to list.
+    const [state, original] = await eventually(async () => {
+      const both = [await upgraded.cli('raft', 'state'), await upgraded.api('/raft/state')];
+      for (const { leader } of both) expect(leader).toBeTruthy();
+      return both;
+    });
     expectNothingRemoved('raft-json', [
-      ...jsonPaths('raft state $', await upgraded.cli('raft', 'state')),
-      ...jsonPaths('/raft/state $', await upgraded.api('/raft/state')),
+      ...jsonPaths('raft state $', state),
+      ...jsonPaths('/raft/state $', original),
     ]);
   },
 );
