@@ -159,6 +159,7 @@ export class Compliance {
       const isLeft = entry.report.state === 'drifted' || entry.report.state === 'error';
       if (isEnforcing(entry) && (isLeft || this.#deps.passes.isBusy)) this.#runAgain(id);
     }
+    this.#deps.passes.checkWithdrawn();
   }
 
   /** Reruns the files whose enforcement a change of groups may affect. */

@@ -6,7 +6,7 @@ import { runPrivileged } from '@/agent/platform/privileged-program';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import type { AppliedChange } from '@/common/compliance/compliance';
+import type { AppliedChange, RuleEvent } from '@/common/compliance/compliance';
 import { reportedGeneratorId } from '@/common/compliance/generator-id';
 import { OWNER_DIRECTORY, readAllowlist } from './allowlist';
 import { appliedChange, presentContent } from './applied-change';
@@ -41,6 +41,8 @@ export interface ComplianceOptions
   readonly nodes?: KnownNodes;
   /** The server's restrictions on changes. Default: none. */
   readonly fleet?: Pick<FleetRestrictions, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
+  /** Receives the events that belong to no run of a rule file. */
+  readonly onEvents?: (events: readonly RuleEvent[]) => void;
   readonly dataDirectory: string;
   /** Change rate limits; see `ChangeBudget` and `RemediationLoops`. */
   readonly limits?: BudgetLimits & Pick<RemediationLoopsDeps, 'remediationsMax'>;
@@ -101,6 +103,10 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     ...options,
     ...{ root, machine, enforcer, budget, pause, turn, kinds, states },
     ready: recovered.then(() => fleet?.ready),
+    onWithdrawn(kind, event) {
+      kinds[kind].memory.addEvent(event);
+      options.onEvents?.([{ ...event, rules: reportedId(kind, event.rules) }]);
+    },
   });
   const keeping = (source: RuleSource, onRun = options.onRun) => {
     const own = { ...kinds[source.kind], onRun, source, passes, turn, root };

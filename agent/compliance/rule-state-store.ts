@@ -66,6 +66,12 @@ export class RuleStateStore {
     }
   }
 
+  /** Records an event outside a run. Its rule may no longer exist. */
+  addEvent(event: RuleEvent): void {
+    this.#history = [...this.#history, event].slice(-HISTORY_MAX);
+    this.#stateWriter.remember(true);
+  }
+
   /** Drops the state of all other rule files. */
   keepOnly(ids: ReadonlySet<string>): void {
     for (const id of this.#reports.keys()) if (!ids.has(id)) this.#reports.delete(id);

@@ -21,6 +21,7 @@ import type { RolledBackRevision } from '@/agent/uplink/pushed-packs/rolled-back
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
+import type { RuleEvent } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
 import type { CollectorState } from '@/common/fleet/collector';
 
@@ -128,6 +129,12 @@ export class Monitoring {
       },
     });
     const ofRules = log.part('compliance');
+    const onEvents = (events: readonly RuleEvent[]): void => {
+      bus.emit('rulesRan', events);
+      for (const { rules, rule, to, text } of events) {
+        ofRules.info('rule status changed', { rules, rule, state: to, text });
+      }
+    };
     const { compliance, generators, ...enforcement } = openCompliance({
       clock,
       random,
@@ -138,11 +145,9 @@ export class Monitoring {
       dataDirectory: deps.dataDirectory,
       ownerDirectory: deps.ownerDirectory,
       nodes: deps.nodes,
+      onEvents,
       onRun: (report, events, before) => {
-        bus.emit('rulesRan', events);
-        for (const { rules, rule, to, text } of events) {
-          ofRules.info('rule status changed', { rules, rule, state: to, text });
-        }
+        onEvents(events);
         const hasChanged = report.rules.some(({ changes }) => changes.length > 0);
         if (report.state !== before || hasChanged) bus.emit('complianceChanged', report, before);
       },

@@ -46,6 +46,7 @@ export class Activation {
     if (step.commands.length === 0 && (!isDependent || step.runsProgram)) return;
     for (const { key } of [step, ...partnersOf(step, this.#plan)])
       deps.states.update(key, { open: deps.states.of(key).open ?? [] });
+    deps.states.update(step.key, { attempted: deps.states.of(step.key).attempted ?? [] });
     deps.states.save();
     step.owed = step.commands;
   }
@@ -84,8 +85,10 @@ export class Activation {
     const { steps, deps } = this.#plan;
     await this.#runAll(() => true);
     for (const step of steps.filter((each) => each.isOpen)) {
-      const isWaiting = this.#changeOf([step]).some((one) => one.resolved && one.owed.length > 0);
-      if (!isWaiting) deps.states.update(step.key, { open: undefined });
+      const isWaiting = this.#changeOf([step]).some(
+        (one) => one.owed.length > 0 && (one.resolved || deps.states.of(one.key).attempted),
+      );
+      if (!isWaiting) deps.states.close(step.key);
     }
   }
 
@@ -174,8 +177,11 @@ export class Activation {
     // A stopped service cannot judge the new files, and may need them to start.
     for (const name of reloadedServices(words)) {
       const facts = await deps.machine.service(name).catch(() => undefined);
-      if (facts?.isThere && !facts.isRunning && !(await this.#needsStart(name)))
+      if (facts?.isThere && !facts.isRunning && !(await this.#needsStart(name))) {
+        for (const { key } of this.#changeOf(owners))
+          deps.states.update(key, { attempted: undefined });
         return { code: 'manual', reason: `service ${name} is not running` };
+      }
     }
     return undefined;
   }
@@ -196,6 +202,10 @@ export class Activation {
             running.map((name) => ({ name })),
             deps,
           );
+          for (const { key, commands, owed } of owners.filter((step) => step.isOpen)) {
+            const attempted = commands.slice(0, commands.length - owed.length + 1);
+            deps.states.update(key, { attempted });
+          }
           deps.states.save();
           return deps.enforcer.make(postCommand(words), first.author, { sharedWith });
         },
@@ -205,7 +215,9 @@ export class Activation {
         watchServices(step, services, deps);
         step.changeIds.push(made.id);
         step.owed = step.owed.slice(1);
+        if (step.owed.length === 0) deps.states.update(step.key, { attempted: undefined });
       }
+      deps.states.save();
       return undefined;
     } catch (error) {
       if (error instanceof ServiceCrash) this.#recordCrash(error, owners);
@@ -281,7 +293,7 @@ export class Activation {
     await this.#plan.invalidate();
     for (const step of changed) step.owed = this.#attempted.get(step) ?? step.owed;
     const unrestored = await restoreFiles(changed, deps);
-    for (const { key } of change) deps.states.update(key, { open: undefined });
+    for (const { key } of change) deps.states.close(key);
     if (unrestored.length > 0) return `; ${unrestoredText(unrestored)}`;
     for (const step of changed) step.owed = this.#attempted.get(step) ?? [];
     if (!hasFiles) return '';

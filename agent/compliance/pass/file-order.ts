@@ -1,6 +1,6 @@
 import type { Pack } from '@/agent/packs/pack-tree';
 import { didYouMean } from '@/common/base/nearest';
-import { reportedGeneratorId } from '@/common/compliance/generator-id';
+import { parseGeneratorId, reportedGeneratorId } from '@/common/compliance/generator-id';
 import { afterNames } from '@/common/compliance/read-compliance';
 
 export const RULE_KINDS = ['compliance', 'generators'] as const;
@@ -22,6 +22,11 @@ export interface FilePlace {
 
 export function reportedId(kind: RuleKind, id: string): string {
   return kind === 'generators' ? reportedGeneratorId(id) : id;
+}
+
+/** @param key of a file or a step */
+export function kindOf(key: string): RuleKind {
+  return parseGeneratorId(key.split(': ', 1).join()) ? 'generators' : 'compliance';
 }
 
 /** The enabled files by key, in execution order: rules before generators, unless `after` differs. */

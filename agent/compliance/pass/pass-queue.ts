@@ -1,11 +1,10 @@
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import type { PlannedRule } from '@/common/compliance/compliance';
+import type { PlannedRule, RuleEvent } from '@/common/compliance/compliance';
 import { ruleNote } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
-import { parseGeneratorId } from '@/common/compliance/generator-id';
 import { describePlan } from './describe-plan';
-import { type FilePlace, fileOrder, type OrderedPack, type RuleKind } from './file-order';
+import { type FilePlace, fileOrder, kindOf, type OrderedPack, type RuleKind } from './file-order';
 import type { PassDeps } from './pass-deps';
 import { Plan, type PlanRequest } from './plan';
 import {
@@ -20,11 +19,14 @@ import {
 import { Pass } from './run-pass';
 import { Safeguards } from './safeguards';
 import { definitionMark, type Step, stepKey } from './step';
+import { restoreWithdrawn } from './withdrawn-changes';
 
 export interface PassQueueDeps extends PassDeps {
   readonly log: Log;
   /** Enforcement waits for this promise. */
   readonly ready: Promise<void>;
+  /** Reports the restore of a change that its rule no longer completes. */
+  readonly onWithdrawn: (kind: RuleKind, event: RuleEvent) => void;
 }
 
 interface PassOptions extends Pick<PlanRequest, 'launched' | 'fixed'> {
@@ -39,6 +41,8 @@ export class PassQueue {
   readonly deps: PassQueueDeps;
   #files: readonly PassFile[] = [];
   #order: ReadonlyMap<string, FilePlace> = new Map();
+  /** The keys of the loaded steps. */
+  readonly #stepKeys = new Map<RuleKind, ReadonlySet<string>>();
   readonly #due = new Set<string>();
   readonly #audits = new Map<string, { readonly file: PassFile; readonly run: Promise<void> }>();
   #tail: Promise<void>;
@@ -64,15 +68,28 @@ export class PassQueue {
         file.compiled.rules.map((rule) => [stepKey(file, rule), definitionMark(file, rule)]),
       ),
     );
-    const kindOf = (key: string): RuleKind => (parseGeneratorId(key) ? 'generators' : 'compliance');
-    states.keepOnly((key) => kindOf(key) !== kind || marks.has(key));
+    this.#stepKeys.set(kind, new Set(marks.keys()));
+    // A pass in progress still needs the open change of a removed rule.
+    const isOpen = (key: string): boolean => this.isBusy && states.of(key).open !== undefined;
+    this.#forgetRemoved(isOpen);
     for (const [key, mark] of marks)
       if (states.of(key).settled !== mark) states.update(key, { settled: undefined });
+    if (this.isBusy) void this.exclusively(() => this.#restoreWithdrawn());
+    else this.checkWithdrawn();
+  }
+
+  /** Restores the open changes that no rule completes any more, after the current pass. */
+  checkWithdrawn(): void {
+    if (this.deps.states.unverifiedKeys().length > 0)
+      void this.exclusively(() => this.#restoreWithdrawn());
   }
 
   /** Adds a file to the next pass. */
   schedule(file: PassFile): void {
-    if (!this.#changesHost(file)) return void this.#audit(file);
+    if (!this.#changesHost(file)) {
+      if (!this.isBusy) this.checkWithdrawn();
+      return void this.#audit(file);
+    }
     const waiting = this.#waiting;
     if (waiting !== undefined && file.kind === 'generators')
       waiting.meanwhile = waiting.meanwhile.then(() => this.#runBeside(file, waiting.plan));
@@ -93,7 +110,8 @@ export class PassQueue {
    */
   launch(file: PassFile, fixed?: string): Promise<void> {
     if (fixed === undefined && !this.#changesHost(file)) return this.#audit(file);
-    return this.exclusively(() => {
+    return this.exclusively(async () => {
+      await this.#restoreWithdrawn();
       const isClosed = fixed !== undefined || this.deps.pause.isExempt();
       const current = this.#files.filter(({ key }) => key === file.key);
       return this.#run(current, { launched: file.key, fixed, isClosed });
@@ -149,6 +167,40 @@ export class PassQueue {
     );
   }
 
+  #forgetRemoved(isNeeded?: (key: string) => boolean): void {
+    const { states } = this.deps;
+    const unverified = states.unverifiedKeys();
+    states.keepOnly(
+      (key) =>
+        this.#stepKeys.get(kindOf(key))?.has(key) !== false ||
+        unverified.includes(key) ||
+        isNeeded?.(key) === true,
+    );
+  }
+
+  /** Call between passes. Never rejects. */
+  async #restoreWithdrawn(): Promise<void> {
+    const { states, pause, auditOnly, log } = this.deps;
+    if (this.#isStopped) return;
+    const keys = states.unverifiedKeys().filter((key) => this.#stepKeys.has(kindOf(key)));
+    try {
+      if (keys.length > 0 && auditOnly !== true && pause.reason() === undefined) {
+        const files = this.#files.filter((file) =>
+          keys.some((key) => key.startsWith(`${file.key}: `)),
+        );
+        await using plan = new Plan({ files, order: this.#order }, this.deps);
+        await plan.inspect();
+        await restoreWithdrawn(keys, plan, this.deps.onWithdrawn);
+      }
+      this.#forgetRemoved();
+    } catch (error) {
+      log.error('failed to restore an open change', {
+        rules: keys.join(', '),
+        reason: messageOf(error),
+      });
+    }
+  }
+
   #changesHost(file: PassFile): boolean {
     return isEnforcing(file) && this.deps.auditOnly !== true;
   }
@@ -168,7 +220,8 @@ export class PassQueue {
   }
 
   /** The files of a deployment run together, except those that wait for collectors. */
-  #runDue(): Promise<void> {
+  async #runDue(): Promise<void> {
+    await this.#restoreWithdrawn();
     const isDeployed = (file: PassFile): boolean =>
       file.isPending && isEnforcing(file) && file.compiled.collectors.size === 0;
     const files = this.#files.filter((file) => this.#due.has(file.key) || isDeployed(file));

@@ -9,7 +9,7 @@ import type { Step } from './step';
  * @returns the files that differ, with the error of their restore
  */
 export async function restoreFiles(
-  steps: readonly Step[],
+  steps: readonly Pick<Step, 'key' | 'restorable' | 'changeIds'>[],
   { enforcer, states }: PassDeps,
 ): Promise<Unrestored[]> {
   const changes = steps

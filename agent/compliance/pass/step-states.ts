@@ -36,6 +36,11 @@ const stepState = z.object({
   failure: failure.optional(),
   /** The IDs of its file changes, from the start of a shared change until its commands succeed. */
   open: z.array(z.string()).optional(),
+  /**
+   * The commands that may have read the files of its open change. It is absent once they have
+   * succeeded, and while the files are kept for a stopped service.
+   */
+  attempted: z.string().array().readonly().array().readonly().optional(),
   /** The IDs of its file changes after an incomplete restore, until it complies. */
   unrestored: z.array(z.string()).optional(),
   /** The services of its last commands, until they have stayed up. */
@@ -101,6 +106,17 @@ export class StepStates {
   openIds(): ReadonlySet<string> {
     const steps = [...this.#steps.values()];
     return new Set(steps.flatMap(({ open = [], unrestored = [] }) => [...open, ...unrestored]));
+  }
+
+  /** The steps whose open change must be restored if their rule no longer completes it. */
+  unverifiedKeys(): string[] {
+    return [...this.#steps].flatMap(([key, { open, attempted }]) =>
+      open && attempted ? [key] : [],
+    );
+  }
+
+  close(key: string): void {
+    this.update(key, { open: undefined, attempted: undefined });
   }
 
   pathOf(id: string): string | undefined {

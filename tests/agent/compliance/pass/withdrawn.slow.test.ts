@@ -1,0 +1,149 @@
+// @module-tag linux
+import { EventEmitter, once } from 'node:events';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { SiteRig, write } from './site-rig';
+
+type Kind = 'compliance' | 'generators';
+
+let rig: SiteRig;
+let waiver: string | undefined;
+beforeEach(() => {
+  rig = new SiteRig();
+  waiver = undefined;
+  start();
+});
+afterEach(() => rig.stop());
+
+function start(): void {
+  for (const files of [rig.open.compliance, rig.open.generators]) void files.stop();
+  const ignore = (): undefined => undefined;
+  rig.open = rig.start({
+    ready: Promise.resolve(),
+    pause: ignore,
+    onChange: ignore,
+    waiver: () => waiver,
+  });
+}
+
+/** Writes `text` to `/etc/a` and `/etc/b`, and reloads the service. */
+function deploy(kind: Kind, text: string, own: object = {}, file: object = {}): void {
+  const shared = { if: "is_in_group('linux')", ...file };
+  const item = { for_each: ['a', 'b'], ...own };
+  const rule = write('{{item.name}}', text, { name: 'web', post_commands: [rig.reload], ...item });
+  const generator = { path: '/etc/{{item.name}}', text, command: rig.reload, ...shared, ...item };
+  rig.deploy(
+    kind === 'generators'
+      ? { generators: { web: generator } }
+      : { rules: { web: { ...shared, rules: [rule] } } },
+  );
+}
+
+/** Runs a pass up to the second file or the command. @returns a function that continues it */
+async function runUntil(kind: Kind, point: string): Promise<() => Promise<unknown>> {
+  const { enforcer } = rig.open;
+  const make = enforcer.make.bind(enforcer);
+  const events = new EventEmitter();
+  const [reached, resumed] = [once(events, 'reached'), once(events, 'resumed')];
+  enforcer.make = async (change, ...rest) => {
+    if (point === change.path || point === change.is) {
+      events.emit('reached');
+      await resumed;
+    }
+    return make(change, ...rest);
+  };
+  const run = rig.open[kind].run('web');
+  await reached;
+  return () => {
+    events.emit('resumed');
+    return run;
+  };
+}
+
+const history = (kind: Kind): string =>
+  rig.open[kind].history().reduce((all, { text }) => all + text, '');
+
+const WITHDRAWALS: [string, (kind: Kind) => void][] = [
+  ['deleted', () => rig.deploy({})],
+  ['removed with its pack', (kind) => rig.open[kind].load([])],
+  ['switched to audit', (kind) => deploy(kind, 'bad', {}, { mode: 'audit' })],
+  ['edited', (kind) => deploy(kind, 'bad', { for_each: ['a'] })],
+  [
+    'made inapplicable',
+    () => {
+      rig.groups.length = 0;
+      rig.loadPack();
+    },
+  ],
+  [
+    'waived',
+    () => {
+      waiver = 'waived';
+      rig.loadPack();
+    },
+  ],
+];
+
+describe.each<[Kind, string]>([
+  ['compliance', '/etc/b'],
+  ['compliance', 'command'],
+  ['generators', '/etc/b'],
+])('%s, before %s', (kind, point) => {
+  test.each(WITHDRAWALS)('a failing change is restored if its rule is %s', async (_, withdraw) => {
+    deploy(kind, 'bad');
+    const resume = await runUntil(kind, point);
+    withdraw(kind);
+    await resume();
+    await rig.open.passes.settled();
+    expect(rig.files('a', 'b')).toEqual(['old', 'old']);
+    expect(rig.calls()).toEqual(['reload bad bad', 'reload old old']);
+    expect(history(kind)).toContain('the previous files were restored');
+  });
+
+  test.each(WITHDRAWALS)('the next agent restores it if its rule is %s', async (_, withdraw) => {
+    deploy(kind, 'bad');
+    await runUntil(kind, point);
+    start();
+    withdraw(kind);
+    await rig.wait(15);
+    expect(rig.files('a', 'b')).toEqual(['old', 'old']);
+    expect(history(kind)).toContain('the previous files were restored');
+    if (point === 'command') expect(rig.calls().at(-1)).toBe('reload old old');
+  });
+});
+
+test('a change whose rule is deleted meanwhile stays if its command succeeds', async () => {
+  deploy('compliance', 'new');
+  const resume = await runUntil('compliance', '/etc/b');
+  rig.deploy({});
+  await resume();
+  start();
+  rig.loadPack();
+  await rig.wait();
+  expect([rig.files('a', 'b'), rig.calls()]).toEqual([['new', 'new'], ['reload new new']]);
+});
+
+test.each(['keep_on_failure', 'a stopped service'])('files kept for %s stay', async (cause) => {
+  const isKept = cause === 'keep_on_failure';
+  if (!isKept) rig.open.machine.service = async () => ({ isThere: true, isRunning: false });
+  deploy('compliance', 'bad', { keep_on_failure: isKept });
+  await rig.run('web');
+  start();
+  rig.deploy({});
+  await rig.wait();
+  expect(rig.files('a', 'b')).toEqual(['bad', 'bad']);
+  expect(rig.open.passes.deps.states.openIds().size).toBe(0);
+});
+
+test('a pause delays the restore, which runs no command that had not run', async () => {
+  deploy('compliance', 'bad');
+  const resume = await runUntil('compliance', '/etc/b');
+  rig.open.pause.pause('test');
+  rig.deploy({});
+  await resume();
+  await rig.wait();
+  expect(rig.files('a', 'b')).toEqual(['bad', 'old']);
+  rig.open.pause.resume();
+  rig.open.compliance.retry();
+  await rig.wait();
+  expect([rig.files('a', 'b'), rig.calls()]).toEqual([['old', 'old'], []]);
+});
