@@ -2,6 +2,7 @@ import { AppError } from '@/common/base/errors';
 import { type Change, objectOf, writesFile } from '../change';
 import type { Finding } from '../define-rule-type';
 import type { Hold } from '../rule-outcome';
+import { requireRunning } from './agent-stopping';
 import type { Plan } from './plan';
 import type { Step } from './step';
 
@@ -37,6 +38,7 @@ function skippedItem({ resolved }: Step): Hold[] {
 
 /** @throws {AppError} if a change fails or does not remediate the item */
 async function applyItem(step: Step, item: number, plan: Plan): Promise<Hold | undefined> {
+  requireRunning(plan.deps);
   const { followUps } = step.stores;
   const view = plan.viewOf(step);
   // Changes must be based on the host's current state, not on reads cached by other rules.
@@ -58,6 +60,7 @@ async function applyItem(step: Step, item: number, plan: Plan): Promise<Hold | u
 async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold | undefined> {
   const { enforcer, states, clock } = plan.deps;
   await plan.invalidate();
+  if (writesFile(change)) requireRunning(plan.deps);
   const made = await enforcer.make(change, step.author, {
     ruleType: step.rule.type.name,
     usesBudget: !step.isRequested && step.failure === undefined,

@@ -33,6 +33,8 @@ export interface PassDeps {
   readonly turn: Pick<RemediationSlot, 'waitMs' | 'staggerMs' | 'take'>;
   readonly states: StepStates;
   readonly kinds: Readonly<Record<RuleKind, KindState>>;
+  /** Whether the agent is stopping. */
+  readonly isStopped: () => boolean;
   /** Disables enforcement, regardless of each file's mode. */
   readonly auditOnly?: boolean;
 }

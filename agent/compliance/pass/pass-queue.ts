@@ -3,6 +3,7 @@ import type { Log } from '@/common/base/log';
 import type { PlannedRule, RuleEvent } from '@/common/compliance/compliance';
 import { ruleNote } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
+import { AgentStopping } from './agent-stopping';
 import { describePlan } from './describe-plan';
 import { type FilePlace, fileOrder, kindOf, type OrderedPack, type RuleKind } from './file-order';
 import type { PassDeps } from './pass-deps';
@@ -51,8 +52,8 @@ export class PassQueue {
   #waiting: { readonly plan: Plan; meanwhile: Promise<void> } | undefined;
   #isStopped = false;
 
-  constructor(deps: PassQueueDeps) {
-    this.deps = deps;
+  constructor(deps: Omit<PassQueueDeps, 'isStopped'>) {
+    this.deps = { ...deps, isStopped: () => this.#isStopped };
     this.#tail = deps.ready;
   }
 
@@ -142,7 +143,7 @@ export class PassQueue {
     await Promise.all([this.isBusy && this.#tail, ...audits]);
   }
 
-  /** Lets the current step finish and starts no other. */
+  /** Lets the current file change finish and starts no other. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -194,6 +195,7 @@ export class PassQueue {
       }
       this.#forgetRemoved();
     } catch (error) {
+      if (error instanceof AgentStopping) return;
       log.error('failed to restore an open change', {
         rules: keys.join(', '),
         reason: messageOf(error),
@@ -294,7 +296,6 @@ export class PassQueue {
       if (wider.size !== files.length || files.some((file) => !wider.has(file))) return [...wider];
     }
     await new Pass(plan, safeguards, {
-      isStopped: () => this.#isStopped,
       duringProgram: (work) => (options.isBeside ? work : this.#duringProgram(plan, work)),
     }).run();
     for (const file of files) {

@@ -1,5 +1,6 @@
 import type { Unrestored } from '../previous-state';
 import { failureText } from '../rule-outcome';
+import { requireRunning } from './agent-stopping';
 import type { PassDeps } from './pass-deps';
 import type { Step } from './step';
 
@@ -7,16 +8,18 @@ import type { Step } from './step';
  * Restores the files of these steps, newest change first, and then compares each with its backup.
  * A step that is not restored keeps its backups, for the next restore.
  * @returns the files that differ, with the error of their restore
+ * @throws {AgentStopping}
  */
 export async function restoreFiles(
   steps: readonly Pick<Step, 'key' | 'restorable' | 'changeIds'>[],
-  { enforcer, states }: PassDeps,
+  { enforcer, states, isStopped }: PassDeps,
 ): Promise<Unrestored[]> {
   const changes = steps
     .flatMap((step) => step.restorable.map((id) => ({ step, id })))
     .toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const errors = new Map<string, string>();
   for (const { step, id } of changes.toReversed()) {
+    requireRunning({ isStopped });
     const made = await enforcer
       .restore(id)
       .catch((error: unknown) => void errors.set(id, failureText(error)));

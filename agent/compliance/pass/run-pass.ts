@@ -1,6 +1,7 @@
 import { objectOf } from '../change';
 import { outcome } from '../rule-outcome';
 import { Activation } from './activation';
+import { AgentStopping } from './agent-stopping';
 import { applyStep } from './apply-step';
 import { applyDependencies } from './dependencies';
 import { recordFailure } from './failures';
@@ -10,7 +11,6 @@ import { inspectWatched } from './service-watch';
 import { definitionMark, type Step } from './step';
 
 export interface PassControl {
-  readonly isStopped: () => boolean;
   /** Wraps a step that runs programs, which can last for minutes. */
   readonly duringProgram: (work: Promise<void>) => Promise<void>;
 }
@@ -31,13 +31,12 @@ export class Pass {
 
   async run(): Promise<void> {
     const plan = this.#plan;
-    await this.#activation.recover(
-      plan.steps.filter((step) => this.#safeguards.isRecovering(step)),
-    );
-    for (const step of plan.steps) if (plan.steps.includes(step)) await this.#visit(step);
-    if (!this.#control.isStopped()) {
-      await this.#retryServices();
-      await this.#activation.finish();
+    try {
+      await this.#applyAll();
+    } catch (error) {
+      if (!(error instanceof AgentStopping)) throw error;
+      for (const step of plan.steps)
+        if (!step.isVisited || step.isDue || step.isOpen) markStopped(step);
     }
     for (const step of plan.steps.filter((each) => each.isEnforced)) {
       this.#settle(step);
@@ -46,11 +45,20 @@ export class Pass {
     plan.deps.states.save();
   }
 
-  async #visit(step: Step): Promise<void> {
-    if (this.#control.isStopped()) {
-      step.result = { ...outcome('unknown', 'the agent is stopping'), hold: 'pending' };
-      return;
+  async #applyAll(): Promise<void> {
+    const plan = this.#plan;
+    await this.#activation.recover(
+      plan.steps.filter((step) => this.#safeguards.isRecovering(step)),
+    );
+    for (const step of plan.steps) if (plan.steps.includes(step)) await this.#visit(step);
+    if (!this.#plan.deps.isStopped()) {
+      await this.#retryServices();
+      await this.#activation.finish();
     }
+  }
+
+  async #visit(step: Step): Promise<void> {
+    if (this.#plan.deps.isStopped()) return markStopped(step);
     await this.#activation.runIndependent(step);
     await this.#refresh(step);
     if (step.isEnforced) await this.#prepare(step);
@@ -79,7 +87,7 @@ export class Pass {
   async #revisit(step: Step): Promise<void> {
     const { result, planned, cause } = step;
     const { states } = this.#plan.deps;
-    if (this.#control.isStopped() || (!step.isCompliant && result.hold !== 'manual')) return;
+    if (this.#plan.deps.isStopped() || (!step.isCompliant && result.hold !== 'manual')) return;
     await step.inspect(this.#plan.viewOf(step));
     if (!step.isDue) return void Object.assign(step, { result, planned, cause });
     // The command has replaced these files, so a restore returns to its output.
@@ -168,6 +176,10 @@ export class Pass {
     const settled = definitionMark(step.file, step.rule);
     states.update(step.key, { settled, failure: undefined, unrestored: undefined });
   }
+}
+
+function markStopped(step: Step): void {
+  step.result = { ...outcome('unknown', 'the agent is stopping'), hold: 'pending' };
 }
 
 /**

@@ -147,3 +147,27 @@ test('a pause delays the restore, which runs no command that had not run', async
   await rig.wait();
   expect([rig.files('a', 'b'), rig.calls()]).toEqual([['old', 'old'], []]);
 });
+
+test('a stopping agent starts no further write, and the next one completes the change', async () => {
+  deploy('compliance', 'new');
+  const resume = await runUntil('compliance', '/etc/a');
+  void rig.open.compliance.stop();
+  await resume();
+  expect([rig.files('a', 'b'), rig.calls()]).toEqual([['new', 'old'], []]);
+  start();
+  rig.loadPack();
+  await rig.run('web');
+  expect(rig.calls()).toEqual(['reload new new']);
+});
+
+test('a stopping agent leaves a restore to the next one', async () => {
+  deploy('compliance', 'bad');
+  const resume = await runUntil('compliance', 'command');
+  void rig.open.compliance.stop();
+  await resume();
+  expect(rig.files('a', 'b')).toEqual(['bad', 'bad']);
+  start();
+  rig.loadPack();
+  await rig.run('web');
+  expect(rig.files('a', 'b')).toEqual(['old', 'old']);
+});
