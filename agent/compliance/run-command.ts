@@ -29,5 +29,6 @@ export async function runCommand(
   if (end.is === 'ended' && (okCodes === 'any' || [0, ...okCodes].includes(end.code))) return;
   const output = end.is === 'failed' ? end.reason : end.stderr.trim() || end.stdout.trim();
   const how = end.is === 'failed' ? 'failed' : `exited with code ${end.code}`;
-  throw new AppError('INVALID', `${words.join(' ')} ${how}: ${output.slice(-OUTPUT_LENGTH_MAX)}`);
+  const detail = output && `: ${output.slice(-OUTPUT_LENGTH_MAX)}`;
+  throw new AppError('INVALID', `${words.join(' ')} ${how}${detail}`);
 }

@@ -188,7 +188,8 @@ export class FileWriter {
     const end = await this.#deps.run(words);
     if (end.is === 'ended' && end.code === 0) return;
     const output = end.is === 'failed' ? end.reason : `${end.stderr}${end.stdout}`.trim();
-    const message = `${path} was not changed because ${check[0]} rejected the new content: ${output.slice(0, OUTPUT_LENGTH_MAX)}`;
+    const detail = output && `: ${output.slice(0, OUTPUT_LENGTH_MAX)}`;
+    const message = `${path} was not changed because ${check[0]} rejected the new content${detail}`;
     throw new AppError('INVALID', message);
   }
 }

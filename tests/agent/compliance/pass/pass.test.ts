@@ -57,6 +57,16 @@ test('a failed reload restores the files, and a correction of one applies both',
   expect(rig.calls()).toEqual(['reload new good']);
 });
 
+test('the error of a command or validator without output has no colon', async () => {
+  rig.deploy({
+    rules: { web: [write('a', 'x', { post_commands: [['false']] })] },
+    generators: { b: { text: 'x', check: ['false'] } },
+  });
+  await rig.wait();
+  expect(rig.outstanding().a).toContain('false exited with code 1; the previous');
+  expect(rig.outstanding().b).toMatch(/rejected the new content$/);
+});
+
 test('a change that stopped a working service is not repeated unasked', async () => {
   rig.deploy(pair('new', 'bad', rig.restart));
   await rig.wait(3_600, 600);
