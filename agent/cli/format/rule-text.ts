@@ -36,6 +36,16 @@ function ruleLabel({ name, title = name, mode }: RuleResult): string {
   return `${title} (${mode === 'enforce' ? 'enforced' : 'audit only'})`;
 }
 
+const DIFFERENCES_MAX = 5;
+
+/** A rule with `for_each` can have hundreds of differences. */
+function shortNote({ differences, reason }: RuleResult): string {
+  const hidden = differences.length - DIFFERENCES_MAX;
+  const count = hidden > 0 ? `and ${hidden} more` : '';
+  const shown = ruleNote({ differences: differences.slice(0, DIFFERENCES_MAX), reason: count });
+  return [shown, reason].filter((text) => text !== '').join('; ');
+}
+
 /**
  * Prints rules grouped by file.
  * @param all include rules that need no attention
@@ -49,7 +59,7 @@ export function printRules(reports: readonly ComplianceReport[], out: Output, al
     const enforced = mode === 'enforce' ? ' (enforced)' : '';
     out.line(`${ruleStateText(state, out)} ${out.paint('bold', id)}${enforced}: ${summary}`);
     for (const rule of rules.filter((each) => all || isOpen(each) || each.state === 'fixed')) {
-      const note = ruleNote(rule);
+      const note = shortNote(rule);
       out.line(
         `    ${ruleStateText(rule.state, out)} ${ruleLabel(rule)}${note === '' ? '' : `: ${note}`}`,
       );
