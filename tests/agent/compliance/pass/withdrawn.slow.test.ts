@@ -171,3 +171,22 @@ test('a stopping agent leaves a restore to the next one', async () => {
   await rig.run('web');
   expect(rig.files('a', 'b')).toEqual(['old', 'old']);
 });
+
+test('a retry is restored and reported if its rule is deleted meanwhile', async () => {
+  deploy('compliance', 'new', { post_commands: [['false']] });
+  await rig.run('web');
+  const resume = await runUntil('compliance', '/etc/b');
+  rig.deploy({});
+  await resume();
+  expect(rig.files('a', 'b')).toEqual(['old', 'old']);
+  expect(rig.open.compliance.history()).toMatchObject([{ to: 'error' }, { to: 'error' }]);
+});
+
+test('the next agent restores the files that an edit left without a command', async () => {
+  deploy('compliance', 'bad');
+  await runUntil('compliance', '/etc/b');
+  start();
+  deploy('compliance', 'new', { for_each: ['b'], post_commands: [] });
+  await rig.wait(15);
+  expect(rig.files('a', 'b')).toEqual(['old', 'new']);
+});
