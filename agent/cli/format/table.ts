@@ -33,7 +33,9 @@ export function renderTable({ columns, rows: raw }: TableData, output: Output): 
     chars: NO_LINES,
   });
   for (const row of rows) table.push(row.map((cell, index) => cutText(cell, widths[index] ?? 0)));
-  return `${table.toString().replace(/[ \t]+$/gm, '')}\n`;
+  // A pattern for trailing spaces would take quadratic time in the padding of a wide column.
+  const lines = table.toString().split('\n');
+  return `${lines.map((line) => line.trimEnd()).join('\n')}\n`;
 }
 
 function naturalWidths(
