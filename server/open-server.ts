@@ -98,7 +98,7 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
   ]);
   deps.onStep('reading the journal');
   let listeners: ReturnType<typeof openListeners> | undefined;
-  const { services, sessions, stop } = await wireServices({
+  const { services, sessions, handOverAlerts, stop } = await wireServices({
     ...deps,
     oidc,
     database,
@@ -134,6 +134,7 @@ export async function openServer(deps: OpenServerDeps): Promise<OpenServer> {
       await local.close();
       userApi.requestReconnect();
       http.server.close();
+      await handOverAlerts();
       for (const socket of [...userApi.sockets.clients, ...agents.sockets.clients]) {
         socket.close(1012, 'the server is stopping');
       }

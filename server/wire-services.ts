@@ -103,6 +103,8 @@ export interface WireDeps {
 export interface WiredServices {
   readonly services: Services;
   readonly sessions: AgentSessions;
+  /** Call before a stop, while agents are still connected. */
+  handOverAlerts(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -275,5 +277,5 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
   };
   await claims.start();
   await reportStart(timeline, deps.version);
-  return { services, sessions, stop: () => lifecycle.stop() };
+  return { services, sessions, handOverAlerts: alerting.handOver, stop: () => lifecycle.stop() };
 }

@@ -17,6 +17,7 @@ export const GATE_PATHS = [
   'tests/upgrade/mixed-fleet.test.ts',
   'tests/upgrade/pack-behaviour.test.ts',
   'tests/upgrade/pack-surface.test.ts',
+  'tests/upgrade/server-stop.test.ts',
   // Safety properties.
   'tests/simulation/gossip.test.ts',
   'tests/simulation/raft.test.ts',

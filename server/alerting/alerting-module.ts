@@ -101,10 +101,17 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
   });
   deps.lifecycle.onExpire('alerts', (nowMs) => expireAlerts(database, nowMs));
   const channelDeps = { ...deps, courier, seal, source, heartbeat };
+  const agents = createAgentAlerts({ ...deps, silences, seal, sourceName: source.name });
   return {
     channelDeps,
+    /** Ends notifying, and gives agents the final log so that they repeat nothing. */
+    async handOver(): Promise<void> {
+      await leaderJob.stop();
+      await worker.stop();
+      await agents.flush();
+    },
     isFailureNotified: (): boolean => failures.hasNotified,
-    agents: createAgentAlerts({ ...deps, silences, seal, sourceName: source.name }),
+    agents,
     services: {
       alerts: createAlertService(deps),
       alertmanager: createAlertmanagerService(deps),

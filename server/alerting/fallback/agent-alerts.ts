@@ -9,6 +9,8 @@ import { createNodeAlerts, type NodeAlerts, type NodeAlertsDeps } from './node-a
 export interface AgentAlerts {
   /** Streams a node's fallback configuration until `signal` aborts. */
   follow(nodeId: string, signal: AbortSignal): AsyncIterable<FallbackConfig>;
+  /** Pushes every changed configuration at once. */
+  flush(): Promise<void>;
   /** Records the node's fallback notifications, from which alerting continues. */
   recordNotifications(nodeId: string, notified: SavedAlerts): Promise<void>;
   readonly ask: NodeAlerts;
@@ -20,6 +22,7 @@ export function createAgentAlerts(deps: FallbackConfigCacheDeps & NodeAlertsDeps
   return {
     ask: createNodeAlerts(deps),
     follow: (nodeId, signal) => feed.follow(nodeId, signal),
+    flush: () => feed.flush(),
 
     async recordNotifications(nodeId, saved) {
       await saveFallbackLog(database, { nodeId, told: saved, atMs: clock.wallMs() });

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { messageOf } from '@/common/base/errors';
 import type { FallbackConfig } from '@/common/protocol/fallback-config';
 import { Mailbox } from '@/server/platform/live/mailbox';
@@ -47,6 +48,14 @@ export class FallbackConfigFeed {
     using _ = this.#enlist(follower);
     push(follower, await this.#cache.read(this.#deps.clock.nowMs()));
     for await (const config of mailbox) yield* config;
+  }
+
+  /** Pushes the current configuration without the usual delay. */
+  async flush(): Promise<void> {
+    if (this.#followers.size === 0) return;
+    await this.#renew(this.#deps.clock.nowMs());
+    // The subscriptions write to their sockets in microtasks.
+    await setImmediate();
   }
 
   #enlist(follower: Follower): Disposable {
