@@ -26,7 +26,7 @@ export function readProcedures(directory: string): {
     const exported = [...(module?.getExports().values() ?? [])];
     const shape = exported.find(({ name }) => name === 'ApiShape');
     const released = exported.find(({ name }) => name === 'ReleasedTypes');
-    if (project === undefined || shape === undefined || released === undefined)
+    if (project === undefined || shape === undefined)
       throw new Error(`${SHAPE_FILE} was not found.`);
     const { checker } = project;
     const types = new TypeSchemas(checker);
@@ -34,8 +34,8 @@ export function readProcedures(directory: string): {
     const procedures = areas.flatMap((area) =>
       members(checker, area).map((verb) => procedureOf(checker, types, area, verb)),
     );
-    for (const member of checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(released)))
-      types.of(typeOf(checker, member), member.name);
+    const kept = released && checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(released));
+    for (const member of kept ?? []) types.of(typeOf(checker, member), member.name);
     return { procedures, schemas: Object.fromEntries([...types.named].sort(byName)) };
   } finally {
     api.close();
