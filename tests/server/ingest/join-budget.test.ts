@@ -29,8 +29,8 @@ import {
 import { seriesOf, statusOf } from './test-agent';
 
 // Raise a budget only with a reason: each statement is a round trip for every node of a fleet.
-/** Includes the alert configuration, which nodes that join together read once. */
-const SESSION_STATEMENTS_MAX = 41;
+/** Includes the alert configuration and the unmerged fallback logs, which nodes that join together read once. */
+const SESSION_STATEMENTS_MAX = 42;
 const FIRST_REPORT_STATEMENTS_MAX = 19;
 
 const clock = new FakeClock(Date.now());
