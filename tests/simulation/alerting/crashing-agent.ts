@@ -153,7 +153,10 @@ export class AgentProcess {
       onChange: (report, events) => {
         reporter.changed(report, events);
         if (events.length > 0 && this.crashesAfterChangeMs !== undefined)
-          clock.after(this.crashesAfterChangeMs, () => this.crash());
+          clock.after(this.crashesAfterChangeMs, () => {
+            // The story may have ended its faults meanwhile.
+            if (this.crashesAfterChangeMs !== undefined) this.crash();
+          });
       },
     });
     const reporter = new CheckReporter({
