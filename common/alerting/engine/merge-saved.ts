@@ -14,11 +14,11 @@ export function mergeSaved(one: SavedAlerts, other: SavedAlerts): SavedAlerts {
   const incidents = joinBy([...one.incidents, ...other.incidents], ({ id }) => id, joinIncidents);
   const single = closeDuplicates([...incidents.values()].sort(byAge));
   const names = new Map(single.map((incident) => [incident.id, endedSubjects(incident)]));
-  const told = [...notified.values()].map((each) => renamed(each, names.get(each.incidentId)));
+  const entries = [...notified.values()].map((each) => renamed(each, names.get(each.incidentId)));
   return {
     lastNumber: Math.max(one.lastNumber, other.lastNumber),
-    incidents: unsettledIfOwed(single, told),
-    told,
+    incidents: unsettledIfOwed(single, entries),
+    told: entries,
     channels: [
       ...joinBy([...one.channels, ...other.channels], ({ channelId }) => channelId, joinSent),
     ].map(([, channel]) => channel),
@@ -29,9 +29,9 @@ export function mergeSaved(one: SavedAlerts, other: SavedAlerts): SavedAlerts {
 /** An incident is not final while a channel awaits its end, whatever a notifier that did not know of that message concluded. */
 export function unsettledIfOwed(
   incidents: readonly Incident[],
-  told: readonly NotifiedIncident[],
+  notified: readonly NotifiedIncident[],
 ): Incident[] {
-  const owed = new Set(told.filter(awaitsEnd).map(({ incidentId }) => incidentId));
+  const owed = new Set(notified.filter(awaitsEnd).map(({ incidentId }) => incidentId));
   return incidents.map((incident) =>
     incident.isSettled && owed.has(incident.id) ? { ...incident, isSettled: false } : incident,
   );

@@ -128,13 +128,13 @@ export class NotificationLog {
   inFlight(): SavedAlerts {
     const known = this.known();
     const keyOf = ({ incidentId, channelId }: NotifiedIncident) => `${incidentId} ${channelId}`;
-    const told = new Map(known.told.map((one) => [keyOf(one), one]));
+    const notified = new Map(known.told.map((one) => [keyOf(one), one]));
     for (const sent of this.#saved.told) {
       if (this.#unreached.get(sent.channelId)?.retryMs !== null) continue;
       const nothing = { ...sent, messages: 0, lastMs: 0, takenBy: null, subjects: {} };
-      told.set(keyOf(sent), withUnconfirmed(told.get(keyOf(sent)) ?? nothing, sent));
+      notified.set(keyOf(sent), withUnconfirmed(notified.get(keyOf(sent)) ?? nothing, sent));
     }
-    const all = [...told.values()];
+    const all = [...notified.values()];
     return { ...known, told: all, incidents: unsettledIfOwed(known.incidents, all) };
   }
 }

@@ -73,13 +73,13 @@ async function withLateMessages(
   merged: SavedAlerts,
 ): Promise<SavedAlerts> {
   const known = new Map(saved.told.map((one) => [notificationKey(one), one]));
-  const told: NotifiedIncident[] = [];
+  const notified: NotifiedIncident[] = [];
   for (const one of merged.told) {
     const queued = known.get(notificationKey(one));
     const isLate = queued && queued.lastMs < one.lastMs && (await isOvertaken(sql, one));
-    told.push(isLate ? withUnconfirmed(one, queued) : one);
+    notified.push(isLate ? withUnconfirmed(one, queued) : one);
   }
-  return { ...merged, told, incidents: unsettledIfOwed(merged.incidents, told) };
+  return { ...merged, told: notified, incidents: unsettledIfOwed(merged.incidents, notified) };
 }
 
 /**
