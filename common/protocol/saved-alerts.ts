@@ -80,6 +80,7 @@ export const savedAlerts: z.ZodType<SavedAlerts> = z.object({
             variant: machineText(64).exactOptional(),
             isRinging: z.boolean().exactOptional(),
             isUnconfirmed: z.boolean().exactOptional(),
+            notifiedMs: moment.exactOptional(),
           }),
         ),
       }),

@@ -1,7 +1,7 @@
 import { HOUR_MS } from '@/common/base/duration';
 import type { SavedAlerts } from './alert-effects';
 import type { Incident, IncidentSubject } from './incident';
-import type { NotifiedChannel, NotifiedIncident } from './notified';
+import type { NotifiedChannel, NotifiedIncident, NotifiedSubject } from './notified';
 
 /**
  * Merges the states of two notifiers, such as a server and an agent or two partitions. The later
@@ -62,11 +62,17 @@ function notificationKey({ channelId, incidentId }: NotifiedIncident): string {
 function mergeNotified(one: NotifiedIncident, other: NotifiedIncident): NotifiedIncident {
   const difference = one.lastMs - other.lastMs || unconfirmedOf(one) - unconfirmedOf(other);
   const [older, newer] = inOrder(one, other, difference);
-  return {
-    ...newer,
-    messages: Math.max(one.messages, other.messages),
-    subjects: { ...older.subjects, ...newer.subjects },
-  };
+  const subjects = { ...older.subjects, ...newer.subjects };
+  for (const [key, subject] of Object.entries(older.subjects))
+    if (isNotifiedLater(subject, subjects[key])) subjects[key] = subject;
+  return { ...newer, messages: Math.max(one.messages, other.messages), subjects };
+}
+
+/** The sender of a later message about other subjects may not have known of this one. */
+function isNotifiedLater(one: NotifiedSubject, other: NotifiedSubject | undefined): boolean {
+  if (one.notifiedMs === undefined || other?.notifiedMs === undefined) return false;
+  if (one.notifiedMs !== other.notifiedMs) return one.notifiedMs > other.notifiedMs;
+  return one.isUnconfirmed === true && other.isUnconfirmed !== true;
 }
 
 /** A message in flight follows the last confirmed one. */

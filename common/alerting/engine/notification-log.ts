@@ -1,5 +1,5 @@
 import { type Condition, isWorse, type Severity } from '../alert';
-import type { NotifiedIncident, NotifiedSubject } from './notified';
+import { type NotifiedIncident, type NotifiedSubject, withAdjustedTime } from './notified';
 
 /** One channel's notifications about one open incident. */
 export class NotificationLog {
@@ -50,11 +50,16 @@ export class NotificationLog {
     const notified = this.subjects.get(key);
     if (!notified?.isUnconfirmed || (notified.severity === 'ok') !== (severity === 'ok')) return;
     const assumed = severity === 'ok' ? worst : 'ok';
-    this.record(key, { severity: assumed, isFlapping: false, isUnconfirmed: true });
+    const { notifiedMs } = notified;
+    const time = notifiedMs === undefined ? {} : { notifiedMs };
+    this.record(key, { severity: assumed, isFlapping: false, isUnconfirmed: true, ...time });
   }
 
   shift(byMs: number): void {
     this.lastMs -= byMs;
+    const shifted = (notifiedMs: number) => notifiedMs - byMs;
+    for (const [key, subject] of this.subjects)
+      this.subjects.set(key, withAdjustedTime(subject, shifted));
     this.isChanged = true;
   }
 

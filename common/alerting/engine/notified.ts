@@ -24,11 +24,23 @@ export interface NotifiedSubject {
   readonly isRinging?: boolean;
   /** Another message, which opened or ended it, may have been the last to arrive. */
   readonly isUnconfirmed?: boolean;
+  /** The time of the last message about this subject. Earlier versions omit it. */
+  readonly notifiedMs?: number;
 }
 
-export function notifiedAs(condition: Condition): NotifiedSubject {
+export function notifiedAs(condition: Condition, notifiedMs: number): NotifiedSubject {
   const { severity, isFlapping, isMissing, variant } = condition;
-  return { severity, isFlapping, ...(isMissing && { isMissing }), ...(variant && { variant }) };
+  const traits = { ...(isMissing && { isMissing }), ...(variant && { variant }) };
+  return { severity, isFlapping, ...traits, notifiedMs };
+}
+
+/** Changes the time of a subject's last message, if it has one. */
+export function withAdjustedTime(
+  subject: NotifiedSubject,
+  adjust: (notifiedMs: number) => number,
+): NotifiedSubject {
+  const { notifiedMs } = subject;
+  return notifiedMs === undefined ? subject : { ...subject, notifiedMs: adjust(notifiedMs) };
 }
 
 /** Marks the subjects that are failing in only one of two logs. They keep their state in `notified`. */
@@ -37,10 +49,11 @@ export function withUnconfirmed(
   other: NotifiedIncident,
 ): NotifiedIncident {
   const subjects = { ...notified.subjects };
+  const notifiedMs = Math.max(notified.lastMs, other.lastMs);
   for (const [key, { severity }] of Object.entries(other.subjects)) {
     const own = subjects[key] ?? { severity: 'ok', isFlapping: false };
     if ((own.severity === 'ok') !== (severity === 'ok'))
-      subjects[key] = { ...own, isUnconfirmed: true };
+      subjects[key] = { ...own, isUnconfirmed: true, notifiedMs };
   }
   return { ...notified, subjects };
 }

@@ -158,7 +158,7 @@ function record(
 ): void {
   const ledger = incident.notificationLogOf(channelId);
   for (const { subject } of changes) {
-    ledger.record(subject.condition.key, notifiedAs(subject.condition));
+    ledger.record(subject.condition.key, notifiedAs(subject.condition, nowMs));
   }
   for (const [key, isRinging] of ringing?.subjects ?? []) {
     const notified = ledger.openOf(key);

@@ -149,7 +149,7 @@ class Drafts {
       const isWrong = condition.severity !== 'ok';
       if (isWrong && routing.isOff(ledger.channelId, condition, from.severity)) continue;
       if (isUnwanted(subject, from, terms)) {
-        ledger.record(condition.key, notifiedAs(condition));
+        ledger.record(condition.key, notifiedAs(condition, this.#court.nowMs));
         continue;
       }
       const seats = this.#court.routing.recipientsOf(condition, from.severity);

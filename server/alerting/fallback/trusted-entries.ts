@@ -1,6 +1,7 @@
 import type { Condition } from '@/common/alerting/alert';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import type { Incident } from '@/common/alerting/engine/incident';
+import { withAdjustedTime } from '@/common/alerting/engine/notified';
 import { isServerOutage } from '@/common/alerting/server-outage';
 import { notificationStateOf } from '@/common/node/delivery/notification-state';
 import { AGENT_NUMBERS } from '@/common/protocol/saved-alerts';
@@ -45,7 +46,13 @@ export function trustedEntries(
       })),
     told: own.told
       .filter(({ channelId }) => channelIds.has(channelId))
-      .map((one) => ({ ...one, lastMs: past(one.lastMs) })),
+      .map((one) => ({
+        ...one,
+        lastMs: past(one.lastMs),
+        subjects: Object.fromEntries(
+          Object.entries(one.subjects).map(([key, each]) => [key, withAdjustedTime(each, past)]),
+        ),
+      })),
     channels: own.channels
       .filter(({ channelId }) => channelIds.has(channelId))
       .map(({ channelId, sentMs }) => ({ channelId, sentMs: sentMs.map(past) })),

@@ -92,7 +92,7 @@ test('a returning server learns which notifications were sent', async () => {
   expect(zone.notifiers).toEqual([]);
   const [told] = zone.told.told;
   expect(Object.values(told?.subjects ?? {})).toEqual([
-    { severity: 'critical', isFlapping: false },
+    { severity: 'critical', isFlapping: false, notifiedMs: told?.lastMs },
   ]);
   // A second outage does not repeat earlier notifications.
   zone.isServerUp = false;
