@@ -13,6 +13,7 @@ import type { CheckReport } from '@/common/monitoring/check-report';
 import { withoutExpired } from '@/common/node/delivery/apply-effects';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { NodeAlertRequest } from '@/common/protocol/node-alerts';
+import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
 import { AlertConfigStore } from './alert-config-store';
 import { ALERTS, alertPeerRequest } from './alert-peer-protocol';
 import { AlertPeerSender, type PeerRequestLink } from './alert-peer-sender';
@@ -349,10 +350,13 @@ export class FallbackAlerting {
     }
   }
 
-  /** An active notifier continues from the merged state. */
+  /**
+   * An active notifier continues from the merged state. The server's state stays out of the log,
+   * because this agent's copy may be older than the sender's.
+   */
   async #inherit(notified: SavedAlerts): Promise<void> {
     await this.#notifier.close();
-    this.configStore.keep(mergeSaved(this.configStore.notificationLog, notified));
+    this.configStore.keep(mergeSaved(this.configStore.unreported ?? NOTHING_SAVED, notified));
   }
 
   /** Notes added to fallback notifications. */

@@ -2,6 +2,7 @@ import { afterEach, expect, test } from 'vitest';
 import { alertRole } from '@/agent/alerting/fallback/alert-role';
 import { HOUR, silenceOf } from '../../../common/alerting/engine/fleet';
 import { memberIdOf, viewOf } from '../../../support/member-view';
+import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
 import { AwayZone, Reader } from './fallback-zone';
 
 let zone: AwayZone;
@@ -101,6 +102,32 @@ test('a returning server learns which notifications were sent', async () => {
   zone.agent(3).heal('linux.disks');
   await zone.pass(120);
   expect(zone.take()).toEqual([expect.stringMatching(/recovery: linux.disks is OK again/)]);
+});
+
+test('a standby that missed the end of an alert does not move a later failure into it', async () => {
+  zone = new AwayZone(3);
+  await zone.pass(10);
+  zone.isServerUp = false;
+  zone.agent(3).fail('linux.disks');
+  await zone.pass(180);
+  const standby = zone.agent(zone.notifiers[0] === zone.agent(1) ? 2 : 1);
+  zone.isServerUp = true;
+  await zone.pass(30);
+  standby.kill();
+  // The server closes the alert, and no longer sends it to the agents.
+  zone.agent(3).heal('linux.disks');
+  zone.told = NOTHING_SAVED;
+  for (const agent of zone.agents) if (agent.isUp) agent.alerts.configStore.take(agent.orders());
+  await zone.pass(400);
+  zone.isServerUp = false;
+  standby.revive();
+  zone.agent(3).fail('linux.disks');
+  await zone.pass(180);
+  const notified = zone.sent.at(-1)?.message.incidents.map(({ id }) => id);
+  zone.isServerUp = true;
+  await zone.pass(30);
+  const open = zone.told.incidents.filter(({ closedMs }) => closedMs === null);
+  expect(open.map(({ id }) => id)).toEqual(notified);
 });
 
 test('a failed notification is retried with the current status', async () => {
