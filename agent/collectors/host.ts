@@ -21,6 +21,8 @@ export interface Host {
   /** Monotonic milliseconds, for rates. */
   nowMs(): number;
   wallMs(): number;
+  /** The kernel's monotonic clock, which systemd's timestamps use. Absent on recorded hosts. */
+  sinceBootMs?(): number;
 
   /** @throws {HostFileError} when `path` is missing or unreadable. At most 4 MiB are read. */
   readText(path: string): string;

@@ -57,6 +57,7 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
 
     nowMs: () => clock.nowMs(),
     wallMs: () => clock.wallMs(),
+    sinceBootMs: () => Number(process.hrtime.bigint() / 1_000_000n),
     readText(path) {
       try {
         return read(path);

@@ -19,7 +19,8 @@ missing_output: "{{item.name}} is not running{{variables.cause}}{{variables.advi
 # Some enabled services do their work at boot and exit.
 remember_if: >-
   {{item.kind}} == 'supervised'
-  or ({{item.seen_seconds}} >= 20 and ({{item.kind}} == 'enabled' or {{item.initial}}))
+  or (({{item.seen_seconds}} >= 20 or not is_missing({{item.established}}))
+  and ({{item.kind}} == 'enabled' or {{item.initial}}))
   or {{item.seen_seconds}} >= 60 * {{parameters.service_learn_minutes}}
 # It is ignored, was uninstalled, was stopped and disabled, or was not meant to outlast a reboot.
 forget_if: >-

@@ -56,7 +56,7 @@ export default defineCollector({
     ),
     daemons: optional(
       fact<(Daemon & { boot: string })[]>(
-        'Running services other than jobs and on-demand ones: name, path, kind, boot, starting, generated, until_reboot.',
+        'Running services other than jobs and on-demand ones: name, path, kind, boot, starting, established, generated, until_reboot.',
       ),
     ),
     declared_services: optional(

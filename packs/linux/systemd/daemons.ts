@@ -13,6 +13,8 @@ export type Daemon = {
   readonly kind: 'supervised' | 'enabled' | 'manual';
   /** It is starting, has just restarted after a crash, or has an invalid unit file. */
   readonly starting?: true;
+  /** systemd has had it active for a minute, so it is no short job. */
+  readonly established?: true;
   /** A generator enables it, so its link also disappears if its source file is invalid. */
   readonly generated?: true;
   /** Its package leaves it disabled, so it is not expected after a reboot. */
@@ -22,6 +24,7 @@ export type Daemon = {
 /** Sessions come and go, and outages of OpsBro itself have their own alerts. */
 const NEVER = /getty|^user@|^opsbro-(?:agent|server)\./;
 const START_MS_MAX = 5 * 60_000;
+const ESTABLISHED_MS = 60_000;
 const MEMORY_KEY = 'systemd_units.once_enabled';
 const names = z.array(z.string());
 /** Lists the units that Debian packages manage. They are enabled unless the package decides otherwise. */
@@ -36,9 +39,10 @@ export function daemonsOf(
   units: readonly Unit[],
   declared: ReadonlyMap<string, string>,
 ): Daemon[] {
+  const sinceBootMs = host.sinceBootMs?.() ?? 0;
   const daemons = units
     .filter(isUp)
-    .flatMap((unit) => daemonOf(unit, declared.get(unit.name)) ?? []);
+    .flatMap((unit) => daemonOf(unit, declared.get(unit.name), sinceBootMs) ?? []);
   const before = memory.get(MEMORY_KEY, names) ?? [];
   const onceEnabled = daemons.flatMap(({ name }) =>
     declared.has(name) || before.includes(name) ? name : [],
@@ -51,7 +55,7 @@ export function daemonsOf(
   );
 }
 
-function daemonOf(unit: Unit, source: string | undefined): Daemon | undefined {
+function daemonOf(unit: Unit, source: string | undefined, sinceBootMs: number): Daemon | undefined {
   const { name, state, unchangedMs, properties } = unit;
   const kind = kindOf(unit, source !== undefined);
   const cluster = clusterDirectory(name);
@@ -62,12 +66,16 @@ function daemonOf(unit: Unit, source: string | undefined): Daemon | undefined {
   // The properties of an invalid unit are defaults, and say nothing about its purpose.
   if (path && isInvalid(unit)) return { name, path, kind: 'manual', starting: true };
   if (kind === undefined || !path || isOnDemand(unit)) return undefined;
-  const isStarting = state !== 'active' || (unchangedMs === 0 && Number(properties.NRestarts) > 0);
+  const activeMs = sinceBootMs - Number(properties.ActiveEnterTimestampMonotonic) / 1_000;
+  const isEstablished = state === 'active' && activeMs >= ESTABLISHED_MS;
+  const hasRestarted = !isEstablished && unchangedMs === 0 && Number(properties.NRestarts) > 0;
+  const isStarting = state !== 'active' || hasRestarted;
   return {
     name,
     path,
     kind,
     ...(isStarting && { starting: true }),
+    ...(isEstablished && { established: true }),
     ...(isGenerated(source ?? '') && { generated: true }),
   };
 }

@@ -85,6 +85,36 @@ test.each([
   expect(await see(systemd({ cron }))).toEqual(['services ok: cron.service is running']);
 });
 
+/** A host that has been up for a day, with a service that became active this long ago. */
+function withActive(seconds: number, unit: object) {
+  const ActiveEnterTimestampMonotonic = (86_400 - seconds) * 1e6;
+  const host = systemd({ shop: { ...unit, ActiveEnterTimestampMonotonic } });
+  return { ...host, sinceBootMs: () => 86_400_000 };
+}
+
+test.each([
+  [60, { Restart: 'no' }, CRITICAL],
+  [80_000, { Restart: 'no', Type: 'forking' }, CRITICAL],
+  [3_600, { NRestarts: 2 }, CRITICAL],
+  [3_600, { UnitFileState: 'disabled' }, LEARNED],
+  [3_600, { UnitFileState: 'generated', SourcePath: '/etc/init.d/shop' }, LEARNED],
+])(
+  'a service that was active for %i s with %j is expected after one run',
+  async (seconds, unit, alert) => {
+    const { see } = start();
+    expect(await see(withActive(seconds, unit), 1)).toEqual([]);
+    expect(await see(systemd({ shop: { ...unit, ...STOPPED } }))).toEqual([
+      expect.stringMatching(alert),
+    ]);
+  },
+);
+
+test('an enabled service that exits in its first minute was a job', async () => {
+  const { see } = start();
+  await see(withActive(59, { Restart: 'no' }), 1);
+  expect(await see(systemd({ shop: STOPPED }))).toEqual([]);
+});
+
 test('jobs, on-demand services, an uninstalled package and a restart cause no alert', async () => {
   const { agent, see } = start();
   agent.runner.load([agent.pack, shippedPack('nginx')]);
