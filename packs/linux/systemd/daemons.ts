@@ -66,8 +66,7 @@ function daemonOf(unit: Unit, source: string | undefined, sinceBootMs: number): 
   // The properties of an invalid unit are defaults, and say nothing about its purpose.
   if (path && isInvalid(unit)) return { name, path, kind: 'manual', starting: true };
   if (kind === undefined || !path || isOnDemand(unit)) return undefined;
-  const activeMs = sinceBootMs - Number(properties.ActiveEnterTimestampMonotonic) / 1_000;
-  const isEstablished = state === 'active' && activeMs >= ESTABLISHED_MS;
+  const isEstablished = activeMsOf(unit, sinceBootMs) >= ESTABLISHED_MS;
   const hasRestarted = !isEstablished && unchangedMs === 0 && Number(properties.NRestarts) > 0;
   const isStarting = state !== 'active' || hasRestarted;
   return {
@@ -78,6 +77,11 @@ function daemonOf(unit: Unit, source: string | undefined, sinceBootMs: number): 
     ...(isEstablished && { established: true }),
     ...(isGenerated(source ?? '') && { generated: true }),
   };
+}
+
+function activeMsOf({ state, properties }: Unit, sinceBootMs: number): number {
+  if (state !== 'active') return 0;
+  return sinceBootMs - Number(properties.ActiveEnterTimestampMonotonic) / 1_000;
 }
 
 function isUp({ name, state, unchangedMs }: Unit): boolean {

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from 'vitest';
 import { alertRole } from '@/agent/alerting/fallback/alert-role';
+import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
 import { HOUR, silenceOf } from '../../../common/alerting/engine/fleet';
 import { memberIdOf, viewOf } from '../../../support/member-view';
-import { NOTHING_SAVED } from '@/common/protocol/saved-alerts';
 import { AwayZone, Reader } from './fallback-zone';
 
 let zone: AwayZone;
