@@ -260,7 +260,6 @@ export class Agent {
       zone: this.cluster.zone,
       raftProblem: this.modules.raftProblem,
       uptimeMs: this.#deps.clock.nowMs() - this.#startedNowMs,
-      hasEarlierHeapLimit: this.#deps.hasEarlierHeapLimit ?? false,
     });
   }
 

@@ -1,6 +1,5 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { execArgv } from 'node:process';
 import { getHeapSpaceStatistics } from 'node:v8';
 import type { Cancel, Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
@@ -24,7 +23,6 @@ import type { Host } from './collectors/host';
 import { createSystemHost } from './collectors/system-host';
 import type { AgentConfig } from './config/config';
 import type { EffectiveSetting } from './config/effective-settings';
-import { hasEarlierHeapLimit } from './heap-limit';
 import { lazyMetricApi } from './metrics/metric-api';
 import { SampleStore } from './metrics/sample-store';
 import { packLocations, pushedDirectory } from './packs/pack-locations';
@@ -294,7 +292,6 @@ async function createAgent({ places, ...parts }: AgentParts) {
     packs,
     process,
     crashLog,
-    hasEarlierHeapLimit: hasEarlierHeapLimit([variables.NODE_OPTIONS, ...execArgv].join(' ')),
     variables,
     gossip,
     store,
@@ -317,9 +314,12 @@ function stopRequest(): StopRequest {
   const asked = new Promise<string>((resolve) => {
     ask = resolve;
   });
-  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => ask(signal));
+  // A relaunched agent may receive SIGTERM twice: from its parent and from the service manager.
+  process.on('SIGTERM', () => ask('SIGTERM'));
+  process.once('SIGINT', () => ask('SIGINT'));
   // If a parent with an IPC channel exits, nothing else would stop this agent.
   process.once('disconnect', () => ask('its launcher exited'));
+  if (process.connected === false) ask('its launcher exited');
   process.channel?.unref();
   return { asked, ask };
 }

@@ -28,6 +28,13 @@ export function forgetJoinString(): void {
   Reflect.deleteProperty(process.env, 'OPSBRO_JOIN');
 }
 
+/** Marks an agent that its service's main process started again with the current heap limit. */
+export const RELAUNCHED_VARIABLE = '_OPSBRO_RELAUNCHED';
+
+export function isRelaunched(): boolean {
+  return process.channel !== undefined && process.env[RELAUNCHED_VARIABLE] !== undefined;
+}
+
 /** The current environment. */
 export function environmentVariables(): Readonly<Record<string, string | undefined>> {
   return process.env;

@@ -1,4 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
+import { isRelaunched } from './env';
 
 /** The JavaScript heap. The process aborts when it reaches the limit. */
 export interface HeapUsage {
@@ -8,6 +9,7 @@ export interface HeapUsage {
 
 /** This process's resource usage. */
 export interface ProcessMeter {
+  /** The service's main process, which a signed upgrade compares with the service manager's. */
   readonly pid: number;
   /** CPU milliseconds used by all threads. */
   cpuMs(): number;
@@ -18,7 +20,7 @@ export interface ProcessMeter {
 /** This process's resource usage, as measured by the kernel. */
 export function processMeter(): ProcessMeter {
   return {
-    pid: process.pid,
+    pid: isRelaunched() ? process.ppid : process.pid,
     cpuMs() {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1_000;

@@ -33,8 +33,6 @@ export interface AgentDeps {
   readonly process: ProcessMeter;
   /** How earlier agents of this data directory ended. */
   readonly crashLog?: Pick<CrashLog, 'startNote' | 'recent'> | undefined;
-  /** Whether Node.js was started with the heap limit of a version before 0.5.0. */
-  readonly hasEarlierHeapLimit?: boolean;
   readonly gossip: GossipSeams;
   readonly courier: ChannelSender;
   /** The local sample store. Without one, samples are only reported. */

@@ -19,19 +19,10 @@ export interface AgentProblemSources {
   /** Empty while Raft works or is not used. */
   readonly raftProblem: string;
   readonly uptimeMs: number;
-  /** Whether its service was written by a version before 0.5.0, and was not updated. */
-  readonly hasEarlierHeapLimit: boolean;
 }
 
 /** Until then, a detector may not have run, or a module not have started. */
 const STARTING_MS = 30_000;
-
-const EARLIER_HEAP_LIMIT: AgentProblem = {
-  name: 'heap limit',
-  problem:
-    'the agent still has the 64 MB heap limit of an earlier version, and may crash: run opsbro agent service-update, then restart the service',
-  resolved: 'the agent has the current heap limit',
-};
 
 /** The items of the check `system.agent`. */
 export function agentProblems(sources: AgentProblemSources): AgentProblem[] {
@@ -46,7 +37,6 @@ export function agentProblems(sources: AgentProblemSources): AgentProblem[] {
     ...failingDetectors(sources),
     ...rejectedReports(sources),
     ...(problem === '' ? [] : [raft]),
-    ...(sources.hasEarlierHeapLimit ? [EARLIER_HEAP_LIMIT] : []),
   ];
   const earlier = sources.uptimeMs < STARTING_MS ? openProblems(sources) : [];
   return [...found, ...earlier.filter(({ name }) => !found.some((one) => one.name === name))];

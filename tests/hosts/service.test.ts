@@ -132,7 +132,7 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
       .toContain('started after a crash: it was killed by SIGABRT');
   });
 
-  test('service-update replaces the heap limit of an earlier version', async () => {
+  test('the heap limit of an earlier version does not apply, and service-update replaces it', async () => {
     const file =
       machine.kind === 'systemd'
         ? '/etc/systemd/system/opsbro-agent.service'
@@ -146,7 +146,8 @@ describe.skipIf(!canRunHosts).each(MACHINES)('on a machine with $title', (machin
     const current = (await host.sh(`cat ${file}`)).output;
     const reload = machine.kind === 'systemd' ? 'systemctl daemon-reload' : ':';
     const downgrade = `sed -i 's/old-space-size=[0-9]*/old-space-size=64/' ${file}; ${reload}`;
-    expect(await heapLimitMb(downgrade)).toBeLessThan(100);
+    expect(await heapLimitMb(downgrade)).toBeGreaterThan(384);
+    expect((await host.sh(`cat ${file}`)).output).toContain('old-space-size=64');
     expect(await heapLimitMb('opsbro agent service-update')).toBeGreaterThan(384);
     expect((await host.sh(`cat ${file}`)).output).toBe(current);
   });

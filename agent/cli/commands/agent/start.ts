@@ -5,15 +5,19 @@ import { containerConfig } from '@/agent/config/container-config';
 import { effectiveSettings } from '@/agent/config/effective-settings';
 import { configFilePath, configLayers, loadConfig } from '@/agent/config/load-config';
 import { isContainerAgent } from '@/agent/platform/container';
-import { type Environment, forgetJoinString } from '@/agent/platform/env';
+import { type Environment, forgetJoinString, isRelaunched } from '@/agent/platform/env';
 import { version } from '@/agent/platform/version';
 import { systemMachine } from '@/common/node/machine';
 import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
 import { applyExecutableFlags } from '../../executable-flags';
+import { needsRelaunch, relaunch } from '../../relaunch';
 import { requireServiceData } from '../../service/data-mount';
 
 const words = z.string().optional();
+
+const OUTDATED_SERVICE =
+  'The service sets the heap limit of an earlier version, so the agent runs in a second process with the current one. Run "opsbro agent service-update", then restart the service.';
 
 export default defineCommand({
   path: 'agent start',
@@ -75,6 +79,8 @@ export default defineCommand({
       return 0;
     }
     applyExecutableFlags();
+    if (needsRelaunch()) return relaunch();
+    if (isRelaunched()) warnings.push(OUTDATED_SERVICE);
     warnings.push(...(await joinFromEnvironment(environment, config.dataDirectory)));
     const { runAgent } = await import('@/agent/run-agent');
     await runAgent(
