@@ -1,10 +1,4 @@
-import {
-  acceptCompletion,
-  autocompletion,
-  closeCompletion,
-  moveCompletionSelection,
-  selectedCompletion,
-} from '@codemirror/autocomplete';
+import { autocompletion, closeCompletion } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
 import { bracketMatching, indentOnInput } from '@codemirror/language';
 import { type Diagnostic, lintGutter, setDiagnostics } from '@codemirror/lint';
@@ -19,6 +13,7 @@ import {
   placeholder,
 } from '@codemirror/view';
 import { editorTheme } from './editor-theme';
+import { tabCompletion } from './tab-completion';
 
 export interface EditorOptions {
   /** Accessible name. */
@@ -110,8 +105,8 @@ function behaviour(options: () => EditorOptions): Extension {
     indentOnInput(),
     // Enter accepts only a completion that was chosen with the arrow keys.
     autocompletion({ selectOnOpen: false, interactionDelay: 0, icons: false }),
+    tabCompletion(),
     keymap.of([
-      { key: 'Tab', run: acceptFirstCompletion },
       { key: 'Enter', run: submit },
       ...(options().isFile ? [indentWithTab] : []),
       ...defaultKeymap,
@@ -139,11 +134,6 @@ function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): b
   });
   return true;
 }
-
-const acceptFirstCompletion: Command = (view) => {
-  if (selectedCompletion(view.state) === null) moveCompletionSelection(true)(view);
-  return acceptCompletion(view);
-};
 
 function appearance(options: EditorOptions): Extension {
   const { label, describedBy, isFile, isPageFilter } = options;

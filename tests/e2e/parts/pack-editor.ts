@@ -4,7 +4,14 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { load, openPage } from '../support/browser';
 import { consoleApi } from '../support/console-api';
 import { ada } from '../support/dashboard';
-import { deployDraft, editorOf, editorText, replaceText } from '../support/pack-editor';
+import {
+  acceptCompletion,
+  delayPaths,
+  deployDraft,
+  editorOf,
+  editorText,
+  replaceText,
+} from '../support/pack-editor';
 import { weighPage } from '../support/page-weight';
 import { currentSite } from '../support/site';
 import { faultsInEveryLook, until, wide } from '../support/visitor';
@@ -61,13 +68,13 @@ test('keys, paths and functions are completed, and each error is shown at its li
   await replaceText(editorOf(page), 'summary: Ours\n');
   await page.keyboard.type('critical_i');
   await completion(/^critical_if.*is critical while/).waitFor();
-  await page.keyboard.press('Tab');
+  await acceptCompletion(editorOf(page), 'critical_if: ');
   await page.keyboard.type('"roun');
   await completion(/^round/).waitFor();
-  await page.keyboard.press('Tab');
+  await acceptCompletion(editorOf(page), '"round(');
   await page.keyboard.type('{{collector.memory.phys_u');
   await completion(/^collector\.memory\.phys_used/).waitFor();
-  await page.keyboard.press('Tab');
+  await acceptCompletion(editorOf(page), 'phys_used}}');
   await page.keyboard.type(') > 99"\natempts: 3\nintervall: 5s\n');
   expect(await editorText(page)).toContain(
     'critical_if: "round({{collector.memory.phys_used}}) > 99"',
@@ -81,6 +88,28 @@ test('keys, paths and functions are completed, and each error is shown at its li
 
   await replaceText(editorOf(page), 'critical_if: "True"\n');
   await problems().getByText('summary: this key is required').waitFor();
+  await replaceText(editorOf(page), starter);
+  await problems().getByText('No errors.').waitFor();
+  expect(faults).toEqual([]);
+});
+
+test('Tab on an outdated completion list accepts from the refreshed list and does not indent', async () => {
+  const starter = await editorText(page);
+  await replaceText(editorOf(page), 'if: "{{collector.system.');
+  await page.keyboard.type('c');
+  await completion(/^collector\.system\.cpu_count/).waitFor();
+  const resume = await delayPaths(page);
+  await page.keyboard.type('pu_cou');
+  await page.keyboard.press('Tab');
+  const whileOutdated = await editorText(page);
+  resume();
+  expect(whileOutdated).toBe('if: "{{collector.system.cpu_cou');
+  await editorOf(page).getByText('cpu_count}}').waitFor();
+  expect(await editorText(page)).toBe('if: "{{collector.system.cpu_count}}');
+
+  await page.keyboard.press('Tab');
+  expect(await editorText(page)).toBe('  if: "{{collector.system.cpu_count}}');
+  await page.unrouteAll({ behavior: 'wait' });
   await replaceText(editorOf(page), starter);
   await problems().getByText('No errors.').waitFor();
   expect(faults).toEqual([]);
@@ -176,7 +205,7 @@ test('PromQL is completed in a rule file and in Explore, which loads the editor 
   await replaceText(editorOf(page), 'groups:\n  - name: a\n    rules:\n      - expr: avg(');
   await page.keyboard.type('memory_phys_u');
   await completion(/^memory_phys_used/).waitFor();
-  await page.keyboard.press('Tab');
+  await acceptCompletion(editorOf(page), 'memory_phys_used');
   expect(await editorText(page)).toMatch(/- expr: avg\(memory_phys_used$/);
   await click('Discard changes');
   await click('Discard');

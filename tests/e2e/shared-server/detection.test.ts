@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { openBrowser } from '../support/browser';
-import { replaceText } from '../support/pack-editor';
+import { acceptCompletion, delayPaths, replaceText } from '../support/pack-editor';
 import { goTo, openPalette } from '../support/visitor';
 
 const { launched, session, nodePath } = inject('sharedServer');
@@ -49,7 +49,7 @@ test('the Lab evaluates on the node, offers completions and marks errors', async
     .getByRole('option', { name: /^collector\.memory\.phys/ })
     .first()
     .waitFor();
-  await field.press('Tab');
+  await acceptCompletion(field, '}}');
   await field.pressSequentially(' >= 0');
   await field.press('Enter');
   await page.getByText('True').first().waitFor();
@@ -60,6 +60,24 @@ test('the Lab evaluates on the node, offers completions and marks errors', async
   await wrong.getByText('Invalid expression').waitFor();
   expect(await wrong.innerText()).toMatch(/\^/);
   expect(faults.filter((fault) => !/status of 400/.test(fault))).toEqual([]);
+});
+
+test('Tab on an outdated completion list keeps the focus, and further typing cancels it', async () => {
+  const { page, faults } = await open('/lab');
+  const field = page.locator('.cm-content[aria-label=Expression]');
+  const option = page.getByRole('option', { name: /^collector\.system\.cpu_count/ });
+  await field.pressSequentially('{{collector.system.c');
+  await option.waitFor();
+  const resume = await delayPaths(page);
+  await page.keyboard.type('pu_co');
+  await page.keyboard.press('Tab');
+  await page.keyboard.type('u');
+  resume();
+  expect(await field.innerText()).toBe('{{collector.system.cpu_cou');
+  await option.getByText('collector.system.cpu_cou', { exact: true }).waitFor();
+  expect(await field.innerText()).toBe('{{collector.system.cpu_cou');
+  await page.unrouteAll({ behavior: 'wait' });
+  expect(faults).toEqual([]);
 });
 
 test('the palette finds a check by fuzzy match', async () => {

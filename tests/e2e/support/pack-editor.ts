@@ -1,4 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
+import { until } from './visitor';
 
 /** The open file, once CodeMirror has replaced the text area. */
 export function editorOf(page: Page): Locator {
@@ -24,4 +25,29 @@ export async function deployDraft(page: Page, reason: string, waves = ''): Promi
 export async function replaceText(editor: Locator, text: string): Promise<void> {
   await editor.press('ControlOrMeta+a');
   await editor.page().keyboard.insertText(text);
+}
+
+/** Presses Tab and waits for the text, which is inserted later if the list is being refreshed. */
+export async function acceptCompletion(editor: Locator, expected: string): Promise<void> {
+  await editor.page().keyboard.press('Tab');
+  await until(
+    () => editor.innerText(),
+    (text) => text.includes(expected),
+  );
+}
+
+/**
+ * Delays the node's paths, so that an open completion list stays outdated.
+ * @returns a function that ends the delay
+ */
+export async function delayPaths(page: Page): Promise<() => void> {
+  let resume = (): void => undefined;
+  const resumed = new Promise<void>((resolve) => {
+    resume = resolve;
+  });
+  await page.route(/lab\.complete/, async (route) => {
+    await resumed;
+    await route.continue();
+  });
+  return resume;
 }
