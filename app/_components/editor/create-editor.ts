@@ -2,7 +2,7 @@ import { autocompletion, closeCompletion } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
 import { bracketMatching, indentOnInput } from '@codemirror/language';
 import { type Diagnostic, lintGutter, setDiagnostics } from '@codemirror/lint';
-import { Annotation, Compartment, type Extension, type Text } from '@codemirror/state';
+import { Annotation, Compartment, type Extension, StateField, type Text } from '@codemirror/state';
 import {
   type Command,
   EditorView,
@@ -53,6 +53,15 @@ export interface Editor {
 /** Marks changes that come from the owner of the text, and so are not reported to it. */
 const external = Annotation.define<boolean>();
 
+/** Whether the latest change of the text or the caret came from typing. */
+const isTyping = StateField.define<boolean>({
+  create: () => false,
+  update: (previous, transaction) =>
+    transaction.docChanged || transaction.selection !== undefined
+      ? transaction.isUserEvent('input.type')
+      : previous,
+});
+
 /** Takes over the focus and selection of a text area in `parent`. */
 export function createEditor(parent: HTMLElement, options: () => EditorOptions): Editor {
   const [language, validity] = [new Compartment(), new Compartment()];
@@ -65,6 +74,7 @@ export function createEditor(parent: HTMLElement, options: () => EditorOptions):
     extensions: [language.of([]), validity.of([]), behaviour(options), appearance(options())],
   });
   if (hadFocus) view.focus();
+  let hasLanguage = false;
   return {
     setText(text) {
       const insert = view.state.toText(text);
@@ -74,7 +84,15 @@ export function createEditor(parent: HTMLElement, options: () => EditorOptions):
         annotations: external.of(true),
       });
     },
-    setLanguage: (extension) => view.dispatch({ effects: language.reconfigure(extension) }),
+    setLanguage(extension) {
+      // Typing starts completion only if a source exists, so the first language repeats the event.
+      const missedTyping = !hasLanguage && view.hasFocus && view.state.field(isTyping);
+      hasLanguage = true;
+      view.dispatch({
+        effects: language.reconfigure(extension),
+        ...(missedTyping && { userEvent: 'input.type' }),
+      });
+    },
     setInvalid(isInvalid) {
       const attributes = EditorView.contentAttributes.of({ 'aria-invalid': String(isInvalid) });
       view.dispatch({ effects: validity.reconfigure(attributes) });
@@ -101,6 +119,7 @@ function behaviour(options: () => EditorOptions): Extension {
     return onSubmit !== undefined;
   };
   return [
+    isTyping,
     history(),
     indentOnInput(),
     // Enter accepts only a completion that was chosen with the arrow keys.

@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { openBrowser } from '../support/browser';
+import { openBrowser, openPage } from '../support/browser';
 import { acceptCompletion, delayPaths, replaceText } from '../support/pack-editor';
 import { goTo, openPalette } from '../support/visitor';
 
@@ -77,6 +77,32 @@ test('Tab on an outdated completion list keeps the focus, and further typing can
   await option.getByText('collector.system.cpu_cou', { exact: true }).waitFor();
   expect(await field.innerText()).toBe('{{collector.system.cpu_cou');
   await page.unrouteAll({ behavior: 'wait' });
+  expect(faults).toEqual([]);
+});
+
+test('text that is typed before the language has loaded is completed', async () => {
+  // In a new window, which has not loaded the language yet.
+  const { page, faults } = await openPage(browser, launched.url, { storageState: session });
+  let resume = (): void => undefined;
+  const resumed = new Promise<void>((resolve) => {
+    resume = resolve;
+  });
+  await page.route(/\/chunks\/.*\.js/, async (route) => {
+    const response = await route.fetch();
+    // The language's script is the one that lists the keywords to highlight.
+    if ((await response.text()).includes('|True|False|None)')) await resumed;
+    await route.fulfill({ response });
+  });
+  await page.goto(`${launched.url}/lab`, { waitUntil: 'commit' });
+  const field = page.locator('.cm-content[aria-label=Expression]');
+  await field.pressSequentially('1 + roun');
+  const highlighted = field.locator('span');
+  expect(await highlighted.count()).toBe(0);
+  resume();
+  await highlighted.first().waitFor();
+  await page.getByRole('option', { name: /^round/ }).waitFor();
+  await page.unrouteAll({ behavior: 'wait' });
+  await page.context().close();
   expect(faults).toEqual([]);
 });
 
