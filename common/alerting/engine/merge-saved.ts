@@ -223,8 +223,10 @@ function renamed(
   const subjects = { ...notified.subjects };
   for (const [key, name] of names) {
     const subject = subjects[key];
-    if (subject !== undefined) subjects[name] ??= subject;
     delete subjects[key];
+    if (subject === undefined) continue;
+    // A sender that did not know of the move may have notified of it again.
+    if (!(name in subjects) || isNotifiedLater(subject, subjects[name])) subjects[name] = subject;
   }
   return { ...notified, subjects };
 }

@@ -58,3 +58,13 @@ test('the log of an earlier version, which has no time per subject, counts as a 
   expect(mergeSaved(own, notifiedOf(30, recovered))).toEqual(notifiedOf(30, recovered));
   expect(mergeSaved(own, notifiedOf(10, recovered))).toEqual(own);
 });
+
+test('a duplicate that is notified again after its move awaits a closing message', () => {
+  const older = logOf('0', 0, { a: ['critical', 0] });
+  const logAt = (severity: string, notifiedMs: number) => ({
+    ...logOf('1', 10, { a: [severity, notifiedMs] }),
+    told: notifiedOf(notifiedMs, { a: { ...failing, severity, notifiedMs } }).told,
+  });
+  const merged = mergeSaved(mergeSaved(older, logAt('ok', 20)), logAt('critical', 30));
+  expect(merged.told[0]?.subjects).toEqual({ 'a in 1': { ...failing, notifiedMs: 30 } });
+});
