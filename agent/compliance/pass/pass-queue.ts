@@ -5,6 +5,7 @@ import { ruleNote } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
 import { AgentStopping } from './agent-stopping';
 import { describePlan } from './describe-plan';
+import { adoptEarlierChanges, keepForStoppedServices } from './earlier-changes';
 import { type FilePlace, fileOrder, kindOf, type OrderedPack, type RuleKind } from './file-order';
 import type { PassDeps } from './pass-deps';
 import { Plan, type PlanRequest } from './plan';
@@ -55,6 +56,8 @@ export class PassQueue {
   constructor(deps: Omit<PassQueueDeps, 'isStopped'>) {
     this.deps = { ...deps, isStopped: () => this.#isStopped };
     this.#tail = deps.ready;
+    const adopted = adoptEarlierChanges(this.deps);
+    if (adopted.length > 0) void this.exclusively(() => keepForStoppedServices(adopted, this.deps));
   }
 
   /** Replaces the files of one kind. */

@@ -61,6 +61,8 @@ const state = z.object({
 
 /** What passes remember about enforced rules, across restarts. */
 export class StepStates {
+  /** The steps that version 0.4.0 left open. It stored neither `paths` nor `attempted`. */
+  readonly earlierOpenKeys: readonly string[];
   readonly #stored: StoredState<z.output<typeof state>>;
   readonly #steps: Map<string, StepState>;
   readonly #deployedMs: Map<string, number>;
@@ -75,6 +77,8 @@ export class StepStates {
     const stored = this.#stored.read();
     this.#steps = new Map(Object.entries(stored?.steps ?? {}));
     this.#paths = new Map(Object.entries(stored?.paths ?? {}));
+    const openKeys = [...this.#steps].flatMap(([key, { open }]) => (open ? [key] : []));
+    this.earlierOpenKeys = stored?.paths === undefined ? openKeys : [];
     this.#secretFiles = new Set(stored?.secretFiles);
     this.#deployedMs = new Map(Object.entries(stored?.deployedMs ?? {}));
   }

@@ -67,16 +67,24 @@ export async function restoreWithdrawn(
   }
 }
 
-function openChange(key: string, { states, kinds }: PassDeps): OpenChange {
+function namesOf(key: string): Pick<OpenChange, 'kind' | 'rules' | 'rule' | 'journalName'> {
   const at = key.indexOf(': ');
   const [file, rule] = [key.slice(0, at), key.slice(at + 2)];
-  const kind = kindOf(key);
   const rules = parseGeneratorId(file) ?? file;
-  const journalName = `${rules}: ${rule}`;
-  const { open = [], unrestored = [], attempted = [] } = states.of(key);
+  return { kind: kindOf(key), rules, rule, journalName: `${rules}: ${rule}` };
+}
+
+/** The stored commands of a step, whether or not its rule still exists. */
+export function pendingCommandsOf(key: string, { kinds }: PassDeps): Commands {
+  const { kind, journalName } = namesOf(key);
+  return kinds[kind].owed.of(journalName);
+}
+
+function openChange(key: string, deps: PassDeps): OpenChange {
+  const { open = [], unrestored = [], attempted = [] } = deps.states.of(key);
   return {
-    ...{ key, kind, rules, rule, journalName, attempted },
-    isOwing: kinds[kind].owed.of(journalName).length > 0,
+    ...{ key, ...namesOf(key), attempted },
+    isOwing: pendingCommandsOf(key, deps).length > 0,
     restorable: [...new Set([...unrestored, ...open])],
     changeIds: [],
     problems: [],

@@ -1,5 +1,7 @@
 // @module-tag linux
 import { EventEmitter, once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SiteRig, write } from './site-rig';
 
@@ -109,6 +111,43 @@ describe.each<[Kind, string]>([
     expect(history(kind)).toContain('the previous files were restored');
     if (point === 'command') expect(rig.calls().at(-1)).toBe('reload old old');
   });
+});
+
+/** Restarts the agent with the state that 0.4.0 would have stored. */
+function upgradeFromRelease5(): void {
+  const path = join(rig.machine.root, 'data/compliance/steps.json');
+  const earlier = (key: string, value: unknown) =>
+    ['attempted', 'paths'].includes(key) ? undefined : value;
+  writeFileSync(path, JSON.stringify(JSON.parse(readFileSync(path, 'utf8')), earlier));
+  start();
+}
+
+describe.each<[Kind, string]>([
+  ['compliance', 'command'],
+  ['generators', '/etc/b'],
+])('%s that 0.4.0 left before %s', (kind, point) => {
+  test.each(WITHDRAWALS)('the change is restored if its rule is %s', async (_, withdraw) => {
+    deploy(kind, 'bad');
+    await runUntil(kind, point);
+    upgradeFromRelease5();
+    withdraw(kind);
+    await rig.wait(15);
+    expect(rig.files('a', 'b')).toEqual(['old', 'old']);
+    expect(history(kind)).toContain('the previous files were restored');
+    expect(rig.calls().at(-1)).toBe('reload old old');
+  });
+});
+
+test('files that 0.4.0 kept for a stopped service stay', async () => {
+  const stopped = async () => ({ isThere: true, isRunning: false });
+  rig.open.machine.service = stopped;
+  deploy('compliance', 'bad');
+  await rig.run('web');
+  upgradeFromRelease5();
+  rig.open.machine.service = stopped;
+  rig.deploy({});
+  await rig.wait();
+  expect([rig.files('a', 'b'), rig.calls()]).toEqual([['bad', 'bad'], []]);
 });
 
 test('a change whose rule is deleted meanwhile stays if its command succeeds', async () => {
