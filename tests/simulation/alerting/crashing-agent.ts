@@ -70,13 +70,13 @@ export class SimulatedNode {
 
   /** As its peers see it. */
   view(): MemberView {
-    const { crashedMs, alerts } = this.process;
+    const { startedMs, crashedMs, alerts } = this.process;
     const isDead = this.#world.clock.nowMs() - crashedMs >= DETECTION_MS;
     const accusation = { accuser: memberIdOf(9), atMs: 0, failure: 'no-answer', helpers: [] };
     const accusations = [{ ...accusation, subject: this.id, incarnation: 1 }] as never;
     return viewOf(this.number, {
       metadata: { teller: alerts.teller, groups: [] },
-      sinceMs: isDead ? this.#world.startMs + crashedMs : this.#world.startMs,
+      sinceMs: this.#world.startMs + (isDead ? crashedMs : startedMs),
       ...(isDead && { state: 'dead', accusations }),
     });
   }
@@ -88,6 +88,7 @@ export class AgentProcess {
   readonly checks: CheckRunner;
   readonly uplink: SimulatedUplink;
   readonly handlers = new Map<string, RpcHandler>();
+  readonly startedMs: number;
   crashedMs = Number.POSITIVE_INFINITY;
   /** It crashes this long after the next status change of a check. */
   crashesAfterChangeMs: number | undefined;
@@ -98,6 +99,7 @@ export class AgentProcess {
   constructor(world: HandoverWorld, node: SimulatedNode) {
     this.#world = world;
     this.#node = node;
+    this.startedMs = world.clock.nowMs();
     const clock: Clock = {
       nowMs: () => world.clock.nowMs(),
       wallMs: () => world.clock.wallMs() + node.clockOffsetMs,

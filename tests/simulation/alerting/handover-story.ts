@@ -65,6 +65,9 @@ class Recipient {
   }
 
   read({ by, message, isUnconfirmed }: Received): void {
+    const moved = message.incidents.flatMap(({ changes }) =>
+      changes.filter(({ text }) => text.startsWith('merged into')).map(subjectOf),
+    );
     for (const { id, title, changes } of message.incidents) {
       for (const change of changes) {
         const subject = subjectOf(change);
@@ -77,7 +80,8 @@ class Recipient {
                 subject,
                 id,
                 { by, sinceMs: change.sinceMs, isUnconfirmed },
-                change.from === 'ok',
+                // The message that closes a duplicate must open the alert that continues it.
+                change.from === 'ok' && !moved.includes(subject),
               );
         if (violation) this.violations.push(`${by} #${id} "${title}": ${violation}`);
       }
