@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { detachedCommand } from '@/agent/platform/detached-command';
@@ -7,6 +8,13 @@ import { isWindows } from '@/common/node/is-windows';
 
 type RunProgram = (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
 
+export type RunDetached = (
+  words: readonly string[],
+  timeoutMs: number,
+  /** By default, a program that the previous agent is still running fails. */
+  options?: { readonly waitsForPrevious: boolean },
+) => Promise<PluginExit>;
+
 export interface DetachedProgramDeps {
   readonly run: RunProgram;
   /** Holds the locks and pipes of running programs. */
@@ -14,6 +22,8 @@ export interface DetachedProgramDeps {
   /** The agent is a systemd service, so systemd kills its child processes when it stops. */
   readonly isService: boolean;
 }
+
+const WATCHDOG_DELAY_MS_MAX = 10_000;
 
 /** The lock stops the next agent from running the same program concurrently. */
 const SCRIPT = `own=$1; shift
@@ -29,11 +39,11 @@ exit $code`;
  * Runs host-changing programs to completion even if the agent exits, because an interrupted package
  * manager causes damage. All output is returned as `stderr`.
  */
-export function detachedPrograms({ run, directory, isService }: DetachedProgramDeps): RunProgram {
+export function detachedPrograms({ run, directory, isService }: DetachedProgramDeps): RunDetached {
   // Windows has no sh, and its rules only make short calls to the helper.
   if (isWindows) return run;
   const running = new Map<string, Promise<PluginExit>>();
-  return async (words, timeoutMs) => {
+  return async (words, timeoutMs, options) => {
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const name = createHash('sha256').update(JSON.stringify(words)).digest('hex');
     // A rule and a generator may want the same reload at once.
@@ -45,7 +55,13 @@ export function detachedPrograms({ run, directory, isService }: DetachedProgramD
       killAfterMs: timeoutMs + 1_000,
       isService,
     });
-    const end = run(started, timeoutMs).finally(() => running.delete(name));
+    const start = async (): Promise<PluginExit> => {
+      // The watchdog of the previous run kills it within this time.
+      if (options?.waitsForPrevious && existsSync(`${own}.lock`))
+        await run(['flock', `${own}.lock`, 'true'], timeoutMs + WATCHDOG_DELAY_MS_MAX);
+      return run(started, timeoutMs);
+    };
+    const end = start().finally(() => running.delete(name));
     running.set(name, end);
     return end;
   };

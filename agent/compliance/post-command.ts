@@ -7,7 +7,7 @@ const PACKAGE_MANAGERS = /(?:^|\/)(?:apt|apt-get|dnf|yum|zypper|apk|pacman)$/;
 
 /** A command that runs after a change. One that restarts services counts as their interruption. */
 export function postCommand(words: readonly string[]): CommandChange {
-  const command = { is: 'command', words, timeoutMs: COMMAND_MS } as const;
+  const command = { is: 'command', words, timeoutMs: COMMAND_MS, isFollowUp: true } as const;
   const [first, ...others] = servicesOf(words, INTERRUPTIONS).map((name) => `service ${name}`);
   if (first === undefined) return { ...command, object: words.join(' ') };
   const alsoStops = others.length > 0 && { alsoStops: others };

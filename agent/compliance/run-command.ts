@@ -1,10 +1,10 @@
-import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { type CommandChange, TARGET } from './change';
+import type { RunDetached } from './detached-program';
 import type { FileWriter } from './files/file-writer';
 
 export interface RunCommandDeps {
-  readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
+  readonly run: RunDetached;
   readonly writer: Pick<FileWriter, 'within'>;
 }
 
@@ -16,7 +16,7 @@ const OUTPUT_LENGTH_MAX = 500;
  * @throws {AppError} INVALID with its output if it fails
  */
 export async function runCommand(
-  { words, target, timeoutMs, okCodes = [] }: CommandChange,
+  { words, target, timeoutMs, okCodes = [], isFollowUp = false }: CommandChange,
   { run, writer }: RunCommandDeps,
 ): Promise<void> {
   const runAt = (path: string) =>
@@ -25,7 +25,9 @@ export async function runCommand(
       timeoutMs,
     );
   const end =
-    target === undefined ? await run(words, timeoutMs) : await writer.within(target, runAt);
+    target === undefined
+      ? await run(words, timeoutMs, { waitsForPrevious: isFollowUp })
+      : await writer.within(target, runAt);
   if (end.is === 'ended' && (okCodes === 'any' || [0, ...okCodes].includes(end.code))) return;
   const output = end.is === 'failed' ? end.reason : end.stderr.trim() || end.stdout.trim();
   const how = end.is === 'failed' ? 'failed' : `exited with code ${end.code}`;

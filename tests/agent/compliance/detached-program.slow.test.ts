@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -102,6 +102,40 @@ test('a command outlives an agent that is killed, and the next one does not star
       rmSync(machine.at(path), { recursive: true });
   }
 });
+
+test.each([
+  ['succeeds', 'new', 'true', ['new', 'new']],
+  ['fails', 'new', 'grep -qx old conf', ['new', 'new', 'old']],
+  ['belongs to an edited rule', 'newer', 'true', ['new', 'newer']],
+])(
+  'the next agent waits for a follow-up command that is still running and %s',
+  { timeout: 60_000 },
+  async (_name, edited, verdict, loaded) => {
+    const [program, data] = [await buildRuleKeeper(machine.root), machine.at('/data')];
+    machine.put('/data/owner/allowlist.yaml', "enforce: ['*']\nfiles: [/conf]\nexec: [sh]\n");
+    machine.put('/conf', 'old\n');
+    machine.put('/hold', '');
+    const load = sh(`cat conf >>log; while [ -e hold ]; do sleep 0.02; done; ${verdict}`);
+    const rulesOf = (text: string) => {
+      const rule = {
+        'file-content': { file: '/conf', content: `${text}\n` },
+        post_commands: [load],
+      };
+      return JSON.stringify({ summary: 'x', mode: 'enforce', rule });
+    };
+    const agent = spawn(process.execPath, [program, machine.root, data, rulesOf('new')]);
+    await expect.poll(() => machine.text('/log'), PATIENT).toBe('new\n');
+    agent.kill('SIGKILL');
+    await once(agent, 'exit');
+    const next = keepOnce(machine.root, data, rulesOf(edited));
+    const isWaiting = () => spawnSync('pgrep', ['-f', `^flock ${data}`]).status === 0;
+    await expect.poll(isWaiting, PATIENT).toBe(true);
+    rmSync(machine.at('/hold'));
+    expect((await next)[0]?.reason ?? '').not.toMatch(/still running|fails with them too/);
+    expect(machine.text('/conf')).toBe(`${loaded.at(-1)}\n`);
+    expect(machine.text('/log')?.split('\n')).toEqual([...loaded, '']);
+  },
+);
 
 test('an aborted program that ends leaves no timer', async () => {
   const controller = new AbortController();
