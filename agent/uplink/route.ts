@@ -13,6 +13,8 @@ const REST_MS = 15_000;
 export class Route {
   readonly #clock: Clock;
   readonly #restedMs = new Map<string, number>();
+  /** The relays that have failed in this round. A backoff may outlast their cooldown. */
+  readonly #triedIds = new Set<string>();
   #relays: Relays | undefined;
   #directFailures = 0;
   #good: string | undefined;
@@ -32,12 +34,15 @@ export class Route {
   /** @returns undefined for the direct route */
   next(): Relay | undefined {
     if (this.#directFailures < DIRECT_TRIES) return undefined;
-    const awake = (this.#relays?.list() ?? []).filter(({ id }) => !this.#isResting(id));
+    const awake = (this.#relays?.list() ?? []).filter(
+      ({ id }) => !this.#triedIds.has(id) && !this.#isResting(id),
+    );
     return awake.find(({ id }) => id === this.#good) ?? awake[0];
   }
 
   /** Records that a session opened on this route. */
   reached(relay: Relay | undefined): void {
+    this.#triedIds.clear();
     if (relay === undefined) this.directAnswers();
     else this.#good = relay.id;
   }
@@ -46,9 +51,11 @@ export class Route {
   failed(relay: Relay | undefined): void {
     if (relay === undefined) {
       this.#directFailures += 1;
+      this.#triedIds.clear();
       return;
     }
     this.#good = undefined;
+    this.#triedIds.add(relay.id);
     this.#restedMs.set(relay.id, this.#clock.nowMs() + REST_MS);
   }
 
@@ -56,6 +63,7 @@ export class Route {
   directAnswers(): void {
     this.#directFailures = 0;
     this.#good = undefined;
+    this.#triedIds.clear();
     this.#restedMs.clear();
   }
 

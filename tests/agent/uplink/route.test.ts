@@ -58,6 +58,29 @@ describe('the route to the server', () => {
     expect(failures(3)).toEqual(['relay-1', 'relay-2', 'direct']);
   });
 
+  test.each([
+    [[ONE], 15_000],
+    [[ONE], 60_000],
+    [[ONE, TWO], 7_500],
+    [[ONE, TWO], 60_000],
+    [[ONE, TWO, { id: 'three', name: 'relay-3' }], 10_000],
+  ])('tries every route in each round with %j and %i ms per attempt', async (given, ms) => {
+    relays = given;
+    failures(3);
+    const round = [...given.map(({ name }) => name), 'direct'];
+    for (const expected of [...round, ...round, ...round]) {
+      expect(failures(1)).toEqual([expected]);
+      await clock.advance(ms);
+    }
+  });
+
+  test('a relay that failed before a working one is tried again before the direct route', async () => {
+    failures(4);
+    route.reached(route.next());
+    await clock.advance(60_000);
+    expect(failures(3)).toEqual(['relay-2', 'relay-1', 'direct']);
+  });
+
   test('keeps a working relay when a better one appears', () => {
     relays = [TWO];
     failures(3);
