@@ -30,7 +30,13 @@ import {
   type QueuedDelivery,
 } from './delivery-store';
 import { findHeldAlerts, separateHeldAlerts } from './held-recoveries';
-import { isLate, markLate, mergeMessages, withResolutions } from './late-message';
+import {
+  isLate,
+  isRecoveryOutdated,
+  markLate,
+  mergeMessages,
+  withResolutions,
+} from './late-message';
 import { findThreads, saveThreads } from './thread-store';
 
 export interface DeliveryWorkerDeps {
@@ -165,7 +171,7 @@ export class DeliveryWorker {
     return this.#sendable(channelId);
   }
 
-  /** Merges late messages into as few as the channel allows. */
+  /** Merges late or outdated messages into as few as the channel allows. */
   async #gathered(
     { kind, terms }: StoredChannel,
     waiting: readonly QueuedDelivery[],
@@ -173,9 +179,11 @@ export class DeliveryWorker {
   ): Promise<QueuedDelivery> {
     const nowMs = this.#deps.clock.wallMs();
     const last = waiting.at(-1);
-    if (last === undefined || last === first || !isLate(first.message, nowMs)) return first;
-    const { receivesAllIncidents } = deliveryTerms(kind, terms);
+    if (last === undefined || last === first) return first;
     const messages = waiting.map((one) => one.message);
+    if (!isLate(first.message, nowMs) && !isRecoveryOutdated(first.message, messages.slice(1)))
+      return first;
+    const { receivesAllIncidents } = deliveryTerms(kind, terms);
     const parts = mergeMessages(messages, receivesAllIncidents ? PART_MAX : undefined);
     // Keep the last rows, one per part, and send the first of them now.
     const next = waiting.at(-parts.length);

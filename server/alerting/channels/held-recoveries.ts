@@ -1,8 +1,9 @@
 import type { AlertMessage, MessageIncident } from '@/common/alerting/alert-message';
+import { grouped } from '@/common/base/grouped';
 import type { Sql } from '@/server/db/database';
-import { findOpenIds } from '../incidents/incident-store';
+import { findFailingSubjects } from '../incidents/incident-store';
 import { addDeliveries, mergeQueued, type QueuedDelivery } from './delivery-store';
-import { mergeMessages } from './late-message';
+import { changeKey, mergeMessages } from './late-message';
 
 /** No agent can have sent a newer message sooner. */
 const FRESH_MS = 5_000;
@@ -10,7 +11,7 @@ const FRESH_MS = 5_000;
 const HOLD_MS_MAX = 3_600_000;
 
 /**
- * The alerts whose queued recovery may no longer be true: they are open again, or their node's
+ * The alerts whose queued recovery may no longer be true: its subject fails again, or its node's
  * status is outdated. A fallback notifier may have notified of the relapse meanwhile.
  */
 export async function findHeldAlerts(
@@ -25,13 +26,28 @@ export async function findHeldAlerts(
   const recoveries = [...latest.values()]
     .filter(({ ageMs }) => ageMs > FRESH_MS && ageMs < HOLD_MS_MAX)
     .map(({ incident }) => incident)
-    .filter(({ closedMs, severity }) => closedMs !== null && severity === 'ok');
+    .filter(isRecovery);
   if (recoveries.length === 0) return new Set();
-  const outdated = recoveries.filter(({ changes }) =>
-    changes.some(({ nodeId }) => nodeId !== null && !isCurrent(nodeId)),
-  );
   const idsOf = (incidents: readonly MessageIncident[]): string[] => incidents.map(({ id }) => id);
-  return new Set([...idsOf(outdated), ...(await findOpenIds(sql, idsOf(recoveries)))]);
+  const failing = grouped(
+    await findFailingSubjects(sql, idsOf(recoveries)),
+    ({ incidentId }) => incidentId,
+  );
+  const held = recoveries.filter(({ id, closedMs, changes }) => {
+    const keys = new Set(failing.get(id)?.map(({ condition }) => changeKey(condition)));
+    if (closedMs !== null && keys.size > 0) return true;
+    return changes.some(
+      (change) =>
+        keys.has(changeKey(change)) || (change.nodeId !== null && !isCurrent(change.nodeId)),
+    );
+  });
+  return new Set(idsOf(held));
+}
+
+/** It ends the alert, or reports only that some of its subjects have recovered. */
+function isRecovery({ closedMs, severity, changes }: MessageIncident): boolean {
+  if (closedMs !== null) return severity === 'ok';
+  return changes.length > 0 && changes.every(({ to }) => to === 'ok');
 }
 
 /** Moves the held alerts of a message into one of their own, so that the others can be sent. */

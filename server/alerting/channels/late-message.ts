@@ -49,7 +49,7 @@ function joined(notified: readonly MessageIncident[]): readonly MessageIncident[
 function merged(before: MessageIncident, after: MessageIncident): MessageIncident {
   const changes = new Map<string, MessageChange>();
   for (const change of [...before.changes, ...after.changes]) {
-    const key = JSON.stringify([change.kind, change.nodeName, change.check, change.item]);
+    const key = changeKey(change);
     const earlier = changes.get(key);
     changes.set(key, earlier === undefined ? change : { ...change, from: worstOf(earlier) });
   }
@@ -66,6 +66,26 @@ function merged(before: MessageIncident, after: MessageIncident): MessageInciden
     leftOut: Math.max(before.leftOut, after.leftOut) + Math.max(0, all.length - CHANGES_MAX),
     related: [...new Set([...before.related, ...after.related])],
   };
+}
+
+/** Identifies a subject within its alert. */
+export function changeKey({
+  kind,
+  nodeName,
+  check,
+  item,
+}: Pick<MessageChange, 'kind' | 'nodeName' | 'check' | 'item'>): string {
+  return JSON.stringify([kind, nodeName, check, item]);
+}
+
+/** Whether later messages report that a subject whose recovery is in this one has failed again. */
+export function isRecoveryOutdated(message: AlertMessage, later: readonly AlertMessage[]): boolean {
+  const keysOf = ({ incidents }: AlertMessage, isOk: boolean): string[] =>
+    incidents.flatMap(({ id, changes }) =>
+      changes.filter(({ to }) => (to === 'ok') === isOk).map((one) => id + changeKey(one)),
+    );
+  const recovered = new Set(keysOf(message, true));
+  return later.some((one) => keysOf(one, false).some((key) => recovered.has(key)));
 }
 
 /** Intermediate states were never delivered. */

@@ -113,13 +113,17 @@ export async function findEnded(
   );
 }
 
-/** Those of these incidents that are open. */
-export async function findOpenIds(sql: Sql, ids: readonly string[]): Promise<readonly string[]> {
-  const { rows } = await sql.query<{ id: bigint }>(
-    `SELECT id FROM "AlertIncident" WHERE id = ANY($1::int8[]) AND "closedAt" IS NULL`,
+/** The subjects of these incidents that are failing now. */
+export async function findFailingSubjects(
+  sql: Sql,
+  ids: readonly string[],
+): Promise<readonly { readonly incidentId: string; readonly condition: Condition }[]> {
+  const { rows } = await sql.query<{ incidentId: bigint; condition: Condition }>(
+    `SELECT "incidentId", condition FROM "AlertMember"
+     WHERE "incidentId" = ANY($1::int8[]) AND severity <> 'ok'`,
     [ids.map(BigInt)],
   );
-  return rows.map(({ id }) => String(id));
+  return rows.map(({ incidentId, condition }) => ({ incidentId: String(incidentId), condition }));
 }
 
 /** Ignores agent-assigned numbers until the server has used all lower ones. */

@@ -179,6 +179,12 @@ describe('outdated statuses', () => {
 });
 
 describe('a recovery that was queued when the server crashed', () => {
+  const recoveredIn = ({ received }: HandoverWorld) =>
+    received
+      .flatMap(({ message }) => message.incidents.flatMap(({ changes }) => changes))
+      .filter(({ to }) => to === 'ok')
+      .map(subjectOf);
+
   /** @param alsoFails a problem that starts at the same time as the recovery */
   async function crashWithRecovery(world: HandoverWorld, fault, alsoFails?): Promise<void> {
     world.node.faults.add(fault);
@@ -196,26 +202,44 @@ describe('a recovery that was queued when the server crashed', () => {
     ['billing.service', 240, 30],
     ['backup.service', 0, 600],
   ] as const)(
-    'is never the last message while %s fails again (node away %i s, server %i s longer)',
+    'is not sent while %s fails again (node away %i s, server %i s longer)',
     async (fault, cutSeconds, downSeconds) => {
       await using world = await HandoverWorld.start();
       await crashWithRecovery(world, fault);
       world.node.faults.add(fault);
       await world.pass(100 + downSeconds);
-      // It may directly precede the message about the relapse.
-      const endsWithRecovery = () =>
-        world.received
-          .flatMap(({ message }) => message.incidents.flatMap(({ changes }) => changes))
-          .findLast((change) => subjectOf(change) === `web-1 ${fault}`).to === 'ok';
       world.node.isCut = cutSeconds > 0;
       world.startServer();
-      await world.pass(cutSeconds, endsWithRecovery);
+      await world.pass(cutSeconds);
       world.node.isCut = false;
-      await world.pass(240, endsWithRecovery);
-      expect(endsWithRecovery(), world.titles.join('\n')).toBe(false);
+      await world.pass(240);
+      expect(recoveredIn(world), world.titles.join('\n')).not.toContain(`web-1 ${fault}`);
       world.heal(world.node, fault);
       await world.pass(120);
       for (const history of historyOf(world, fault)) expect(history).toMatch(/recovery$/);
+    },
+  );
+
+  test.each([
+    [1, 'disk', 5],
+    [1, 'billing.service', 20],
+    [1, 'backup.service', 45],
+    [3, 'disk', 20],
+    [3, 'billing.service', 20],
+  ] as const)(
+    'is not sent after a short outage (%i nodes with %s, %i s)',
+    async (nodes, fault, downSeconds) => {
+      await using world = await HandoverWorld.start({ nodes });
+      for (const { faults } of world.nodes) faults.add(fault);
+      await crashWithRecovery(world, fault);
+      world.node.faults.add(fault);
+      await world.pass(30 + downSeconds);
+      world.startServer();
+      await world.pass(240);
+      expect(recoveredIn(world), world.titles.join('\n')).toEqual([]);
+      for (const node of world.nodes) world.heal(node, fault);
+      await world.pass(120);
+      expect(recoveredIn(world)).toHaveLength(nodes);
     },
   );
 
