@@ -126,13 +126,11 @@ export interface CommandChange {
   readonly interrupts?: boolean;
   /** Other services that it stops: `service b` for `systemctl restart a b`. */
   readonly alsoStops?: readonly string[];
-  /** It must run again even if the previous agent's run of it succeeds, so it waits for that run. */
-  readonly isFollowUp?: boolean;
   /** The command comes from the rule's author and must be allowlisted individually. */
   readonly isFree?: boolean;
   /**
    * Activates earlier file changes. Inspection cannot detect it, so it stays pending until it has
-   * run.
+   * run, and a run that the previous agent started does not replace it.
    */
   readonly isFollowUp?: boolean;
   /** The command that reverts it, if any. */

@@ -9,7 +9,7 @@ import { type Environment, forgetJoinString, isRelaunched } from '@/agent/platfo
 import { version } from '@/agent/platform/version';
 import { systemMachine } from '@/common/node/machine';
 import { systemClock } from '@/common/node/system-clock';
-import { defineCommand } from '../../define-command';
+import { defineCommand, type ExitCode } from '../../define-command';
 import { applyExecutableFlags } from '../../executable-flags';
 import { needsRelaunch, relaunch } from '../../relaunch';
 import { requireServiceData } from '../../service/data-mount';
@@ -79,7 +79,7 @@ export default defineCommand({
       return 0;
     }
     applyExecutableFlags();
-    if (needsRelaunch()) return relaunch();
+    if (needsRelaunch()) return (await relaunch()) as ExitCode;
     if (isRelaunched()) warnings.push(OUTDATED_SERVICE);
     warnings.push(...(await joinFromEnvironment(environment, config.dataDirectory)));
     const { runAgent } = await import('@/agent/run-agent');
