@@ -29,7 +29,7 @@ import {
   mergeQueued,
   type QueuedDelivery,
 } from './delivery-store';
-import { findHeldAlerts, separateHeldAlerts } from './held-recoveries';
+import { findHeld, partOf, separateHeld } from './held-recoveries';
 import {
   isLate,
   isRecoveryOutdated,
@@ -159,15 +159,16 @@ export class DeliveryWorker {
   async #sendable(channelId: string): Promise<readonly QueuedDelivery[]> {
     const { database, clock, isCurrent = () => true } = this.#deps;
     const waiting = await findQueued(database, channelId);
-    const held = await findHeldAlerts(database, waiting, { nowMs: clock.wallMs(), isCurrent });
+    const held = await findHeld(database, waiting, { nowMs: clock.wallMs(), isCurrent });
     if (held.size === 0) return waiting;
-    const sendable = waiting.filter(({ message }) =>
-      message.incidents.some(({ id }) => !held.has(id)),
-    );
-    const mixed = sendable.find(({ message }) => message.incidents.some(({ id }) => held.has(id)));
+    const sendable = waiting.filter(({ message }) => partOf(message, held, 'sendable').length > 0);
+    const mixed = sendable.find(({ message }) => partOf(message, held, 'held').length > 0);
     const channel = mixed && (await findChannel(database, channelId));
     if (mixed === undefined || channel === undefined) return sendable;
-    await this.#written((sql) => separateHeldAlerts(sql, channel, mixed, held));
+    const affected = waiting
+      .slice(waiting.indexOf(mixed))
+      .filter(({ message }) => partOf(message, held, 'held').length > 0);
+    await this.#written((sql) => separateHeld(sql, channel, affected, held));
     return this.#sendable(channelId);
   }
 

@@ -78,12 +78,13 @@ export function changeKey({
   return JSON.stringify([kind, nodeName, check, item]);
 }
 
-/** Whether later messages report that a subject whose recovery is in this one has failed again. */
+/** Whether later messages report that an alert or subject that this one resolves has failed again. */
 export function isRecoveryOutdated(message: AlertMessage, later: readonly AlertMessage[]): boolean {
   const keysOf = ({ incidents }: AlertMessage, isOk: boolean): string[] =>
-    incidents.flatMap(({ id, changes }) =>
-      changes.filter(({ to }) => (to === 'ok') === isOk).map((one) => id + changeKey(one)),
-    );
+    incidents.flatMap(({ id, severity, changes }) => [
+      ...((severity === 'ok') === isOk ? [id] : []),
+      ...changes.filter(({ to }) => (to === 'ok') === isOk).map((one) => id + changeKey(one)),
+    ]);
   const recovered = new Set(keysOf(message, true));
   return later.some((one) => keysOf(one, false).some((key) => recovered.has(key)));
 }

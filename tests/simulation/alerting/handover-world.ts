@@ -55,6 +55,7 @@ export class HandoverWorld implements AsyncDisposable {
   readonly healedMs = new Map<string, number>();
   server!: ServerProcess;
   isDiskFull = false;
+  isChannelDown = false;
   /** The next sender crashes just before or just after its message arrives. */
   crashesSender: 'before' | 'after' | undefined;
 
@@ -124,6 +125,7 @@ export class HandoverWorld implements AsyncDisposable {
     return async ({ id: channelId }, message) => {
       if (process.isUp) this.#crash(process, 'before');
       if (!process.isUp) return never;
+      if (this.isChannelDown) return { is: 'failed', response: 'no route to host' };
       const received = this.#receive({ by, channelId, message });
       this.#crash(process, 'after');
       // The crash may also come from a message to another channel.

@@ -243,6 +243,72 @@ describe('a recovery that was queued when the server crashed', () => {
     },
   );
 
+  test.each([
+    ['disk', 'same', 'fails again'],
+    ['backup.service', 'same', 'fails again'],
+    ['disk', 'same', 'is away'],
+    ['billing.service', 'same', 'is away'],
+    ['disk', 'earlier', 'is away'],
+    ['backup.service', 'earlier', 'is away'],
+  ] as const)(
+    'of one node with %s waits without the problem in the %s message, if that node %s',
+    async (fault, place, fate) => {
+      await using world = await HandoverWorld.start({ nodes: 3, groupWaitMs: 0 });
+      const [first, second, third] = world.nodes;
+      const changesOf = (name: string) =>
+        world.received
+          .flatMap(({ message }) => message.incidents.flatMap(({ changes }) => changes))
+          .filter((change) => subjectOf(change) === `${name} ${fault}`)
+          .map(({ to }) => to);
+      for (const node of [first, second]) node.faults.add(fault);
+      await world.pass(60, () => changesOf('web-1').length > 0 && changesOf('web-2').length > 0);
+      world.isChannelDown = true;
+      if (place === 'same') world.heal(first, fault);
+      third.faults.add(fault);
+      await world.pass(place === 'same' ? 0 : 45);
+      world.heal(first, fault);
+      await world.pass(85);
+      world.server.crash();
+      if (fate === 'is away') first.process.crash();
+      else first.faults.add(fault);
+      await world.pass(30);
+      world.isChannelDown = false;
+      world.startServer();
+      await world.pass(180);
+      expect(changesOf('web-3'), world.titles.join('\n')).toEqual(['critical']);
+      expect(changesOf('web-1')).not.toContain('ok');
+      first.start();
+      for (const node of world.nodes) world.heal(node, fault);
+      await world.pass(300);
+      for (const { name } of world.nodes) expect(changesOf(name).at(-1)).toBe('ok');
+    },
+  );
+
+  test('stays behind the undelivered messages of its alert', async () => {
+    await using world = await HandoverWorld.start({ nodes: 3 });
+    const [first, second, third] = world.nodes;
+    world.isChannelDown = true;
+    for (const node of [first, second]) node.faults.add('disk');
+    await world.pass(60);
+    world.heal(first, 'disk');
+    third.faults.add('backup.service');
+    await world.pass(70);
+    world.heal(second, 'disk');
+    await world.pass(40);
+    world.server.crash();
+    first.process.crash();
+    await world.pass(20);
+    world.isChannelDown = false;
+    world.startServer();
+    await world.pass(180);
+    expect(historyOf(world, 'backup.service')).toEqual(['server problem']);
+    expect(recoveredIn(world)).toEqual([]);
+    first.start();
+    await world.pass(200);
+    expect(recoveredIn(world)).toEqual(expect.arrayContaining(['web-1 disk', 'web-2 disk']));
+    expect(historyOf(world, 'disk')).toEqual([expect.stringMatching(/recovery$/)]);
+  });
+
   test('is sent once the node reports, and holds back no problem meanwhile', async () => {
     await using world = await HandoverWorld.start();
     await crashWithRecovery(world, 'disk', 'backup.service');
