@@ -13,8 +13,7 @@ import { openCheckModule } from '@/server/monitoring/checks/check-module';
 import type { CheckStore } from '@/server/monitoring/checks/check-store';
 import { listInventory } from '@/server/monitoring/inventory/inventory-service';
 import { createLabService } from '@/server/monitoring/lab/lab-service';
-import { createRoleService } from '@/server/monitoring/roles/role-service';
-import { createRoleStore } from '@/server/monitoring/roles/role-store';
+import { openRoleModule } from '@/server/monitoring/roles/role-module';
 import { createConfigurationService } from '@/server/packs/configuration/configuration-service';
 import { readPolicy } from '@/server/packs/rollouts/rollout-store';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -58,6 +57,6 @@ export function createMonitoringServices(deps: MonitoringServicesDeps) {
     inventory: { list: (query: InventoryQuery) => listInventory(database, query) },
     kv: createKvService(deps),
     lab: createLabService(deps),
-    roles: createRoleService({ ...deps, roles: createRoleStore(database) }),
+    roles: openRoleModule(deps),
   };
 }
