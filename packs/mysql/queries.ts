@@ -1,4 +1,4 @@
-import type { Session } from './session';
+import { asOutage, type Session } from './session';
 
 /** A server snapshot, keyed by the server's variable names in lower case. */
 export interface Readings {
@@ -57,8 +57,12 @@ const VARIABLES = [
 ];
 
 export async function takeReadings(session: Session): Promise<Readings> {
-  const variables = await session.pairs(`SHOW GLOBAL VARIABLES WHERE ${among(VARIABLES)}`);
-  const status = await session.pairs(`SHOW GLOBAL STATUS WHERE ${among(STATUS)}`);
+  const show = (what: string, names: readonly string[]): Promise<ReadonlyMap<string, string>> =>
+    session.pairs(`SHOW GLOBAL ${what} WHERE ${among(names)}`).catch((error: unknown) => {
+      throw asOutage(error);
+    });
+  const variables = await show('VARIABLES', VARIABLES);
+  const status = await show('STATUS', STATUS);
   const replicas = await replicaRows(session, variables.get('version') ?? '');
   return { variables, status, replicas };
 }

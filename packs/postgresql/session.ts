@@ -9,6 +9,7 @@ import { ServiceError, serviceError } from '@/agent/collectors/network/service-e
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { untilAborted } from '@/common/base/until-aborted';
+import { type ErrorFields, errorKindOf } from './error-kind';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -67,15 +68,17 @@ export async function queryRows(
     ssl: 'path' in address ? false : (tlsTrustOf(host, parameters) ?? false),
   });
   client.on('error', () => undefined);
+  let isLoggedIn = false;
   const ask = async () => {
     await client.connect();
+    isLoggedIn = true;
     // Preceding SET commands have results of their own.
     return [await client.query<Row>(statement)].flat().at(-1)?.rows ?? [];
   };
   try {
     return await untilAborted(ask(), signal);
   } catch (error) {
-    throw faultOf(error, addressText(address), signal);
+    throw faultOf(error, isLoggedIn, addressText(address), signal);
   } finally {
     close(client, signal);
   }
@@ -91,26 +94,23 @@ function close(
   else client.end().catch(() => stream?.destroy());
 }
 
-/**
- * Errors that need different parameters, a role or a pg_hba.conf change; see appendix A of the
- * PostgreSQL manual.
- */
-const REFUSED = new Set(['28P01', '28000', '3D000', '42501']);
-/** The server is running but rejects connections: full, starting or stopping. */
-const UNAVAILABLE_CODES = new Set(['53300', '57P01', '57P02', '57P03']);
-
-function faultOf(error: unknown, where: string, signal: AbortSignal): Error {
-  const code = String(Object(error).code ?? '');
-  const message = error instanceof Error ? error.message : String(error);
-  if (signal.aborted) return serviceError(where, error, signal);
-  // The driver reports a missing password itself, without an error code.
-  const wantsPassword = /^SASL: .*password must be a/.test(message);
-  if (REFUSED.has(code) || wantsPassword) return new AccessDeniedError(message, { cause: error });
-  if (UNAVAILABLE_CODES.has(code)) {
-    return new ServiceError('broken', `${where} is not accepting connections: ${message}`);
+function faultOf(error: unknown, isLoggedIn: boolean, where: string, signal: AbortSignal): Error {
+  if (signal.aborted || !(error instanceof Error)) return serviceError(where, error, signal);
+  const { message } = error;
+  switch (errorKindOf(error, isLoggedIn)) {
+    case 'denied':
+      return new AccessDeniedError(message, { cause: error });
+    case 'outage': {
+      const what = isLoggedIn ? 'cannot run queries' : 'is not accepting connections';
+      const { detail } = error as ErrorFields;
+      return new ServiceError(
+        'broken',
+        `${where} ${what}: ${message}${detail ? `. ${detail}` : ''}`,
+      );
+    }
+    case 'statement':
+      return new Error(`${where}: ${message}`, { cause: error });
+    case 'connection':
+      return serviceError(where, error, signal);
   }
-  const isOfServer = /^[0-9A-Z]{5}$/.test(code) && /\d/.test(code);
-  return isOfServer
-    ? new Error(`${where}: ${message}`, { cause: error })
-    : serviceError(where, error, signal);
 }

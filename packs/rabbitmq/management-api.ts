@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import type { TlsTrust } from '@/agent/collectors/network/service-address';
+import { ServiceError } from '@/agent/collectors/network/service-error';
 import { parseJson } from '@/common/base/json';
 
 /** The management plugin's address and credentials. */
@@ -131,7 +132,12 @@ async function get<Form extends z.ZodType>(
   const read = form.safeParse(parseJson(text));
   if (status === 200 && read.success) return read.data;
   const what = status === 200 ? 'an invalid management API response' : `HTTP ${status}`;
-  throw new Error(`${origin} returned ${what} for ${path.split('?', 1)[0]}`);
+  const [resource] = path.split('?', 1);
+  const message = `${origin} returned ${what} for ${resource}`;
+  // Other resources also depend on the other members of a cluster.
+  throw status >= 500 && resource === 'overview'
+    ? new ServiceError('broken', message)
+    : new Error(message);
 }
 
 function reasonIn(text: string): string {

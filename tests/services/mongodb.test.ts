@@ -85,6 +85,16 @@ describe.runIf(hasPrograms(SERVER))('MongoDB', () => {
     await expectCheck(pack, 'availability').toMatch(/^critical: .*connection refused/);
   });
 
+  test('a server that only returns errors is critical', async () => {
+    const port = await freePort();
+    await using _server = await startMongod(port, '--setParameter=enableTestCommands=1');
+    const data = { failCommands: ['serverStatus'], errorCode: 14_031 };
+    await command(port, 'admin', { configureFailPoint: 'failCommand', mode: 'alwaysOn', data });
+    using pack = await packOnMachine('mongodb', { port });
+    await pack.run();
+    expect(await pack.verdicts.check('availability')).toMatch(/^critical: .*failCommand/);
+  });
+
   test('a clusterMonitor user works over TLS, and passwords are never reported', async () => {
     using tls = await makeTlsFiles();
     writeFileSync(tls.key, `\n${readFileSync(tls.cert)}`, { flag: 'a' });

@@ -126,6 +126,30 @@ describe.runIf(isReady)('mysql', () => {
     });
   });
 
+  test('a server that only returns errors is critical, and a locked account is not', async () => {
+    const temporary = mkdtempSync(join(tmpdir(), 'opsbro-tmpdir-'));
+    onTestFinished(() => rmSync(temporary, { recursive: true, force: true }));
+    execFileSync('chown', [USER, temporary]);
+    const { server, socket, sql } = await startMariadb(await freePort(), `--tmpdir=${temporary}`);
+    await using _server = server;
+    const verdict = async (login: Record<string, string> = {}): Promise<string> => {
+      using pack = await packOnMachine('mysql', { socket, ...login });
+      const { state } = await pack.run();
+      return `${state}, ${await pack.verdicts.check('answers')}`;
+    };
+    const login = { user: 'opsbro', password: 'correct horse' };
+    sql("CREATE USER opsbro@localhost IDENTIFIED BY 'correct horse' ACCOUNT LOCK");
+    expect(await verdict(login)).toMatch(/^missing-configuration, unknown: /);
+    sql('ALTER USER opsbro@localhost PASSWORD EXPIRE ACCOUNT UNLOCK');
+    expect(await verdict(login)).toMatch(/^missing-configuration, unknown: /);
+    sql("ALTER USER opsbro@localhost IDENTIFIED BY 'correct horse' REQUIRE NONE");
+    sql("SET GLOBAL init_connect = 'CALL gone.audit()'");
+    expect(await verdict(login)).toMatch(/^ok, critical: .*init_connect command failed/);
+    sql('SET GLOBAL tmp_memory_table_size = 0');
+    rmSync(temporary, { recursive: true });
+    expect(await verdict()).toMatch(/^ok, critical: .*No such file or directory/);
+  });
+
   test('a hung server is critical within one run and then recovers', async () => {
     const port = await freePort();
     const { server, sql } = await startMariadb(port);

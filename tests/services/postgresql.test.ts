@@ -181,6 +181,50 @@ describe.runIf(isReady)('postgresql', () => {
     expect(await right.verdicts.check('answers')).toMatch(/^critical: .*not accepting connections/);
   });
 
+  test.each([
+    ['chown root: pg_dynshmem/*', 'could not open shared memory segment', ['root', 'absent']],
+    ['chown root: global/pg_filenode.map', 'Permission denied', ['root', 'absent']],
+    ['rm global/pg_filenode.map', 'No such file or directory', ['root', 'absent']],
+    ['mv base lost', 'subdirectory "base/', ['root']],
+    ['chown root: base/*/PG_VERSION', 'Permission denied', ['root']],
+  ])('a server that only returns errors is critical: %s', async (fault, error, users) => {
+    const port = await freePort();
+    const { server, sql, directory } = await startPostgres({
+      port,
+      settings: ['dynamic_shared_memory_type=mmap'],
+    });
+    await using _server = server;
+    sql('CREATE ROLE root LOGIN IN ROLE pg_monitor');
+    execFileSync('sh', ['-c', fault], { cwd: join(directory, 'data') });
+    expect(() => sql('SELECT 1')).toThrow(error);
+    for (const user of users) {
+      using pack = await packOnMachine('postgresql', { port, socket_directory: directory, user });
+      await pack.run();
+      const verdict = await pack.verdicts.check('answers');
+      expect(verdict).toMatch(/^critical: /);
+      expect(verdict).toContain(error);
+    }
+  });
+
+  test('a missing privilege or database is a set-up task, and a missing library is not', async () => {
+    const port = await freePort();
+    const { server, sql, directory } = await startPostgres({ port });
+    await using _server = server;
+    const verdict = async (database: string): Promise<string> => {
+      const parameters = { port, socket_directory: directory, database };
+      using pack = await packOnMachine('postgresql', parameters);
+      const { state } = await pack.run();
+      return `${state}, ${await pack.verdicts.check('answers')}`;
+    };
+    sql('CREATE ROLE root LOGIN');
+    sql('REVOKE CONNECT ON DATABASE template1 FROM PUBLIC');
+    sql('REVOKE SELECT ON pg_stat_activity FROM PUBLIC');
+    for (const database of ['postgres', 'template0', 'template1', 'absent'])
+      expect(await verdict(database), database).toMatch(/^missing-configuration, ok: /);
+    sql("ALTER DATABASE postgres SET session_preload_libraries = 'uninstalled'");
+    expect(await verdict('postgres')).toMatch(/^ok, critical: .*"uninstalled"/);
+  });
+
   test('a standby, its slot and archiving that fails are seen from both sides', async () => {
     const [port, standbyPort] = [await freePort(), await freePort()];
     const primary = await startPostgres({

@@ -182,6 +182,15 @@ describe.runIf(isReady)('rabbitmq', () => {
     await expect.poll(answer).toMatch(/^critical: .*connection refused$/);
   });
 
+  test('a broker that only returns errors is critical', async () => {
+    await using rabbit = await startRabbit({ hasManagement: true });
+    using pack = await packOnMachine('rabbitmq', { port: rabbit.port });
+    await expect.poll(() => pack.run()).toMatchObject({ state: 'ok' });
+    rabbit.ctl('eval', 'application:stop(rabbitmq_management_agent).');
+    await pack.run();
+    expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*HTTP 500/);
+  });
+
   test('a missing management plugin is reported with setup instructions', async () => {
     await using rabbit = await startRabbit({ hasManagement: false });
     using pack = await packOnMachine('rabbitmq', { port: rabbit.port });

@@ -1,5 +1,5 @@
 // Covers: packs/redis
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { holdConnections } from './support/hold-connections';
@@ -131,6 +131,20 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     expect(await pack.verdicts.check('answers')).toMatch(/^critical: .*connection refused$/);
     expect(await pack.verdicts.check('clients')).toBe('not for this machine');
     expect(await pack.verdicts.groups()).toEqual(['redis']);
+  });
+
+  test('a script that blocks every client is critical, and a renamed INFO is not', async () => {
+    const [port, hardened] = [await freePort(), await freePort()];
+    await using _hardened = await startRedis(hardened, '--rename-command', 'INFO', 'HIDDEN');
+    using limited = await packOnMachine('redis', { port: hardened });
+    expect(await limited.run()).toMatchObject({ state: 'missing-configuration' });
+    expect(await limited.verdicts.check('answers')).toMatch(/^ok: /);
+
+    await using _server = await startRedis(port, '--lua-time-limit', '10');
+    using pack = await packOnMachine('redis', { port });
+    spawn(CLIENT, ['-p', String(port), 'eval', 'while true do end', '0'], { stdio: 'ignore' });
+    const verdict = () => pack.run().then(() => pack.verdicts.check('answers'));
+    await expect.poll(verdict).toMatch(/^critical: .*BUSY Redis is busy running a script/);
   });
 
   test('a replica is watched from both sides', async () => {

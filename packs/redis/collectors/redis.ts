@@ -182,6 +182,9 @@ function isEnd(replies: readonly Reply[], wanted: number): boolean {
   return replies.some((reply) => 'refusal' in reply && /^(?:DENIED|ERR max)/.test(reply.refusal));
 }
 
+/** The error codes of a server that rejects every client. */
+const OUTAGE = /^(?:ERR max|BUSY|LOADING|MASTERDOWN|CLUSTERDOWN|MISCONF|OOM)/;
+
 /**
  * The first error is the cause of the others.
  * @param lacksLoopback the server listens only on the address that refused
@@ -201,13 +204,19 @@ export function refused(
       'Bind Redis to an address that the agent can use, or give it a password.',
     );
   }
-  if (/^(?:ERR max|BUSY|LOADING|MASTERDOWN)/.test(refusal)) {
+  if (OUTAGE.test(refusal)) {
     throw new ServiceError('broken', `Redis is rejecting requests: ${refusal.slice(0, 200)}`);
   }
   if (/^NOPERM/.test(refusal)) {
     return missingConfiguration(
       message,
       'Grant the permission in Redis: ACL SETUSER <user> +info.',
+    );
+  }
+  if (/^ERR unknown command .INFO/i.test(refusal)) {
+    return missingConfiguration(
+      message,
+      'Remove rename-command INFO from the Redis configuration.',
     );
   }
   if (/without any password configured/.test(refusal)) {
