@@ -18,6 +18,7 @@ import { CollectorMemory } from './collectors/collector-memory';
 import { CollectorOutages } from './collectors/collector-outages';
 import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
+import { ConnectionSampler } from './collectors/sockets/connection-sampler';
 import { FleetRestrictions } from './compliance/fleet/fleet-restrictions';
 import { knownNodes } from './compliance/generators/cluster-values';
 import { configurationFacts } from './config/configuration-facts';
@@ -78,6 +79,7 @@ export class Agent {
   readonly reactions: Reactions;
   readonly #reporter: Reporter;
   readonly #evidence: EvidenceReporter;
+  readonly #connections: ConnectionSampler;
   readonly #requests: RequestDispatcher;
   readonly #memberReporter: MembershipReporter;
   #packs: Packs;
@@ -142,6 +144,7 @@ export class Agent {
       cluster: this.cluster,
     });
     this.operations = this.#createOperations('own');
+    this.#connections = new ConnectionSampler(host);
     this.#requests = this.#createRequests();
     this.#memberReporter = new MembershipReporter({
       clock,
@@ -159,6 +162,7 @@ export class Agent {
 
   start(): void {
     const { uplink, version, clock, log } = this.#deps;
+    this.#connections.start();
     this.groups.setConfigured(this.#deps.config.groups);
     this.groups.setGiven(uplink.desired.groups);
     uplink.onDesired((state) => this.#apply(state));
@@ -206,6 +210,7 @@ export class Agent {
   async stop(why: string): Promise<void> {
     const { uplink, clock, log } = this.#deps;
     const modulesStopped = this.modules.stop();
+    void this.#connections.stop();
     this.#runner.stop();
     this.monitoring.stop();
     this.#reporter.stop();
@@ -470,6 +475,7 @@ export class Agent {
         ...answerers,
         exec: ({ call }) => this.modules.execute('server', call),
         modules: () => this.modules.describe(),
+        'sample-connections': (query) => this.#connections.sample(query),
         'patch-status': ({ verify }) => this.patching.status(verify),
         'sync-generators': (request) => this.patching.syncGenerators(request),
       },

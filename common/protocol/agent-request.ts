@@ -7,6 +7,7 @@ import { KV_LIMITS, kvDeletion, kvKey, kvWrite } from '@/common/fleet/kv';
 import { ignoredNames } from '@/common/fleet/patch';
 import { storedQuery } from '@/common/metrics/stored-samples';
 import { CHECK_OUTPUT_LENGTH, itemName } from '@/common/monitoring/check';
+import { connectionQuery } from '@/common/monitoring/connection-sample';
 import { polledDevice } from '@/common/monitoring/devices/device-reading';
 import { snmpTarget } from '@/common/monitoring/devices/snmp-target';
 import { PROBES_PER_REQUEST, probe } from '@/common/monitoring/probe';
@@ -110,6 +111,8 @@ export const agentRequest = z.discriminatedUnion('ask', [
     isDraining: z.boolean(),
     ignore: ignoredNames,
   }),
+  /** A `ConnectionSample`. */
+  z.strictObject({ ask: z.literal('sample-connections'), ...connectionQuery.shape }),
   /** `NodeModules`. */
   z.strictObject({ ask: z.literal('modules') }),
   /** Null. The next report carries the status of every collector. */

@@ -25,6 +25,7 @@ export const CAPABILITIES = {
   'pack-impact': 'finding the nodes that a change affects',
   'ordered-rules': 'keys of rules, generators and parameters that are newer than version 0.3.0',
   'independent-steps': 'keep_on_failure and independent in rules and generators',
+  'connection-samples': 'finding the clients of services',
   'zone-nodes': 'waiting for the key-value data of offline nodes',
   'zone-modules': 'the DNS and Raft switches of zones',
 } as const;
@@ -42,6 +43,7 @@ export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capabilit
   'poll-device': 'devices',
   'forget-item': 'check-items',
   'fix-rule': 'fix-rule',
+  'sample-connections': 'connection-samples',
   'pack-impact': 'pack-impact',
   'recheck-rules': 'ordered-rules',
   exec: 'exec',

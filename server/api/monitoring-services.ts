@@ -13,17 +13,20 @@ import { openCheckModule } from '@/server/monitoring/checks/check-module';
 import type { CheckStore } from '@/server/monitoring/checks/check-store';
 import { listInventory } from '@/server/monitoring/inventory/inventory-service';
 import { createLabService } from '@/server/monitoring/lab/lab-service';
+import type { ClientSamplerDeps } from '@/server/monitoring/roles/client-sampler';
 import { openRoleModule } from '@/server/monitoring/roles/role-module';
 import { createConfigurationService } from '@/server/packs/configuration/configuration-service';
 import { readPolicy } from '@/server/packs/rollouts/rollout-store';
 import type { AuditService } from '@/server/platform/audit/audit-service';
+import type { Claims } from '@/server/platform/jobs/claims';
 import type { Lifecycle } from '@/server/platform/jobs/lifecycle';
 import type { Bus } from '@/server/platform/live/bus';
 import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 
-export interface MonitoringServicesDeps {
+export interface MonitoringServicesDeps extends Pick<ClientSamplerDeps, 'log' | 'isProbe'> {
+  readonly claims: Claims;
   readonly database: Database;
   readonly checks: CheckStore;
   readonly documents: DocumentStore;

@@ -59,7 +59,7 @@ const MESSAGE_LENGTH = 2_048;
 const USER_CONTENT_REQUESTS: readonly Ask[] = [
   ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
   ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),
-  ...(['patch-status', 'poll-device', 'pack-impact'] as const),
+  ...(['patch-status', 'poll-device', 'pack-impact', 'sample-connections'] as const),
 ];
 /** Requests with side effects, which are logged locally. */
 const MUTATING_REQUESTS: readonly Ask[] = [

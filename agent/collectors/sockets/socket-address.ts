@@ -18,6 +18,11 @@ export function parseAddress(hex: string, bigEndian: boolean): string | undefine
   return ordered.length === 4 ? ordered.join('.') : formatIpv6(ordered);
 }
 
+/** `::ffff:192.0.2.7` becomes `192.0.2.7`. */
+export function withoutIpv4Mapping(address: string): string {
+  return address.startsWith('::ffff:') && address.includes('.') ? address.slice(7) : address;
+}
+
 function formatIpv6(bytes: readonly number[]): string {
   const isMapped = bytes.slice(0, 10).every((byte) => byte === 0) && bytes[10] === 255;
   if (isMapped && bytes[11] === 255) return `::ffff:${bytes.slice(12).join('.')}`;

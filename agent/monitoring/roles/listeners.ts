@@ -1,6 +1,6 @@
 import type { Host } from '@/agent/collectors/host';
 import { processesOf } from '@/agent/collectors/service/running-programs';
-import { isBigEndian } from '@/agent/collectors/sockets/socket-address';
+import { isBigEndian, withoutIpv4Mapping } from '@/agent/collectors/sockets/socket-address';
 import { socketLines } from '@/agent/collectors/sockets/socket-lines';
 import { socketHolders } from '@/agent/collectors/sockets/socket-owners';
 import { LISTENING, parseSocketLine, stateOf } from '@/agent/collectors/sockets/socket-table';
@@ -94,7 +94,7 @@ export class Listeners {
     };
     this.#programs = new Map(sockets.map(({ inode }) => [inode, programOf(inode)]));
     return sockets.map(({ address, port, inode }) => ({
-      address: address.replace(/^::ffff:(?=\d+\.)/, ''),
+      address: withoutIpv4Mapping(address),
       port,
       program: this.#programs.get(inode) ?? '',
     }));
