@@ -8,6 +8,7 @@ import {
 } from '@/agent/collectors/network/service-address';
 import { serviceError } from '@/agent/collectors/network/service-error';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
+import { replicationSources } from '@/agent/collectors/service/replication-sources';
 import { setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { untilAborted } from '@/common/base/until-aborted';
 import { databaseData, replicaData, serverData } from './mongodb-data';
@@ -18,8 +19,9 @@ const DATABASES_MAX = 100;
 export async function queryServer(
   address: ServiceAddress,
   tls: TlsTrust | undefined,
-  { parameters, rate, signal }: CollectContext,
+  context: CollectContext,
 ) {
+  const { parameters, signal } = context;
   const where = addressText(address);
   // Anything else could add options to the connection string.
   if (!/^[\w.:[\]-]+$/.test(where))
@@ -45,7 +47,7 @@ export async function queryServer(
     client.once('serverHeartbeatFailed', ({ failure }) => reject(failure)),
   );
   try {
-    const status = await untilAborted(Promise.race([readStatus(client, rate), failed]), signal);
+    const status = await untilAborted(Promise.race([readStatus(client, context), failed]), signal);
     // dbStats is slow with many collections, which must not count as an outage.
     const dbstats = await untilAborted(readDatabases(client), timeLimit(signal, 2_000)).catch(
       () => undefined,
@@ -63,11 +65,17 @@ export async function queryServer(
   }
 }
 
-async function readStatus(client: MongoClient, rate: CollectContext['rate']) {
+async function readStatus(client: MongoClient, { rate, memory }: CollectContext) {
   await client.connect();
   const admin = client.db('admin');
   const status = await admin.command({ serverStatus: 1, metrics: 0, locks: 0, tcmalloc: 0 });
-  const data = serverData(status, rate);
+  const setName: unknown = status.repl?.setName;
+  const text = setName ? `replica set ${setName}` : 'a replica set';
+  const sources = status.repl ? [{ name: 'replica set', text, is_running: Boolean(setName) }] : [];
+  const data = {
+    ...serverData(status, rate),
+    replication_sources: replicationSources(memory, 'mongodb', sources),
+  };
   if (status.repl === undefined) return data;
   try {
     return { ...data, ...replicaData(await admin.command({ replSetGetStatus: 1 })) };

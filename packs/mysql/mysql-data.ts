@@ -1,5 +1,6 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { percentOf } from '@/agent/collectors/percent-of';
+import type { ReplicationSource } from '@/agent/collectors/service/replication-sources';
 import { COUNTERS, GAUGES, type Readings } from './queries';
 
 type Speeds = { readonly [Key in (typeof COUNTERS)[number] as `${Key}/s`]: number | undefined };
@@ -20,8 +21,7 @@ export function mysqlData({ status, variables, replicas }: Readings, rate: Colle
   return {
     product: /mariadb/i.test(version) ? 'MariaDB' : 'MySQL',
     version: version.split('-', 1)[0],
-    // MariaDB 12 adds NO_LOCK and NO_LOCK_NO_ADMIN.
-    read_only: (variables.get('read_only') ?? 'OFF') !== 'OFF',
+    read_only: isReadOnly(variables),
     max_connections: number('max_connections'),
     innodb_buffer_pool_size: number('innodb_buffer_pool_size'),
     ...gauges,
@@ -34,6 +34,30 @@ export function mysqlData({ status, variables, replicas }: Readings, rate: Colle
     ...galeraData(status, variables),
     ...replicaData(replicas ?? []),
   };
+}
+
+/** The replication channels and the Galera cluster. */
+export function sourcesOf({ status, variables, replicas = [] }: Readings): ReplicationSource[] {
+  const sources = replicas.map((row) => ({
+    // As in the keys of `channels`.
+    name: channelOf(row).toLowerCase(),
+    text: `replication channel ${channelOf(row)} from ${sourceOf(row)}`,
+    is_running: isRunning(row),
+  }));
+  const { wsrep_ready: ready } = galeraData(status, variables);
+  if (ready !== undefined)
+    sources.push({ name: 'Galera', text: 'its Galera cluster', is_running: ready === 1 });
+  return sources.map((source) => ({
+    ...source,
+    own_replicas: numberOf(status.get('slaves_connected')) ?? 0,
+    read_only: isReadOnly(variables),
+    count: sources.length,
+  }));
+}
+
+/** MariaDB 12 adds NO_LOCK and NO_LOCK_NO_ADMIN. */
+function isReadOnly(variables: Readings['variables']): boolean {
+  return (variables.get('read_only') ?? 'OFF') !== 'OFF';
 }
 
 /** The cluster size is zero without Galera, but also on a node that was expelled. */
@@ -51,23 +75,37 @@ function replicaData(replicas: Readonly<Readings['replicas'] & object>) {
   const field = (row: object, name: string) => fieldOf(row, name);
   const lags = replicas.map((row) => numberOf(field(row, 'seconds_behind_source')));
   const known = lags.filter((lag) => lag !== undefined);
-  const isRunning = (row: object) =>
-    field(row, 'replica_io_running') === 'Yes' && field(row, 'replica_sql_running') === 'Yes';
   const errorsOf = (row: object) =>
     ['last_io_error', 'last_sql_error'].flatMap((name) => field(row, name) || []);
   const problems = replicas.flatMap(errorsOf);
   const channels = replicas.map((row, at) => {
     const problem = errorsOf(row).join('; ').slice(0, 300) || 'no error reported';
-    const name = field(row, 'channel_name') || field(row, 'connection_name') || 'default';
-    return [name, { running: Number(isRunning(row)), lag_seconds: lags[at], problem }] as const;
+    return [
+      channelOf(row),
+      { running: Number(isRunning(row)), lag_seconds: lags[at], problem },
+    ] as const;
   });
   return {
     channels: Object.fromEntries(channels),
-    source: `${field(first, 'source_host')}:${field(first, 'source_port')}`,
+    source: sourceOf(first),
     replica_running: Number(replicas.every(isRunning)),
     replica_problem: problems.length === 0 ? undefined : problems.join('; ').slice(0, 500),
     seconds_behind_master: known.length === 0 ? undefined : Math.max(...known),
   };
+}
+
+function isRunning(row: object): boolean {
+  return ['replica_io_running', 'replica_sql_running'].every(
+    (name) => fieldOf(row, name) === 'Yes',
+  );
+}
+
+function channelOf(row: object): string {
+  return fieldOf(row, 'channel_name') || fieldOf(row, 'connection_name') || 'default';
+}
+
+function sourceOf(row: object): string {
+  return `${fieldOf(row, 'source_host')}:${fieldOf(row, 'source_port')}`;
 }
 
 /** Looks up a field by its current name, falling back to the older slave/master names. */

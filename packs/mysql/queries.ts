@@ -44,6 +44,7 @@ export const GAUGES = [
   'innodb_buffer_pool_bytes_dirty',
   'innodb_row_lock_current_waits',
   'innodb_history_list_length',
+  'slaves_connected',
 ] as const;
 
 const STATUS = [...COUNTERS, ...GAUGES, 'wsrep_ready', 'wsrep_cluster_size'];

@@ -14,6 +14,8 @@ const knownCluster = serverLog.extend({
   configFile: z.string().optional(),
   /** The oldest WAL file that waited for the archiver. */
   unarchived: z.string().optional(),
+  /** It is a standby, and has had `primary_conninfo`. */
+  hasStreamed: z.boolean().optional(),
   waits: titleHistory.optional(),
 });
 const knownClusters = z.record(z.string(), knownCluster);

@@ -1,5 +1,6 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { percentOf } from '@/agent/collectors/percent-of';
+import type { ReplicationSource } from '@/agent/collectors/service/replication-sources';
 import { fieldsOf, type Info, numberIn } from './protocol/info';
 
 interface Moment {
@@ -119,4 +120,18 @@ function replicationData(info: Info) {
     master_link_up: link === undefined ? undefined : Number(link === 'up'),
     master_last_io_seconds_ago: silentSeconds < 0 ? undefined : silentSeconds,
   };
+}
+
+/** The members of a Redis Cluster change their roles by themselves. */
+export function sourcesOf(info: Info): ReplicationSource[] {
+  const host = info.get('master_host');
+  if (host === undefined || info.get('cluster_enabled') === '1') return [];
+  return [
+    {
+      name: 'replica',
+      text: `${host}:${info.get('master_port')}`,
+      is_running: info.get('master_link_status') === 'up',
+      own_replicas: numberIn(info, 'connected_slaves') ?? 0,
+    },
+  ];
 }

@@ -105,6 +105,7 @@ export const SAMPLES = {
   mdraid: { name: ['md0'], text: ['md0 has 1 of 2 disks', 'md0 has all its disks'] },
   memcached: { curr_connections: [97, 12] },
   mongodb: { name: ['db-2:27017'], text: ['DOWN', 'SECONDARY'], replica_lag: [900, 0] },
+  'mongodb.replication-sources': { name: ['replica set'], text: ['replica set shop'] },
   mysql: {
     product: ['MariaDB'],
     threads_connected: [97, 12],
@@ -118,6 +119,7 @@ export const SAMPLES = {
       '9 sessions wait in shop for row locks, blocked by connection 8 (app, idle in transaction)',
     ],
   },
+  'mysql.replication-sources': { text: ['replication channel default from db-2:3306'] },
   'mysql.sequences': {
     name: ['shop.orders.id'],
     text: [97, 60].map(
@@ -218,6 +220,7 @@ export const SAMPLES = {
     text: ['rabbit@mq-2 is stopped or unreachable', 'rabbit@mq-2 is running'],
   },
   redis: { connected_clients: [9700, 12], maxclients: [10_000], master: ['10.0.0.5:6379'] },
+  'redis.replication-sources': { name: ['replica'], text: ['10.0.0.5:6379'] },
   'redis.writes': { write_problem: ['clients write to a read-only replica'] },
   smart: {
     name: ['S4EV1234'],

@@ -261,6 +261,18 @@ test.each([
 });
 
 test.each([
+  ['', /^warning: .*not connected/],
+  ["restore_command = 'cp'", /^not for/],
+])('a PostgreSQL standby replaces primary_conninfo with %j', async (settings, expected) => {
+  const rig = new PackRig('postgresql', clusters);
+  rig.setFiles(titled('walreceiver streaming 0/1', undefined, STANDBY));
+  await rig.check('replication');
+  const files = { ...STANDBY, '/data/postgresql.auto.conf': settings };
+  rig.setFiles(titled('startup waiting for 01', undefined, files));
+  expect(await rig.check('replication')).toMatch(expected);
+});
+
+test.each([
   [
     'replication',
     () => titled('startup waiting for 01', undefined, STANDBY),

@@ -62,6 +62,7 @@ describe.runIf(hasPrograms(SERVER))('MongoDB', () => {
       isWritablePrimary: true,
     });
     await expectCheck(pack, 'replica-set').toMatch(/^ok: .*replica set: this member is PRIMARY/);
+    expect(await pack.verdicts.check('replication-sources')).toMatch(/member of replica set test/);
     expect(await pack.verdicts.groups()).toEqual(['mongodb']);
     expect(await pack.verdicts.check('connections')).toMatch(/^ok: \d+ of 100 /);
 

@@ -212,6 +212,13 @@ describe.runIf(isReady)('mysql', () => {
     expect(await pack.verdicts.check('replication')).toMatch(
       /^critical: MySQL replication channel default is stopped or lagging: .*Duplicate entry/,
     );
+
+    expect(pack.facts.replication_sources).toMatchObject([
+      { name: 'default', text: `replication channel default from 127.0.0.1:${port}` },
+    ]);
+    replica.sql('STOP SLAVE; RESET SLAVE ALL');
+    await pack.run();
+    expect(pack.facts.replication_sources).toEqual([]);
   });
 
   test.each(['ON', 'OFF'])(

@@ -1,6 +1,7 @@
 import { defineCollector } from '@/agent/collectors/define-collector';
 import type { Finding } from '@/agent/collectors/findings';
 import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
+import { REPLICATION_SOURCES } from '@/agent/collectors/service/replication-sources';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
@@ -27,6 +28,7 @@ export default defineCollector({
     operations: optional(each('operation', gauge('per-second', 'Operations by type.'))),
     queued_operations: optional(gauge('count', 'Operations waiting for a lock.')),
     cache_percent: optional(gauge('percent', 'WiredTiger cache usage.')),
+    replication_sources: REPLICATION_SOURCES,
     replica_state: optional(fact('State of this replica set member, such as PRIMARY.')),
     replica_members: optional(
       fact<Finding[]>('Status of the replica set and of each other member: name, state and text.'),

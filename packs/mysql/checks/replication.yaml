@@ -1,8 +1,9 @@
 summary: Replication status and lag
 if_group: mysql
-if: "{{collector.mysql.replica_running}} >= 0"
+# The problem of a channel stays open while replication-sources misses that channel.
+if: "{{collector.mysql.replica_running}} >= 0 or len({{collector.mysql.replication_sources}}) >= 0"
 interval: 30s
-for_each: "{{collector.mysql.channels}}"
+for_each: "[] if is_missing({{collector.mysql.replica_running}}) else {{collector.mysql.channels}}"
 critical_if: "{{item.running}} == 0 or {{item.lag_seconds}} >= {{parameters.replica_lag_critical}}"
 warning_if: "{{item.lag_seconds}} >= {{parameters.replica_lag_warning}}"
 ok_output: "MySQL replication channel {{item.name}} is {{item.lag_seconds}} s behind"

@@ -14,3 +14,5 @@ ok_output: "{{collector.mysql.product}} {{variables.role}}"
 critical_output: "{{collector.mysql.product}} does not accept writes: read_only is on, and it is not a replica"
 # A switchover must not alert.
 for: 1m
+explained_by:
+  - { check: mysql.replication }

@@ -1,10 +1,14 @@
 import { type CollectContext, defineCollector } from '@/agent/collectors/define-collector';
 import { LOCK_WAITS, type LockWaits, trackLockWaits } from '@/agent/collectors/service/lock-waits';
 import { LIMITED } from '@/agent/collectors/service/query-service';
+import {
+  REPLICATION_SOURCES,
+  replicationSources,
+} from '@/agent/collectors/service/replication-sources';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { messageOf } from '@/common/base/errors';
 import { readLocks } from '../locks';
-import { mysqlData } from '../mysql-data';
+import { mysqlData, sourcesOf } from '../mysql-data';
 import { isRefusal, takeReadings } from '../queries';
 import { queryMysql } from '../query-mysql';
 import { isServerError, type Session } from '../session';
@@ -84,6 +88,8 @@ export default defineCollector({
         }),
       ),
     ),
+    replication_sources: REPLICATION_SOURCES,
+    slaves_connected: optional(gauge('count', 'Connected replicas. Only MariaDB reports them.')),
     replica_running: optional(gauge('count', 'Set to 1 if replication is running.')),
     replica_problem: optional(fact('Latest replication errors.')),
     seconds_behind_master: optional(
@@ -98,6 +104,8 @@ export default defineCollector({
         available: 1,
         latency_ms: context.host.nowMs() - begunMs,
         ...mysqlData(readings, context.rate),
+        replication_sources:
+          readings.replicas && replicationSources(context.memory, 'mysql', sourcesOf(readings)),
         ...(await lockData(context, session)),
         missing_permission: readings.replicas === undefined ? REPLICATION_HIDDEN : undefined,
       };

@@ -134,7 +134,8 @@ async function inspect(context: CollectContext, cluster: LocalCluster, before?: 
     reload_problem: log.problem,
   };
   const named = sample && { ...sample, text: `${name}: ${sample.text}` };
-  const streams = state.standby && processes.length > 0 && settings.get('primary_conninfo');
+  known.hasStreamed = state.standby && expectsStream(settings, before);
+  const streams = known.hasStreamed && processes.length > 0;
   return {
     port,
     known,
@@ -143,6 +144,12 @@ async function inspect(context: CollectContext, cluster: LocalCluster, before?: 
     archive: archiver && archiveProblem(name, archiver, known, before),
     locks: needsTitles ? trackLockWaits(context, `${name}:locks`, named) : undefined,
   };
+}
+
+/** A standby that loses `primary_conninfo` goes stale, unless it restores from an archive instead. */
+function expectsStream(settings: ReadonlyMap<string, string>, before?: KnownCluster): boolean {
+  if (settings.get('primary_conninfo')) return true;
+  return before?.hasStreamed === true && !settings.get('restore_command');
 }
 
 /** A login shows lock waits exactly. */

@@ -10,12 +10,16 @@ import { exchange } from '@/agent/collectors/network/exchange';
 import type { ServiceAddress } from '@/agent/collectors/network/service-address';
 import { ServiceError } from '@/agent/collectors/network/service-error';
 import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
+import {
+  REPLICATION_SOURCES,
+  replicationSources,
+} from '@/agent/collectors/service/replication-sources';
 import { processesOf } from '@/agent/collectors/service/running-programs';
 import { isRemote, ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
-import { infoData } from '../info-data';
+import { infoData, sourcesOf } from '../info-data';
 import { isProtected, PROTECTED } from '../protected-mode';
 import { type Info, parseInfo } from '../protocol/info';
 import { commandText, parseReplies, type Reply } from '../protocol/resp';
@@ -83,6 +87,7 @@ export default defineCollector({
     write_problem: optional(fact('Reason that writes are rejected; otherwise empty.')),
     connected_slaves: optional(gauge('count', 'Connected replicas.')),
     replica_lag_bytes: optional(gauge('bytes', 'Lag of the slowest replica.')),
+    replication_sources: REPLICATION_SOURCES,
     master_link_up: optional(
       gauge('count', 'Set to 1 if the replica is connected to its primary.'),
     ),
@@ -115,6 +120,7 @@ export default defineCollector({
           memory.set(PRODUCT, info.has('valkey_version') ? 'Valkey' : 'Redis');
           const data = {
             ...infoData(info, { rate, wallMs: host.wallMs() }),
+            replication_sources: replicationSources(memory, 'redis', sourcesOf(info)),
             write_problem: writeProblem(info, { host, memory }),
             ...(login === '' &&
               (await isProtected(host, to, info, limit)) && { loopback_only: PROTECTED }),
