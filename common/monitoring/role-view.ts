@@ -74,10 +74,24 @@ export interface RoleDefinition
   readonly nodeCount: number;
 }
 
+/** A node that had a connection to a member in the last week. */
+export interface RoleClient {
+  readonly nodeId: string;
+  readonly name: string;
+  readonly lastUsedMs: number;
+  /** The names of the services that this node runs. */
+  readonly services: readonly string[];
+}
+
+export const ROLE_CLIENTS_MAX = 1_000;
+
 export interface RolePage extends RoleCounts, ServiceFacts {
   readonly id: string;
   /** The roles that depend on it. */
   readonly neededBy: readonly string[];
+  /** Up to 1,000 nodes that use it, the most recent first. */
+  readonly clients: readonly RoleClient[];
+  readonly clientCount: number;
   /** The generators whose templates list its members. */
   readonly generators: readonly { readonly rules: string; readonly rule: string }[];
   readonly definitions: readonly RoleDefinition[];

@@ -1,4 +1,5 @@
 import { STALE_AFTER_MS } from '@/common/fleet/node';
+import { ROLE_CLIENTS_MAX, type RoleClient, type RolePage } from '@/common/monitoring/role-view';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 import { HAS_AGENT, isLiveSql } from '@/server/fleet/nodes/status-sql';
@@ -25,4 +26,26 @@ export async function findSampledNodes(sql: Sql, nowMs: number): Promise<Sampled
     [new Date(nowMs - STALE_AFTER_MS)],
   );
   return [...rows];
+}
+
+/** @param ids of the service's roles */
+export async function findClientsOf(
+  sql: Sql,
+  ids: readonly string[],
+): Promise<Pick<RolePage, 'clients' | 'clientCount'>> {
+  const { rows } = await sql.query<RoleClient & { total: number }>(
+    `SELECT node.id AS "nodeId", node.name, count(*) OVER ()::int4 AS total,
+       (extract(epoch FROM max(used."lastUsedAt")) * 1000)::float8 AS "lastUsedMs",
+       ARRAY(SELECT DISTINCT coalesce(doc.json ->> 'name', doc.key) FROM "NodeDocument" doc
+         WHERE doc."nodeId" = node.id AND doc.kind = 'role' AND doc.json ->> 'health' IS NOT NULL
+         ORDER BY 1) AS services
+     FROM "ServiceClient" used JOIN "Node" node ON node.id = used."nodeId"
+     WHERE used."roleId" = ANY($1::text[]) GROUP BY node.id
+     ORDER BY "lastUsedMs" DESC, lower(node.name), node.id LIMIT ${ROLE_CLIENTS_MAX}`,
+    [ids],
+  );
+  return {
+    clients: rows.map(({ total: _total, ...client }) => client),
+    clientCount: rows[0]?.total ?? 0,
+  };
 }

@@ -21,7 +21,7 @@ export const roleRouter = router({
   /** List the services of each node, whatever their health. */
   byNode: viewerProcedure.query(({ ctx }) => ctx.services.roles.byNode()),
 
-  /** Get a service's definitions and its health on each node, by its name or a role's ID. */
+  /** Get a service's definitions, clients and health on each node, by its name or a role's ID. */
   get: viewerProcedure
     .input(z.strictObject({ role, page }))
     .query(({ ctx, input }) => ctx.services.roles.get(input.role, input.page)),

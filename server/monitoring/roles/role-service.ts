@@ -76,6 +76,7 @@ export function createRoleService({ roles, clock, ask }: RoleServiceDeps) {
       return {
         ...row,
         ...(await roles.dependents(name, ids)),
+        ...(await roles.clients(ids)),
         definitions: await roles.definitions(ids),
         members: members
           .sort(byUrgency)

@@ -4,6 +4,7 @@ import { ROLES_MAX, type RoleDefinition, type RoleSummary } from '@/common/monit
 import type { Database } from '@/server/db/database';
 import { isDefinedRoleSql } from '@/server/db/document-sql';
 import { isLiveSql } from '@/server/fleet/nodes/status-sql';
+import { findClientsOf } from './client-queries';
 import { findCandidates, findDependents, findServiceName } from './service-queries';
 
 export type RoleStore = ReturnType<typeof createRoleStore>;
@@ -21,6 +22,7 @@ export function createRoleStore(database: Database) {
 
     candidates: (nowMs: number, name?: string) => findCandidates(database, nowMs, name),
     serviceName: (idOrName: string) => findServiceName(database, idOrName),
+    clients: (ids: readonly string[]) => findClientsOf(database, ids),
     dependents: (name: string, ids: readonly string[]) => findDependents(database, name, ids),
 
     async definitions(ids: readonly string[]): Promise<RoleDefinition[]> {

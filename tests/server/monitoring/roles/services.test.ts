@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rolesSql } from '@/server/monitoring/roles/roles-sql';
+import { saveServiceClients } from '@/server/monitoring/roles/service-client-store';
 import { findMemberships } from '@/server/patching/patch-fleet-queries';
 import { FakeClock } from '../../../support/fake-clock';
 import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
@@ -74,6 +75,23 @@ test('a service says who serves it, and why the others are out', async () => {
     { nodeId: 'serving', address: '192.0.2.1', port: 6379 },
   ]);
   await expect(roles.resolve({ role: 'rediss' })).rejects.toThrow('No node has role rediss');
+});
+
+test('a service lists its clients, the most recent first, with the services that they run', async () => {
+  const [database, nowMs] = [server.database, clock.wallMs()];
+  await addNodes(server, [{ id: 'batch' }], nowMs);
+  await saveServiceClients(database, [{ nodeId: 'batch', roleId: 'redis.service' }], nowMs - 9_000);
+  await saveServiceClients(database, [{ nodeId: 'serving', roleId: 'redis.service' }], nowMs);
+  await saveServiceClients(database, [{ nodeId: 'failing', roleId: 'other.service' }], nowMs);
+  const { roles } = server.as(viewer);
+  expect(await roles.get({ role: 'redis' })).toMatchObject({
+    clientCount: 2,
+    clients: [
+      { nodeId: 'serving', name: 'serving', lastUsedMs: nowMs, services: ['redis', 'shop.web'] },
+      { nodeId: 'batch', name: 'batch', lastUsedMs: nowMs - 9_000, services: [] },
+    ],
+  });
+  expect(await roles.get({ role: 'shop.web' })).toMatchObject({ clientCount: 0, clients: [] });
 });
 
 test('one definition under several paths is one variant', async () => {

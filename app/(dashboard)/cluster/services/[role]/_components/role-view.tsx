@@ -13,6 +13,7 @@ import { RemoveService } from './remove-service';
 import { RoleDefinitions } from './role-definitions';
 import { RoleMembers } from './role-members';
 import { ServiceDiscovery } from './service-discovery';
+import { ServiceMap } from './service-map';
 
 const REFRESH_MS = 30_000;
 
@@ -69,6 +70,7 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
         pages={Math.ceil(all / ROLE_MEMBERS_PAGE)}
         onPage={(next) => void setPage(next + 1)}
       />
+      <ServiceMap service={data} memberCount={all} />
       <ServiceDiscovery service={data} />
       <RoleDefinitions definitions={data.definitions} />
     </>

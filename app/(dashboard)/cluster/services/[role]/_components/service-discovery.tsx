@@ -6,9 +6,9 @@ import type { RolePage } from '@/common/monitoring/role-view';
 
 const LINK = 'text-accent underline [overflow-wrap:anywhere]';
 
-/** How clients find a service, and what uses it. */
+/** How clients find a service. */
 export function ServiceDiscovery({ service }: { readonly service: RolePage }): ReactElement {
-  const { name, dnsName, generators, neededBy } = service;
+  const { name, dnsName, generators } = service;
   return (
     <Card title="Discovery">
       <dl className="grid gap-x-6 gap-y-4 lg:grid-cols-2">
@@ -50,23 +50,6 @@ export function ServiceDiscovery({ service }: { readonly service: RolePage }): R
             ))}
           </dd>
         </div>
-        {neededBy.length > 0 && (
-          <div className="flex min-w-0 flex-col gap-1.5">
-            <dt className="font-medium">Needed by</dt>
-            <dd className="flex flex-wrap gap-x-3">
-              {neededBy.map((role) => (
-                <Link
-                  key={role}
-                  href={`/cluster/services/${encodeURIComponent(role)}`}
-                  prefetch={false}
-                  className={`font-mono ${LINK}`}
-                >
-                  {role}
-                </Link>
-              ))}
-            </dd>
-          </div>
-        )}
       </dl>
     </Card>
   );
