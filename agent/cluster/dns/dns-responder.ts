@@ -15,8 +15,6 @@ const EDNS_BYTES_MAX = 1_232;
 const TCP_BYTES_MAX = 65_535;
 const CACHE_ENTRIES_MAX = 4_096;
 const CACHED_BYTES_MAX = 1_232;
-/** Each query is cached in this many record orders, which spreads clients over the nodes. */
-const ORDERS = 16;
 
 interface Result {
   readonly rcode: number;
@@ -25,12 +23,21 @@ interface Result {
   readonly additionals?: Answer[];
 }
 
+interface Built {
+  readonly response: Buffer;
+  /** Before truncation. */
+  readonly answerCount: number;
+}
+
 /** Builds authoritative DNS responses from a name table. It never recurses. */
 export class DnsResponder {
   readonly counters = { queries: 0, malformed: 0 };
   #ttl: number;
   readonly #random: Random;
+  /** By the record that comes first, and the query. */
   readonly #cache = new Map<string, Buffer>();
+  /** The number of answers to each cached query. */
+  readonly #answerCounts = new Map<string, number>();
   #table: NameTable | undefined;
   #selfId = '';
 
@@ -43,7 +50,7 @@ export class DnsResponder {
   use(table: NameTable | undefined, selfId = ''): void {
     this.#selfId = selfId;
     this.#table = table;
-    this.#cache.clear();
+    this.#clearCache();
   }
 
   setCatalog(catalog: SavedCatalog | undefined): void {
@@ -60,18 +67,21 @@ export class DnsResponder {
       this.counters.malformed += 1;
       return undefined;
     }
-    const order = Math.floor(this.#random.next() * ORDERS);
-    const key = `${transport}${order} ${message.toString('latin1', 2)}`;
-    const cached = this.#cache.get(key);
+    const draw = this.#random.next();
+    const key = `${transport} ${message.toString('latin1', 2)}`;
+    const cached = this.#cache.get(`${firstOf(this.#answerCounts.get(key) ?? 0, draw)} ${key}`);
     if (cached !== undefined) {
       const response = Buffer.from(cached);
       response.writeUInt16BE(message.readUInt16BE(0));
       return response;
     }
     try {
-      const response = this.#build(message, transport, order);
-      if (this.#cache.size >= CACHE_ENTRIES_MAX) this.#cache.clear();
-      if (message.length + response.length <= CACHED_BYTES_MAX) this.#cache.set(key, response);
+      const { response, answerCount } = this.#build(message, transport, draw);
+      if (this.#cache.size >= CACHE_ENTRIES_MAX) this.#clearCache();
+      if (message.length + response.length <= CACHED_BYTES_MAX) {
+        this.#answerCounts.set(key, answerCount);
+        this.#cache.set(`${firstOf(answerCount, draw)} ${key}`, response);
+      }
       return response;
     } catch {
       this.counters.malformed += 1;
@@ -80,8 +90,16 @@ export class DnsResponder {
     }
   }
 
-  /** @throws for a malformed query */
-  #build(message: Buffer, transport: DnsTransport, order: number): Buffer {
+  #clearCache(): void {
+    this.#cache.clear();
+    this.#answerCounts.clear();
+  }
+
+  /**
+   * @param draw in [0, 1); selects the first answer, which most clients use
+   * @throws for a malformed query
+   */
+  #build(message: Buffer, transport: DnsTransport, draw: number): Built {
     // The counts are checked first, so that a short packet cannot cause a long decode.
     if (message.readUInt16BE(4) !== 1 || message.readUInt16BE(10) > 2) throw new Error('counts');
     const query = dns.decode(message);
@@ -89,33 +107,27 @@ export class DnsResponder {
     const options = (query.additionals ?? []).filter((record) => record.type === 'OPT');
     if (question === undefined || options.length > 1) throw new Error('sections');
     const [edns] = options;
-    const result = this.#resolve(query, question, edns, order);
+    const result: Result = this.#resolve(query, question, edns);
+    const { answers: all = [] } = result;
+    const first = firstOf(all.length, draw);
+    const answers = [...all.slice(first), ...all.slice(0, first)];
     const udpBytes = Math.min(Math.max(edns?.udpPayloadSize ?? 0, 512), EDNS_BYTES_MAX);
     const bytesMax = transport === 'tcp' ? TCP_BYTES_MAX : udpBytes;
     const encode = (part: Result, flags = 0) => encodeResponse(query, edns, part, flags);
-    const whole = encode(result);
-    if (whole.length <= bytesMax) return whole;
-    // Omitting additional records is not a truncation (RFC 2181 §9).
-    let answers = result.answers ?? [];
-    let response = encode({ ...result, additionals: [] });
-    while (response.length > bytesMax && answers.length > 0) {
-      answers = answers.slice(0, Math.floor((answers.length * bytesMax) / response.length));
-      response = encode({ rcode: result.rcode, answers }, dns.TRUNCATED_RESPONSE);
-    }
-    return response;
+    return { response: fitted({ ...result, answers }, encode, bytesMax), answerCount: all.length };
   }
 
-  #resolve(query: DecodedPacket, question: Question, edns: OptAnswer | undefined, order: number) {
+  #resolve(query: DecodedPacket, question: Question, edns: OptAnswer | undefined) {
     const table = this.#table;
     const type: string = question.type;
     if (edns !== undefined && edns.ednsVersion > 0) return { rcode: RCODE.badVers };
     if (((query.flags ?? 0) & OPCODE_MASK) !== 0) return { rcode: RCODE.notImp };
     if (question.class !== 'IN' || /^[AI]XFR$/.test(type)) return { rcode: RCODE.refused };
     if (table === undefined) return { rcode: RCODE.servFail };
-    return this.#lookUp(table, question, order);
+    return this.#lookUp(table, question);
   }
 
-  #lookUp(table: NameTable, { name: asked, type }: Question, order: number): Result {
+  #lookUp(table: NameTable, { name: asked, type }: Question): Result {
     const name = asked.toLowerCase();
     const { domain } = table;
     const record = { name: asked, ttl: this.#ttl };
@@ -136,18 +148,11 @@ export class DnsResponder {
     if (entry === undefined) return { rcode: RCODE.nxDomain, authorities };
     // A resolver would cache an empty answer instead of trying another server.
     if (entry.isPending && entry.nodes.size === 0) return { rcode: RCODE.servFail };
-    return this.#records(entry, { name: asked, type }, table, order);
+    return this.#records(entry, { name: asked, type }, table);
   }
 
-  #records(
-    entry: NameEntry,
-    { name: asked, type }: Question,
-    table: NameTable,
-    order: number,
-  ): Result {
-    const all = [...entry.nodes];
-    const first = Math.floor((order * all.length) / ORDERS);
-    const nodes = [...all.slice(first), ...all.slice(0, first)];
+  #records(entry: NameEntry, { name: asked, type }: Question, table: NameTable): Result {
+    const nodes = [...entry.nodes];
     const services = type === 'SRV' ? nodes.flatMap((node) => srvTargets(table, entry, node)) : [];
     if (services.length > 0) {
       const answers = services.map(({ target, port }): Answer => {
@@ -214,4 +219,25 @@ function encodeResponse(
     authorities,
     additionals: edns === undefined ? additionals : [...additionals, option],
   });
+}
+
+function firstOf(answerCount: number, draw: number): number {
+  return Math.floor(draw * answerCount);
+}
+
+function fitted(
+  result: Result,
+  encode: (part: Result, flags?: number) => Buffer,
+  bytesMax: number,
+): Buffer {
+  const whole = encode(result);
+  if (whole.length <= bytesMax) return whole;
+  // Omitting additional records is not a truncation (RFC 2181 §9).
+  let answers = result.answers ?? [];
+  let response = encode({ ...result, additionals: [] });
+  while (response.length > bytesMax && answers.length > 0) {
+    answers = answers.slice(0, Math.floor((answers.length * bytesMax) / response.length));
+    response = encode({ rcode: result.rcode, answers }, dns.TRUNCATED_RESPONSE);
+  }
+  return response;
 }

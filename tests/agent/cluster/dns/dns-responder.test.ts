@@ -4,13 +4,14 @@ import { expect, test } from 'vitest';
 import { DnsResponder } from '@/agent/cluster/dns/dns-responder';
 import { NameTable } from '@/agent/cluster/dns/name-table';
 import { buildCatalog } from '@/agent/cluster/dns/service-catalog';
+import { grouped } from '@/common/base/grouped';
 import { seededRandom } from '@/common/base/random';
 import type { MemberView } from '@/common/fleet/member';
 import { viewOf } from '../../../support/member-view';
 import '../../../support/seed';
 
-function responderFor(members: readonly MemberView[]): DnsResponder {
-  const responder = new DnsResponder(5, seededRandom(1));
+function responderFor(members: readonly MemberView[], random = seededRandom(1)): DnsResponder {
+  const responder = new DnsResponder(5, random);
   const catalog = buildCatalog(members, {
     ignoreChecks: false,
     wallMs: Number.MAX_SAFE_INTEGER,
@@ -94,3 +95,39 @@ test('a damaged query gets a bounded response with its ID, or none', () => {
   );
   expect(responder.counters.malformed).toBeGreaterThan(100);
 });
+
+test.each<[string, number, RecordType]>([
+  ['3 nodes', 3, 'A'],
+  ['12 nodes', 12, 'A'],
+  ['17 nodes', 17, 'A'],
+  ['40 nodes in a truncated answer', 40, 'A'],
+  ['20 SRV records over TCP', 20, 'SRV'],
+])('each of %s comes first equally often', (_, count, type) => {
+  const [name, transport] = ['default.zone.opsbro', type === 'SRV' ? 'tcp' : 'udp'] as const;
+  const members = Array.from({ length: count }, (_, n) => viewOf(n));
+  expect(firstRecords(members, count, query(name, type), transport)).toEqual(evenly(count));
+});
+
+test('nodes without an IPv4 address do not favour the node after them', () => {
+  const members = Array.from({ length: 8 }, (_, n) =>
+    viewOf(n, n < 4 ? { metadata: { addresses: [`[2001:db8::${n + 1}]:6768`] } } : {}),
+  );
+  expect(firstRecords(members, 4, query('default.zone.opsbro'), 'udp')).toEqual(evenly(4));
+});
+
+const DRAWS_PER_RECORD = 16;
+const evenly = (count: number): number[] => Array(count).fill(DRAWS_PER_RECORD);
+
+/** How often each record comes first, with random numbers that are spread exactly evenly. */
+function firstRecords(
+  members: readonly MemberView[],
+  count: number,
+  message: Buffer,
+  transport: 'udp' | 'tcp',
+): number[] {
+  const draws = count * DRAWS_PER_RECORD;
+  let drawn = 0;
+  const responder = responderFor(members, { next: () => (drawn++ + 0.5) / draws });
+  const firsts = Array.from({ length: draws }, () => ask(responder, message, transport).data[0]);
+  return [...grouped(firsts, (data) => JSON.stringify(data)).values()].map(({ length }) => length);
+}
