@@ -58,12 +58,12 @@ export class ConnectionSampler {
     const { outgoing, incoming } = groupConnections(lines, states, query);
     const agentPorts = this.#agentPorts.recent();
     const addresses = this.#host.addresses().map(({ address }) => address);
-    const isLocal = (address: string): boolean =>
-      isLoopbackEndpoint({ address }) || addresses.includes(address);
+    const isLocal = ({ source, address }: Flow): boolean =>
+      source === address || isLoopbackEndpoint({ address: source }) || addresses.includes(source);
     const flowsOf = (found: SourcePorts): Flow[] =>
       busiestFlows(found, isBigEndian(this.#host.arch)).flatMap((flow) => {
         const sourcePorts = flow.sourcePorts
-          .filter((port) => !(agentPorts.has(port) && isLocal(flow.source)))
+          .filter((port) => !(agentPorts.has(port) && isLocal(flow)))
           .slice(0, SAMPLE_LIMITS.sourcePorts);
         return sourcePorts.length === 0 ? [] : { ...flow, sourcePorts };
       });

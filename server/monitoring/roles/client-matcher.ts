@@ -37,13 +37,15 @@ export class ClientMatcher {
 
   /** The services that the sampled node uses, and the nodes that use its services. */
   match(node: MatchedNode, sample: ConnectionSample): ServiceUse[] {
-    const ownerOf = (address: string): MatchedNode | undefined => {
+    const ownerOf = (address: string, flow: Flow): MatchedNode | undefined => {
+      // The sample omits the address of an interface without carrier, such as an idle docker0.
+      if (flow.source === flow.address) return node;
       if (isLoopbackEndpoint({ address }) || sample.addresses.includes(address)) return node;
       return this.#owners.get(address);
     };
     return [
-      ...sample.outgoing.flatMap((flow) => usesOf(flow, node, ownerOf(flow.address))),
-      ...sample.incoming.flatMap((flow) => usesOf(flow, ownerOf(flow.source), node)),
+      ...sample.outgoing.flatMap((flow) => usesOf(flow, node, ownerOf(flow.address, flow))),
+      ...sample.incoming.flatMap((flow) => usesOf(flow, ownerOf(flow.source, flow), node)),
     ];
   }
 }

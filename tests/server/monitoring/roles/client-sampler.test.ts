@@ -102,7 +102,8 @@ test.each<[string, Samples, string[]]>([
     "no node's own docker0",
     {
       db: { addresses: [DOCKER] },
-      web: { addresses: [DOCKER], outgoing: [flow(DOCKER, DOCKER)] },
+      web: { addresses: [DOCKER], outgoing: [flow(WEB, DOCKER)] },
+      app: { outgoing: [flow(DOCKER, DOCKER)] },
     },
     [],
   ],
