@@ -405,6 +405,7 @@ export class Agent {
       fleet: new FleetRestrictions(this.#deps, this),
       nodeId: uplink.nodeId,
       nodeName: () => this.name,
+      gossipSockets: () => this.cluster.membership?.self.metadata.addresses ?? [],
       nodes: knownNodes(this.cluster, this.#peers, clock),
       bus: this.#bus,
     });

@@ -12,6 +12,7 @@ import { Detection } from '@/agent/monitoring/detection/detection';
 import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { Listeners } from '@/agent/monitoring/roles/listeners';
+import { ReachableEndpoints } from '@/agent/monitoring/roles/reachable-endpoints';
 import { RestartMemory } from '@/agent/monitoring/roles/restart-memory';
 import { Roles } from '@/agent/monitoring/roles/roles';
 import { type LoadFailureOf, loadFailures, NO_LOAD_FAILURE } from '@/agent/packs/load-failure';
@@ -48,6 +49,7 @@ export interface MonitoringDeps {
   readonly bus: AgentEvents;
   readonly nodeId?: string;
   readonly nodeName?: () => string;
+  readonly gossipSockets?: () => readonly string[];
 }
 
 /** Used if the agent has no `PATH`. */
@@ -115,6 +117,8 @@ export class Monitoring {
       collectorState: deps.collectorState,
       onChange: () => bus.emit('documentChanged', 'detector'),
     });
+    const listeners = new Listeners(deps.host);
+    const { host, gossipSockets = (): string[] => [] } = deps;
     this.roles = new Roles({
       clock,
       log: log.part('roles'),
@@ -123,7 +127,8 @@ export class Monitoring {
       checks: () => this.checks.reports(),
       onChange: () => bus.emit('documentChanged', 'role'),
       discovery: {
-        listeners: new Listeners(deps.host),
+        listeners,
+        reachable: new ReachableEndpoints({ host, listeners, gossipSockets }),
         check: (id) => this.checks.applicableReport(id),
         memory: new RestartMemory(join(deps.dataDirectory, 'services.json'), clock, log),
       },

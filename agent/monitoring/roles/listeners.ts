@@ -3,7 +3,12 @@ import { processesOf } from '@/agent/collectors/service/running-programs';
 import { isBigEndian, withoutIpv4Mapping } from '@/agent/collectors/sockets/socket-address';
 import { socketLines } from '@/agent/collectors/sockets/socket-lines';
 import { socketHolders } from '@/agent/collectors/sockets/socket-owners';
-import { LISTENING, parseSocketLine, stateOf } from '@/agent/collectors/sockets/socket-table';
+import {
+  LISTENING,
+  parseSocketLine,
+  type SocketLine,
+  stateOf,
+} from '@/agent/collectors/sockets/socket-table';
 import {
   ENDPOINTS_MAX,
   isLoopbackEndpoint,
@@ -13,6 +18,8 @@ import {
 export interface Listener extends ServiceEndpoint {
   /** Empty if the agent cannot see its owner. */
   readonly program: string;
+  /** It is on a bridge that other nodes cannot reach. */
+  readonly isHostLocal?: boolean;
 }
 
 /** What identifies the sockets of one service. */
@@ -31,8 +38,19 @@ export interface ListenerQuery {
   readonly ageMsMax: number;
 }
 
+interface WildcardSocket {
+  readonly inode: string;
+  isIpv6Only?: boolean | undefined;
+  /** When to ask again after a failure. */
+  retryMs?: number;
+}
+
 /** The kernel truncates process names. */
 const PROGRAM_LENGTH = 15;
+
+const SS_TIMEOUT_MS = 3_000;
+const SS_RETRY_MS = 600_000;
+const READING_AGE_MS_MAX = 60_000;
 
 /** These listen on behalf of another program. */
 const FORWARDERS = [
@@ -49,6 +67,9 @@ const FORWARDERS = [
 export class Listeners {
   readonly #host: Host;
   #programs: ReadonlyMap<string, string> = new Map();
+  /** The sockets on `::`, by port. */
+  #wildcards = new Map<number, WildcardSocket>();
+  #socketsMs = Number.NEGATIVE_INFINITY;
   #last: { readonly mark: string; readonly atMs: number; readonly all: Listener[] } | undefined;
 
   constructor(host: Host) {
@@ -72,6 +93,23 @@ export class Listeners {
     return this.#last.all;
   }
 
+  /**
+   * Whether the socket on `[::]:port` refuses IPv4. `/proc` does not show this option, so `ss` is
+   * run once for each socket. False if there is no such socket, or if nothing shows the option.
+   */
+  async isIpv6Only(port: number): Promise<boolean> {
+    const host = this.#host;
+    if (host.nowMs() - this.#socketsMs >= READING_AGE_MS_MAX)
+      await this.#readSockets().catch(() => undefined);
+    const socket = this.#wildcards.get(port);
+    if (socket === undefined) return false;
+    if (socket.isIpv6Only === undefined && host.nowMs() >= (socket.retryMs ?? 0)) {
+      socket.retryMs = host.nowMs() + SS_RETRY_MS;
+      socket.isIpv6Only = await queryIpv6Only(host, port, socket.inode);
+    }
+    return socket.isIpv6Only ?? false;
+  }
+
   /** A failed reading must not withdraw every service of the node. */
   #lastOr(error: unknown): Listener[] {
     if (this.#last === undefined) throw error;
@@ -80,11 +118,13 @@ export class Listeners {
 
   async #readSockets(): Promise<Listener[]> {
     const host = this.#host;
+    this.#socketsMs = host.nowMs();
     const isListening = (line: string): boolean => stateOf(line) === LISTENING;
     const sockets = [
       ...(await socketLines(host, '/proc/net/tcp', isListening)),
       ...(await socketLines(host, '/proc/net/tcp6', isListening)),
     ].flatMap((line) => parseSocketLine(line, isBigEndian(host.arch)) ?? []);
+    this.#noteWildcards(sockets);
     const known = this.#programs;
     const added = new Set(sockets.map(({ inode }) => inode).filter((inode) => !known.has(inode)));
     const pids = added.size === 0 ? undefined : (await socketHolders(host, added)).pids;
@@ -99,6 +139,33 @@ export class Listeners {
       program: this.#programs.get(inode) ?? '',
     }));
   }
+
+  #noteWildcards(sockets: readonly SocketLine[]): void {
+    const before = this.#wildcards;
+    // The kernel lets an IPv4 socket share the port only with one that refuses IPv4.
+    const ipv4Ports = new Set(
+      sockets.flatMap(({ address, port }) => (address.includes('.') ? port : [])),
+    );
+    this.#wildcards = new Map();
+    for (const { address, port, inode } of sockets) {
+      if (address !== '::' || this.#wildcards.has(port)) continue;
+      const known = before.get(port);
+      const added = { inode, ...(ipv4Ports.has(port) && { isIpv6Only: true }) };
+      this.#wildcards.set(port, known?.inode === inode ? known : added);
+    }
+  }
+}
+
+/** @returns undefined if `ss` is missing or fails, or does not list the socket */
+async function queryIpv6Only(
+  host: Host,
+  port: number,
+  inode: string,
+): Promise<boolean | undefined> {
+  const limits = { timeoutMs: SS_TIMEOUT_MS, signal: new AbortController().signal };
+  const exit = await host.run(['ss', '-6ltne', `sport = :${port}`], limits);
+  const lines = exit.is === 'ended' ? exit.stdout.split('\n') : [];
+  return lines.find((line) => line.includes(` ino:${inode} `))?.includes(' v6only:1');
 }
 
 /**
@@ -122,7 +189,8 @@ export function findEndpoints(
       own.toSorted((one, other) => one.port - other.port),
       onDeclaredPorts(forwarded),
     ].find(({ length }) => length > 0) ?? [];
-  const { port = 0 } = candidates.find((one) => !isLoopbackEndpoint(one)) ?? candidates[0] ?? {};
+  const reachable = candidates.find((one) => !isLoopbackEndpoint(one) && !one.isHostLocal);
+  const { port = 0 } = reachable ?? candidates[0] ?? {};
   const addresses = candidates.filter((one) => one.port === port).map(({ address }) => address);
   return [...new Set(addresses)]
     .sort()

@@ -16,10 +16,12 @@ import type { Evaluator } from '../expression/evaluator';
 import { checkScope, isNamed } from './check-scope';
 import { CHECKS_ROOT, compileRole } from './compiled-role';
 import { findEndpoints, type Listener, type Listeners } from './listeners';
+import type { ReachableEndpoints } from './reachable-endpoints';
 import type { RestartMemory } from './restart-memory';
 import { descriptorOf, type FoundStatus, type RoleEntry } from './role-entry';
 import { type FoundHealth, roleHealth } from './role-health';
 import {
+  type DetectedRole,
   type DetectingPack,
   type PresentService,
   ServiceDetection,
@@ -38,6 +40,7 @@ export interface RolesDeps {
   /** Without it, no service is detected and no port is read. */
   readonly discovery?: {
     readonly listeners: Pick<Listeners, 'read'>;
+    readonly reachable: Pick<ReachableEndpoints, 'isHostLocal' | 'narrow'>;
     /** Undefined for a check that is not loaded or does not apply. */
     readonly check: (id: string) => CheckReport | undefined;
     readonly memory: RestartMemory;
@@ -180,10 +183,18 @@ export class Roles {
       .join();
     // Without a program's name, nothing shows that a port has changed.
     const ageMsMax = withPorts.length > 0 ? 0 : LISTENERS_EVERY_MS;
-    return this.#deps.discovery?.listeners.read({ programs, mark, ageMsMax }).catch((error) => {
-      this.#deps.log.error('failed to read the listening ports', { reason: messageOf(error) });
+    const { discovery, log } = this.#deps;
+    const all = await discovery?.listeners.read({ programs, mark, ageMsMax }).catch((error) => {
+      log.error('failed to read the listening ports', { reason: messageOf(error) });
       return undefined;
     });
+    return all?.map((one) =>
+      discovery?.reachable.isHostLocal(one) ? { ...one, isHostLocal: true } : one,
+    );
+  }
+
+  async #narrow<Status extends FoundStatus>(status: Status): Promise<Status> {
+    return (await this.#deps.discovery?.reachable.narrow(status)) ?? status;
   }
 
   async #detect(present: readonly PresentService[], listeners: readonly Listener[]): Promise<void> {
@@ -191,9 +202,11 @@ export class Roles {
     const found = await this.#detection?.find(present, listeners, (parameters, reports) =>
       this.#surroundings({ parameters }, reports),
     );
+    const narrowed: DetectedRole[] = [];
+    for (const one of found ?? []) narrowed.push(await this.#narrow(one));
     if (found === undefined || this.#stopped) return;
     const before = this.#detected;
-    const entries = found.map((detected): RoleEntry => {
+    const entries = narrowed.map((detected): RoleEntry => {
       const former = before.get(detected.role.id);
       const sinceMs =
         former?.health === detected.health ? former.sinceMs : this.#deps.clock.wallMs();
@@ -265,7 +278,9 @@ export class Roles {
       const { isFor, definition } = entry.role;
       // No port has been read for a role that does not apply.
       const isUnread = definition.port !== undefined && isFor?.(this.#deps.groups()) === false;
-      const status = isUnread ? NOT_EVALUATED : withEndpoints(found, definition, listeners);
+      const status = isUnread
+        ? NOT_EVALUATED
+        : await this.#narrow(withEndpoints(found, definition, listeners));
       if (!this.#stopped) this.#take(entry, status);
     } catch (error) {
       this.#deps.log.error('a role failed', { role: entry.role.id, reason: messageOf(error) });

@@ -2,9 +2,10 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createSystemHost } from '@/agent/collectors/system-host';
 import { findEndpoints, Listeners } from '@/agent/monitoring/roles/listeners';
+import { ReachableEndpoints } from '@/agent/monitoring/roles/reachable-endpoints';
 import { RestartMemory } from '@/agent/monitoring/roles/restart-memory';
 import { Roles } from '@/agent/monitoring/roles/roles';
 import { targetText } from '@/common/fleet/service-members';
@@ -25,6 +26,23 @@ const on = (address: string, port: number, program = 'redis-server') => ({
   program,
 });
 
+const NETWORK = {
+  '/proc/net/route': `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT
+eth0\t00000000\t010200C0\t0003\t0\t0\t0\t00000000\t0\t0\t0
+eth1\t000010AC\t00000000\t0001\t0\t0\t0\t0000F0FF\t0\t0\t0
+docker0\t000011AC\t00000000\t0001\t0\t0\t0\t0000FFFF\t0\t0\t0
+br-0123456789ab\t000012AC\t00000000\t0001\t0\t0\t0\t0000FFFF\t0\t0\t0
+virbr0\t007AA8C0\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0
+br0\t006433C6\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0
+`,
+  '/proc/net/if_inet6': `00000000000000000000000000000001 01 80 10 80       lo
+fe800000000000000000000000000001 02 40 20 80     eth0
+20010db8000000000000000000000012 02 40 00 80     eth0
+20010db800000000000000000000abcd 02 40 00 01     eth0
+fd00000d000000000000000000000001 03 40 00 80  docker0
+`,
+};
+
 /** The built-in packs for Redis and Docker, and these role files, on a host that the test describes. */
 function startNode(roleFiles: Record<string, object> = {}) {
   const checks = new RunningChecks(shippedPack('redis'));
@@ -37,6 +55,8 @@ function startNode(roleFiles: Record<string, object> = {}) {
   const node = {
     checks,
     sockets: [],
+    ipv6OnlyPorts: [],
+    gossipSockets: [],
     roles: undefined,
     start() {
       const log = new QuietLog();
@@ -46,6 +66,11 @@ function startNode(roleFiles: Record<string, object> = {}) {
         checks: () => checks.runner.reports(),
         discovery: {
           listeners: { read: async () => node.sockets },
+          reachable: new ReachableEndpoints({
+            host: { ...createSystemHost(clock), arch: 'x86_64', tryText: (path) => NETWORK[path] },
+            listeners: { isIpv6Only: async (port) => node.ipv6OnlyPorts.includes(port) },
+            gossipSockets: () => node.gossipSockets,
+          }),
           check: (id) => checks.runner.applicableReport(id),
           memory: new RestartMemory(join(checks.directory, 'services.json'), clock, log),
         },
@@ -260,6 +285,70 @@ test('real sockets are read with their program, and again only when due', {
   );
   expect(await read('before')).not.toContainEqual(own);
   expect(await read('after')).toContainEqual(own);
+});
+
+test.each([
+  ['docker0', ['172.17.0.1'], ''],
+  ["a Compose network's bridge", ['172.18.0.1'], ''],
+  ["libvirt's bridge", ['192.168.122.1'], ''],
+  ["docker0's IPv6 address", ['fd00:d::1'], ''],
+  ['a link-local address', ['169.254.67.66'], ''],
+  ['docker0 and loopback', ['127.0.0.1', '172.17.0.1'], ' 127.0.0.1:6379'],
+  ['docker0 and the network', ['172.17.0.1', '192.0.2.7'], ' 192.0.2.7:6379'],
+  ['a routed bridge', ['198.51.100.1'], ' 198.51.100.1:6379'],
+  ["a network that contains docker0's", ['172.20.0.5'], ' 172.20.0.5:6379'],
+])('a service on %s announces only what other nodes can reach', async (_, addresses, expected) => {
+  const node = startNode({ cache: { summary: 'A', name: 'cache', port: 6379 } });
+  const sockets = addresses.map((address) => on(address, 6379));
+  expect(await node.see(UP, ...sockets)).toEqual([
+    `cache passing${expected}`,
+    `redis passing${expected}`,
+  ]);
+});
+
+test('a service on docker0 says why it is out, unless it has another port or its peers are there', async () => {
+  const node = startNode();
+  const docker = on('172.17.0.1', 6379);
+  await node.see(UP, docker);
+  expect(node.roles.descriptor('redis').reason).toMatch(/^only this host .* 172\.17\.0\.1:6379$/);
+  expect(await node.see(UP, on('172.17.0.1', 6380), on('0.0.0.0', 6381))).toEqual([
+    'redis passing 0.0.0.0:6381',
+  ]);
+  node.gossipSockets = ['172.17.0.1:6768'];
+  expect(await node.see(UP, docker)).toEqual(['redis passing 172.17.0.1:6379']);
+});
+
+test.each([
+  ['alone', [], '[2001:db8::12]:6379 [::1]:6379'],
+  ['beside loopback', ['127.0.0.1'], '127.0.0.1:6379 [2001:db8::12]:6379 [::1]:6379'],
+  ['beside docker0', ['172.17.0.1'], '[2001:db8::12]:6379 [::1]:6379'],
+  ['beside an IPv4 wildcard', ['0.0.0.0'], '0.0.0.0:6379 [::]:6379'],
+])('an IPv6-only wildcard %s stands for no IPv4 address', async (_, others, expected) => {
+  const node = startNode();
+  node.ipv6OnlyPorts = [6379];
+  const sockets = ['::', ...others].map((address) => on(address, 6379));
+  expect(await node.see(UP, ...sockets)).toEqual([`redis passing ${expected}`]);
+});
+
+test('a real IPv6-only socket is distinguished from a dual-stack one, with one run of ss each', {
+  tags: ['linux'],
+}, async ({ skip }) => {
+  const host = createSystemHost(new FakeClock());
+  const hasSs = ['/usr/bin', '/usr/sbin', '/bin', '/sbin'].some((bin) => host.exists(`${bin}/ss`));
+  skip(!hasSs || !host.exists('/proc/net/tcp6'), 'needs ss and IPv6');
+  const ports: number[] = [];
+  for (const ipv6Only of [true, false]) {
+    const server = createServer().listen({ host: '::', port: 0, ipv6Only });
+    onTestFinished(() => new Promise((resolve) => server.close(resolve)));
+    await once(server, 'listening');
+    ports.push(server.address().port);
+  }
+  const run = vi.fn(host.run);
+  const listeners = new Listeners({ ...host, run });
+  const found: boolean[] = [];
+  for (const port of [...ports, ...ports]) found.push(await listeners.isIpv6Only(port));
+  expect(found).toEqual([true, false, true, false]);
+  expect(run).toHaveBeenCalledTimes(2);
 });
 
 test('an older server gets neither detected services nor the new fields of a role', async () => {
