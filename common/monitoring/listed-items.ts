@@ -54,6 +54,11 @@ export function parentOf(item: ListedItem): string | undefined {
   return name === undefined ? undefined : boundedName(name);
 }
 
+/** The systemd unit that this item is a part of, from its field `item_unit`. */
+export function unitOf(item: ListedItem): string | undefined {
+  return fieldOf(item, 'item_unit');
+}
+
 /** Why a skipped item has no result yet, from its field `pending_reason`. */
 export function pendingReasonOf(item: ListedItem): string | undefined {
   return fieldOf(item, 'pending_reason');

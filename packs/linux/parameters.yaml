@@ -114,7 +114,7 @@ disk_forecast_hours:
 units_ignored:
   type: strings
   default: []
-  help: Full names of systemd units to exclude from the services, enabled-units, failed-units, crash-loops, frozen, reloads and restart-required checks.
+  help: Full names of systemd units to exclude from the services, enabled-units, failed-units, crash-loops, frozen, reloads, restart-required, listeners, service-programs and user-services checks.
 apt_security_origins:
   type: strings
   default: []
@@ -127,7 +127,7 @@ service_learn_minutes:
   type: float
   default: 10
   min: 0
-  help: Minutes after which a running service that is not enabled is expected to keep running.
+  help: Minutes after which a service that is not enabled, or a service's port or program, is expected to stay.
 mount_learn_minutes:
   type: float
   default: 60

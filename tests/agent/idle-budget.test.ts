@@ -28,10 +28,10 @@ import { recordedHost } from '../support/recorded-host';
  */
 const BUDGETS = {
   filesOpened: 475,
-  filesExamined: 220,
+  filesExamined: 221,
   programsStarted: 2,
-  timersFired: 92,
-  checkRuns: 48,
+  timersFired: 95,
+  checkRuns: 51,
 };
 
 const RULES_INSPECTED_MAX = 33;

@@ -76,6 +76,30 @@ export const SAMPLES = {
   'linux.failed-units': { ...unit, cause: ['killed by signal 9'] },
   'linux.frozen': { ...unit, text: ['billing.service is frozen: its process is suspended'] },
   'linux.fstab': { name: ['/data'], problem: ['unmounted'] },
+  'linux.listeners': {
+    name: ['tcp/8080'],
+    item_title: ['port 8080'],
+    text: ['port 8080 of shop.service is open'],
+    missing: [{ 'tcp/8080': 'shop.service is running, but no longer listens on port 8080' }],
+  },
+  'linux.service-programs': {
+    name: ['supervisor.service/mailer'],
+    item_title: ['mailer'],
+    text: ['mailer is running in supervisor.service'],
+    missing: [
+      {
+        'supervisor.service/mailer':
+          'mailer is no longer running in supervisor.service: Supervisor reports FATAL',
+      },
+    ],
+  },
+  'linux.user-services': {
+    name: ['alice/shop.service'],
+    text: ['the user service alice/shop.service is running'],
+    missing: [
+      { 'alice/shop.service': 'the user service alice/shop.service is enabled but not running' },
+    ],
+  },
   'linux.mounts': { unreachable: [true], declared: [['/data']] },
   'linux.packages': {
     name: ['dpkg'],

@@ -47,24 +47,35 @@ export class SocketOwners {
   }
 }
 
-/** The oldest process that holds each socket, by inode. */
+interface SocketHolders {
+  /** The oldest process that holds each socket, by inode. */
+  readonly pids: ReadonlyMap<string, string>;
+  /** Its file descriptor, such as `/proc/7/fd/3`. */
+  readonly paths: ReadonlyMap<string, string>;
+  readonly isComplete: boolean;
+}
+
 export async function socketHolders(
   host: Host,
   inodes: ReadonlySet<string>,
-): Promise<{ pids: ReadonlyMap<string, string>; isComplete: boolean }> {
+): Promise<SocketHolders> {
   const wanted = new Set(inodes);
   const pids = new Map<string, string>();
+  const paths = new Map<string, string>();
   let links = 0;
   let isLimited = false;
-  for (const { pid, link, isLast } of openFiles(host)) {
+  for (const { pid, path, link, isLast } of openFiles(host)) {
     links += 1;
     isLimited ||= isLast || links >= LINKS_MAX;
     if (links % LINKS_AT_ONCE === 0) await setImmediate();
     const inode = socketInode(link);
-    if (inode !== undefined && wanted.delete(inode)) pids.set(inode, pid);
+    if (inode !== undefined && wanted.delete(inode)) {
+      pids.set(inode, pid);
+      paths.set(inode, path);
+    }
     if (wanted.size === 0 || links >= LINKS_MAX) break;
   }
-  return { pids, isComplete: !isLimited || wanted.size === 0 };
+  return { pids, paths, isComplete: !isLimited || wanted.size === 0 };
 }
 
 /** @param link such as `socket:[1060]` */
@@ -74,6 +85,7 @@ export function socketInode(link: string | undefined): string | undefined {
 
 interface OpenFile {
   readonly pid: string;
+  readonly path: string;
   readonly link: string | undefined;
   /** The process's remaining descriptors are skipped. */
   readonly isLast: boolean;
@@ -87,7 +99,8 @@ function* openFiles(host: Host): Generator<OpenFile> {
     const files = host.list(`/proc/${pid}/fd`);
     for (const [index, file] of files.slice(0, LINKS_OF_PROCESS_MAX).entries()) {
       const isLast = index + 1 === LINKS_OF_PROCESS_MAX && files.length > LINKS_OF_PROCESS_MAX;
-      yield { pid, link: host.readLink(`/proc/${pid}/fd/${file}`), isLast };
+      const path = `/proc/${pid}/fd/${file}`;
+      yield { pid, path, link: host.readLink(path), isLast };
     }
   }
 }

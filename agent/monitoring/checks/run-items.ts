@@ -13,6 +13,7 @@ import {
   parentOf,
   pendingReasonOf,
   standsForList,
+  unitOf,
 } from '@/common/monitoring/listed-items';
 import { CollectorAbsence } from '../expression/collector-scope';
 import type { CheckContexts } from './check-contexts';
@@ -91,7 +92,8 @@ export async function runItems(
   const names = new Set(enabled.map(({ name }) => name));
   const decided = new Set(outcomes.map(({ name }) => name));
   for (const item of known.filter(({ name }) => !decided.has(name))) {
-    if (names.has(item.name)) outcomes.push(...whileSkipped(item, rules));
+    if (names.has(item.name) || isPartOfOutage(item, deps))
+      outcomes.push(...whileSkipped(item, rules));
     else
       outcomes.push(await absence(entry, absenceRules(item, rules, listed, present), item, deps));
   }
@@ -268,6 +270,12 @@ async function absence(
   if (staysOpen(item, mode, isMissing)) return { is: 'unmeasured', name };
   if (mode !== 'ok' || !isRecovery(item, around.clock.wallMs())) return ended;
   return absent('ok', `${name} is OK`);
+}
+
+/** A pack's availability check already reports the unit that this item is a part of. */
+function isPartOfOutage(item: TrackedItem, { isCoveredUnit }: ItemRunDeps): boolean {
+  const unit = unitOf(item);
+  return unit !== undefined && isCoveredUnit(unit);
 }
 
 /** A pack's availability check already reports this unit. */

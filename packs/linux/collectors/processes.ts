@@ -5,7 +5,7 @@ import { perHost } from '../per-host';
 import { readPageSize } from '../processes/page-size';
 import type { ProcessOrigin } from '../processes/process-origin';
 import { ProcessOwners } from '../processes/process-owners';
-import { type KnownProcess, ProcessTable } from '../processes/process-table';
+import { type KnownProcess, processTable } from '../processes/process-table';
 
 type TopProcess = ProcessOrigin & {
   readonly pid: number;
@@ -38,7 +38,7 @@ export default defineCollector({
     const state = memory(host);
     state.owners.begin();
     state.pageSizeBytes ??= readPageSize(host);
-    const processes = [...(await state.table.update(host)).values()];
+    const processes = [...(await processTable(host).update(host)).values()];
     const show = (process: KnownProcess) => shown(host, process, state);
     return {
       kind: 'data',
@@ -53,12 +53,11 @@ export default defineCollector({
 });
 
 interface Memory {
-  readonly table: ProcessTable;
   readonly owners: ProcessOwners;
   pageSizeBytes?: number;
 }
 
-const memory = perHost<Memory>(() => ({ table: new ProcessTable(), owners: new ProcessOwners() }));
+const memory = perHost<Memory>(() => ({ owners: new ProcessOwners() }));
 
 const STATES = {
   R: 'running',

@@ -11,6 +11,7 @@ import { type Daemon, daemonsOf } from '../systemd/daemons';
 import { declaredServices } from '../systemd/declared-services';
 import { enabledServices, endedServices } from '../systemd/enabled-services';
 import { type EnabledUnit, enabledUnits } from '../systemd/enabled-units';
+import { shareServices } from '../systemd/latest-services';
 import { missingUnitFiles } from '../systemd/missing-unit-files';
 import { isRunningOrFailed, readUnits, type Unit } from '../systemd/read-units';
 import {
@@ -134,6 +135,8 @@ async function factsOf(context: CollectContext, all: readonly Unit[], links: Uni
   const declared = declaredServices(host, links, missing);
   const namesOf = (problems: readonly UnitProblem[]) =>
     problems.flatMap(({ name, cause }) => (cause === undefined ? [] : [name])).slice(0, 50);
+  const daemons = daemonsOf(context, units, declared);
+  shareServices(host, { daemons, declared, failed: namesOf(failures) });
   return {
     boot,
     failed_units: namesOf(failures),
@@ -147,7 +150,7 @@ async function factsOf(context: CollectContext, all: readonly Unit[], links: Uni
       failures.map((one) => (one.cause === undefined ? one : { ...one, boot })),
     ),
     loops: withinBytes(loops),
-    daemons: withinBytes(daemonsOf(context, units, declared).map((one) => ({ ...one, boot }))),
+    daemons: withinBytes(daemons.map((one) => ({ ...one, boot }))),
     declared_services: withinBytes([...declared.keys()].sort()),
     deleted_units: withinBytes(deleted, SHORT_LIST_BYTES_MAX),
     reloads: withinBytes(reloadFailures(listed), SHORT_LIST_BYTES_MAX),

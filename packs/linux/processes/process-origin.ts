@@ -17,10 +17,13 @@ export function readOrigin(host: Host, pid: number, name: string): ProcessOrigin
   const unit = /^.*\/([^/\n]+\.service)(?:\/|$)/m.exec(
     host.tryText(`/proc/${pid}/cgroup`) ?? '',
   )?.[1];
-  const script = INTERPRETER.test(name)
-    ? scriptOf((host.tryText(`/proc/${pid}/cmdline`) ?? '').split('\0').slice(1))
-    : undefined;
+  const script = readScript(host, pid, name);
   return { ...(script !== undefined && { script }), ...(unit !== undefined && { unit }) };
+}
+
+export function readScript(host: Host, pid: number, name: string): string | undefined {
+  if (!INTERPRETER.test(name)) return undefined;
+  return scriptOf((host.tryText(`/proc/${pid}/cmdline`) ?? '').split('\0').slice(1));
 }
 
 /** Reads only the first operand, because later ones are arguments of the script. */

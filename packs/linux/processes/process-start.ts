@@ -1,7 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
 import { parseProcessStat } from './process-stat';
 
-const TICK_MS = 10;
+export const TICK_MS = 10;
 /** The start time and the uptime are both rounded to a tick. */
 const ROUNDING_MS = 2 * TICK_MS;
 const CLOCK_STEP_MS_MIN = 5_000;
@@ -28,7 +28,7 @@ export function afterStartOf(host: Host, pid: string): (changedMs: number) => bo
 }
 
 /** `btime` has only whole seconds, but stays correct where LXC shortens the uptime. */
-function bootMs(host: Host): number {
+export function bootMs(host: Host): number {
   const uptimeMs = Number.parseFloat(host.readText('/proc/uptime')) * 1_000;
   const preciseMs = host.wallMs() - uptimeMs;
   const seconds = Number(/^btime (\d+)$/m.exec(host.tryText('/proc/stat') ?? '')?.[1] ?? Infinity);

@@ -4,6 +4,7 @@ export interface ProcessStat {
   readonly name: string;
   /** One letter: R running, S sleeping, D blocked, Z zombie, T or t stopped, I idle. */
   readonly state: string;
+  readonly parent: number;
   /** Total CPU time in hundredths of a second. */
   readonly ticks: number;
   readonly threads: number;
@@ -18,6 +19,7 @@ const PF_KTHREAD = 0x0020_0000;
 
 /** Field positions after the name, numbered as in the manual page. */
 const FIELD = {
+  parent: 4 - 3,
   flags: 9 - 3,
   utime: 14 - 3,
   stime: 15 - 3,
@@ -41,5 +43,6 @@ export function parseProcessStat(text: string): ProcessStat | undefined {
   if (!Number.isFinite(ticks + threads + startTicks + residentPages)) return undefined;
   const isKernel = (Number(fields[FIELD.flags]) & PF_KTHREAD) !== 0;
   const name = text.slice(open + 1, close);
-  return { name, state, ticks, threads, startTicks, residentPages, isKernel };
+  const parent = Number(fields[FIELD.parent]);
+  return { name, state, parent, ticks, threads, startTicks, residentPages, isKernel };
 }

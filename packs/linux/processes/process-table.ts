@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Host } from '@/agent/collectors/host';
+import { perHost } from '../per-host';
 import { type ProcessStat, parseProcessStat } from './process-stat';
 
 export interface KnownProcess extends ProcessStat {
@@ -37,6 +38,12 @@ export class ProcessTable {
   #known = new Map<number, KnownProcess>();
   #next = 0;
   #run = 0;
+  #updatedMs = Number.NEGATIVE_INFINITY;
+
+  /** The result of the last update, or of a new one if that is older. */
+  async recent(host: Host, ageMsMax: number): Promise<ReadonlyMap<number, KnownProcess>> {
+    return host.nowMs() - this.#updatedMs <= ageMsMax ? this.#known : await this.update(host);
+  }
 
   /** @returns all current, readable processes */
   async update(host: Host): Promise<ReadonlyMap<number, KnownProcess>> {
@@ -51,6 +58,7 @@ export class ProcessTable {
       readings += 1;
       if (readings % READINGS_AT_ONCE === 0) await setImmediate();
     }
+    this.#updatedMs = nowMs;
     return this.#known;
   }
 
@@ -88,6 +96,9 @@ export class ProcessTable {
     this.#known.set(pid, { ...stat, pid, readMs, cpuPercent });
   }
 }
+
+/** The table that collectors share. */
+export const processTable = perHost(() => new ProcessTable());
 
 function restOf({ isKernel, state, cpuPercent }: KnownProcess): Rest | undefined {
   if (isKernel) return KERNEL_WORKER;

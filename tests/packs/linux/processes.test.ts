@@ -41,6 +41,7 @@ describe('a line of stat', () => {
       const text = stat({ pid: 7, name, state: 'D', ticks: 42, threads: 3, start: 9, resident: 5 });
       expect(parseProcessStat(text)).toEqual({
         name,
+        parent: 1,
         state: 'D',
         ticks: 42,
         threads: 3,
