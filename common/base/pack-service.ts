@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { PROBE_REQUESTS, probeRequest } from './probe-requests';
 
 /** One DNS label. */
 export const serviceName = z
@@ -42,6 +43,8 @@ export function portParameter(declared: number | string): string | undefined {
   return typeof declared === 'string' ? PORT_PARAMETER.exec(declared)?.[1] : undefined;
 }
 
+const ports = z.preprocess((value) => [value].flat(), z.array(port).max(8));
+
 /** The key `service` of `pack.yaml`. */
 export const packService = z.strictObject({
   /** Its name in DNS. Default: the pack's. */
@@ -57,7 +60,14 @@ export const packService = z.strictObject({
     .regex(/^\w+(?:\.\w+)+$/, 'expected a collector and its key')
     .exactOptional(),
   /** Its usual TCP ports, in order of preference. */
-  port: z.preprocess((value) => [value].flat(), z.array(port).max(8)).default([]),
+  port: ports.default([]),
+  /** A request that is safe on the service's port, or the ports on which HTTP and HTTPS are. */
+  probe: z
+    .union(
+      [probeRequest, z.strictObject({ http: ports.exactOptional(), https: ports.exactOptional() })],
+      `expected one of ${PROBE_REQUESTS.join(', ')}, or ports such as { http: 80, https: 443 }`,
+    )
+    .exactOptional(),
 });
 
 export type PackService = z.output<typeof packService>;

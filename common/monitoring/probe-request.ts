@@ -1,6 +1,6 @@
 import { withEncodedSecrets } from './body-secrets';
 import { parseJsonAssertion } from './json-assertion';
-import type { Probe } from './probe';
+import type { MonitorProbe } from './probe';
 import {
   PROBE_SCHEMAS,
   type ProbeDefinition,
@@ -15,7 +15,7 @@ import type { ProbeSecrets } from './probe-secrets';
 import { PROBE_TYPES, type ProbeCapability } from './probe-types';
 
 /** The request for a monitor's probe: in the form of version 0.1.0 if that can express it. */
-export function probeOf(monitor: ProbeDefinition, secrets: ProbeSecrets = {}): Probe {
+export function probeOf(monitor: ProbeDefinition, secrets: ProbeSecrets = {}): MonitorProbe {
   const basic =
     monitor.slow === undefined && !isExtended(monitor) ? basicProbe(monitor) : undefined;
   if (basic !== undefined) return basic;
@@ -35,7 +35,9 @@ export function probeOf(monitor: ProbeDefinition, secrets: ProbeSecrets = {}): P
 }
 
 /** What an agent must support to run the probe. */
-export function capabilityFor(probe: Probe): ProbeCapability | 'monitors' | 'extended-probes' {
+export function capabilityFor(
+  probe: MonitorProbe,
+): ProbeCapability | 'monitors' | 'extended-probes' {
   if (probe.type !== 'definition') return 'monitors';
   const { definition } = probe;
   return isExtended(definition) ? 'extended-probes' : PROBE_TYPES[definition.type].capability;
@@ -51,7 +53,7 @@ function isExtended(definition: ProbeDefinition): boolean {
   );
 }
 
-function basicProbe(definition: ProbeDefinition): Probe | undefined {
+function basicProbe(definition: ProbeDefinition): MonitorProbe | undefined {
   const { type, target } = definition;
   const timeoutMs = durationMs(definition.timeout);
   switch (type) {
@@ -73,7 +75,7 @@ function basicProbe(definition: ProbeDefinition): Probe | undefined {
   }
 }
 
-function basicHttp(definition: ProbeOfType<'http'>, timeoutMs: number): Probe | undefined {
+function basicHttp(definition: ProbeOfType<'http'>, timeoutMs: number): MonitorProbe | undefined {
   const {
     type,
     target: url,
@@ -96,7 +98,7 @@ function basicHttp(definition: ProbeOfType<'http'>, timeoutMs: number): Probe | 
 }
 
 /** The inverse of `probeOf`. */
-export function definitionOfProbe(probe: Probe): ProbeDefinition {
+export function definitionOfProbe(probe: MonitorProbe): ProbeDefinition {
   if (probe.type === 'definition') return probe.definition;
   const parse = (target: string, fields: object = {}): ProbeDefinition =>
     probeDefinition.parse({

@@ -8,6 +8,7 @@ import {
   TEXT_LENGTH_MAX,
 } from './probe-definition';
 import { durationMs, HOST_FORM } from './probe-fields';
+import { RESPONSE_CLASSES, serviceProbe } from './service-probe';
 
 export const PROBES_PER_REQUEST = 100;
 /** The limit of agents of version 0.1.0. */
@@ -23,6 +24,7 @@ export const probe = z.discriminatedUnion('type', [
     definition: probeDefinition,
     secrets: z.record(z.string(), z.string()),
   }),
+  serviceProbe,
   // The basic forms of version 0.1.0.
   z.strictObject({
     type: z.literal('http'),
@@ -47,6 +49,7 @@ export const probe = z.discriminatedUnion('type', [
 ]);
 
 export type Probe = z.infer<typeof probe>;
+export type MonitorProbe = Exclude<Probe, { type: 'service' }>;
 
 /** Whether it may take so long that it must not delay other probes or requests. */
 export function isLongProbe(one: Probe | null): boolean {
@@ -58,6 +61,8 @@ export const probeResult = z.object({
   state: z.enum(RESULT_STATES),
   output: machineText(500),
   latencyMs: z.number().min(0).nullable(),
+  /** Only for the probe of a service. */
+  response: z.enum(RESPONSE_CLASSES).exactOptional(),
 });
 
 export type ProbeResult = z.infer<typeof probeResult>;

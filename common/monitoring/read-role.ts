@@ -7,6 +7,7 @@ import {
   summary,
 } from '@/common/base/definition-schema';
 import { serviceName, writtenPort } from '@/common/base/pack-service';
+import { type ProbeRequest, probeRequest } from '@/common/base/probe-requests';
 import { createPath, pathText } from '@/common/expression/path';
 import { ROLE_NEEDS_MAX } from './role';
 
@@ -22,6 +23,8 @@ export interface RoleDefinition {
   /** Its name in DNS, instead of its ID. */
   readonly name?: string;
   readonly port?: number;
+  /** The request that is safe on that port. */
+  readonly probe?: ProbeRequest;
   /** It has no condition, and passes while something listens on its port. */
   readonly needsListener?: boolean;
 }
@@ -45,6 +48,7 @@ export const ownRole = z.strictObject({
   group: line.max(1_024).optional(),
   name: serviceName.exactOptional(),
   port: writtenPort.exactOptional(),
+  probe: probeRequest.exactOptional(),
   healthy_if: expression.optional(),
   /** Accepts a single value instead of a list. */
   needs: z.preprocess(
@@ -63,6 +67,8 @@ export function readRole(file: RoleDocument): ReadRole {
   if (!read.success) return { problem: definitionProblem(read.error, 'a role', file.document) };
   const { group = '*', healthy_if: healthyIf, ...rest } = read.data;
   const role = { ...rest, group: group === '*' ? null : group };
+  if (rest.probe !== undefined && rest.port === undefined)
+    return { problem: { path: ['probe'], message: 'probe: add the port to send it to' } };
   if (healthyIf !== undefined) return { ...role, healthyIf };
   if (rest.port !== undefined) return { ...role, healthyIf: 'True', needsListener: true };
   const message = 'healthy_if: expected a condition, or a port that the service listens on';

@@ -4,6 +4,7 @@ import { PACK_LEVELS } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import type { Explanation } from '@/common/expression/explain';
 import { announcedService, SERVICE_HEALTHS } from '@/common/fleet/service-members';
+import { declaredProbe } from './service-probe';
 
 export const ROLE_HEALTHS = SERVICE_HEALTHS;
 export type RoleHealth = (typeof ROLE_HEALTHS)[number];
@@ -32,6 +33,8 @@ export const roleDescriptor = z.strictObject({
   reason: machineText(1_024),
   sinceMs: moment,
   ...announcedService.pick({ name: true, endpoints: true }).shape,
+  /** The requests that its pack declares safe. */
+  probes: z.array(declaredProbe).max(2).exactOptional(),
   /** A pack found it on the node. It affects neither alerts nor the order of changes. */
   isDetected: z.boolean().exactOptional(),
   /** A patch run has drained the node. */

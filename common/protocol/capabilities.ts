@@ -8,6 +8,7 @@ export const CAPABILITIES = {
   monitors: 'monitors',
   'probe-definitions': 'TLS monitors, authentication and other monitor options',
   'extended-probes': 'JSONPath, HTTP server names and timeouts over 10 s',
+  'service-probes': 'probes of services',
   exec: 'remote commands and logs',
   patching: 'patch runs',
   'patch-restart': 'finding and restarting services that use replaced files',

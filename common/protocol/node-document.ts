@@ -9,7 +9,7 @@ import { dashboardDescriptor } from '@/common/metrics/dashboard';
 import { checkDescriptor } from '@/common/monitoring/check-status';
 import { detectorDescriptor, nodeGroups } from '@/common/monitoring/detection';
 import { roleDescriptor } from '@/common/monitoring/role';
-import { ACCOUNTS_PROTOCOL, SERVICES_PROTOCOL } from './version';
+import { ACCOUNTS_PROTOCOL, SERVICE_PROBES_PROTOCOL, SERVICES_PROTOCOL } from './version';
 
 /**
  * A node's configuration documents, each reported in full on change. `check`, `detector`, `role`,
@@ -96,8 +96,10 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     const faults = readDocument('pack-faults', document.json)?.faults;
     return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
   }
-  if (protocol >= SERVICES_PROTOCOL) return document;
-  const older = withoutServiceFields(withoutRuleModes(document));
+  if (protocol >= SERVICE_PROBES_PROTOCOL) return document;
+  const unprobed = withoutFields(document, { role: ['probes'] });
+  if (protocol >= SERVICES_PROTOCOL) return unprobed;
+  const older = withoutFields(withoutRuleModes(unprobed), SERVICE_FIELDS);
   return protocol >= AUTOMATION_PROTOCOL ? older : withoutAutomationFields(protocol, older);
 }
 
@@ -133,8 +135,8 @@ const SERVICE_FIELDS: Partial<Record<DocumentKind, readonly string[]>> = {
   rules: ['services'],
 };
 
-function withoutServiceFields(document: NodeDocument): NodeDocument {
-  const newer = SERVICE_FIELDS[document.kind];
+function withoutFields(document: NodeDocument, names: typeof SERVICE_FIELDS): NodeDocument {
+  const newer = names[document.kind];
   if (newer === undefined) return document;
   const fields = Object.entries(Object(parseJson(document.json)));
   const older = fields.filter(([key]) => !newer.includes(key));

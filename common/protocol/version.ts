@@ -15,8 +15,9 @@
  *   the paths that generators write.
  * - 13: check traits and reason codes; detected services and their endpoints.
  * - 14: the account inventory.
+ * - 15: the safe requests of services.
  */
-export const PROTOCOL = 14;
+export const PROTOCOL = 15;
 export const PROTOCOL_MIN = 2;
 /**
  * The version in an agent's challenge request. A server rejects versions above its own, so this is
@@ -39,3 +40,6 @@ export const SERVICES_PROTOCOL = 13;
 
 /** The first version with the account inventory. */
 export const ACCOUNTS_PROTOCOL = 14;
+
+/** The first version with the safe requests of services. */
+export const SERVICE_PROBES_PROTOCOL = 15;

@@ -8,3 +8,4 @@ service:
   units: [memcached]
   programs: [memcached]
   port: "{{parameters.port}}"
+  probe: tcp

@@ -8,3 +8,4 @@ service:
   units: [mongod, mongodb]
   programs: [mongod, mongos]
   port: "{{parameters.port}}"
+  probe: tcp

@@ -8,3 +8,4 @@ service:
   units: [mariadb, mysql, mysqld]
   programs: [mariadbd, mysqld]
   port: "{{parameters.port}}"
+  probe: mysql

@@ -8,3 +8,4 @@ service:
   units: [nginx]
   programs: [nginx]
   port: [80, 443]
+  probe: { http: [80, 8080], https: [443, 8443] }

@@ -8,3 +8,4 @@ service:
   units: [nut-server]
   programs: [upsd]
   port: "{{parameters.port}}"
+  probe: tcp

@@ -8,3 +8,4 @@ service:
   units: [postfix, postfix@]
   programs: [master]
   port: 25
+  probe: smtp

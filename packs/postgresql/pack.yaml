@@ -8,3 +8,4 @@ service:
   units: [postgresql, postgresql@]
   programs: [postgres, postmaster]
   port: "{{parameters.port}}"
+  probe: tcp

@@ -8,3 +8,4 @@ service:
   units: [pveproxy]
   programs: [pveproxy]
   port: "{{parameters.port}}"
+  probe: tcp

@@ -8,3 +8,4 @@ service:
   units: [rabbitmq-server]
   programs: [beam.smp]
   port: [5672, 5671]
+  probe: tcp

@@ -8,4 +8,5 @@ service:
   units: [redis-server, redis, valkey-server, valkey]
   programs: [redis-server, valkey-server]
   port: "{{parameters.port}}"
+  probe: redis
   loopback_only: redis.loopback_only

@@ -2,9 +2,10 @@ import { memberId } from '@/common/fleet/member';
 import type { ProbedMonitor } from '@/common/monitoring/monitor';
 import { plainResult, quorumResult } from '@/common/monitoring/monitor-state';
 import type { MonitorResult, NodeProbeResult } from '@/common/monitoring/monitor-view';
-import type { Probe, ProbeResult } from '@/common/monitoring/probe';
+import type { MonitorProbe, ProbeResult } from '@/common/monitoring/probe';
 import { capabilityFor, probeOf } from '@/common/monitoring/probe-request';
 import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
+import type { ServiceProbe } from '@/common/monitoring/service-probe';
 import { CAPABILITIES, lacks } from '@/common/protocol/capabilities';
 import { NodeSelector, type ProbingDeps } from './node-selector';
 import { noResult, ProbeQueue } from './probe-queue';
@@ -64,8 +65,13 @@ export class Prober {
     return quorumResult(votes, monitor.quorum);
   }
 
+  /** Probes a service's member from one node. Never rejects. */
+  runOn(node: ProbingNode, probe: ServiceProbe): Promise<ProbeResult> {
+    return this.#queue.send(node, probe);
+  }
+
   /** A node that lacks `ping` or a CA file keeps its other monitors. */
-  #rankingFor(monitor: ProbedMonitor, probe: Probe): NodeRanking {
+  #rankingFor(monitor: ProbedMonitor, probe: MonitorProbe): NodeRanking {
     const key = `${monitor.type === 'ping'} ${capabilityFor(probe)} ${'ca' in monitor ? monitor.ca : ''}`;
     const ranking = this.#rankings.get(key) ?? {
       selector: new NodeSelector(this.#deps, capabilityFor(probe)),
@@ -77,7 +83,7 @@ export class Prober {
 
   async #probe(
     node: ProbingNode,
-    probe: Probe,
+    probe: MonitorProbe,
     { selector, preferred }: NodeRanking,
   ): Promise<NodeProbeResult> {
     const result = refusal(node, probe) ?? (await this.#queue.send(node, probe));
@@ -91,7 +97,7 @@ export class Prober {
 /** An older agent rejects a whole request if it does not know one of its probes. */
 function refusal(
   { name, isMissing, capabilities }: ProbingNode,
-  probe: Probe,
+  probe: MonitorProbe,
 ): ProbeResult | undefined {
   if (isMissing) return noResult('probing node not found; edit the monitor to choose another');
   const needed = capabilityFor(probe);

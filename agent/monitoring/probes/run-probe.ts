@@ -18,6 +18,7 @@ import { definitionOfProbe } from '@/common/monitoring/probe-request';
 import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
 import { checkHttp, checkTls, down } from './certificate-probes';
 import { ping } from './ping';
+import { probeService } from './probe-service';
 
 export type ProbeHost = Pick<Host, 'nowMs' | 'wallMs' | 'run' | 'platform' | 'tryText'>;
 
@@ -62,6 +63,7 @@ export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResu
 
 /** Rejects if this host cannot run the probe, which says nothing about the target. */
 async function measure(probe: Probe, secrets: ProbeSecrets, host: ProbeHost): Promise<ProbeResult> {
+  if (probe.type === 'service') return probeService(probe, () => host.nowMs());
   const definition = definitionOfProbe(probe);
   const run = prepare(definition, secrets, host);
   const signal = timeLimit(new AbortController().signal, durationMs(definition.timeout));

@@ -1,6 +1,7 @@
 import type { RootScope } from '@/common/expression/scope';
 import type { ServiceEndpoint } from '@/common/fleet/service-members';
 import type { RoleDescriptor, RoleHealth } from '@/common/monitoring/role';
+import type { DeclaredProbe } from '@/common/monitoring/service-probe';
 import type { CompiledRole } from './compiled-role';
 import type { FoundHealth } from './role-health';
 
@@ -15,6 +16,8 @@ export interface RoleEntry {
   reason: string;
   sinceMs: number;
   endpoints?: ServiceEndpoint[] | undefined;
+  /** Of a detected service. A defined role has its probe in its definition. */
+  readonly probes?: DeclaredProbe[];
 }
 
 export interface FoundStatus extends FoundHealth {
@@ -24,7 +27,8 @@ export interface FoundStatus extends FoundHealth {
 export function descriptorOf(entry: RoleEntry): RoleDescriptor {
   const { role, checks, health, reason, sinceMs, endpoints, isDetected } = entry;
   const { id, file, definition } = role;
-  const { name, port, needsListener } = definition;
+  const { name, port, needsListener, probe: request } = definition;
+  const probes = request && endpoints ? [{ request, endpoints }] : entry.probes;
   return {
     id,
     pack: file.pack,
@@ -40,6 +44,7 @@ export function descriptorOf(entry: RoleEntry): RoleDescriptor {
     sinceMs,
     ...(name !== undefined && { name }),
     ...(endpoints && { endpoints }),
+    ...(probes && { probes }),
     ...(isDetected && { isDetected }),
   };
 }

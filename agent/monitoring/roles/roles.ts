@@ -12,6 +12,7 @@ import {
   type RoleDescriptor,
   type RoleExplanation,
 } from '@/common/monitoring/role';
+import type { DeclaredProbe } from '@/common/monitoring/service-probe';
 import type { Evaluator } from '../expression/evaluator';
 import { checkScope, isNamed } from './check-scope';
 import { CHECKS_ROOT, compileRole } from './compiled-role';
@@ -197,13 +198,23 @@ export class Roles {
     return (await this.#deps.discovery?.reachable.narrow(status)) ?? status;
   }
 
+  async #narrowProbes(role: DetectedRole): Promise<DetectedRole> {
+    if (role.probes === undefined) return role;
+    const probes: DeclaredProbe[] = [];
+    for (const { request, endpoints } of role.probes) {
+      const narrowed = await this.#narrow({ health: role.health, reason: '', endpoints });
+      probes.push({ request, endpoints: narrowed.endpoints });
+    }
+    return { ...role, probes };
+  }
+
   async #detect(present: readonly PresentService[], listeners: readonly Listener[]): Promise<void> {
     const hadCarried = this.#deps.discovery?.memory.isEmpty === false;
     const found = await this.#detection?.find(present, listeners, (parameters, reports) =>
       this.#surroundings({ parameters }, reports),
     );
     const narrowed: DetectedRole[] = [];
-    for (const one of found ?? []) narrowed.push(await this.#narrow(one));
+    for (const one of found ?? []) narrowed.push(await this.#narrowProbes(await this.#narrow(one)));
     if (found === undefined || this.#stopped) return;
     const before = this.#detected;
     const entries = narrowed.map((detected): RoleEntry => {

@@ -16,8 +16,9 @@ import type { Language } from '@/common/expression/parser';
 import { createPath, pathText } from '@/common/expression/path';
 import type { RootScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
-import { ENDPOINTS_MAX } from '@/common/fleet/service-members';
+import { ENDPOINTS_MAX, type ServiceEndpoint } from '@/common/fleet/service-members';
 import type { CheckReport } from '@/common/monitoring/check-report';
+import type { DeclaredProbe } from '@/common/monitoring/service-probe';
 import { type CompiledRole, compileRole } from './compiled-role';
 import { findEndpoints, type Listener, type SocketSigns } from './listeners';
 import type { FoundStatus, RoleEntry } from './role-entry';
@@ -26,7 +27,8 @@ import { roleHealth } from './role-health';
 export type DetectingPack = Pick<Pack, 'name' | 'parameters'> &
   Partial<Pick<Pack, 'manifest' | 'level' | 'directories'>>;
 
-export type DetectedRole = Pick<RoleEntry, 'role' | 'checks' | 'parameters'> & FoundStatus;
+export type DetectedRole = Pick<RoleEntry, 'role' | 'checks' | 'parameters' | 'probes'> &
+  FoundStatus;
 
 export type ContextOf = (
   parameters: RootScope,
@@ -122,7 +124,8 @@ export class ServiceDetection {
     const reason = clipped(`${report.id} is ${report.state}: ${report.output}`, 1_024);
     const health = isUnknown ? ({ health: 'unknown', reason } as const) : found;
     const status = withoutRefusedClients({ endpoints, ...health }, service, context);
-    return { role, parameters, checks: [report.id], ...status };
+    const probes = declaredProbes(pack, service, status.endpoints ?? [], listeners);
+    return { role, parameters, checks: [report.id], ...status, ...(probes && { probes }) };
   }
 
   #discover(pack: DetectingPack, contextOf: ContextOf): DetectedRole[] {
@@ -179,6 +182,23 @@ function withoutRefusedClients(
   if (typeof reason !== 'string' || reason === '' || port === undefined) return status;
   const endpoints = [{ address: '127.0.0.1', port }];
   return { ...status, endpoints, reason: status.reason || clipped(reason, 1_024) };
+}
+
+/** A proxy may forward any protocol, so HTTP is safe only on the ports that its pack names. */
+function declaredProbes(
+  pack: DetectingPack,
+  service: PackService,
+  endpoints: ServiceEndpoint[],
+  listeners: readonly Listener[],
+): DeclaredProbe[] | undefined {
+  const { probe } = service;
+  if (probe === undefined) return undefined;
+  if (typeof probe === 'string') return [{ request: probe, endpoints }];
+  return (['http', 'https'] as const).map((request) => {
+    const signs = socketSigns(pack, { ...service, port: probe[request] ?? [] });
+    const declared = listeners.filter(({ port }) => signs.ports.includes(port));
+    return { request, endpoints: findEndpoints(declared, signs) };
+  });
 }
 
 function socketSigns({ parameters }: DetectingPack, { port, programs }: PackService): SocketSigns {

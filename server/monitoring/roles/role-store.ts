@@ -65,7 +65,7 @@ const LIST = `
   ORDER BY count(*) FILTER (WHERE NOT "isOld" AND health = 'failing') = 0, key LIMIT $2`;
 
 /** The definition without per-node fields. Its path depends on the agent's data directory. */
-const DEFINITION = `(json - '{health,reason,sinceMs,checks,endpoints,isDraining,path}'::text[])`;
+const DEFINITION = `(json - '{health,reason,sinceMs,checks,endpoints,probes,isDraining,path}'::text[])`;
 
 const definitionForm = roleDescriptor.omit({
   health: true,

@@ -19,7 +19,7 @@ type Mapping = Readonly<Record<string, unknown>>;
 const ADDED_KEYS: Readonly<Record<string, readonly string[]>> = {
   manifest: ['service', 'discovered_services'],
   checks: ['traits', 'explained_by', 'reason_code'],
-  roles: ['name', 'port'],
+  roles: ['name', 'port', 'probe'],
 };
 
 /**
@@ -39,7 +39,7 @@ export function newerSyntax({ path, text }: PackFileText, secrets: readonly stri
   const added = ADDED_KEYS[path.endsWith('/pack.yaml') ? 'manifest' : kind];
   if (added === undefined && !['parameters', 'generators', 'compliance'].includes(kind)) return [];
   const content: Mapping = Object(ifValid(() => parseYamlValue(path, text)));
-  if (added !== undefined) return added.filter((key) => key in content);
+  if (added !== undefined) return [...added.filter((key) => key in content), ...inService(content)];
   if (kind === 'parameters') return [...new Set(Object.values(content).flatMap(inParameter))];
   const keys = kind === 'generators' ? inGenerator(content) : inRuleFile(content);
   return [...new Set(keys), ...secretsIn(ifValid(() => JSON.stringify(content)) ?? '')];
@@ -47,6 +47,10 @@ export function newerSyntax({ path, text }: PackFileText, secrets: readonly stri
 
 function keysBeyond(known: string, value: unknown): string[] {
   return Object.keys(Object(value)).filter((key) => !known.split(' ').includes(key));
+}
+
+function inService({ service }: Mapping): string[] {
+  return 'probe' in Object(service) ? ['probe'] : [];
 }
 
 function inParameter(written: unknown): string[] {

@@ -31,6 +31,7 @@ const GENERATIONS: readonly Generation[] = [
     lacks: 'independent-steps',
     isUnknown: (syntax) => Object.hasOwn(changeKeys, syntax),
   },
+  { has: ['ordered-rules'], lacks: 'service-probes', isUnknown: (syntax) => syntax === 'probe' },
 ];
 
 /** Warnings for each file of a changed pack that is too new for an agent of the scope. */

@@ -351,6 +351,21 @@ test('a real IPv6-only socket is distinguished from a dual-stack one, with one r
   expect(run).toHaveBeenCalledTimes(2);
 });
 
+test('a role announces its safe request with the sockets that clients can reach', async () => {
+  const node = startNode({ shop: { summary: 'Shop', port: 8080, probe: 'http' } });
+  node.ipv6OnlyPorts = [6379];
+  await node.see(UP, on('::', 6379), on('0.0.0.0', 8080, 'shopd'));
+  const roles = node.roles.services();
+  expect(roles.map(({ probes: [one] }) => [one.request, ...one.endpoints.map(targetText)])).toEqual(
+    [
+      ['http', '0.0.0.0:8080'],
+      ['redis', '[2001:db8::12]:6379', '[::1]:6379'],
+    ],
+  );
+  const older = documentForProtocol(14, { kind: 'role', key: '', json: JSON.stringify(roles[0]) });
+  expect(JSON.parse(older.json)).toEqual({ ...roles[0], probes: undefined });
+});
+
 test('an older server gets neither detected services nor the new fields of a role', async () => {
   const node = startNode({ web: { summary: 'A', name: 'web', port: 80 } });
   await node.see(UP, on('0.0.0.0', 6379));
