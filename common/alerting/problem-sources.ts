@@ -10,6 +10,8 @@ interface SourceTraits {
   readonly page?: (name: string) => string;
   /** They may concern any node, although no node has such a check. */
   readonly mayNameNode?: boolean;
+  /** They concern one node, and join its faults and are inhibited as its checks are. */
+  readonly isLikeCheck?: boolean;
   /** Their end is not a measured OK. Completes "… is". */
   readonly endedState?: string;
   /** They are notified once, however long they last. */
@@ -26,6 +28,13 @@ const PROMETHEUS = {
 /** The sources whose problems are stored with the kind `external`. */
 const EXTERNAL_SOURCES = {
   monitor: { prefix: 'monitors.', page: (name) => `/monitors/${encodeURIComponent(name)}` },
+  reachability: {
+    prefix: 'reachability.',
+    label: (name) => `the reachability of ${name}`,
+    page: (name) => `/cluster/services/${encodeURIComponent(name)}`,
+    mayNameNode: true,
+    isLikeCheck: true,
+  },
   'metric-rule': { prefix: 'rules.', ...PROMETHEUS },
   alertmanager: { prefix: 'alertmanager.', ...PROMETHEUS },
   channel: {
@@ -89,6 +98,12 @@ export function sourceOf({ kind, check, causes }: Stored): SourceName {
   if (kind === 'check') return 'check';
   if (kind === 'node') return causes?.[0]?.startsWith(deviceCause('')) ? 'device' : 'node';
   return sourceOfCheck(check ?? '') ?? 'alertmanager';
+}
+
+/** Whether it is a node's check, or is grouped and inhibited like one. */
+export function isLikeCheck(condition: Stored): boolean {
+  if (condition.kind !== 'external') return condition.kind === 'check';
+  return traitsOf(sourceOf(condition)).isLikeCheck === true;
 }
 
 /** The source that a check name in a route, silence or address refers to, if any. */

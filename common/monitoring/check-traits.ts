@@ -21,6 +21,8 @@ export function pickResultCodes(source: ResultCodes | null): ResultCodes {
 
 export const ITEM_KINDS = ['unit', 'container', 'collector', 'rule', 'agent-problem'] as const;
 export const PATCH_ACTIONS = ['update', 'restart', 'reboot'] as const;
+/** Why the probes of a service fail: HTTP 5xx, no timely HTTP response on its own node, or a closed port. */
+export const PROBE_REASONS = ['http-error', 'http-timeout', 'not-listening'] as const;
 export const EXPLANATIONS_MAX = 20;
 
 /** Another check of the node whose problem is the cause of this one's. */
@@ -57,6 +59,8 @@ export const checkTraits = z.object({
   explainedBy: z.array(explanationRule).max(EXPLANATIONS_MAX).readonly().exactOptional(),
   /** Its problem is the cause of other checks' unknown results with these reason codes. */
   explainsUnknown: z.array(machineText(64, 1)).max(EXPLANATIONS_MAX).readonly().exactOptional(),
+  /** Its problem is the cause of failed probes of the node's services, with these reason codes. */
+  explainsProbes: z.array(machineText(64, 1)).max(EXPLANATIONS_MAX).readonly().exactOptional(),
 });
 
 export type CheckTraits = Readonly<z.infer<typeof checkTraits>>;

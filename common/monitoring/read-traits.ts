@@ -8,6 +8,7 @@ import {
   type ExplanationRule,
   ITEM_KINDS,
   PATCH_ACTIONS,
+  PROBE_REASONS,
   REASON_CODE_FORM,
 } from './check-traits';
 
@@ -37,6 +38,7 @@ export const meaningKeys = z.object({
       resolved_by: z.enum(PATCH_ACTIONS).optional(),
       units: unitNames.optional(),
       explains_unknown: z.array(code).max(EXPLANATIONS_MAX).optional(),
+      explains_probes: z.array(z.enum(PROBE_REASONS)).max(PROBE_REASONS.length).optional(),
     })
     .optional(),
   explained_by: z.array(explanation).max(EXPLANATIONS_MAX).optional(),
@@ -58,6 +60,7 @@ export function readTraits(own: MeaningKeys, inherited: MeaningKeys): CheckTrait
     resolvedBy: traits.resolved_by,
     units: traits.units,
     explainsUnknown: traits.explains_unknown,
+    explainsProbes: traits.explains_probes,
     explainedBy: (own.explained_by ?? inherited.explained_by)?.map(readExplanation),
   });
 }

@@ -38,6 +38,8 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
       loopback_only: "A collector's fact that says why the service refuses other hosts.",
       programs: 'Process names. Their listening TCP sockets give the address.',
       port: 'A port, a parameter such as "{{parameters.port}}", or a list in order of preference.',
+      probe:
+        'The request that other nodes may safely send to that port, or the ports for http and https.',
     }),
     discovered_services: "A collector's list of further services, such as docker.services.",
   },
@@ -106,6 +108,7 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
       resolved_by: 'The step of a patch run that ends its warning.',
       units: 'Systemd units that fail together with it.',
       explains_unknown: "Reason codes of other checks' unknown results that its problem causes.",
+      explains_probes: "The failures of the node's service probes that its problem causes.",
     }),
   },
   watch: {
@@ -144,6 +147,7 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
     group: IF_GROUP,
     name: "Name in DNS. Default: the role's ID.",
     port: 'TCP port. Without healthy_if, a member is healthy while something listens on it.',
+    probe: 'The request that other nodes may safely send to that port.',
     healthy_if: "Health condition, such as {{checks.shop.queue.state}} == 'ok'.",
     needs:
       "Services that it depends on, such as db.main. Their failure inhibits this one's alerts.",

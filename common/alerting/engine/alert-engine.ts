@@ -1,4 +1,5 @@
 import { byWorst, type Condition, subjectName } from '../alert';
+import { isLikeCheck } from '../problem-sources';
 import type { Acknowledgement } from '../silence';
 import { Dependencies } from './alert-dependencies';
 import type { AlertEffects, SavedAlerts } from './alert-effects';
@@ -87,7 +88,7 @@ export class AlertEngine {
     const known = this.#subjects.find(condition.key);
     const [before, observed] = [known?.condition, known?.observed];
     const subject = this.#subjects.note(condition, nowMs, this.#parents.isChild(condition.key));
-    if (subject !== undefined || known?.observed !== observed)
+    if (subject !== undefined || known?.observed !== observed || known?.incident?.dueMs === 0)
       this.#nextMs = Math.min(this.#nextMs, nowMs + OBSERVE_MS);
     if (subject === undefined) return;
     const { nodeId } = condition;
@@ -248,7 +249,7 @@ export class AlertEngine {
   /** A hidden check or child may be failing because of its node or parent, so it opens no incident. */
   #join(nowMs: number): void {
     const isHidden = (one: Condition) =>
-      one.kind === 'check'
+      isLikeCheck(one)
         ? this.#reach.hiding(one) !== null
         : this.#parents.find(one.key) !== undefined;
     const neededBy = (subject: Subject) => this.#needs.explaining(subject)?.role ?? null;

@@ -1,3 +1,4 @@
+import { isLikeCheck } from '../problem-sources';
 import type { SavedAlerts } from './alert-effects';
 import {
   burstCause,
@@ -70,7 +71,7 @@ export class IncidentRegistry {
   /** Adds a further symptom of a service that has just failed to the incident of that failure. */
   #joinFault(subject: Subject, nowMs: number): boolean {
     const { condition } = subject;
-    if (condition.kind !== 'check') return false;
+    if (!isLikeCheck(condition)) return false;
     for (const incident of this.#incidents.values()) {
       const symptoms = incident.symptomsLike(condition);
       if (symptoms.length === 0) continue;

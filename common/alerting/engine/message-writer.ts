@@ -7,6 +7,7 @@ import type {
   MessageKind,
   MessageSource,
 } from '../alert-message';
+import { isLikeCheck, pageOfCheck } from '../problem-sources';
 import type { AlertSettings } from './alert-settings';
 import { detailed } from './detailed';
 import type { NotificationLog } from './notification-log';
@@ -190,14 +191,20 @@ function unchanged({ condition, severity }: Named): Notified {
   return { condition, name: condition.nodeName, from: severity, to: severity };
 }
 
+function pageOf(condition: Condition): string | null {
+  const { kind, nodeId, check, monitor } = condition;
+  if (monitor !== undefined) return `/monitors/${monitor.name}`;
+  if (kind === 'external' && isLikeCheck(condition)) return pageOfCheck(check ?? '') ?? null;
+  return nodeId && `/nodes/${encodeURIComponent(nodeId)}${kind === 'check' ? '/checks' : ''}`;
+}
+
 function writeChange(
   { condition, from, to, isGone }: Notified,
   url: MessageSource['url'],
 ): MessageChange {
   const { kind, nodeId, nodeName, zone, groups, check, sinceMs, text, isFlapping } = condition;
-  const path = `/nodes/${encodeURIComponent(nodeId ?? '')}${kind === 'check' ? '/checks' : ''}`;
   const { item, monitor, isAgentStopped } = condition;
-  const page = monitor === undefined ? nodeId && path : `/monitors/${monitor.name}`;
+  const page = pageOf(condition);
   const own = condition.link?.startsWith(`${url}/`) ? condition.link : null;
   const link = url === null || page === null ? own : `${url}${page}`;
   const place = { kind, nodeId, nodeName, zone, groups, check };

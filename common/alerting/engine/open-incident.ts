@@ -1,5 +1,6 @@
 import { grouped } from '@/common/base/grouped';
 import { type Condition, isOtherVariant, isWorse, type Severity, subjectName } from '../alert';
+import { isLikeCheck } from '../problem-sources';
 import type { Acknowledgement } from '../silence';
 import type { Incident, IncidentSubject } from './incident';
 import { hasMoved } from './merge-saved';
@@ -88,9 +89,9 @@ export class OpenIncident {
   }
 
   #add(subject: Subject): void {
-    const { key, nodeId, kind } = subject.condition;
+    const { key, nodeId } = subject.condition;
     this.subjects.set(key, subject);
-    if (kind !== 'check') return;
+    if (!isLikeCheck(subject.condition)) return;
     this.#keys.set(nodeId, (this.#keys.get(nodeId) ?? new Set()).add(key));
     if (declaresRelations(subject.condition))
       this.#relatedKeys.set(nodeId, (this.#relatedKeys.get(nodeId) ?? new Set()).add(key));
@@ -98,7 +99,7 @@ export class OpenIncident {
 
   /** The subjects, failing or ended, that are other symptoms of the same fault. */
   symptomsLike(condition: Condition): readonly Subject[] {
-    if (condition.kind !== 'check' || !this.#keys.has(condition.nodeId)) return NO_SUBJECTS;
+    if (!isLikeCheck(condition) || !this.#keys.has(condition.nodeId)) return NO_SUBJECTS;
     const keys = declaresRelations(condition) ? this.#keys : this.#relatedKeys;
     return [...(keys.get(condition.nodeId) ?? [])]
       .flatMap((key) => this.subjects.get(key) ?? [])
@@ -126,6 +127,8 @@ export class OpenIncident {
     if (condition.severity !== 'ok' && condition.text !== before.text) this.isChanged = true;
     if (condition.continuedItems?.length !== before.continuedItems?.length) this.isChanged = true;
     if (!isPlacedAlike(condition, before)) this.dueMs = 0;
+    // Another reason may no longer be covered by the fault that was notified.
+    if (condition.reasonCode !== before.reasonCode) this.dueMs = 0;
   }
 
   /** Clears a non-sticky acknowledgement when a subject worsens or is added. */

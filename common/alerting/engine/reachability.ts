@@ -1,4 +1,5 @@
 import type { Condition } from '../alert';
+import { isLikeCheck } from '../problem-sources';
 import type { AlertFleet } from './alert-settings';
 import { OutageRegistry } from './outage-registry';
 import type { Suppression } from './suppression';
@@ -18,9 +19,10 @@ export class Reachability {
     this.relays = relays;
   }
 
-  hiding({ kind, nodeId, zone }: Condition): Hidden | null {
-    if (nodeId === null || kind === 'external') return null;
-    if (kind === 'check') {
+  hiding(condition: Condition): Hidden | null {
+    const { kind, nodeId, zone } = condition;
+    if (nodeId === null || (kind === 'external' && !isLikeCheck(condition))) return null;
+    if (kind !== 'node') {
       const outage = this.nodes.find(nodeId);
       if (outage?.untilMs === null) return NODE_DOWN;
       if (outage !== undefined) return { by: 'node-returned', untilMs: outage.untilMs };

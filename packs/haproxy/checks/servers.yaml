@@ -12,3 +12,5 @@ critical_output: "HAProxy: {{item.text}}"
 attempts: 2
 explained_by:
   - { check: linux.frozen, critical: true }
+traits:
+  explains_probes: [http-error]

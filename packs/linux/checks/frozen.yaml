@@ -15,3 +15,4 @@ forget_if: >-
 attempts: 2
 traits:
   item_kind: unit
+  explains_probes: [http-timeout]

@@ -17,3 +17,4 @@ attempts: 2
 traits:
   names_subject: true
   gates_changes: false
+  explains_probes: [not-listening]

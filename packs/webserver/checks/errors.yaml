@@ -28,6 +28,7 @@ unknown_output: "{{item.problem}}"
 attempts: 3
 traits:
   intermittent: true
+  explains_probes: [http-error, http-timeout]
 explained_by:
   - { check: linux.frozen, critical: true }
   - check: nginx.answers
