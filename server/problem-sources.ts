@@ -7,6 +7,7 @@ import { ruleProblems } from './metric-rules/rule-alerts';
 import { sampleStoreProblems } from './metrics/victoria/store-status';
 import { setupProblems } from './monitoring/collectors/setup-problems';
 import { monitorProblems } from './monitors/monitor-problems';
+import { reachabilityProblems } from './monitors/services/reachability-problems';
 import { rollbackProblems } from './packs/rollouts/rollback-problems';
 import { deploymentProblems } from './packs/status/deployment-problems';
 import { patchRunProblems, patchScheduleProblems } from './patching/patch-problems';
@@ -22,6 +23,7 @@ export const PROBLEM_SOURCES: readonly ProblemSource[] = [
   sampleStoreProblems,
   rollbackProblems,
   monitorProblems,
+  reachabilityProblems,
   deploymentProblems,
   patchRunProblems(),
   patchScheduleProblems(),

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { portNumber, serviceName } from '@/common/base/pack-service';
+import { probeRequest } from '@/common/base/probe-requests';
 
 /** The form for a new service. */
 export const enteredService = z.strictObject({
@@ -8,6 +9,8 @@ export const enteredService = z.strictObject({
   /** A group set expression; empty for all nodes. */
   group: z.string().max(1_024).default(''),
   port: portNumber,
+  /** The request with which other nodes probe that port. Without one, they do not. */
+  probe: probeRequest.exactOptional(),
   /** A check that must be OK or warning; empty if a listening port is enough. */
   check: z
     .string()

@@ -14,6 +14,8 @@ export interface RoleCounts {
   readonly unknown: number;
   /** Stale nodes, whose health is not current. */
   readonly silent: number;
+  /** Those of the passing members that no longer respond to probes as usual. Absent for none. */
+  readonly probeFailures?: number;
 }
 
 /** Summary of a role. */
@@ -63,6 +65,8 @@ export interface RoleMember extends NodeSigns, MemberDecision {
   readonly endpoints: readonly ServiceEndpoint[];
   /** DNS and templates know only members that gossip. */
   readonly isGossiping: boolean;
+  /** How its probes fail, although it may serve. Absent if they do not. */
+  readonly probeFailure?: string;
 }
 
 /** One version of a role's definition. */

@@ -10,6 +10,9 @@ import {
 } from '@/common/monitoring/monitor-input';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 
+/** A service's name, or the ID of its role. */
+const serviceRef = z.string().min(1).max(200);
+
 export const monitorRouter = router({
   /** List monitors with their status and uptime. */
   list: viewerProcedure.query(({ ctx }) => ctx.services.monitors.list(ctx.actor)),
@@ -69,6 +72,16 @@ export const monitorRouter = router({
   remove: operatorProcedure
     .input(z.strictObject({ name: monitorName }))
     .mutation(({ ctx, input }) => ctx.services.monitors.remove([input.name], ctx.actor)),
+
+  /** List how other nodes reach each member of a service. */
+  reachability: viewerProcedure
+    .input(z.strictObject({ service: serviceRef }))
+    .query(({ ctx, input }) => ctx.services.reachability.list(input.service)),
+
+  /** Accept how a service's member responds now. Its alert closes, and the probes learn again. */
+  forgetReachability: operatorProcedure
+    .input(z.strictObject({ service: serviceRef, nodeId: nodeRef }))
+    .mutation(({ ctx, input }) => ctx.services.reachability.forget(input.service, input.nodeId)),
 
   /** Probe a target once, without saving anything. */
   test: operatorProcedure

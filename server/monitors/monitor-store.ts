@@ -128,7 +128,7 @@ export async function saveMonitorEvents(sql: Sql, events: readonly MonitorEvent[
 }
 
 /** One title that PostgreSQL cannot store must not fail the whole batch. */
-function storableJson(rows: readonly object[]): string {
+export function storableJson(rows: readonly object[]): string {
   return JSON.stringify(rows, (_, value: unknown) =>
     typeof value === 'string' ? storable(value) : value,
   );

@@ -16,6 +16,11 @@ import {
   type ParentServiceDeps,
 } from './parents/parent-service';
 import { Prober } from './prober';
+import { ReachabilityJob } from './services/reachability-job';
+import {
+  createReachabilityService,
+  type ReachabilityService,
+} from './services/reachability-service';
 
 type MonitorsModuleDeps = Omit<
   MonitorJobDeps & MonitorSecretsDeps & MonitorServiceDeps & ParentServiceDeps & ProbingDeps,
@@ -25,9 +30,10 @@ type MonitorsModuleDeps = Omit<
 export interface MonitorServices {
   readonly monitors: MonitorService;
   readonly parents: ParentService;
+  readonly reachability: ReachabilityService;
 }
 
-/** Monitors, heartbeats and parents. */
+/** Monitors, heartbeats, parents and the probes of services. */
 export function openMonitorsModule(given: MonitorsModuleDeps): {
   services: MonitorServices;
 } {
@@ -37,9 +43,10 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
     monitorSecrets: new MonitorSecrets(given),
     prober: new Prober(given),
   };
+  const claim = given.claims.claim('monitors');
   const job = new MonitorJob({
     ...parts,
-    claim: given.claims.claim('monitors'),
+    claim,
     probe: async (name, definition) =>
       parts.prober.run(
         await parts.monitorSecrets.withEncoding(name, definition),
@@ -48,6 +55,9 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
   });
   job.start();
   given.lifecycle.onStop(() => job.stop());
+  const services = new ReachabilityJob({ ...parts, claim });
+  services.start();
+  given.lifecycle.onStop(() => services.stop());
   given.lifecycle.onExpire('removed monitors', (nowMs) => expireMonitors(parts, nowMs));
   const deps = { ...parts, wake: (name?: string) => job.refresh(name) };
   const monitors = createMonitorService(deps);
@@ -55,6 +65,7 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
     services: {
       monitors,
       parents: createParentService({ ...deps, monitors }),
+      reachability: createReachabilityService(given),
     },
   };
 }

@@ -42,13 +42,13 @@ export const DISCOVERY_COMMANDS: readonly Command[] = [
       if (options.json) return out.json(members);
       out.table(
         ['node', 'address', 'status'],
-        members.map(({ name, targets, endpoints, excludedBy, reason }) => [
+        members.map(({ name, targets, endpoints, excludedBy, reason, probeFailure }) => [
           name,
           preferredTargets(targets.length > 0 ? targets : endpoints)
             .map(targetText)
             .join(', '),
           excludedBy === null
-            ? 'serving'
+            ? ['serving', probeFailure].filter(Boolean).join(', but ')
             : `out: ${[EXCLUSION_TEXTS[excludedBy], reason].filter(Boolean).join('; ')}`,
         ]),
       );

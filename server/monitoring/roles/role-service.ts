@@ -42,7 +42,9 @@ export function createRoleService({ roles, clock, ask }: RoleServiceDeps) {
         .map(([name, candidates]) => serviceRow(name, decideMembers(candidates)))
         .sort(
           (one, other) =>
-            Math.sign(other.failing) - Math.sign(one.failing) || (one.name < other.name ? -1 : 1),
+            Math.sign(other.failing) - Math.sign(one.failing) ||
+            Math.sign(other.probeFailures ?? 0) - Math.sign(one.probeFailures ?? 0) ||
+            (one.name < other.name ? -1 : 1),
         );
     },
   });

@@ -26,6 +26,7 @@ export interface ReportedCandidate extends ServiceCandidate {
   readonly signs: NodeSigns;
   readonly isLive: boolean;
   readonly isGossiping: boolean;
+  readonly probeFailure: string | null;
 }
 
 interface CandidateRow extends StoredStatusFields {
@@ -35,6 +36,7 @@ interface CandidateRow extends StoredStatusFields {
   readonly role: Omit<RoleDescriptor, 'path' | 'healthyIf' | 'checks'>;
   readonly isLive: boolean;
   readonly isRestarting: boolean;
+  readonly probeFailure: string | null;
   readonly gossipAddresses: readonly string[];
   readonly hostAddresses: readonly string[];
 }
@@ -62,10 +64,13 @@ export async function findCandidates(
 ): Promise<ReportedCandidate[]> {
   const { rows } = await sql.query<CandidateRow>(
     `SELECT "Node".id AS "nodeId", "Node".name AS "nodeName", ${ZONE_OF_NODE} AS zone,
-       ${statusColumns('"Node"')}, doc.json - '{path,healthyIf,checks}'::text[] AS role,
+       ${statusColumns('"Node"')}, doc.json - '{path,healthyIf,checks,probes}'::text[] AS role,
        ${IS_LIVE} AS "isLive", CASE WHEN ${IS_LIVE} THEN false ELSE ${IS_RESTARTING} END AS "isRestarting",
-       ${GOSSIP_ADDRESSES} AS "gossipAddresses", "lastAddress" || addresses AS "hostAddresses"
+       ${GOSSIP_ADDRESSES} AS "gossipAddresses", "lastAddress" || addresses AS "hostAddresses",
+       probed.status -> 'problem' ->> 'title' AS "probeFailure"
      FROM "NodeDocument" doc JOIN "Node" ON "Node".id = doc."nodeId"
+       LEFT JOIN "ServiceReachability" probed
+         ON probed."hasProblem" AND (probed."nodeId", probed."roleId") = (doc."nodeId", doc.key)
      WHERE doc.kind = 'role' AND doc.key <> '${ALL_KEYS}' AND doc.json ->> 'health' IS NOT NULL
        AND ($3::text IS NULL OR coalesce(doc.json ->> 'name', doc.key) = $3)
      ORDER BY doc.key, lower("Node".name), "Node".id`,
@@ -81,6 +86,7 @@ function candidateOf(row: CandidateRow): ReportedCandidate {
     ...{ nodeId, nodeName, zone, role, isLive, health, ...(endpoints && { endpoints }) },
     service: role.name ?? role.id,
     signs: statusFieldsOf(row),
+    probeFailure: row.probeFailure,
     isUp: isLive || row.isRestarting,
     isDraining: role.isDraining === true,
     isGossiping: row.gossipAddresses.length > 0,

@@ -19,6 +19,7 @@ export function serviceRow(name: string, members: readonly DecidedMember[]): Rol
   const { id = name, pack = '', summary = '' } = (defined ?? members[0])?.role ?? {};
   const ports = members.flatMap(({ endpoints = [] }) => endpoints.map(({ port }) => port));
   const label = dnsName(name);
+  const probeFailures = withHealth('passing').filter(({ probeFailure }) => probeFailure).length;
   return {
     ...{ id, pack, summary, name },
     dnsName: label === undefined ? null : `${label}.service.${DEFAULT_DOMAIN}`,
@@ -26,6 +27,7 @@ export function serviceRow(name: string, members: readonly DecidedMember[]): Rol
     failing: failing.length,
     unknown: withHealth('unknown').length,
     silent: members.length - live.length,
+    ...(probeFailures > 0 && { probeFailures }),
     failingSinceMs:
       failing.length === 0 ? null : Math.min(...failing.map(({ role }) => role.sinceMs)),
     serving: members.filter(({ excludedBy }) => excludedBy === null).length,
@@ -38,7 +40,8 @@ export function serviceRow(name: string, members: readonly DecidedMember[]): Rol
 export function byUrgency(one: DecidedMember, other: DecidedMember): number {
   return (
     Number(other.isLive) - Number(one.isLive) ||
-    HEALTH_ORDER.indexOf(one.health) - HEALTH_ORDER.indexOf(other.health)
+    HEALTH_ORDER.indexOf(one.health) - HEALTH_ORDER.indexOf(other.health) ||
+    Number(one.probeFailure === null) - Number(other.probeFailure === null)
   );
 }
 
@@ -48,5 +51,6 @@ export function memberView(member: DecidedMember): RoleMember {
   return {
     ...{ nodeId, name: member.nodeName, ...member.signs, health, reason, sinceMs },
     ...{ role, zone, endpoints, targets, excludedBy, isGossiping },
+    ...(member.probeFailure && { probeFailure: member.probeFailure }),
   };
 }

@@ -67,7 +67,7 @@ function rolePath(name: string): string {
   return `${CUSTOM_PACK}/roles/${name}.yaml`;
 }
 
-function roleText({ name, summary, group, port, check }: EnteredService): string {
+function roleText({ name, summary, group, port, probe, check }: EnteredService): string {
   const [pack = '', ...rest] = check.split('.');
   const state = pathText(createPath('checks', [pack, rest.join('.'), 'state']));
   const role = {
@@ -75,6 +75,7 @@ function roleText({ name, summary, group, port, check }: EnteredService): string
     name,
     ...(group.trim() !== '' && { group: group.trim() }),
     port,
+    ...(probe && { probe }),
     ...(check !== '' && { healthy_if: `{{${state}}} in ['ok', 'warning']` }),
   };
   return stringify(role, { lineWidth: 0 });

@@ -9,6 +9,10 @@ import {
 import { addRuleEvents } from '@/server/compliance/rule-event-store';
 import { addDevice } from '@/server/devices/device-store';
 import { storeStatus } from '@/server/metrics/victoria/store-status';
+import {
+  forgetReachability,
+  saveReachability,
+} from '@/server/monitors/services/reachability-store';
 import { saveApplied } from '@/server/packs/node-packs-store';
 import { addRun, findRun, saveRun } from '@/server/patching/patch-store';
 import { BackupWatch } from '@/server/platform/backups/backup-watch';
@@ -73,6 +77,11 @@ export function faultsOf(rig: AlertRig) {
       events: [{ ...event, text: `${rolledBackText('global', revision)}a`, to }],
     });
   };
+  const member = { nodeId: 'web', roleId: 'nginx.service' };
+  const reachability = (status) =>
+    saveReachability(database, [
+      { ...member, status: { service: 'nginx', checks: [], paths: [], ...status } },
+    ]);
   const expire = () => rig.pass(3_600_000);
   return {
     check: {
@@ -104,6 +113,14 @@ export function faultsOf(rig: AlertRig) {
       },
       recover: () => sql(`UPDATE "Node" SET "deviceState" = 'live' WHERE id = 'd'`),
       remove: revoke,
+    },
+    reachability: {
+      fail: () =>
+        reachability({
+          problem: { severity: 'critical', sinceMs: clock.wallMs(), title: 'down', text: 'down' },
+        }),
+      recover: () => reachability({ recovery: { atMs: clock.wallMs(), text: 'up' } }),
+      remove: () => forgetReachability(database, member),
     },
     monitor: {
       fail: monitor('critical', 'HTTP 502'),

@@ -13,12 +13,19 @@ import { Button } from '@/app/_components/ui/button';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { formErrors } from '@/app/_lib/field-errors';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 
 const EMPTY = { name: '', summary: '', group: '', port: '', check: '' };
+const PROBES = [
+  { value: 'none', label: 'Do not probe' },
+  { value: 'http', label: 'HTTP: HEAD /' },
+  { value: 'https', label: 'HTTPS: HEAD /' },
+  { value: 'tcp', label: 'TCP: only connect' },
+] as const;
 
 export function NewService(): ReactElement | null {
   const [isOpen, setIsOpen] = useState(false);
@@ -53,6 +60,7 @@ interface NewServiceDialogProps {
 function NewServiceDialog({ onSaved, onClose }: NewServiceDialogProps): ReactElement {
   const [texts, setTexts] = useState(EMPTY);
   const [alerts, setAlerts] = useState(true);
+  const [probe, setProbe] = useState<(typeof PROBES)[number]['value']>('none');
   const save = useMutation(
     useTRPC().packs.createService.mutationOptions({
       onSuccess: ({ pending, warnings = [] }, { name }) =>
@@ -75,7 +83,8 @@ function NewServiceDialog({ onSaved, onClose }: NewServiceDialogProps): ReactEle
 
   function submit(event: FormEvent): void {
     event.preventDefault();
-    save.mutate({ ...texts, name: texts.name.trim(), check: texts.check.trim(), port, alerts });
+    const trimmed = { name: texts.name.trim(), check: texts.check.trim() };
+    save.mutate({ ...texts, ...trimmed, port, alerts, ...(probe !== 'none' && { probe }) });
   }
 
   return (
@@ -97,6 +106,13 @@ function NewServiceDialog({ onSaved, onClose }: NewServiceDialogProps): ReactEle
           {...field('name')}
         />
         <TextField label="Port" inputMode="numeric" placeholder="8080" {...field('port')} />
+        <SelectField
+          label="Probe from other nodes"
+          options={PROBES}
+          value={probe}
+          onChange={setProbe}
+          hint="Alerts when it stops responding as usual. Do not probe SSH or MySQL with these, because they block the node."
+        />
         <GroupSetField
           label="Nodes"
           name="group"

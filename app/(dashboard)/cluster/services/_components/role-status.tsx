@@ -16,12 +16,22 @@ export function RoleStatus({ health, isOld = false }: { health: RoleHealth; isOl
 }
 
 /** A role's worst status across its nodes, with a count. */
-export function RoleHealthSummary({ passing, failing, unknown, silent }: RoleCounts) {
+export function RoleHealthSummary({
+  passing,
+  failing,
+  unknown,
+  silent,
+  probeFailures = 0,
+}: RoleCounts) {
   const all = passing + failing + unknown;
   if (failing > 0) {
     return (
       <Status kind="critical" word={`Failing on ${formatCount(failing)} of ${formatCount(all)}`} />
     );
+  }
+  if (probeFailures > 0) {
+    const word = `Probes fail on ${formatCount(probeFailures)} of ${formatCount(all)}`;
+    return <Status kind="warning" word={word} />;
   }
   if (unknown > 0) {
     return (

@@ -14,6 +14,7 @@ import { RoleDefinitions } from './role-definitions';
 import { RoleMembers } from './role-members';
 import { ServiceDiscovery } from './service-discovery';
 import { ServiceMap } from './service-map';
+import { ServiceReachability } from './service-reachability';
 
 const REFRESH_MS = 30_000;
 
@@ -70,6 +71,7 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
         pages={Math.ceil(all / ROLE_MEMBERS_PAGE)}
         onPage={(next) => void setPage(next + 1)}
       />
+      <ServiceReachability service={data.name} nodeIds={data.members.map(({ nodeId }) => nodeId)} />
       <ServiceMap service={data} memberCount={all} />
       <ServiceDiscovery service={data} />
       <RoleDefinitions definitions={data.definitions} />
