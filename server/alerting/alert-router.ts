@@ -29,6 +29,9 @@ export const alertRouter = router({
     .input(incidentHistoryQuery)
     .query(({ ctx, input }) => ctx.services.alerts.history(input)),
 
+  /** Show what the new alerts of an upgraded installation would have sent. Null once `silences.end` has enabled them. */
+  recorded: viewerProcedure.query(({ ctx }) => ctx.services.alerts.recorded()),
+
   /** List the noisiest alerts, with suggestions. */
   noise: viewerProcedure
     .input(noiseQuery)

@@ -21,6 +21,7 @@ import { findIncident } from './incidents/incident-detail-queries';
 import { findClosedIncidents, findOpenIncidents } from './incidents/incident-list-queries';
 import { findIncidentTitle } from './incidents/incident-store';
 import { reportNoise } from './incidents/noise-queries';
+import { findRecordedAlerts } from './incidents/recorded-alert-queries';
 
 export interface AlertServiceDeps {
   readonly database: Database;
@@ -45,6 +46,7 @@ function alertReads({ database, entries, samples, bus, clock }: AlertServiceDeps
     history: (query: IncidentHistoryQuery) => findClosedIncidents(database, query),
     /** @throws {AppError} NOT_FOUND */
     one: (id: string) => findIncident(database, entries, id),
+    recorded: () => findRecordedAlerts(database),
     noise: (days: number) => reportNoise(database, days, clock.wallMs()),
     backtest: (request: BacktestRequest) => backtest({ database, samples, clock }, request),
 

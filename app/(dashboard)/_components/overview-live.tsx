@@ -21,6 +21,7 @@ import { LatestEvents } from './latest-events';
 import { NeedsAttention } from './needs-attention';
 import { overviewParams, overviewQueryOf } from './overview-params';
 import { cardRefresh } from './overview-refresh';
+import { RecordedAlertsCard } from './recorded-alerts-card';
 import { ServicesCard } from './services-card';
 import type { SetUpProgress } from './setup-checklist';
 import { SetupChecklist } from './setup-checklist';
@@ -124,6 +125,7 @@ export function OverviewLive({
             </div>
             <div className="contents min-w-0 flex-col gap-5 max-xl:*:first:-order-1 xl:flex">
               <NeedsAttention {...fleet} />
+              <RecordedAlertsCard />
               {mayAdd && <SetupChecklist nodes={nodes} agents={agents} {...progress} />}
             </div>
             <div className="contents min-w-0 flex-col gap-5 xl:flex">

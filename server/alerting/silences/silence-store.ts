@@ -85,6 +85,13 @@ export async function findPastMaintenance(
   return rows.flatMap(silenceOf);
 }
 
+export async function findSilence(sql: Sql, id: string): Promise<StoredSilence | undefined> {
+  const { rows } = await sql.query<Row>(`SELECT ${COLUMNS} FROM "AlertSilence" WHERE id = $1`, [
+    id,
+  ]);
+  return rows.flatMap(silenceOf)[0];
+}
+
 /** Locks the silence until the transaction ends. */
 export async function lockSilence(sql: Sql, id: string): Promise<StoredSilence | undefined> {
   const { rows } = await sql.query<Row>(
