@@ -143,6 +143,7 @@ export const SAMPLES = {
       '9 sessions wait in shop for row locks, blocked by connection 8 (app, idle in transaction)',
     ],
   },
+  'mysql.replication': { running: [0, 1] },
   'mysql.replication-sources': { text: ['replication channel default from db-2:3306'] },
   'mysql.sequences': {
     name: ['shop.orders.id'],

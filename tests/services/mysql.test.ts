@@ -210,7 +210,7 @@ describe.runIf(isReady)('mysql', () => {
     source.sql('INSERT INTO shop.goods VALUES (1)');
     await expect.poll(running).toBe(0);
     expect(await pack.verdicts.check('replication')).toMatch(
-      /^critical: MySQL replication channel default is stopped or lagging: .*Duplicate entry/,
+      /^critical: MySQL replication channel default is not replicating: .*Duplicate entry/,
     );
 
     expect(pack.facts.replication_sources).toMatchObject([

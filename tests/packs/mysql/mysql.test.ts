@@ -102,7 +102,7 @@ test('one stopped source among several is critical, with its error', async () =>
   const data = told({ replicas: [row, { ...broken, Seconds_Behind_Master: null }] });
   expect(data).toMatchObject({ replica_running: 0, seconds_behind_master: 0 });
   expect(await check('replication', data)).toBe(
-    "critical: MySQL replication channel eu is stopped or lagging: Duplicate entry '1'",
+    "critical: MySQL replication channel eu is not replicating: Duplicate entry '1'",
   );
 });
 
@@ -117,7 +117,9 @@ test('a replica that is behind warns, and is critical when it is far behind', as
   expect(await check('replication', behind(300))).toBe(
     'warning: MySQL replication channel default is 300 s behind (threshold 300 s)',
   );
-  expect(await check('replication', behind(4_000))).toMatch(/^critical: /);
+  expect(await check('replication', behind(4_000))).toBe(
+    'critical: MySQL replication channel default is 4000 s behind (threshold 3600 s)',
+  );
 });
 
 test('a member of a Galera cluster that refuses queries is critical', async () => {
