@@ -23,6 +23,8 @@ export interface PushPlan {
   readonly files: readonly PlannedFile[];
   /** The deployed texts, by path. */
   readonly present: ReadonlyMap<string, string>;
+  /** The paths that the folder has pulled in their deployed versions. */
+  readonly pulled?: ReadonlySet<string>;
   /** There is nothing to push. */
   readonly isDeployed?: true;
 }
@@ -81,7 +83,7 @@ export async function planPush(
       isServerEdit: edited.has(path),
     }),
   );
-  return { draft: { scope, base, changes, codeFiles }, present, files };
+  return { draft: { scope, base, changes, codeFiles }, present, files, pulled };
 }
 
 function printNotices(
@@ -125,10 +127,13 @@ export function fileLines(files: readonly PlannedFile[]): string[] {
 }
 
 /** Why a push without `--replace` is refused; undefined if it is not. */
-export function replaceRefusal({ draft, files }: PushPlan): string | undefined {
+export function replaceRefusal({ draft, files, pulled }: PushPlan): string | undefined {
   const edited = files.filter(({ isServerEdit }) => isServerEdit).map(({ path }) => path);
   if (edited.length === 0) return undefined;
-  return `Edited on the server since the last push of a folder: ${edited.join(', ')}. Download the edits with "opsbro packs pull${scopeFlag(draft.scope)} FOLDER", which saves your changed files in FOLDER/.replaced. Then reapply your changes and deletions, and push again. To discard the edits on the server instead, push with --replace.`;
+  const unseen = edited.filter((path) => !pulled?.has(path));
+  if (unseen.length === 0)
+    return `The folder removes or reverts edits that you pulled from the server: ${edited.join(', ')}. If you intend this, push with --replace; it discards nothing else. If a checkout undid your pull, restore these files first.`;
+  return `Edited on the server since the last push of a folder: ${unseen.join(', ')}. Download the edits with "opsbro packs pull${scopeFlag(draft.scope)} FOLDER", which saves your changed files in FOLDER/.replaced. Then reapply your changes and deletions, and push again. To discard the edits on the server instead, push with --replace.`;
 }
 
 export function scopeFlag(scope: string): string {

@@ -150,6 +150,23 @@ describe('edits made on the server', () => {
     },
   );
 
+  test('that were pulled and then deleted ask for --replace, not for another pull', async () => {
+    const folder = rig.folder(NOTES);
+    await push(folder);
+    await save();
+    await rig.run('packs', 'pull', folder);
+    rmSync(join(folder, 'monitors'), { recursive: true });
+    const { code, stderr } = await push(folder);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringMatching(/you pulled .* push with --replace/s),
+    ]);
+    expect(stderr).not.toContain('packs pull');
+    // An edit that the folder has not seen still needs a pull, and is named alone.
+    await save({ ...HEARTBEAT, period: '2d' }, { name: 'later' });
+    expect((await push(folder)).stderr).toMatch(/folder: monitors\S+later\.yaml\. .*packs pull/s);
+  });
+
   test.each([{ replace: true }, { name: 'later' }])(
     'are not removed if made after the pull: %j',
     async (more) => {
