@@ -32,11 +32,14 @@ const CANDIDATES_MAX = 500;
 /** Matches typed names against the fleet. It reads each list at most once, so use one per request. */
 export class FleetNames {
   readonly #sql: Sql;
+  readonly #definedChecks: readonly string[];
   readonly #lists = new Map<string, Promise<unknown>>();
   #index: Promise<NodeNames> | undefined;
 
-  constructor(sql: Sql) {
+  /** @param definedChecks exist even if no node has reported them */
+  constructor(sql: Sql, definedChecks: readonly string[] = []) {
     this.#sql = sql;
+    this.#definedChecks = definedChecks;
   }
 
   /**
@@ -120,10 +123,16 @@ export class FleetNames {
   }
 
   async #nameProblem(kind: keyof typeof NAMES, typed: string): Promise<string[]> {
-    const known = await this.#names(kind);
+    const defined = kind === 'Check' ? this.#definedChecks : [];
+    const known = [...(await this.#names(kind)), ...defined];
     const matches = (name: string) =>
       kind === 'Item' ? isSameItem(typed, name) : isNamed(name, typed);
-    return known.some(matches) ? [] : [notFound(kind, typed, known)];
+    if (known.some(matches)) return [];
+    // Before the first report, nothing separates a mistake from a name that nodes will have.
+    const isOfNodes = kind !== 'Check' || sourcesMatching(typed).length === 0;
+    const isUndecided =
+      isOfNodes && defined.length === 0 && (await this.#list(CHECK_NAMES)).length === 0;
+    return isUndecided ? [] : [notFound(kind, typed, known)];
   }
 
   #nodeNames(): Promise<NodeNames> {

@@ -20,6 +20,13 @@ export function shippedNames(): string[] {
   return [...new Set([...shippedPacks().keys()].map((path) => path.split('/', 1)[0] ?? ''))];
 }
 
+/** The IDs of the built-in checks, such as `linux.cpu`. */
+export function shippedChecks(): string[] {
+  return [...shippedPacks().keys()].flatMap(
+    (path) => /^([^/]+)\/checks\/(.+)\.ya?ml$/.exec(path)?.slice(1).join('.') ?? [],
+  );
+}
+
 /** The pack of each built-in collector. */
 export function shippedCollectors(): ReadonlyMap<string, string> {
   collectors ??= new Map(

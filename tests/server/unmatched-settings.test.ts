@@ -6,6 +6,10 @@ import { readZoneFiles } from '@/agent/cluster/zone-files';
 import { serverConfig } from '@/server/env';
 import { refuseOriginPath } from '@/server/env-warnings';
 import { DashboardFiles } from '@/server/metrics/dashboards/dashboard-files';
+import {
+  findUnmatchedOverrides,
+  findUnmatchedSettings,
+} from '@/server/packs/status/unmatched-settings';
 import { admin, newPublicKey, startTestServer, type TestServer } from '../support/test-server';
 
 test('a node filter on a monitor warns', async () => {
@@ -15,6 +19,25 @@ test('a node filter on a monitor warns', async () => {
   const matcher = { roles: ['web.shop'], checks: ['monitors.job'] };
   const { warnings } = await api.silences.create({ matcher, reason: 'work', duration: '1h' });
   expect(warnings).toContainEqual(expect.stringContaining('monitors.job belongs to no node'));
+});
+
+test('before the first node joins, only a name that is certainly wrong warns', async () => {
+  await using server = await startTestServer();
+  const override = (check: string) => ({ check, node: '', group: '', mount: '/data' });
+  const warningsOf = (check: string) => findUnmatchedOverrides(server.database, [override(check)]);
+  expect(await warningsOf('linux.disks')).toEqual([]);
+  const text =
+    'check_overrides:\n  type: strings\n  help: A\n  default: [disks mount=/data disk_warning=92, diskss enabled=false]\n';
+  const files = [{ path: 'linux/parameters.yaml', text }];
+  expect(await findUnmatchedSettings(server.database, 'global', files)).toEqual([
+    'linux/parameters.yaml, entry 2: Check linux.diskss not found; did you mean linux.disks?',
+  ]);
+  const silenced = async (check: string) => {
+    const silence = { matcher: { checks: [check] }, reason: 'work', duration: '1h' };
+    return (await server.as(admin).silences.create(silence)).warnings;
+  };
+  expect(await silenced('linux.cpu')).toEqual([]);
+  expect(await silenced('monitors.shop')).toEqual(['Check monitors.shop not found.']);
 });
 
 describe('selectors', () => {

@@ -7,6 +7,7 @@ import { isOverridesPath, overridesOf } from '@/common/packs/parameters/paramete
 import type { Sql } from '@/server/db/database';
 import { FleetNames } from '@/server/monitoring/fleet-name-queries';
 import { overridesIn } from '../forms/threshold-files';
+import { shippedChecks } from '../shipped-packs';
 import { findOverrideWarnings } from './override-warnings';
 import { ifValid, isParameters } from './unsupported-setting-queries';
 
@@ -16,7 +17,7 @@ export async function findUnmatchedSettings(
   scope: string,
   files: readonly PackFileText[],
 ): Promise<string[]> {
-  const fleet = new FleetNames(sql);
+  const fleet = new FleetNames(sql, shippedChecks());
   const ofOverrides = files
     .filter(({ path }) => isParameters(path))
     .flatMap(({ path, text }) =>
@@ -59,7 +60,7 @@ export async function findUnmatchedOverrides(
   sql: Sql,
   overrides: readonly CheckOverride[],
 ): Promise<string[]> {
-  const fleet = new FleetNames(sql);
+  const fleet = new FleetNames(sql, shippedChecks());
   return [
     ...new Set((await Promise.all(overrides.map((one) => unmatchedIn(fleet, one, [])))).flat()),
   ];
