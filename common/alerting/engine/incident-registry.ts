@@ -9,7 +9,7 @@ import {
   splitCauses,
 } from './cause';
 import { OpenIncident, type Subject } from './open-incident';
-import { covers } from './symptoms';
+import { covers, supersedes } from './symptoms';
 
 /** A problem with the same cause joins an incident within this time of the last addition. */
 const JOIN_MS = 300_000;
@@ -76,7 +76,9 @@ export class IncidentRegistry {
       const symptoms = incident.symptomsLike(condition);
       if (symptoms.length === 0) continue;
       const recent = symptoms.filter(
-        (one) => one.condition.severity !== 'ok' && nowMs - one.changedMs < JOIN_MS,
+        (one) =>
+          one.condition.severity !== 'ok' &&
+          (nowMs - one.changedMs < JOIN_MS || supersedes(one.condition, condition)),
       );
       const isCovered = recent.some((one) => covers(one.condition, condition));
       if (recent.length === 0 || (incident.ack?.isSticky && !isCovered)) continue;

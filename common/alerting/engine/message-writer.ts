@@ -147,13 +147,19 @@ function titleFor(
   const { fleet } = draft.settings;
   const zone = incident.subjects.values().next().value?.condition.zone ?? '';
   const relays = Object.hasOwn(fleet.relays, zone) ? fleet.relays[zone] : [];
-  if (open.length > 0 && changes.length > 0) return titleOf(open, 'now', relays);
+  const ended = changes.map(({ subject }) => subject);
+  if (open.length > 0 && changes.length > 0) {
+    if (ended.some(({ condition }) => condition.severity !== 'ok'))
+      return titleOf(open, 'now', relays);
+    // What remains comes first, so that a truncated subject does not read as a full recovery.
+    const over = endedTitle(incident.id, ended, relays).replace(/^Resolved\b/, 'resolved');
+    return `${titleOf(open, 'still', relays)}; ${over}`;
+  }
   if (open.length > 0) {
     const who = isReleased ? 'no longer acknowledged' : `acknowledged by ${incident.ack?.by}`;
     const still = titleOf(open, 'still', relays);
     return kind === 'reminder' ? still : `${still}; ${ringing?.reason ?? who}`;
   }
-  const ended = changes.map(({ subject }) => subject);
   return endedTitle(incident.id, ended, relays);
 }
 

@@ -13,7 +13,8 @@ const LEADERS_MAX = 10;
 
 /** Two problems can be one fault only if the check of at least one declares a relation. */
 export function declaresRelations(condition: Condition): boolean {
-  const { itemKind, units, explainedBy, explainsUnknown } = declaredTraits(condition);
+  const { itemKind, units, explainedBy, explainsUnknown, resolvedBy } = declaredTraits(condition);
+  if (resolvedBy === 'reboot' || resolvedBy === 'restart') return true;
   return itemKind === 'unit' || (units ?? explainedBy ?? explainsUnknown) !== undefined;
 }
 
@@ -25,6 +26,17 @@ export function isSameFault(one: Condition, other: Condition): boolean {
 /** Whether someone who knows of `known` learns nothing from `symptom`. */
 export function covers(known: Condition, symptom: Condition): boolean {
   return explains(known, symptom) && !isWorse(symptom.severity, known.severity);
+}
+
+/**
+ * Whether the action that ends `known` also ends `symptom`, as a reboot restarts every service.
+ * This holds however long `known` has been open.
+ */
+export function supersedes(known: Condition, symptom: Condition): boolean {
+  return (
+    declaredTraits(known).resolvedBy === 'reboot' &&
+    declaredTraits(symptom).resolvedBy === 'restart'
+  );
 }
 
 /** Keeps, of each fault's problems, the one that says the most. */
@@ -53,7 +65,10 @@ export function withoutSymptoms(subjects: readonly Named[]): readonly Named[] {
 }
 
 function byInsight(one: Named, other: Named): number {
-  const isWhole = ({ condition }: Named) => Number(declaredTraits(condition).service !== undefined);
+  const isWhole = ({ condition }: Named): number => {
+    const { service, resolvedBy } = declaredTraits(condition);
+    return Number(service !== undefined || resolvedBy === 'reboot');
+  };
   return byWorst(one.severity, other.severity) || isWhole(other) - isWhole(one);
 }
 
@@ -70,6 +85,7 @@ function explains(known: Condition, symptom: Condition): boolean {
   const [ofKnown, ofSymptom] = [declaredTraits(known), declaredTraits(symptom)];
   if (symptom.severity === 'unknown')
     return ofKnown.explainsUnknown?.includes(reasonCodeOf(symptom) ?? '') ?? false;
+  if (supersedes(known, symptom)) return true;
   if (ofSymptom.explainedBy?.some((rule) => matchesRule(rule, known, symptom))) return true;
   const [knownUnit, symptomUnit] = [failedUnit(known), failedUnit(symptom)];
   if (symptomUnit !== undefined)

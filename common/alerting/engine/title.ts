@@ -1,3 +1,4 @@
+import { clipped } from '@/common/base/text';
 import { type Condition, SEVERITIES, type Severity, subjectName } from '../alert';
 import { declaredTraits } from '../condition-meaning';
 import { sourceOf, traitsOf } from '../problem-sources';
@@ -17,6 +18,7 @@ export type Tense = 'now' | 'still' | 'over' | 'gone' | 'was';
 /** More are counted, not named. */
 const NAMES_MAX = 3;
 const CHECKS_MAX = 2;
+const ITEM_LENGTH_MAX = 40;
 
 /** Singular and plural verb forms for each tense. */
 type Verbs = Readonly<Record<Tense, readonly [one: string, several: string]>>;
@@ -110,6 +112,9 @@ export function titleOf(
   const names = [...new Set(subjects.map(checkOf))].sort();
   if (names.length === 1 && first.summary && first.item === undefined)
     return summaryTitle(first, subjects, tense);
+  const isOneCheck = subjects.every(({ condition }) => condition.check === first.check);
+  if (names.length > CHECKS_MAX && isOneCheck && first.summary)
+    return summaryTitle(first, subjects, tense);
   if (names.length > CHECKS_MAX) return checksTitle(subjects, tense, names.length);
   const groups = names.map((name) => subjects.filter((one) => checkOf(one) === name));
   const outputs = groups.map((own) => outputTitle(own, tense));
@@ -173,7 +178,16 @@ function summaryTitle(condition: Condition, subjects: readonly Named[], tense: T
     return `${isFlapping ? 'flapping' : stateOf(group, tense)}${placeOf(group)}`;
   });
   const id = declaredTraits(condition).namesSubject ? '' : ` (${condition.check})`;
-  return `${condition.summary}: ${LEAD[tense] ?? ''}${listed(states)}${id}`;
+  return `${condition.summary}: ${LEAD[tense] ?? ''}${listed(states)}${itemsOf(subjects)}${id}`;
+}
+
+/** ` for cron.service, dbus.service and 8 more`; empty for a check without items. */
+function itemsOf(subjects: readonly Named[]): string {
+  const items = [...new Set(subjects.flatMap(({ condition }) => condition.item ?? []))].sort();
+  if (items.length === 0) return '';
+  const named = items.length > NAMES_MAX ? items.slice(0, NAMES_MAX - 1) : items;
+  const more = named.length < items.length ? [`${items.length - named.length} more`] : [];
+  return ` for ${listed([...named.map((item) => clipped(item, ITEM_LENGTH_MAX)), ...more])}`;
 }
 
 /** `7 checks are critical or warning on web-1` */

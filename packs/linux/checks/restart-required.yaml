@@ -1,4 +1,4 @@
-summary: Services that use replaced programs or libraries
+summary: Restart required after updates
 if: "{{collector.stale_programs.unreadable}} >= 0"
 interval: 60s
 for_each: >-

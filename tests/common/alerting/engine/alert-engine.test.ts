@@ -62,7 +62,9 @@ describe('notifications', () => {
     room.pass(3 * MINUTE);
     expect(room.take()).toEqual([]);
     room.pass(2 * MINUTE);
-    expect(room.take()).toEqual(['mail update: linux.disks is critical on db-1']);
+    expect(room.take()).toEqual([
+      'mail update: linux.disks is still critical on db-1; linux.disks is OK again on db-2',
+    ]);
   });
 
   test('reminders are sent every four hours, or weekly once acknowledged', () => {

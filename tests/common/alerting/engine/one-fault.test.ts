@@ -280,3 +280,53 @@ test.each([
   expect(alertsOf(pairOf(codes))).toEqual(['problem 1']);
   expect(alertsOf(pairOf({}))).toEqual(['problem 1', 'problem 2']);
 });
+
+const reboot = (node = 'h1') => ({
+  ...on('linux.reboot-required', 'warning', undefined, node),
+  text: 'reboot required',
+});
+const restart = (unit: string, node?: string) =>
+  on('linux.restart-required', 'warning', unit, node);
+
+test('services that need a restart join the open reboot alert of their node, however old it is', () => {
+  const room = new Watchroom(settings());
+  expect(play(room, 2 * HOUR, reboot())).toEqual(['problem 1']);
+  const restarts = [restart('cron.service'), restart('ssh.service')];
+  expect(play(room, 10 * MINUTE, ...restarts)).toEqual([]);
+  expect(play(room, 10 * MINUTE, ok(restarts[0]))).toEqual([]);
+  expect(play(room, MINUTE, restart('cron.service', 'h2'))).toEqual(['problem 2']);
+  expect(play(room, MINUTE, ok(reboot()), ok(restarts[1]))).toEqual(['recovery 1']);
+});
+
+test('a restart is notified if it outlasts the reboot alert, or if that alert is silenced', () => {
+  const room = new Watchroom(settings());
+  play(room, HOUR, reboot(), restart('cron.service'));
+  room.see(ok(reboot()));
+  room.pass(10 * MINUTE);
+  expect(room.take().at(-1)).toContain('cron.service');
+
+  const silences = [silenceOf({ matcher: { checks: ['linux.reboot-required'] } })];
+  const silenced = new Watchroom(settings({ silences }));
+  expect(play(silenced, 10 * MINUTE, reboot(), restart('cron.service'))).toEqual(['problem 1']);
+});
+
+test("a message about one node's recovery says so in its title, after what remains", () => {
+  const room = new Watchroom(settings());
+  play(room, 10 * SECOND, reboot('h4'), reboot('h5'));
+  play(room, 10 * MINUTE);
+  room.see({ ...ok(reboot('h4')), text: 'no reboot flag' });
+  room.pass(10 * MINUTE);
+  expect(room.take()).toEqual([
+    'mail update: Still open on h5: reboot required; resolved on h4: no reboot flag',
+  ]);
+});
+
+test("many items of one check are titled by the check's summary", () => {
+  const room = new Watchroom(settings());
+  const summary = 'Restart required after updates';
+  room.see(...[...'abcdefghij'].map((name) => ({ ...restart(`${name}.service`), summary })));
+  room.pass(MINUTE);
+  expect(room.take()).toEqual([
+    `mail problem: ${summary}: warning on h1 for a.service, b.service and 8 more (linux.restart-required)`,
+  ]);
+});
