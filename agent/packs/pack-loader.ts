@@ -18,7 +18,7 @@ import type {
   PackTree,
 } from './pack-tree';
 import { fileInputs, ParseCache } from './parse-cache';
-import { withoutReplacedCollectors } from './replaceable-built-ins';
+import { withoutReplacedCollectors, withoutReplacedHistory } from './replaceable-built-ins';
 import { dependencyErrors } from './role-dependency-errors';
 
 export interface PackLoaderDeps {
@@ -45,7 +45,7 @@ export function loadPackTree({
   const faults: PackError[] = [];
   const warnings: PackError[] = [];
   const found = places.flatMap((place) => partsAt(place, { memory, cache }, faults, warnings));
-  const parts = withoutReplacedCollectors(found, warnings);
+  const parts = withoutReplacedCollectors(withoutReplacedHistory(found, warnings), warnings);
   const nodeFile = places.find((place) => place.nodeFile)?.nodeFile;
   const settings = nodeFile === undefined ? undefined : readNodeSettings(nodeFile);
   const packs: Pack[] = [];

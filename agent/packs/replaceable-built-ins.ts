@@ -1,3 +1,4 @@
+import { HISTORY_FUNCTION } from '@/common/expression/functions/history';
 import { roleOf } from '@/common/packs/pack-file-role';
 import type { PackPart } from './pack-part';
 import type { PackEntry } from './pack-source';
@@ -10,6 +11,7 @@ export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set([
   'agent_get_crashes',
   'agent_get_problems',
   'collectors_get_outages',
+  HISTORY_FUNCTION,
   'compliance_get_rules',
   'compliance_get_violations',
   'filesize',
@@ -90,6 +92,32 @@ export function withoutReplacedCollectors(
     if (part.level !== 'core') return part;
     const files = part.directory.files.filter(
       (file) => !replacing.some(({ name }) => dependsOn(file, name)),
+    );
+    return { ...part, directory: { ...part.directory, files } };
+  });
+}
+
+/** Removes the built-in checks that would call a custom function with the arguments of ours. */
+export function withoutReplacedHistory(
+  parts: readonly PackPart[],
+  warnings: PackError[],
+): readonly PackPart[] {
+  const isReplacement = ({ name }: PackEntry): boolean => {
+    const role = roleOf(name);
+    return role.is === 'function' && role.name === HISTORY_FUNCTION;
+  };
+  const replacing = parts.flatMap(({ name: pack, level, directory }) =>
+    directory.files.filter(isReplacement).map(({ path }) => {
+      const message = `${path}: replaces the built-in function ${HISTORY_FUNCTION}, whose checks are not loaded; rename it to use both.`;
+      return { pack, level, path, message };
+    }),
+  );
+  if (replacing.length === 0) return parts;
+  warnings.push(...replacing);
+  return parts.map((part) => {
+    if (part.level !== 'core') return part;
+    const files = part.directory.files.filter(
+      (file) => roleOf(file.name).is !== 'definition' || !file.text().includes(HISTORY_FUNCTION),
     );
     return { ...part, directory: { ...part.directory, files } };
   });

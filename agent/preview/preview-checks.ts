@@ -99,7 +99,8 @@ async function worstResult(
 
 export const NO_HOST_ACCESS = 'previews do not inspect the host';
 
-function doubtOf({ definition }: CompiledCheck): string {
+function doubtOf({ definition, usesHistory }: CompiledCheck): string {
+  if (usesHistory) return 'previews do not compare values with their history';
   if (definition.source.kind === 'plugin') return 'previews do not run programs';
   if (definition.source.kind === 'passive') return 'passive checks cannot be previewed';
   return '';

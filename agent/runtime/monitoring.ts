@@ -6,6 +6,7 @@ import type { FleetRestrictions } from '@/agent/compliance/fleet/fleet-restricti
 import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { type OpenCompliance, openCompliance } from '@/agent/compliance/open-compliance';
 import { undoRevision } from '@/agent/compliance/undo-revision';
+import { BaselineStore } from '@/agent/monitoring/checks/baseline-store';
 import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
 import { CheckStore } from '@/agent/monitoring/checks/check-store';
 import { Detection } from '@/agent/monitoring/detection/detection';
@@ -92,6 +93,11 @@ export class Monitoring {
       nodeName: deps.nodeName,
       sink: deps.sink,
       store: new CheckStore(join(deps.dataDirectory, 'checks.json'), ofChecks),
+      baselines: new BaselineStore({
+        clock,
+        log: ofChecks,
+        path: join(deps.dataDirectory, 'baselines.json'),
+      }),
       searchPath,
       privileged: deps.privileged,
       onChange: (report, events) => {

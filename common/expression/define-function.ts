@@ -2,6 +2,7 @@ import type { Random } from '@/common/base/random';
 import type { HostFacts } from './host-facts';
 import type { Meter } from './limits';
 import type { Regex } from './regex';
+import type { ValueHistory } from './value-history';
 import type { Dict, Value } from './values';
 
 /** Parameter kinds and their TypeScript types. */
@@ -44,6 +45,8 @@ export interface FunctionTools {
   /** Milliseconds since the epoch; the same during one evaluation. */
   readonly wallMs: number;
   readonly regex: Regex | undefined;
+  /** Present only in a check on an agent. */
+  readonly history?: ValueHistory | undefined;
 }
 
 /** Adds a timeout signal. */
@@ -88,7 +91,7 @@ export const FUNCTION_GROUPS = [
 export type FunctionGroup = (typeof FUNCTION_GROUPS)[number];
 
 interface PureDefinition<P extends readonly Parameter[]> extends FunctionHeader<P> {
-  readonly needs?: 'chance';
+  readonly needs?: 'chance' | 'history';
   run(given: ArgumentsOf<P>, tools: FunctionTools): Value;
 }
 
@@ -104,10 +107,10 @@ export type Arguments = Readonly<Record<string, Value | readonly Value[]>>;
 
 /**
  * A registered function. `chance`: non-deterministic. `host`: queries the host between runs of the
- * expression, so evaluation never blocks.
+ * expression, so evaluation never blocks. `history`: reads the past values of a check.
  */
 export interface ExpressionFunction extends FunctionHeader<readonly Parameter[]> {
-  readonly needs?: 'chance' | 'host';
+  readonly needs?: 'chance' | 'history' | 'host';
   readonly timeoutMs?: number | ((given: Arguments) => number);
   run?(given: Arguments, tools: FunctionTools): Value;
   ask?(given: Arguments, host: HostFacts, tools: HostTools): Promise<Value> | Value;

@@ -6,6 +6,7 @@ import { Meter } from './limits';
 import type { Regex } from './regex';
 import type { Scope } from './scope';
 import type { Node } from './syntax';
+import type { ValueHistory } from './value-history';
 import { Missing, type Value } from './values';
 
 export interface EvaluationContext {
@@ -15,6 +16,7 @@ export interface EvaluationContext {
   readonly regex?: Regex | undefined;
   /** If absent, host functions return missing values. */
   readonly host?: HostFacts | undefined;
+  readonly history?: ValueHistory | undefined;
 }
 
 /** A compiled expression. */
@@ -78,6 +80,10 @@ export class Frame implements FunctionTools {
 
   get regex(): Regex | undefined {
     return this.around.regex;
+  }
+
+  get history(): ValueHistory | undefined {
+    return this.around.history;
   }
 
   get wallMs(): number {

@@ -11,6 +11,7 @@ import { DISPLAY_FUNCTIONS } from './functions/display';
 import { FILE_STATUS_FUNCTIONS } from './functions/file-status';
 import { FILESYSTEM_FUNCTIONS } from './functions/filesystem';
 import { HASH_FUNCTIONS } from './functions/hash';
+import { HISTORY_FUNCTIONS } from './functions/history';
 import { LOGIC_FUNCTIONS } from './functions/logic';
 import { NETWORK_FUNCTIONS } from './functions/network';
 import { RANDOM_FUNCTIONS } from './functions/random';
@@ -26,6 +27,7 @@ export const FUNCTIONS: readonly ExpressionFunction[] = [
   ...STRING_FUNCTIONS,
   ...HASH_FUNCTIONS,
   ...TIME_FUNCTIONS,
+  ...HISTORY_FUNCTIONS,
   ...RANDOM_FUNCTIONS,
   ...DISPLAY_FUNCTIONS,
   ...LOGIC_FUNCTIONS,

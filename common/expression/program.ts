@@ -39,7 +39,7 @@ export function createProgram(text: string, language: Language): Program {
   const tree = parse(text, language);
   requirePaths(text, tree, language);
   const run = compileTree(text, tree);
-  const needsHost = asksHost(tree);
+  const needsHost = calls(tree, 'host');
   const evaluate = (around: EvaluationContext): Value => {
     const alone = needsHost ? { ...around, host: undefined } : around;
     const frame = new Frame(alone, tree);
@@ -90,9 +90,14 @@ function watchedRun(tree: Node): { readonly run: Run; readonly trace: Map<Node, 
   return { run, trace };
 }
 
-function asksHost(node: Node): boolean {
-  const isQuestion = node.kind === 'call' && node.function.needs === 'host';
-  return isQuestion || childrenOf(node).some(asksHost);
+function calls(node: Node, needs: 'host' | 'history'): boolean {
+  const isCall = node.kind === 'call' && node.function.needs === needs;
+  return isCall || childrenOf(node).some((child) => calls(child, needs));
+}
+
+/** Whether it compares a value with its past, which only a running check has. */
+export function usesHistory({ tree }: Pick<Program, 'tree'>): boolean {
+  return calls(tree, 'history');
 }
 
 interface Running {

@@ -48,6 +48,8 @@ export const checkTraits = z.object({
   gatesChanges: z.boolean().exactOptional(),
   /** It applies only at times, so it may stop applying during a patch run. */
   isIntermittent: z.boolean().exactOptional(),
+  /** It compares a value with its past, so it notices a fault later than other checks. */
+  isDelayed: z.boolean().exactOptional(),
   /** The step of a patch run that ends its warning. */
   resolvedBy: z.enum(PATCH_ACTIONS).exactOptional(),
   /** For the availability check of a pack's service: the pack. */

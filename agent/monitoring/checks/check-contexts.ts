@@ -1,11 +1,14 @@
-import type { RootScope } from '@/common/expression/scope';
+import type { ValueHistory } from '@/common/expression/value-history';
+import { Missing } from '@/common/expression/values';
 import { matchingOverrides, type OverriddenNode } from '@/common/monitoring/check-override';
 import { itemScope, type ListedItem } from '@/common/monitoring/listed-items';
 import type { Evaluator } from '../expression/evaluator';
 import { isNever, watchInputs } from '../expression/inputs';
+import { BaselineStore } from './baseline-store';
 import type { CheckEntry } from './check-entry';
 import { type CheckVariant, isEnabled, variantsOf, withVariant } from './check-variants';
-import type { CheckContext } from './run-check';
+import type { CheckContext, RunCheck } from './run-check';
+import { type LearnedResult, runWithHistory } from './run-with-history';
 
 export interface CheckContextDeps {
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings' | 'markOf'>;
@@ -14,32 +17,62 @@ export interface CheckContextDeps {
   /** Selects the check overrides for this node. */
   readonly nodeId?: string | undefined;
   readonly nodeName?: (() => string) | undefined;
+  /** By default, baselines are kept in memory. */
+  readonly baselines?: BaselineStore | undefined;
 }
 
 /** The evaluation contexts of checks and their items, with this node's overrides. */
 export class CheckContexts {
+  readonly baselines: BaselineStore;
   readonly #deps: CheckContextDeps;
 
   constructor(deps: CheckContextDeps) {
     this.#deps = deps;
+    this.baselines = deps.baselines ?? new BaselineStore();
   }
 
-  ofCheck({ parameters }: CheckEntry, variant?: CheckVariant, item?: RootScope): CheckContext {
+  ofCheck(entry: CheckEntry, variant?: CheckVariant, item?: ListedItem): CheckContext {
+    const { check, parameters } = entry;
+    const scope = item && itemScope(item, entry.items.memoryOf(item.name));
     return (variables) => {
-      const roots = { parameters, ...(variables && { variables }), ...(item && { item }) };
-      const context = this.#deps.evaluator.surroundings(roots);
+      const roots = { parameters, ...(variables && { variables }), ...(scope && { item: scope }) };
+      const plain = this.#deps.evaluator.surroundings(roots);
+      const context = check.usesHistory
+        ? {
+            ...plain,
+            history: this.#historyOf(entry, subjectOf(variant, item), plain.clock.wallMs()),
+          }
+        : plain;
       return variant === undefined ? context : withVariant(context, variant);
     };
   }
 
   ofItem(entry: CheckEntry, item: ListedItem): CheckContext {
-    const scope = itemScope(item, entry.items.memoryOf(item.name));
-    return this.ofCheck(entry, this.#variantOf(entry, item.name), scope);
+    return this.ofCheck(entry, this.#variantOf(entry, item.name), item);
+  }
+
+  /** Runs a check for one variant or item. Only this adds to the history of its values. */
+  measure(
+    entry: CheckEntry,
+    run: RunCheck,
+    { variant, item }: { readonly variant?: CheckVariant; readonly item?: ListedItem } = {},
+  ): Promise<LearnedResult> {
+    const { check } = entry;
+    const context = item ? this.ofItem(entry, item) : this.ofCheck(entry, variant);
+    if (!check.usesHistory) return run(check, context);
+    return runWithHistory(
+      { check, context, subject: subjectOf(variant, item) },
+      run,
+      this.baselines,
+    );
   }
 
   /** Starts a run's use of the check's cache. Overrides depend on the node's name and groups. */
   beginRun({ results, check, overrides }: CheckEntry): void {
     results.begin(overrides.length === 0 ? check.resultInputs : null, this.#deps.evaluator.markOf);
+    if (!check.usesHistory) return;
+    const nowMs = this.#deps.evaluator.surroundings().clock.nowMs();
+    this.baselines.of(check.id).beginRun(nowMs, check.definition.intervalMs);
   }
 
   /** @returns a test of whether everything that decides if the check applies is still the same */
@@ -71,6 +104,15 @@ export class CheckContexts {
     return variant === undefined || isEnabled(variant);
   }
 
+  #historyOf({ check }: CheckEntry, subject: string, wallMs: number): ValueHistory {
+    return {
+      compare: (comparison) => {
+        const found = this.baselines.of(check.id).observe(subject, comparison, wallMs);
+        return found instanceof Missing ? found : found.verdict;
+      },
+    };
+  }
+
   #variantOf({ overrides }: CheckEntry, name: string): CheckVariant | undefined {
     if (overrides.length === 0) return undefined;
     return {
@@ -87,4 +129,8 @@ export class CheckContexts {
       groups: this.#deps.groups(),
     };
   }
+}
+
+function subjectOf(variant: CheckVariant | undefined, item: ListedItem | undefined): string {
+  return item?.name ?? variant?.mount ?? '';
 }

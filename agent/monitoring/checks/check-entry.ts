@@ -3,10 +3,11 @@ import type { RunJob } from '@/agent/platform/run-schedule';
 import { formatDuration } from '@/common/base/duration';
 import { isOneOfUnits } from '@/common/base/pack-service';
 import type { RootScope } from '@/common/expression/scope';
-import { CHECK_OUTPUT_LENGTH, type CheckEvent, type CheckResult } from '@/common/monitoring/check';
+import { CHECK_OUTPUT_LENGTH, type CheckEvent } from '@/common/monitoring/check';
 import { changePercent } from '@/common/monitoring/check-flapping';
 import {
   afterEnd,
+  afterPending,
   afterResult,
   afterStale,
   type CheckLifecycle,
@@ -26,6 +27,7 @@ import { afterItems } from './item-summary';
 import { PerfSeries } from './perf-series';
 import { ResultCache } from './result-cache';
 import type { ItemRun } from './run-items';
+import type { LearnedResult } from './run-with-history';
 
 /** A check's state before its definition was loaded. */
 export interface CheckEntryHistory {
@@ -76,7 +78,7 @@ export class CheckEntry {
   }
 
   /** @returns the resulting events */
-  take(found: CheckResult | ItemRun, at: Instant): readonly CheckEvent[] {
+  take(found: LearnedResult | ItemRun, at: Instant): readonly CheckEvent[] {
     this.#runs += 1;
     this.#isSettled = true;
     this.#submittedMs = at.nowMs;
@@ -85,7 +87,9 @@ export class CheckEntry {
       return [...events, ...this.#step(afterItems(this, this.items.all(), found, at))];
     }
     this.items.isOutdated = true;
-    const result = { ...found, output: found.output.slice(0, CHECK_OUTPUT_LENGTH) };
+    const { isLearning, ...plain } = found;
+    const result = { ...plain, output: found.output.slice(0, CHECK_OUTPUT_LENGTH) };
+    if (isLearning) return this.#step(afterPending({ ...this.life, soft: null }, result, at));
     return this.#step(afterResult(this.life, result, this.check.policy, at));
   }
 

@@ -132,6 +132,7 @@ export class CheckRunner {
     // A check that is removed and added again starts without its restored state.
     this.#retained.clear();
     this.#retainedItems.clear();
+    this.#contexts.baselines.keepOnly((id) => this.#entries.has(id));
     if (ended.length > 0) {
       this.#remember(ended);
       this.#deps.onEnd?.(ended);
@@ -152,6 +153,7 @@ export class CheckRunner {
     this.#cancelLook?.();
     this.#stateWriter.stop();
     this.#unsteadyWriter.stop();
+    this.#contexts.baselines.stop();
   }
 
   /** Call when a collector's data is updated or removed. */
@@ -220,13 +222,22 @@ export class CheckRunner {
 
   /**
    * Stops expecting an item, in every check where it is missing or differs from what was learned.
+   * The ID of a check without items accepts its unusual values.
    * @returns the IDs of those checks
    */
   forget(item: string): string[] {
+    const { baselines } = this.#contexts;
+    if (this.#entries.get(item)?.check.items === null && baselines.accept(item)) {
+      void this.#run(item);
+      return [item];
+    }
     const entries = [...this.#entries.values()].filter(({ report }) =>
       report.items?.some(({ name, canForget }) => canForget && name === item),
     );
-    for (const entry of entries) this.#happened(entry, entry.forget(item, this.#at()));
+    for (const entry of entries) {
+      baselines.accept(entry.check.id, item);
+      this.#happened(entry, entry.forget(item, this.#at()));
+    }
     return entries.map(({ check }) => check.id);
   }
 
@@ -317,15 +328,15 @@ export class CheckRunner {
       const run = this.#runCheck;
       return runItems(entry, entry.check.items, { contexts, run, isMissing, isCoveredUnit });
     }
+    contexts.beginRun(entry);
     if (entry.overrides.length === 0) {
-      contexts.beginRun(entry);
-      entry.results.result ??= await this.#runCheck(entry.check, contexts.ofCheck(entry));
+      entry.results.result ??= await contexts.measure(entry, this.#runCheck);
       return entry.results.result;
     }
     let worst: CheckResult | undefined;
     let holds = false;
     for (const variant of contexts.variants(entry)) {
-      const result = await this.#runCheck(entry.check, contexts.ofCheck(entry, variant));
+      const result = await contexts.measure(entry, this.#runCheck, { variant });
       holds ||= result.holds;
       if (worst !== undefined && rankOf(result.state) >= rankOf(worst.state)) continue;
       entry.variant = variant;

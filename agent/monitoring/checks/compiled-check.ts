@@ -7,7 +7,7 @@ import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { Meter } from '@/common/expression/limits';
 import type { Language } from '@/common/expression/parser';
 import { pathsOf } from '@/common/expression/paths-of';
-import { createProgram, type Program } from '@/common/expression/program';
+import { createProgram, type Program, usesHistory } from '@/common/expression/program';
 import { textOf } from '@/common/expression/show';
 import { createTemplate, type Template } from '@/common/expression/template';
 import { Missing } from '@/common/expression/values';
@@ -47,6 +47,8 @@ export interface CompiledCheck extends CheckPrograms {
   readonly resultInputs: Inputs;
   /** One of its expressions queries the host. */
   readonly needsHost: boolean;
+  /** Its result compares a value with its past. */
+  readonly usesHistory: boolean;
 }
 
 export interface CompiledItems extends Pick<ItemRules, 'whenMissing'> {
@@ -119,11 +121,12 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
   const reading = items === null ? present : [items.list, ...present];
   const outputs = outputsOf(file, isEvaluated ? source.outputs : null, language);
   const reasonCode = reasonCodeOf(file, definition.reasonCode, language);
+  const hasHistory = programs.some((program) => program !== null && usesHistory(program));
   return {
     id: `${file.pack}.${file.name}`,
     file,
     definition,
-    traits: withService(definition.traits, file),
+    traits: withService(withDelay(definition.traits, hasHistory), file),
     reasonCode,
     policy: policyOf(definition),
     isFor: membersOf(file, definition.group),
@@ -143,6 +146,7 @@ export function compileCheck(file: DefinitionFile, plain: Language): CompiledChe
     conditionInputs: inputsOf([condition]),
     resultInputs: resultInputsOf(definition, programs, items, { ...outputs, reasonCode }),
     needsHost: present.some(({ needsHost }) => needsHost),
+    usesHistory: hasHistory,
   };
 }
 
@@ -153,6 +157,10 @@ function reasonCodeOf(
 ): CompiledOutput | null {
   if (text === null) return null;
   return withLocation(file, ['reason_code'], () => createOutput(text, false, language));
+}
+
+function withDelay(traits: CheckTraits, isDelayed: boolean): CheckTraits {
+  return isDelayed ? { ...traits, isDelayed } : traits;
 }
 
 function withService(traits: CheckTraits, { pack, service }: DefinitionFile): CheckTraits {

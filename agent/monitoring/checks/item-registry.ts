@@ -23,6 +23,7 @@ import {
 } from '@/common/monitoring/listed-items';
 import type { CompiledCheck } from './compiled-check';
 import { plainResult } from './run-check';
+import type { LearnedResult } from './run-with-history';
 
 /** An item with its last data and its state. */
 export interface TrackedItem extends ListedItem, ItemMemory {
@@ -36,7 +37,7 @@ export interface TrackedItem extends ListedItem, ItemMemory {
 
 export interface PresentItem extends ListedItem, Pick<TrackedItem, 'accepted'> {
   readonly is: 'present';
-  readonly result: CheckResult;
+  readonly result: LearnedResult;
   readonly isRemembered: boolean;
 }
 
@@ -144,7 +145,7 @@ export class ItemRegistry {
     return [...this.#items.keys()].flatMap((name) => this.#end(name, reason, at));
   }
 
-  statuses({ items }: CompiledCheck, whole: CheckLifecycle): ItemStatus[] {
+  statuses({ items, usesHistory }: CompiledCheck, whole: CheckLifecycle): ItemStatus[] {
     const isOutdated = whole.state === 'stale' || (whole.state === 'unknown' && this.isOutdated);
     return this.all().map(({ name, value, life, isMissing, isRemembered }) => ({
       name,
@@ -158,6 +159,7 @@ export class ItemRegistry {
       canForget:
         isMissing ||
         isOutdated ||
+        (usesHistory && isProblem(life.state)) ||
         (parentOf({ name, value }) !== undefined && isProblem(life.state)) ||
         (items?.usesMemory === true && isRemembered && isProblem(life.state)),
       isOutdated,

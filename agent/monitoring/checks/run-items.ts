@@ -85,7 +85,9 @@ export async function runItems(
   const excess = shown.length - admitted.length;
   if (excess > 0) present.set(LIMIT_ITEM, limitOutcome(excess));
   const outcomes: ItemOutcome[] = [...present.values()].map((item) =>
-    withAccepted(item, listed, entry.items),
+    item.result.isLearning
+      ? whilePending({ name: item.name, value: item.value }, entry, item.result.output)
+      : withAccepted(item, listed, entry.items),
   );
   for (const item of admitted)
     if (!present.has(item.name)) outcomes.push(whilePending(item, entry));
@@ -153,10 +155,14 @@ function whileSkipped({ name, life }: TrackedItem, rules: CompiledItems): ItemOu
   return [isKept ? { is: 'skipped', name } : { is: 'ended', name, reason: 'skip_if is true' }];
 }
 
-function whilePending(item: ListedItem, { items }: CheckEntry): ItemOutcome {
+function whilePending(
+  item: ListedItem,
+  { items }: CheckEntry,
+  reason: string = pendingReasonOf(item) ?? '',
+): ItemOutcome {
   return isProblem(items.find(item.name)?.life.state ?? 'pending')
     ? { is: 'unmeasured', name: item.name }
-    : { is: 'pending', ...item, reason: pendingReasonOf(item) ?? '' };
+    : { is: 'pending', ...item, reason };
 }
 
 /** An item that stands for a list has recovered once the list is complete. */
@@ -225,7 +231,7 @@ async function measure(
   { contexts, run }: ItemRunDeps,
 ): Promise<PresentItem> {
   const context = contexts.ofItem(entry, item);
-  const result = await run(entry.check, context);
+  const result = await contexts.measure(entry, run, { item });
   const outcome = { is: 'present', ...item, result } as const;
   if (
     rememberIf === null ||

@@ -1,3 +1,5 @@
+import type { Condition } from '../alert';
+import { declaredTraits } from '../condition-meaning';
 import { isLikeCheck } from '../problem-sources';
 import type { SavedAlerts } from './alert-effects';
 import {
@@ -13,6 +15,8 @@ import { covers, supersedes } from './symptoms';
 
 /** A problem with the same cause joins an incident within this time of the last addition. */
 const JOIN_MS = 300_000;
+/** A comparison with the past takes up to 15 minutes to notice a fault. */
+const DELAYED_JOIN_MS = 1_200_000;
 
 /** A problem that recurs within this time of resolution reopens its incident. */
 export const REOPEN_MS = 300_000;
@@ -78,7 +82,8 @@ export class IncidentRegistry {
       const recent = symptoms.filter(
         (one) =>
           one.condition.severity !== 'ok' &&
-          (nowMs - one.changedMs < JOIN_MS || supersedes(one.condition, condition)),
+          (nowMs - one.changedMs < joinMsOf(one.condition, condition) ||
+            supersedes(one.condition, condition)),
       );
       const isCovered = recent.some((one) => covers(one.condition, condition));
       if (recent.length === 0 || (incident.ack?.isSticky && !isCovered)) continue;
@@ -147,4 +152,8 @@ function isJoinable(incident: OpenIncident | undefined, nowMs: number): incident
   const { cause, joinedMs, ack } = incident;
   if (isCollectorCause(cause)) return true;
   return nowMs - joinedMs < JOIN_MS && (ack === null || !(ack.isSticky || isItemCause(cause)));
+}
+
+function joinMsOf(...conditions: readonly Condition[]): number {
+  return conditions.some((one) => declaredTraits(one).isDelayed) ? DELAYED_JOIN_MS : JOIN_MS;
 }

@@ -8,7 +8,7 @@ import { FUNCTIONS, functionTable } from '@/common/expression/function-table';
 import { fromJson } from '@/common/expression/json';
 import { createPath, type Path } from '@/common/expression/path';
 import { pathsOf } from '@/common/expression/paths-of';
-import { createProgram, type Program } from '@/common/expression/program';
+import { createProgram, type Program, usesHistory } from '@/common/expression/program';
 import { ROOTS, type RootScope, treeScope } from '@/common/expression/scope';
 import type { CheckType } from '@/common/monitoring/check-definition';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
@@ -56,6 +56,7 @@ export function candidateCheck(
     if (asking !== undefined) {
       return { problem: `“${asking.text}” queries the host, and the results are not stored` };
     }
+    if (all.some(usesHistory)) return { problem: 'only the agent stores its usual ranges' };
     const paths = all.flatMap(({ tree }) => pathsOf(tree));
     const [strange] = paths.filter(({ root }) => root === 'configuration');
     if (strange !== undefined) {

@@ -134,6 +134,22 @@ test('a check can use a pack function, and keeps the previous version if it brea
   expect(again.faults[0]?.message).toMatch(/The previous version stays active/);
 });
 
+test('a pack function with the name of the history function replaces it and its checks', async () => {
+  const name = 'compare_with_history';
+  write('core/web/pack.yaml', 'name: web\nversion: 1.0.0\nsummary: Web.\n');
+  write('core/web/checks/drop.yaml', `summary: Drop.\nwarning_if: ${name}('a', 1)['unusual']\n`);
+  write(`local/shop/functions/${name}.mjs`, double().replaceAll('double', name));
+  write('local/shop/checks/twice.yaml', `summary: Twice.\ncritical_if: ${name}(2) > 3\n`);
+  const clock = new FakeClock();
+  const store = new PackStore({ clock, log: new QuietLog(), places, validators: packValidators });
+  const { tree } = await store.open();
+  expect(tree.faults).toEqual([]);
+  expect(tree.packs.flatMap(({ files }) => files.checks.map((file) => file.name))).toEqual([
+    'twice',
+  ]);
+  expect(tree.warnings).toMatchObject([{ message: expect.stringContaining('rename it') }]);
+});
+
 const shipped = await loadFunctions([{ level: 'core', path: 'packs' }]);
 
 test('the functions of the shipped packs load', () => {

@@ -2,6 +2,7 @@ import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { BaselineStore } from '@/agent/monitoring/checks/baseline-store';
 import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
 import { CheckStore } from '@/agent/monitoring/checks/check-store';
 import type { CheckPack } from '@/agent/monitoring/checks/load-checks';
@@ -120,6 +121,7 @@ export class RunningChecks {
       groups: () => new Set(Object.keys(this.data)),
       sink: { samples: () => undefined },
       store: new CheckStore(join(this.directory, 'checks.json'), log),
+      baselines: new BaselineStore({ clock, log, path: join(this.directory, 'baselines.json') }),
       searchPath: process.env.PATH ?? '',
       onChange: (report, events) => {
         const status = { check: report.id, ...pickCheckStatus(report), explanationJson: '' };
