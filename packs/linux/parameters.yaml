@@ -114,7 +114,28 @@ disk_forecast_hours:
 units_ignored:
   type: strings
   default: []
-  help: Full names of systemd units to exclude from the services, enabled-units, failed-units, crash-loops, frozen, reloads, restart-required, listeners, service-programs and user-services checks.
+  help: Full names of systemd units to exclude from the services, enabled-units, failed-units, crash-loops, frozen, reloads, restart-required, listeners, service-programs, user-services, error-output and timer-run-time checks.
+error_output_factor:
+  type: float
+  default: 5
+  min: 1
+  help: Warn when a service logs this many times more errors than usual.
+error_output_min:
+  type: float
+  default: 5
+  min: 0
+  help: Errors per minute beyond the usual rate that a warning needs.
+timer_factor:
+  type: float
+  default: 3
+  min: 1
+  help: Warn when the job of a timer runs this many times longer than usual.
+timer_margin:
+  type: int
+  default: 300
+  min: 0
+  unit: seconds
+  help: Time beyond its usual run time that a job needs for a warning. At least an eighth of its period applies.
 apt_security_origins:
   type: strings
   default: []

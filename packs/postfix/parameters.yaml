@@ -20,3 +20,13 @@ waiting_critical:
   min: 1
   unit: seconds
   help: Critical threshold for the time that a new message waits for the queue manager.
+backlog_factor:
+  type: float
+  default: 3
+  min: 1
+  help: Warn when a growing queue is this many times longer than usual.
+backlog_min:
+  type: int
+  default: 100
+  min: 0
+  help: Entries beyond its usual length that a growing queue needs for a warning.

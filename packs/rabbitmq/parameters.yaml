@@ -43,3 +43,13 @@ files_warning:
   max: 100
   unit: percent
   help: Warning threshold for file descriptor usage.
+backlog_factor:
+  type: float
+  default: 3
+  min: 1
+  help: Warn when a growing queue is this many times longer than usual.
+backlog_min:
+  type: int
+  default: 100
+  min: 0
+  help: Entries beyond its usual length that a growing queue needs for a warning.

@@ -64,3 +64,17 @@ replica_silence_warning:
   min: 1
   unit: seconds
   help: Warning threshold for the time without data from the primary, which pings every ten seconds.
+backlog_factor:
+  type: float
+  default: 3
+  min: 1
+  help: Warn when a growing queue is this many times longer than usual.
+backlog_min:
+  type: int
+  default: 100
+  min: 0
+  help: Entries beyond its usual length that a growing queue needs for a warning.
+scan_lists:
+  type: bool
+  default: true
+  help: Find lists with SCAN, and report the names and lengths of long ones. An ACL user needs +select +scan +llen.

@@ -44,3 +44,23 @@ errors_min:
   min: 1
   max: 100
   help: Minimum number of 5xx responses for an alert.
+traffic_factor:
+  type: float
+  default: 10
+  min: 1
+  help: Warn when a web server receives this many times fewer requests than usual.
+traffic_min:
+  type: float
+  default: 20
+  min: 0
+  help: Requests per minute that must be missing for a traffic warning.
+success_factor:
+  type: float
+  default: 4
+  min: 1
+  help: Warn when the share and the number of successful responses are this many times lower than usual.
+success_min:
+  type: float
+  default: 5
+  min: 0
+  help: Successful responses per minute that must be missing for a warning.

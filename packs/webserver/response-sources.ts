@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
+import type { Host } from '@/agent/collectors/host';
 import { fileCursor, hasFile } from '@/agent/collectors/logs/file-cursor';
 import { followFile } from '@/agent/collectors/logs/follow-file';
 import { followJournal, journalCursor } from '@/agent/collectors/logs/follow-journal';
@@ -13,8 +14,9 @@ import { AbandonedRequests, routeHistory, routeOf } from './abandoned-requests';
 import { caddyBackends, withBackendErrors } from './caddy-backends';
 import { caddyEntry } from './caddy-log';
 import { recentResponses, withBatch } from './recent-responses';
+import { countRequests, isSuccess, type RequestCounts } from './request-rates';
 import { CADDY, configOf, HAPROXY, type WebServer } from './servers';
-import { type LogEntry, type StatusReader, statusReader } from './status-reader';
+import { type LogEntry, PROBE_AGENT, type StatusReader, statusReader } from './status-reader';
 
 const responseSource = z.object({
   server: z.string(),
@@ -28,7 +30,12 @@ const responseSource = z.object({
   /** Consecutive lines that match no format. */
   unparsed: z.number().optional(),
   counters: z
-    .object({ requests: z.number(), errors: z.number(), rejected: z.number().optional() })
+    .object({
+      requests: z.number(),
+      errors: z.number(),
+      rejected: z.number().optional(),
+      successes: z.number().optional(),
+    })
     .optional(),
   routes: routeHistory.optional(),
   /** Keeps a source without responses listed, so that its recovery is seen. */
@@ -61,15 +68,22 @@ export async function readAccessLogs(
   for (const path of new Set(logs.map((log) => log.path))) {
     const formats = new Set(logs.filter((log) => log.path === path).map(({ format }) => format));
     const readers = [...formats].flatMap((format) => statusReader(format) ?? []);
-    const read = server === CADDY ? caddyEntry : formatReader(readers, statusPage);
+    const read =
+      server === CADDY ? caddyEntry : formatReader(readers, probeMarkOf(formats), statusPage);
     if (read === undefined || /^\/(?:dev|proc)\//.test(host.readLink(path) ?? path)) continue;
     const known = before[path] ?? { server: server.name, recent: [], problem: '' };
-    sources[path] = await readAccessLog(path, known, read, host.wallMs()).catch(
-      (error: unknown) => ({ ...known, problem: messageOf(error) }),
-    );
+    sources[path] = await readAccessLog(path, known, read, host).catch((error: unknown) => ({
+      ...known,
+      problem: messageOf(error),
+    }));
   }
   const journal = server === CADDY && (await readCaddyJournal(context, before[CADDY_JOURNAL]));
   return journal ? { ...sources, [CADDY_JOURNAL]: journal } : sources;
+}
+
+/** Without the user agent, a probe is known only by its request. */
+function probeMarkOf(formats: ReadonlySet<string>): string {
+  return [...formats].every((format) => /user.agent/i.test(format)) ? PROBE_AGENT : 'HEAD / ';
 }
 
 /** @returns `undefined` for a line that matches no format */
@@ -77,6 +91,7 @@ type EntryReader = (line: string) => LogEntry | undefined;
 
 function formatReader(
   readers: readonly StatusReader[],
+  probe: string,
   statusPage = '\n',
 ): EntryReader | undefined {
   if (readers.length === 0) return undefined;
@@ -86,7 +101,10 @@ function formatReader(
     const route = routeOf(line);
     // nginx rejects the agent's `OPTIONS *`, which not every format shows.
     const isOwn =
-      line.includes(statusPage) || line.includes('OPTIONS * ') || (status === 400 && !route);
+      line.includes(statusPage) ||
+      line.includes(probe) ||
+      line.includes('OPTIONS * ') ||
+      (status === 400 && !route);
     return isOwn ? {} : { status, route };
   };
 }
@@ -96,20 +114,28 @@ function responseCounter(
   known: ResponseSource,
   read: EntryReader,
   atMs: number,
-): { onLine: OnLine; result(): ResponseSource } {
+): { onLine: OnLine; counts: RequestCounts; result(): ResponseSource } {
   const batch = { atMs, requests: 0, errors: 0, successes: 0 };
+  const counts = { requests: 0, successes: 0 };
   const requests = new AbandonedRequests(known.routes, atMs);
   let { unparsed = 0 } = known;
   const backendErrors = new Set<string>();
   const noteBackend = ({ backendError }: LogEntry = {}): void => {
     if (backendError) backendErrors.add(backendError);
   };
+  const count = (status: number | undefined): void => {
+    if (status === undefined) return;
+    counts.requests += 1;
+    counts.successes += Number(isSuccess(status));
+  };
   return {
+    counts,
     onLine(line) {
       const entry = read(line);
       const { status, route } = entry ?? {};
       unparsed = entry === undefined ? unparsed + 1 : 0;
       noteBackend(entry);
+      count(status);
       // The client left before any response.
       if (status === 499) requests.abandoned(route);
       if (status === undefined || status === 499) return true;
@@ -135,13 +161,19 @@ async function readAccessLog(
   path: string,
   known: ResponseSource,
   read: EntryReader,
-  atMs: number,
+  host: Host,
 ): Promise<ResponseSource> {
-  const { onLine, result } = responseCounter(known, read, atMs);
+  const { onLine, counts, result } = responseCounter(known, read, host.wallMs());
+  const reading = newReading();
   const cursor = await followFile(path, known.cursor, {
     onLine,
-    reading: newReading(),
+    reading,
     backlogBytesMax: SAMPLE_BYTES,
+  });
+  const scale = 1 + reading.skippedBytes / SAMPLE_BYTES;
+  countRequests(host, path, {
+    requests: counts.requests * scale,
+    successes: counts.successes * scale,
   });
   const source = result();
   const isDeleted = known.recent.length > 0 && !hasFile(cursor, path);
@@ -166,13 +198,17 @@ async function readCaddyJournal(
   const known = before ?? { server: CADDY.name, recent: [], problem: '' };
   const counter = responseCounter(known, caddyEntry, host.wallMs());
   const writes = /^syscw: \d+/m.exec(host.tryText(`/proc/${pid}/io`) ?? '')?.[0];
-  if (writes !== undefined && writes === known.writes) return counter.result();
+  if (writes !== undefined && writes === known.writes) {
+    countRequests(host, CADDY_JOURNAL, counter.counts);
+    return counter.result();
+  }
   let lines = 0;
   const onLine: OnLine = (...line) => counter.onLine(...line) && ++lines < SAMPLE_LINES;
   const options = { host, signal, onLine, reading: newReading(), readMs: host.wallMs() };
   try {
     let journal = await followJournal(unit, known.journal, options);
     if (journal.runsBehind > 0) journal = await followJournal(unit, undefined, options);
+    countRequests(host, CADDY_JOURNAL, counter.counts);
     return { ...counter.result(), journal, writes, problem: '' };
   } catch (error) {
     return { ...known, problem: messageOf(error) };
@@ -202,8 +238,12 @@ export async function readProxies(
     const counters = {
       requests: counts.reduce((sum, count) => sum + count),
       errors: counts[3] ?? 0,
+      successes: counts[0] ?? 0,
     };
     const batch = { atMs: host.wallMs(), ...increase(known?.counters ?? counters, counters) };
+    const added = counters.successes - (known?.counters?.successes ?? counters.successes);
+    const successes = Math.min(batch.requests, added < 0 ? counters.successes : added);
+    countRequests(host, `frontend ${proxy}`, { requests: batch.requests, successes });
     sources[`frontend ${proxy}`] = {
       server,
       counters,

@@ -20,6 +20,7 @@ import {
   serviceTrees,
   usageOfService,
 } from '../systemd/service-groups';
+import { type TimerJob, timerJobs } from '../systemd/timer-jobs';
 import { reloadFailures, type UnitProblem, unitFailures } from '../systemd/unit-failures';
 import { persistentUnitLinks, type UnitLinks, unitLinks } from '../systemd/unit-links';
 
@@ -76,6 +77,11 @@ export default defineCollector({
     ),
     enabled_units: optional(
       fact<EnabledUnit[]>('Enabled timer, socket, path, automount and swap units: name, state.'),
+    ),
+    timer_jobs: optional(
+      fact<TimerJob[]>(
+        'Services that active timers start: name, run_seconds, runs, period_seconds.',
+      ),
     ),
     boot: optional(fact('Identifies the current boot.')),
     running_services: fact<string[]>('Names of running services.'),
@@ -158,6 +164,7 @@ async function factsOf(context: CollectContext, all: readonly Unit[], links: Uni
       active.filter((name) => name.endsWith('.service')),
       SHORT_LIST_BYTES_MAX,
     ),
+    timer_jobs: withinBytes(await timerJobs(context, listed), SHORT_LIST_BYTES_MAX),
     enabled_units: withinBytes(
       enabledUnits(host, listed, links, deleted).filter(isWatched),
       SHORT_LIST_BYTES_MAX,

@@ -5,7 +5,12 @@ import { perHost } from '../per-host';
 const PROPERTIES = [
   ...['Id', 'SubState', 'Type', 'Restart', 'NRestarts', 'Result', 'ExecMainCode', 'ExecMainStatus'],
   ...['UnitFileState', 'FragmentPath', 'SourcePath', 'TriggeredBy', 'StopWhenUnneeded'],
-  ...['CanReload', 'ReloadResult', 'ActiveEnterTimestampMonotonic'],
+  ...[
+    'CanReload',
+    'ReloadResult',
+    'ActiveEnterTimestampMonotonic',
+    'InactiveExitTimestampMonotonic',
+  ],
 ] as const;
 
 type Properties = Readonly<Partial<Record<(typeof PROPERTIES)[number], string>>>;

@@ -9,6 +9,7 @@ import type { Host } from '@/agent/collectors/host';
 import { exchange } from '@/agent/collectors/network/exchange';
 import type { ServiceAddress } from '@/agent/collectors/network/service-address';
 import { ServiceError } from '@/agent/collectors/network/service-error';
+import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import {
   REPLICATION_SOURCES,
@@ -20,6 +21,7 @@ import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-pa
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { infoData, sourcesOf } from '../info-data';
+import { type ListLength, listLengths, type Send } from '../list-lengths';
 import { isProtected, PROTECTED } from '../protected-mode';
 import { type Info, parseInfo } from '../protocol/info';
 import { commandText, parseReplies, type Reply } from '../protocol/resp';
@@ -64,6 +66,9 @@ export default defineCollector({
     keys: optional(gauge('count', 'Keys of all databases.')),
     expires: optional(gauge('count', 'Keys that have a time to live.')),
     databases: optional(each('database', group({ keys: gauge('count', 'Keys of the database.') }))),
+    lists: optional(
+      fact<ListLength[]>('The 100 longest lists of a standalone primary: name, length.'),
+    ),
     'total_commands_processed/s': optional(gauge('per-second', 'Commands run.')),
     'total_connections_received/s': optional(gauge('per-second', 'Connections accepted.')),
     'rejected_connections/s': optional(
@@ -112,7 +117,7 @@ export default defineCollector({
           const isWhole = (answer: Buffer) => isEnd(parseReplies(answer), wanted);
           const answer = await exchange({ to, request, isWhole, signal: limit });
           const reply = parseReplies(answer).at(-1);
-          if (reply === undefined || 'refusal' in reply) {
+          if (reply === undefined || !('text' in reply)) {
             return refused(parseReplies(answer), login !== '', to !== address);
           }
           const latencyMs = host.nowMs() - begunMs;
@@ -122,6 +127,9 @@ export default defineCollector({
             ...infoData(info, { rate, wallMs: host.wallMs() }),
             replication_sources: replicationSources(memory, 'redis', sourcesOf(info)),
             write_problem: writeProblem(info, { host, memory }),
+            ...(parameters.flag('scan_lists') && {
+              lists: await listLengths({ host, memory }, info, sender(to, login, limit)),
+            }),
             ...(login === '' &&
               (await isProtected(host, to, info, limit)) && { loopback_only: PROTECTED }),
           };
@@ -152,6 +160,7 @@ export default defineCollector({
   },
 });
 
+const LISTS_TIMEOUT_MS = 1_000;
 const PRODUCT = 'redis:product';
 const PROGRAMS = ['redis-server', 'valkey-server'];
 
@@ -180,6 +189,18 @@ function loginOf(parameters: CollectorParameters): string {
   const [user, password] = [parameters.text('user'), parameters.text('password')];
   if (user === '' && password === '') return '';
   return user === '' ? commandText('AUTH', password) : commandText('AUTH', user, password);
+}
+
+function sender(to: ServiceAddress, login: string, limit: AbortSignal): Send {
+  let signal: AbortSignal | undefined;
+  return async (commands) => {
+    signal ??= timeLimit(limit, LISTS_TIMEOUT_MS);
+    const request = login + commands.map((words) => commandText(...words)).join('');
+    const skipped = login === '' ? 0 : 1;
+    const isWhole = (answer: Buffer): boolean =>
+      isEnd(parseReplies(answer), skipped + commands.length);
+    return parseReplies(await exchange({ to, request, isWhole, signal })).slice(skipped);
+  };
 }
 
 /** Some errors close the connection before the remaining replies. */

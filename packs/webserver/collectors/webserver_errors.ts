@@ -3,7 +3,7 @@ import {
   defineCollector,
   notEligible,
 } from '@/agent/collectors/define-collector';
-import { each, fact, gauge, group } from '@/agent/collectors/shape';
+import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { stalledRequests } from '../abandoned-requests';
 import { assessBackends } from '../caddy-backends';
 import { totalOf } from '../recent-responses';
@@ -14,6 +14,7 @@ import {
   responseSources,
 } from '../response-sources';
 import { CADDY, configOf, detectedServers, HAPROXY } from '../servers';
+import { currentRates, serverTraffic, successOf } from '../traffic';
 
 const SOURCES_MAX = 200;
 
@@ -26,7 +27,8 @@ type Row = Record<'name' | 'server' | 'problem' | 'stalled' | 'unreachable', str
 /** Sources: the status field of the configured access logs, and HAProxy's counters. */
 export default defineCollector({
   name: 'webserver_errors',
-  summary: 'Unanswered requests and 5xx responses of the local nginx, Apache, Caddy and HAProxy.',
+  summary:
+    'Traffic, unanswered requests and 5xx responses of the local nginx, Apache, Caddy and HAProxy.',
   intervalMs: 10_000,
   timeoutMs: 20_000,
   shape: {
@@ -46,6 +48,22 @@ export default defineCollector({
         requests: gauge('count', 'Recent requests: the last 100, or those since the previous run.'),
         errors: gauge('count', 'Recent requests with a 5xx response.'),
         error_percent: gauge('percent', 'Share of recent requests with a 5xx response.'),
+        successes_per_minute: optional(
+          gauge('count', 'Responses with status 1xx, 2xx or 304, averaged over five minutes.'),
+        ),
+        success_percent: optional(
+          gauge('percent', 'Share of those responses, if there were requests.'),
+        ),
+      }),
+    ),
+    servers: each(
+      'server',
+      group({
+        name: fact('Web server.'),
+        pending_reason: optional(fact('Reason that there is no rate.')),
+        requests_per_minute: optional(
+          gauge('count', 'Requests other than those of OpsBro, averaged over five minutes.'),
+        ),
       }),
     ),
   },
@@ -85,15 +103,19 @@ export default defineCollector({
             .slice(0, SOURCES_MAX)
         : rows;
     const backends = backendRows(after);
+    const rates = currentRates(context.host, after);
     const sources = Object.fromEntries(
-      [...backends, ...listed]
-        .slice(0, SOURCES_MAX)
-        .map((row) => [
-          row.name,
-          { ...row, error_percent: (100 * row.errors) / Math.max(1, row.requests) },
-        ]),
+      [...backends, ...listed].slice(0, SOURCES_MAX).map((row) => [
+        row.name,
+        {
+          ...row,
+          error_percent: (100 * row.errors) / Math.max(1, row.requests),
+          ...successOf(rates.get(row.name)),
+        },
+      ]),
     );
-    return { kind: 'data', data: { source_count: rows.length + backends.length, sources } };
+    const source_count = rows.length + backends.length;
+    return { kind: 'data', data: { source_count, sources, servers: serverTraffic(after, rates) } };
   },
 });
 

@@ -70,6 +70,7 @@ function nginxNotation(format: string): string {
       if (letter === undefined) return '%';
       if (letter === 't')
         return argument === undefined ? '[$time_local]' : argument.replace(/\S+/g, '$time');
+      if (argument?.toLowerCase() === 'user-agent') return `\${http_user_agent}`;
       return `\${${{ s: 'status', r: 'request' }[letter] ?? 'other'}}`;
     },
   );

@@ -24,7 +24,7 @@ async function told(answer: string, values: Readonly<Record<string, ParameterVal
       socket.write(answer);
     }),
   );
-  const parameters = packParameters('redis', { port: server.port, ...values });
+  const parameters = packParameters('redis', { port: server.port, scan_lists: false, ...values });
   const later = host.later(10_000);
   return { outcome: await collectWith(parameters, redis, host, later), asked: () => asked };
 }

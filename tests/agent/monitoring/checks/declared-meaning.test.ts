@@ -156,6 +156,8 @@ test("an older agent's built-in checks mean what the current ones declare", () =
     if (['system.agent', 'system.rules'].includes(id)) continue;
     // No older agent has it.
     if (id === 'system.crashes') continue;
+    // Comparisons with the past are newer than traits.
+    if (traits.isDelayed) continue;
     expect(resolveTraits(id, undefined), id).toEqual(traits);
   }
 });

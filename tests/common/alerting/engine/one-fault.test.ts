@@ -330,3 +330,17 @@ test("many items of one check are titled by the check's summary", () => {
     `mail problem: ${summary}: warning on h1 for a.service, b.service and 8 more (linux.restart-required)`,
   ]);
 });
+
+test.each([
+  ['webserver', 'traffic', down('reachability.nginx')],
+  ['webserver', 'success-ratio', down('reachability.apache')],
+  ['linux', 'error-output', down('postgresql.answers')],
+  ['redis', 'backlog', missing('worker.service')],
+])('%s.%s joins the alert of its cause a quarter of an hour later', (pack, name, cause) => {
+  const file = shippedPack(pack).files.checks.find((each) => each.name === name);
+  const { id, traits } = compileCheck(file, language);
+  const symptom = { ...on(id, 'warning', 'item'), traits };
+  const room = new Watchroom(settings());
+  expect(play(room, 15 * MINUTE, cause, symptom)).toEqual(['problem 1']);
+  expect(play(room, MINUTE, ok(cause), ok(symptom))).toEqual(['recovery 1']);
+});
