@@ -214,6 +214,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     ...enrolment,
     zones: zones.agents,
     agentAlerts: alerting.agents,
+    coveredAlert: alerting.coveredAlert,
     isFailureNotified: alerting.isFailureNotified,
     packs: packs.agents,
     enforcement: new AgentEnforcement(shared),

@@ -33,9 +33,17 @@ export class ReportAcceptance {
     return this.#isAccepting ? this.#rejectedChecks : new Map();
   }
 
-  noteResponse({ checks }: Report, { kind, reason, reasonCode = '' }: ReportResponse): void {
+  noteResponse(
+    { checks }: Report,
+    { kind, reason, reasonCode = '', covered }: ReportResponse,
+  ): void {
     if (kind !== 'taken') {
-      this.#rejection = { text: reason, code: reasonCode, hasResponded: true };
+      this.#rejection = {
+        text: reason,
+        code: reasonCode,
+        hasResponded: true,
+        ...(covered && { covered }),
+      };
       if (kind !== 'busy') for (const { check } of checks) this.#rejectedChecks.set(check, reason);
       return;
     }

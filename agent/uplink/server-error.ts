@@ -1,6 +1,8 @@
 import { TRPCClientError } from '@trpc/client';
 import { z } from 'zod';
+import type { CoveredAlert } from '@/common/alerting/engine/alert-settings';
 import { AppError, type ErrorCode, messageOf } from '@/common/base/errors';
+import { coveredAlert } from '@/common/protocol/rejection';
 
 const CODES = {
   NOT_FOUND: true,
@@ -19,6 +21,7 @@ const errorData = z.object({
   code: z.string(),
   appCode: z.string().nullish(),
   reasonCode: z.string().max(64).nullish().catch(null),
+  covered: coveredAlert.nullish().catch(null),
   retryAfterMs: z.number().min(0).max(RETRY_AFTER_MS_MAX).nullish().catch(null),
 });
 
@@ -33,6 +36,7 @@ export interface ServerError {
   readonly message: string;
   readonly retryAfterMs: number | undefined;
   readonly reasonCode: string | undefined;
+  readonly covered?: CoveredAlert;
 }
 
 /** @returns undefined if the error came from the connection instead of the server */
@@ -42,7 +46,8 @@ export function serverErrorOf(error: unknown): ServerError | undefined {
   if (data === undefined) return undefined;
   const retryAfterMs = data.retryAfterMs ?? undefined;
   const reasonCode = data.reasonCode ?? undefined;
-  return { code: codeOf(data), message: error.message, retryAfterMs, reasonCode };
+  const covered = data.covered && { covered: data.covered };
+  return { code: codeOf(data), message: error.message, retryAfterMs, reasonCode, ...covered };
 }
 
 /** Converts to an `AppError`. Internal server errors are retryable. */

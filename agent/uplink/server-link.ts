@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { CoveredAlert } from '@/common/alerting/engine/alert-settings';
 import type { Clock } from '@/common/base/clock';
 import type { AppError } from '@/common/base/errors';
 import type { AgentResponse } from '@/common/protocol/agent-request';
@@ -37,6 +38,7 @@ export interface ReportResponse {
   /** The server's message, unless the report was accepted. */
   readonly reason: string;
   readonly reasonCode?: string | undefined;
+  readonly covered?: CoveredAlert | undefined;
 }
 
 /** One connection to the server. It does not reconnect. */
@@ -175,8 +177,8 @@ async function sendReport(client: Client, report: Report): Promise<ReportRespons
   } catch (error) {
     const response = serverErrorOf(error);
     if (response === undefined) throw error;
-    const { code, message: reason, reasonCode } = response;
-    if (code === 'BUSY') return { kind: 'busy', reason, reasonCode };
+    const { code, message: reason, reasonCode, covered } = response;
+    if (code === 'BUSY') return { kind: 'busy', reason, reasonCode, covered };
     if (code === 'FAILED') return { kind: 'failed', reason, reasonCode };
     if (code === 'INVALID') return { kind: 'refused', reason, reasonCode };
     throw error;

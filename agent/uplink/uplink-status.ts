@@ -1,3 +1,4 @@
+import type { CoveredAlert } from '@/common/alerting/engine/alert-settings';
 /** Server connection status, for `opsbro agent info` and the log. */
 export interface UplinkStatus {
   readonly serverUrl: string | null;
@@ -27,6 +28,8 @@ export interface Rejection {
   readonly code: string;
   /** The server itself rejected the reports, so it is running. */
   readonly hasResponded: boolean;
+  /** A problem that the server's notification of its own failure has already reported. */
+  readonly covered?: CoveredAlert;
 }
 
 /** The prefix of `reason` while the node awaits manual approval. */

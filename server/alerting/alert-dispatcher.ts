@@ -35,6 +35,7 @@ export interface AlertDispatcherDeps {
   readonly sources: readonly ProblemSource[];
   readonly parents: ParentResults;
   readonly frozenAgents?: FrozenAgents;
+  readonly coveredAlert?: () => AlertSettings['covered'];
 }
 
 /** Possible changes since the last evaluation. */
@@ -160,7 +161,10 @@ async function readSettings({
   clock,
   source,
   parents,
+  coveredAlert,
 }: AlertDispatcherDeps): Promise<AlertSettings> {
   const settings = await readAlertSettings(database, source, clock.wallMs());
-  return { ...settings, fleet: { ...settings.fleet, children: await parents.links() } };
+  const fleet = { ...settings.fleet, children: await parents.links() };
+  const covered = coveredAlert?.();
+  return { ...settings, fleet, ...(covered && { covered }) };
 }

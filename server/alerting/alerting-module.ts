@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import type { CoveredAlert } from '@/common/alerting/engine/alert-settings';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import { createChannelSender } from '@/common/node/delivery/channel-sender';
@@ -37,6 +38,8 @@ export interface AlertingModuleDeps
   readonly log: Log;
   readonly claims: Claims;
   readonly cipher: SecretCipher;
+  /** The server's data directory. */
+  readonly directory: string;
   /** The server's public URL. */
   readonly origin: string;
   /** Programs that channels may run here; none by default. */
@@ -61,11 +64,13 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
     seal,
     isCurrent: (nodeId): boolean => leaderJob.isCurrent(nodeId),
   });
+  const coveredAlert = (): CoveredAlert | undefined => failures.covered;
   const leaderJob = new AlertLeaderJob({
     ...deps,
     claim,
     source,
     onMessages: () => worker.wake(),
+    coveredAlert,
     isSuspended: (): boolean => failures.isStorageFailing,
   });
   const evaluationError = (): string | undefined => leaderJob.error;
@@ -110,6 +115,7 @@ export function openAlertingModule(deps: AlertingModuleDeps) {
       await worker.stop();
       await agents.flush();
     },
+    coveredAlert,
     isFailureNotified: (): boolean => failures.hasNotified,
     agents,
     services: {

@@ -47,7 +47,12 @@ export class FailureNotifier {
 
   /** Whether a channel has accepted the notification of the current failure. */
   get hasNotified(): boolean {
-    return this.#dispatcher?.notificationLog.told.some((one) => !one.isUndelivered) ?? false;
+    return this.notifiedChannelIds.length > 0;
+  }
+
+  get notifiedChannelIds(): string[] {
+    const logs = this.#dispatcher?.notificationLog.told ?? [];
+    return logs.filter((one) => !one.isUndelivered).map(({ channelId }) => channelId);
   }
 
   /** Reads what it will need once the database has failed. */

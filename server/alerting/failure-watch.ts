@@ -1,11 +1,16 @@
+import type { CoveredAlert } from '@/common/alerting/engine/alert-settings';
+import { CATCH_UP_MS } from '@/common/alerting/engine/symptoms';
 import { Job } from '@/common/base/job';
 import type { Claim } from '@/server/platform/jobs/claims';
 import { FailureNotifier, type FailureNotifierDeps } from './failure-notifier';
+import { findOwnDiskKey } from './own-disk-queries';
 import { failureCondition, type ServerFailure } from './server-failure';
 import { WriteProbe } from './write-probe';
 
 export interface FailureWatchDeps extends FailureNotifierDeps {
   readonly claim: Claim;
+  /** The server's data directory. */
+  readonly directory?: string;
   /** Why the last evaluation of alerts failed, if it did. */
   readonly evaluationError: () => string | undefined;
 }
@@ -14,6 +19,8 @@ const ROUND_MS = 10_000;
 /** Outlasts a database restart and the longest transaction. Rounds are not counted in a stall. */
 const FAILED_ROUNDS_MIN = 7;
 const PREPARE_EVERY_MS = 300_000;
+/** The server's own alert has no reminders, so the disk's alert follows after this time. */
+const COVERS_MS_MAX = 3_600_000;
 const MIB = 1024 * 1024;
 
 /** Detects that this server runs but cannot alert. Its rounds never wait for the database. */
@@ -26,6 +33,8 @@ export class FailureWatch {
   readonly #storing: Job;
   #failedRounds = 0;
   #sinceMs = 0;
+  #diskKey: string | undefined;
+  #covered: Required<CoveredAlert> | undefined;
   #confirmed: ServerFailure | undefined;
   /** Healthy rounds without the claim. A claim lapses just before a failure shows. */
   #standbyRounds = Number.POSITIVE_INFINITY;
@@ -43,7 +52,7 @@ export class FailureWatch {
         onError: (reason) => log.warn('failed to watch the server', { reason }),
       });
     this.#rounds = job(ROUND_MS, () => this.#round());
-    this.#preparing = job(PREPARE_EVERY_MS, () => this.#notifier.prepare());
+    this.#preparing = job(PREPARE_EVERY_MS, () => this.#prepare());
     this.#storing = job(Number.POSITIVE_INFINITY, () => this.#notifier.store());
   }
 
@@ -54,6 +63,12 @@ export class FailureWatch {
 
   get hasNotified(): boolean {
     return this.#notifier.hasNotified;
+  }
+
+  /** The agent's alert about the full disk that the server has notified, until it could have ended too. */
+  get covered(): Required<CoveredAlert> | undefined {
+    const isCurrent = (this.#covered?.untilMs ?? 0) > this.#deps.clock.wallMs();
+    return isCurrent ? this.#covered : undefined;
   }
 
   start(): void {
@@ -68,6 +83,21 @@ export class FailureWatch {
     void this.#storing.wake();
     await this.#storing.idle();
     await Promise.all([this.#preparing.stop(), this.#storing.stop()]);
+  }
+
+  async #prepare(): Promise<void> {
+    const { database, directory } = this.#deps;
+    await this.#notifier.prepare();
+    if (directory !== undefined) this.#diskKey = await findOwnDiskKey(database, directory);
+  }
+
+  #coverDisk(): void {
+    if (this.#diskKey === undefined) return;
+    const untilMs = Math.min(
+      this.#deps.clock.wallMs() + CATCH_UP_MS,
+      this.#sinceMs + COVERS_MS_MAX,
+    );
+    this.#covered = { key: this.#diskKey, channelIds: this.#notifier.notifiedChannelIds, untilMs };
   }
 
   async #followSettings(): Promise<void> {
@@ -92,6 +122,7 @@ export class FailureWatch {
     if (failure === undefined) await this.#notifier.end();
     else if (isConfirmed && this.#standbyRounds <= 2)
       this.#notifier.notify(failureCondition(failure, source.name, this.#sinceMs));
+    if (failure?.cause === 'disk') this.#coverDisk();
     if (failure?.cause !== 'database') this.#storing.wakeWithin(1_000);
   }
 

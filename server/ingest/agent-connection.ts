@@ -1,4 +1,5 @@
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
+import type { CoveredAlert } from '@/common/alerting/engine/alert-settings';
 import type { DesiredState } from '@/common/fleet/desired-state';
 import type { AgentResponse, RequestEnvelope } from '@/common/protocol/agent-request';
 import type { EnforcementConfig, SignedSwitch } from '@/common/protocol/enforcement-config';
@@ -27,6 +28,8 @@ import type { GossipSelf, ZoneConfig, ZonesApplied } from '@/common/protocol/zon
 export interface AgentConnection {
   /** Whether this server has notified of its own failure, so that no agent needs to. */
   isFailureNotified?(): boolean;
+  /** The problem of a check that this notification has also reported. */
+  coveredAlert?(): CoveredAlert | undefined;
   /**
    * Authenticates the server and returns the challenge to sign, once per connection.
    * @throws {AppError} INVALID for an unsupported protocol

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { CoveredAlert } from '@/common/alerting/engine/alert-settings';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
@@ -51,6 +52,7 @@ export interface AgentSessionsDeps {
   readonly zones: AgentZones;
   readonly agentAlerts: AgentAlerts;
   readonly isFailureNotified: () => boolean;
+  readonly coveredAlert: () => CoveredAlert | undefined;
   readonly packs: AgentPacks;
   readonly enforcement: AgentEnforcement;
   readonly samples: SampleStore;
@@ -160,6 +162,8 @@ function createConnection(deps: Parts, peer: AgentPeer): AgentConnection {
     },
 
     isFailureNotified: deps.isFailureNotified,
+    // Errors also reach clients that have not authenticated.
+    coveredAlert: () => (nodeId !== '' ? deps.coveredAlert() : undefined),
 
     confirm: (ticket) => opener.confirm(member(), ticket),
 

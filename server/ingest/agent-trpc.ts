@@ -38,6 +38,7 @@ const t = initTRPC.context<AgentContext>().create({
         ...shape.data,
         appCode: AppError.is(error.cause) ? error.cause.code : null,
         reasonCode: (AppError.is(error.cause) && error.cause.reasonCode) || failure,
+        ...(failure && { covered: ctx?.connection.coveredAlert?.() }),
         retryAfterMs: AppError.is(error.cause) ? (error.cause.retryAfterMs ?? null) : null,
       },
     };

@@ -269,8 +269,9 @@ export class FallbackAlerting {
     const watched = selected.length > 0 ? selected : [self()];
     const { id } = self().metadata;
     this.#problems.note(id, problemReportOf(id, checks()), clock.nowMs());
+    const covered = this.#server.rejection?.covered;
     this.#notifier.look(
-      dispatcherSettings(this.#planOf(watched), watched),
+      { ...dispatcherSettings(this.#planOf(watched), watched), ...(covered && { covered }) },
       watched,
       role.leftOutIds ? [] : this.#outage(watched),
     );

@@ -26,6 +26,17 @@ export interface AlertSettings {
   readonly silences: readonly Silence[];
   readonly source: MessageSource;
   readonly fleet: AlertFleet;
+  readonly covered?: CoveredAlert;
+}
+
+/** A problem whose fault another sender has already notified, such as the server's own full disk. */
+export interface CoveredAlert {
+  /** The key of its condition. */
+  readonly key: string;
+  /** The channels that know the fault. Others are notified as usual. */
+  readonly channelIds: readonly string[];
+  /** Default: for as long as this setting is present. */
+  readonly untilMs?: number;
 }
 
 /** A role involved in dependencies, as defined on a set of nodes. */

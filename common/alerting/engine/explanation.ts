@@ -80,7 +80,7 @@ function waitOf(subject: Subject, seat: Recipient, reasons: Reasons): Wait | und
   const { channelId } = seat;
   const notified = incident?.ledgers.get(channelId)?.openOf(condition.key);
   if (!isNewFailure(condition, notified)) return undefined;
-  const stepMs = notified === undefined ? notifiableMs(subject, seat, nowMs) : 0;
+  const stepMs = notified === undefined ? notifiableMs(subject, seat, reasons) : 0;
   const { dueMs = 0, releaseMs = 0 } = dueMsOf(channelId, incident?.id ?? '') ?? {};
   const hourlyMax = routing.termsOf(channelId)?.hourlyMax;
   if (hourlyMax !== undefined && stepMs <= nowMs && releaseMs > Math.max(dueMs, nowMs)) {

@@ -169,7 +169,7 @@ class Drafts {
         this.#incident.ledgers.get(seat.channelId)?.openOf(condition.key) !== undefined;
       const dueMs = isNotified
         ? dueMsOf(seat, waitingMs)
-        : notifiableMs(subject, seat, this.#court.nowMs);
+        : notifiableMs(subject, seat, this.#court);
       if (dueMs > this.#court.nowMs) this.nextMs = Math.min(this.nextMs, dueMs);
       else this.#take(subject, seat, isNotified);
     }

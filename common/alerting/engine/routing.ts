@@ -43,6 +43,7 @@ type MatchedRoute = Pick<Recipient, 'route' | 'sinceMs'>;
 
 /** Resolves recipients. Until the time is set, active hours never apply and rotas are ignored. */
 export class Routing {
+  readonly covered: AlertSettings['covered'];
   readonly #routes: readonly Watched[];
   readonly #channels: AlertSettings['channels'];
   /** Alerts that match the same routes share a recipient list. */
@@ -51,7 +52,12 @@ export class Routing {
   /** When any route's hours next begin or end, or a rota changes. */
   nextMs = Number.POSITIVE_INFINITY;
 
-  constructor({ routes, channels }: Pick<AlertSettings, 'routes' | 'channels'>) {
+  constructor({
+    routes,
+    channels,
+    covered,
+  }: Pick<AlertSettings, 'routes' | 'channels' | 'covered'>) {
+    this.covered = covered;
     this.#routes = routes.map((route) => {
       const shift = { ...ALWAYS, isAsked: route.hours === null };
       return { route, matches: matcherOf(route), shift, steps: route.steps.map(fixedStep) };

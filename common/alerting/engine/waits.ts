@@ -1,10 +1,11 @@
 import type { Condition } from '../alert';
 import type { AlertRoute } from '../alert-route';
 import { failedCollectorOf } from '../condition-meaning';
+import type { CoveredAlert } from './alert-settings';
 import { isCollectorCause } from './cause';
 import { LOST_RESULTS_MS } from './lost-results';
 import type { Subject } from './open-incident';
-import { dueMsOf, type Recipient } from './routing';
+import { dueMsOf, type Recipient, type Routing } from './routing';
 import { CATCH_UP_MS, covers } from './symptoms';
 
 /** Node failures are not confirmed by repeated attempts, and one outage reaches nodes gradually. */
@@ -25,11 +26,16 @@ export function groupWaitMs({ kind, isAgentStopped }: Condition, route: AlertRou
  * When a new problem enters a recipient's group wait.
  * @returns Infinity while the channel already knows about its fault
  */
-export function notifiableMs(subject: Subject, recipient: Recipient, nowMs: number): number {
+export function notifiableMs(
+  subject: Subject,
+  recipient: Recipient,
+  { routing: { covered }, nowMs }: { readonly routing: Routing; readonly nowMs: number },
+): number {
   const { condition, changedMs, incident } = subject;
   const stepMs = Math.max(
     dueMsOf(recipient, incident?.waitingMs ?? nowMs),
     coveredUntilMs(subject, recipient),
+    coveredElsewhereUntilMs(covered, condition, recipient),
   );
   // Each agent gets its own time to start again, so that a rolling restart sends nothing.
   if (condition.isAgentStopped) return Math.max(stepMs, changedMs + nodeWaitMs(recipient.route));
@@ -54,4 +60,13 @@ function coveredUntilMs({ condition, incident }: Subject, { channelId }: Recipie
       : Number.POSITIVE_INFINITY;
   });
   return Math.max(0, ...times);
+}
+
+function coveredElsewhereUntilMs(
+  covered: CoveredAlert | undefined,
+  { key }: Condition,
+  { channelId }: Recipient,
+): number {
+  if (covered?.key !== key || !covered.channelIds.includes(channelId)) return 0;
+  return covered.untilMs ?? Number.POSITIVE_INFINITY;
 }

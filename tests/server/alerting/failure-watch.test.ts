@@ -1,7 +1,18 @@
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { existsSync, readFileSync } from 'node:fs';
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  test,
+} from 'vitest';
 import { seededRandom } from '@/common/base/random';
 import { FailureWatch } from '@/server/alerting/failure-watch';
 import { quietLog } from '../../support/test-database';
+import { newPublicKey } from '../../support/test-server';
 import { AlertRig } from './alert-rig';
 
 let rig: AlertRig;
@@ -44,6 +55,7 @@ async function start(isLeader = true) {
     },
     ...{ clock, bus, seal, log: quietLog, source: { name: 'ops-1', url: null } },
     random: seededRandom(1),
+    directory: '/proc/self',
     claim: {
       get isHeld() {
         return isLeader && fault !== 'down';
@@ -113,4 +125,55 @@ test.each([
   fault = '';
   await pass(120);
   expect(sent).toEqual([]);
+});
+
+/** Enrols a node with this host's identity, or with that of a container on it. */
+async function addOwnNode(isContainer = false): Promise<void> {
+  const read = (path: string): string =>
+    existsSync(path) ? readFileSync(path, 'utf8').trim() : '';
+  const machineId = isContainer ? 'another' : read('/etc/machine-id');
+  const identity = { machineId, bootId: read('/proc/sys/kernel/random/boot_id') };
+  await rig.database.prisma.node.create({
+    data: { id: 'own', name: 'own', hostname: 'own', publicKey: newPublicKey(), ...identity },
+  });
+  onTestFinished(
+    async () => void (await rig.database.query(`DELETE FROM "Node" WHERE id = 'own'`)),
+  );
+}
+
+describe("the agent's alert about the server's disk", { tags: ['linux'] }, () => {
+  async function fail(kind: string): Promise<void> {
+    await start();
+    fault = kind;
+    await pass(110);
+  }
+
+  test('is covered on the notified channel until three minutes after the failure', async () => {
+    await addOwnNode();
+    await fail('full');
+    const covered = { key: 'check:own:linux.disks:/proc', channelIds: [expect.any(String)] };
+    expect(watch.covered).toMatchObject(covered);
+    fault = '';
+    await pass(150);
+    expect(watch.covered).toMatchObject(covered);
+    await pass(40);
+    expect(watch.covered).toBeUndefined();
+  });
+
+  test('is not covered after an hour', async () => {
+    await addOwnNode();
+    await fail('full');
+    rig.clock.freeze(3_600_000);
+    await pass(20);
+    expect([watch.hasNotified, watch.covered]).toEqual([true, undefined]);
+  });
+
+  test.each([
+    ['another failure', 'down', false],
+    ['a node that only shares the kernel', 'full', true],
+  ])('is not covered for %s', async (_, kind, isContainer) => {
+    await addOwnNode(isContainer);
+    await fail(kind);
+    expect([watch.hasNotified, watch.covered]).toEqual([true, undefined]);
+  });
 });

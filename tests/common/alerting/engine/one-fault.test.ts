@@ -3,7 +3,17 @@ import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { channelTerms, routesOrDefault } from '@/common/alerting/alert-route';
 import { language } from '@/tests/agent/monitoring/checks/check-file';
 import { shippedPack } from '@/tests/support/pack-parameters';
-import { checkOf, HOUR, MINUTE, nodeOf, SECOND, settingsOf, silenceOf, Watchroom } from './fleet';
+import {
+  checkOf,
+  HOUR,
+  MINUTE,
+  nodeOf,
+  SECOND,
+  START_MS,
+  settingsOf,
+  silenceOf,
+  Watchroom,
+} from './fleet';
 
 const settings = (edit = {}) => settingsOf({ routes: routesOrDefault([], ['mail']), ...edit });
 const on = (check: string, severity, item?: string, node = 'h1') =>
@@ -343,4 +353,23 @@ test.each([
   const room = new Watchroom(settings());
   expect(play(room, 15 * MINUTE, cause, symptom)).toEqual(['problem 1']);
   expect(play(room, MINUTE, ok(cause), ok(symptom))).toEqual(['recovery 1']);
+});
+
+test('a problem that another sender has reported waits only on its channels, and only until then', () => {
+  const full = on('linux.disks', 'critical', '/data');
+  const routes = routesOrDefault([], ['mail', 'chat']);
+  const channels = { mail: channelTerms.parse({}), chat: channelTerms.parse({}) };
+  const covered = { key: full.key, channelIds: ['mail'], untilMs: START_MS + HOUR };
+  const room = new Watchroom(settings({ routes, channels, covered }));
+  room.see(full);
+  room.pass(MINUTE);
+  expect(room.take()).toEqual([expect.stringMatching(/^chat problem/)]);
+  room.see(on('linux.disks', 'critical', '/var'));
+  room.pass(30 * MINUTE);
+  expect(room.take().sort()).toEqual([
+    expect.stringMatching(/^chat problem: \/var/),
+    expect.stringMatching(/^mail problem: \/var/),
+  ]);
+  room.pass(HOUR);
+  expect(room.take()).toEqual([expect.stringMatching(/^mail problem: \/data/)]);
 });
