@@ -15,6 +15,12 @@ import { TableCursor } from './table-cursor';
 /** Per table and sample. A host with more connections is covered by consecutive samples. */
 export const SAMPLE_LINES = 800;
 
+/**
+ * To list a short table, the kernel still visits every socket of the other address family. Beside a
+ * long table, it is therefore read only in one of this many samples.
+ */
+const SHORT_TABLE_EVERY = 3;
+
 const ESTABLISHED: ReadonlySet<string> = new Set(['01']);
 /** Also the states of a closing connection, from FIN_WAIT1 to CLOSING. */
 const CONNECTED: ReadonlySet<string> = new Set(['01', '04', '05', '06', '08', '09', '0B']);
@@ -27,6 +33,7 @@ export class ConnectionSampler {
   readonly #host: Host;
   readonly #agentPorts: AgentPorts;
   readonly #tables: readonly TableCursor[];
+  #samples = 0;
   #reading: Promise<string[]> | undefined;
 
   constructor(host: Host) {
@@ -78,7 +85,10 @@ export class ConnectionSampler {
 
   async #read(): Promise<string[]> {
     const lines: string[] = [];
-    for (const table of this.#tables) lines.push(...(await table.next(SAMPLE_LINES)));
+    const midway = this.#tables.filter(({ isMidway }) => isMidway);
+    const readsAll = this.#samples++ % SHORT_TABLE_EVERY === 0 || midway.length === 0;
+    for (const table of readsAll ? this.#tables : midway)
+      lines.push(...(await table.next(SAMPLE_LINES)));
     // The kernel lists a new connection before its `connect` event records the port.
     await setImmediate();
     return lines;

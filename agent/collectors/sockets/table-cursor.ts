@@ -16,6 +16,11 @@ export class TableCursor {
     this.#path = path;
   }
 
+  /** Whether the last part ended before the table did. */
+  get isMidway(): boolean {
+    return this.#pieces !== undefined;
+  }
+
   /**
    * About `count` further lines, or fewer at the table's end, after which the next call starts over.
    * A missing table has no lines.

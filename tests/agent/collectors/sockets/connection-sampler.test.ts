@@ -120,6 +120,19 @@ describe('with a recorded table', () => {
     expect(found).toEqual([0, 0, 0, 1, 0, 0, 0, 0, 1]);
   });
 
+  test('beside a large table, a short one is read in every third sample', async () => {
+    const large = Array.from({ length: 10 * SAMPLE_LINES }, (_, at) => visitor(at)).join('');
+    const short = `0: ${'0'.repeat(24)}01000000:C351 ${'0'.repeat(24)}01000000:18EB 01 0\n`;
+    async function* stream(path: string): AsyncGenerator<Uint8Array> {
+      const text = path.endsWith('6') ? short : large;
+      for (let at = 0; at < text.length; at += 4_096) yield Buffer.from(text.slice(at, at + 4_096));
+    }
+    const { sample } = startSampler({ arch: 'x86_64', stream, exists: () => true });
+    const found: unknown[] = [];
+    for (let count = 0; count < 4; count++) found.push((await sample(6_379)).outgoing[0]?.address);
+    expect(found).toEqual(['::1', undefined, undefined, '::1']);
+  });
+
   test('headings, attempts to connect and malformed lines are skipped', async () => {
     const skipped = ['02', '03', '07', '0A'].map((state, at) => visitor(at + 2, state));
     const malformed = ['  sl  local_address rem_address   st\n', '\n', '1: XY:0050 Z:0001 01\n'];
