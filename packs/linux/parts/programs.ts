@@ -17,6 +17,7 @@ import { isEngine, type ServiceProcess } from './service-processes';
 const NAMED_LEARN_MS = 60_000;
 /** A shorter process is no replacement for a program. */
 const BRIEF_MS = 60_000;
+const LOOP_MS = 20_000;
 const WAITING = /^(?:sleep|flock|timeout|inotifywait|(?:ba|da)?sh)$/;
 
 export interface ProgramSurvey extends Survey {
@@ -46,7 +47,9 @@ export async function surveyPrograms(
   const byProcess = new Map(
     running
       .flatMap((service) => programsOf(context, service, answers.get(service.name) ?? new Map()))
-      .filter(([, { name, ageMs }]) => ageMs >= BRIEF_MS || known.has(name)),
+      .filter(([process, { name, ageMs }]) =>
+        known.has(name) ? !isLooping(process) : ageMs >= BRIEF_MS,
+      ),
   );
   return {
     byProcess,
@@ -56,11 +59,7 @@ export async function surveyPrograms(
       const service = services.running.get(part.unit);
       if (service === undefined) return services.isEnabled(part.unit) ? 'paused' : 'removed';
       const problem = `${part.title} is no longer running in ${part.unit}`;
-      const reported = supervisorsView(
-        part,
-        [...(answers.get(part.unit)?.values() ?? [])],
-        problem,
-      );
+      const reported = supervisorsView(part, answers.get(part.unit) ?? new Map(), problem);
       if (reported !== undefined) return reported;
       if (service.isChanging) return 'paused';
       return isReplaced(part, present) ? 'removed' : { problem };
@@ -68,14 +67,24 @@ export async function surveyPrograms(
   };
 }
 
+/** A program in a crash loop nearly always has a process, but never a lasting one. */
+function isLooping({ ageMs, parent }: ServiceProcess): boolean {
+  return ageMs < LOOP_MS && parent?.isRespawning === true;
+}
+
 /** @returns `undefined` if no supervisor knows about the program */
 function supervisorsView(
   { supervision, title, isReported }: Part,
-  answers: readonly (readonly SupervisedProgram[] | undefined)[],
+  bySupervisor: Answers,
   problem: string,
 ): Absence | undefined {
+  const answers = [...bySupervisor.values()];
   if (supervision === undefined || answers.length === 0) return undefined;
-  const own = answers.flatMap((list) => list ?? []).filter(({ name }) => name === title);
+  const own = [...bySupervisor].flatMap(([{ isRespawning }, list = []]) =>
+    list
+      .filter(({ name }) => name === title)
+      .map((one) => (one.pid && isRespawning ? { ...one, failure: 'it keeps restarting' } : one)),
+  );
   const failure = own.find((program) => program.failure !== undefined)?.failure;
   if (failure !== undefined) return { problem: `${problem}: ${failure}` };
   // It has only just started.

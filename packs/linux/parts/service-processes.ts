@@ -9,12 +9,16 @@ export interface ServiceProcess {
   readonly pid: number;
   readonly name: string;
   readonly ageMs: number;
+  /** Since the last run, its children have kept exiting within seconds. */
+  readonly isRespawning: boolean;
   /** Absent if its parent is systemd. */
   readonly parent: ServiceProcess | undefined;
 }
 
 /** The `processes` collector updates the table more often, unless it is disabled. */
 const TABLE_MS_MAX = 20_000;
+/** Of the six updates of the table between two runs. */
+const BRIEF_CHILDREN_MIN = 3;
 /** Containers and virtual machines have their own checks, and are replaced routinely. */
 const ENGINE =
   /^(?:dockerd|containerd|conmon|podman|rootless|pasta|slirp4netns|kubelet|k3s|lxc|lxd|incusd|libvirtd|virt\w+d$|systemd-nspawn)/;
@@ -35,10 +39,12 @@ export async function processesByUnit(host: Host): Promise<ReadonlyMap<string, S
     [...table.values()].filter(({ state, isKernel }) => state !== 'Z' && !isKernel),
     ({ parent }) => parent,
   );
+  const brief = processTable(host).takeBriefChildren();
   const uptimeMs = host.wallMs() - bootMs(host);
   const treeOf = (known: KnownProcess, parent?: ServiceProcess): ServiceProcess[] => {
     const { pid, name, startTicks } = known;
-    const process = { pid, name, parent, ageMs: uptimeMs - startTicks * TICK_MS };
+    const isRespawning = (brief.get(pid) ?? 0) >= BRIEF_CHILDREN_MIN;
+    const process = { pid, name, parent, isRespawning, ageMs: uptimeMs - startTicks * TICK_MS };
     if (ENGINE.test(name)) return parent ? [] : [process];
     const below = LAUNCHER.test(name) || name === 'systemd' ? [] : (children.get(pid) ?? []);
     return [process, ...below.flatMap((child) => treeOf(child, process))];

@@ -39,6 +39,14 @@ export class ProcessTable {
   #next = 0;
   #run = 0;
   #updatedMs = Number.NEGATIVE_INFINITY;
+  #briefChildren = new Map<number, number>();
+
+  /** By PID: how many of its children were seen by only one update, since the last call. */
+  takeBriefChildren(): ReadonlyMap<number, number> {
+    const counts = this.#briefChildren;
+    this.#briefChildren = new Map();
+    return counts;
+  }
 
   /** The result of the last update, or of a new one if that is older. */
   async recent(host: Host, ageMsMax: number): Promise<ReadonlyMap<number, KnownProcess>> {
@@ -63,9 +71,13 @@ export class ProcessTable {
   }
 
   #forgetOthers(present: ReadonlySet<number>): void {
-    for (const pid of this.#known.keys()) {
-      if (!present.has(pid)) this.#known.delete(pid);
+    const counts = this.#briefChildren;
+    for (const [pid, { parent, cpuPercent }] of this.#known) {
+      if (present.has(pid)) continue;
+      this.#known.delete(pid);
+      if (cpuPercent === undefined) counts.set(parent, (counts.get(parent) ?? 0) + 1);
     }
+    for (const parent of counts.keys()) if (!present.has(parent)) counts.delete(parent);
   }
 
   /** Staggers idle processes by PID, so that no run reads all of them. */

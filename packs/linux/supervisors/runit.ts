@@ -16,5 +16,5 @@ export function askRunsv(host: Host, pid: number): SupervisedProgram[] {
   if (wanted !== 'u' && wanted !== 'd') throw new Error(`Cannot read the status of ${name}`);
   if (wanted === 'd') return [{ name }];
   const child = Number(read('pid'));
-  return [child > 0 ? { name, pid: child } : { name, failure: 'runit keeps restarting it' }];
+  return [child > 0 ? { name, pid: child } : { name, failure: 'it keeps restarting' }];
 }

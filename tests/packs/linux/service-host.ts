@@ -1,6 +1,7 @@
 import { defineCollector } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import serviceParts from '@/packs/linux/collectors/service_parts';
+import { processTable } from '@/packs/linux/processes/process-table';
 import { shareServices } from '@/packs/linux/systemd/latest-services';
 import { hostWith } from '../../support/recorded-host';
 import { watchedHost } from './watched-host';
@@ -25,6 +26,8 @@ export class ServiceHost {
   readonly reads: string[] = [];
   /** Replaces parts of the host. */
   overrides: Partial<Host> = {};
+  /** If set, the process table is updated six times before each run, as in an agent. */
+  beforeUpdate: (() => void) | undefined;
   /** Units that are neither enabled nor custom; all others are both. */
   readonly disabled = new Set<string>();
   readonly packaged = new Set<string>();
@@ -67,6 +70,10 @@ export class ServiceHost {
       intervalMs: 30_000,
       shape: {},
       collect: async ({ host }) => {
+        for (let at = 0; this.beforeUpdate && at < 6; at++) {
+          this.beforeUpdate();
+          await processTable(host).update({ ...this.#host(), nowMs: () => host.nowMs() + at });
+        }
         const daemons = [...this.#processes.values()].flatMap(({ unit: name }) => {
           if (name === undefined || name.startsWith('/')) return [];
           const path = `${this.packaged.has(name) ? '/usr/lib' : '/etc'}/systemd/system/${name}`;

@@ -165,6 +165,23 @@ describe('programs', () => {
     expect(await host.pass(15)).toEqual([]);
   });
 
+  test.each([
+    [1, [expect.stringMatching(/warning: mailer is no longer running/)]],
+    [3, []],
+  ])(
+    'a program that is restarted after every %i updates of the process table',
+    async (updates, expected) => {
+      const { host, main, worker } = await shop([], 'mailer');
+      let [current, count] = [worker, 0];
+      host.beforeUpdate = () => {
+        if (count++ % updates !== 0) return;
+        host.end(current);
+        current = host.start({ command: 'mailer', parent: main });
+      };
+      expect(await host.pass(10)).toEqual(expected);
+    },
+  );
+
   test('a long job and the helper of a packaged daemon may end', async () => {
     const { host, main } = await shop([]);
     host.packaged.add('postfix.service');
@@ -187,7 +204,7 @@ describe('programs', () => {
   });
 
   test.each([
-    ['u', [expect.stringMatching(/warning: web is no longer .*: runit keeps restarting it/)]],
+    ['u', [expect.stringMatching(/warning: web is no longer .*: it keeps restarting/)]],
     ['d', []],
   ])('a runit program that is down and wanted as %s', async (wanted, expected) => {
     const host = new ServiceHost();
