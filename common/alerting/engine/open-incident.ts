@@ -6,7 +6,7 @@ import type { Incident, IncidentSubject } from './incident';
 import { hasMoved } from './merge-saved';
 import { NotificationLog } from './notification-log';
 import type { NotifiedIncident } from './notified';
-import { CATCH_UP_MS, declaresRelations, isSameFault } from './symptoms';
+import { catchUpMsOf, declaresRelations, isSameFault } from './symptoms';
 import { type Named, titleOf } from './title';
 
 /** A subject that is firing, or has fired in an incident that is not final. */
@@ -166,11 +166,13 @@ export class OpenIncident {
   /** A symptom that was never notified and outlasts its fault is a problem that nobody has seen. */
   #hasOutlived({ untilMs, atMs }: Acknowledgement, nowMs: number): boolean {
     if (untilMs !== null && untilMs <= nowMs) return true;
-    const hasEnded = ({ condition, changedMs }: Subject): boolean =>
-      condition.severity === 'ok' && changedMs > atMs && changedMs + CATCH_UP_MS <= nowMs;
     return [...this.subjects.values()]
-      .filter(hasEnded)
-      .flatMap(({ condition }) => this.symptomsLike(condition))
+      .filter(({ condition, changedMs }) => condition.severity === 'ok' && changedMs > atMs)
+      .flatMap(({ condition, changedMs }) =>
+        this.symptomsLike(condition).filter(
+          (other) => changedMs + catchUpMsOf(other.condition) <= nowMs,
+        ),
+      )
       .some((other) => other.condition.severity !== 'ok' && !isNotified(other));
   }
 

@@ -11,7 +11,7 @@ import type { OpenIncident, Subject } from './open-incident';
 import { type Ringing, RingingReview } from './ringing';
 import { dueMsOf, type Recipient, type Routing } from './routing';
 import type { SilenceSuppression, Suppression } from './suppression';
-import { CATCH_UP_MS } from './symptoms';
+import { catchUpMsOf } from './symptoms';
 import { groupWaitMs, notifiableMs } from './waits';
 
 /**
@@ -116,10 +116,11 @@ class Drafts {
 
   /** A short gap in results is not worth an update, nor is the end of one symptom before another. */
   awaitsResults({ condition, changedMs }: Subject): boolean {
-    const isPartial =
-      condition.severity === 'ok' &&
-      this.#incident.symptomsLike(condition).some((other) => other.condition.severity !== 'ok');
-    const untilMs = changedMs + (isPartial ? CATCH_UP_MS : LOST_RESULTS_MS);
+    const waitsMs = (condition.severity === 'ok' ? this.#incident.symptomsLike(condition) : [])
+      .filter((other) => other.condition.severity !== 'ok')
+      .map((other) => catchUpMsOf(other.condition));
+    const isPartial = waitsMs.length > 0;
+    const untilMs = changedMs + (isPartial ? Math.max(...waitsMs) : LOST_RESULTS_MS);
     if (!(isPartial || hasLostResults(condition)) || untilMs <= this.#court.nowMs) return false;
     this.nextMs = Math.min(this.nextMs, untilMs);
     return true;

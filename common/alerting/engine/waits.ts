@@ -6,7 +6,7 @@ import { isCollectorCause } from './cause';
 import { LOST_RESULTS_MS } from './lost-results';
 import type { Subject } from './open-incident';
 import { dueMsOf, type Recipient, type Routing } from './routing';
-import { CATCH_UP_MS, covers } from './symptoms';
+import { catchUpMsOf, covers } from './symptoms';
 
 /** Node failures are not confirmed by repeated attempts, and one outage reaches nodes gradually. */
 const NODE_WAIT_MS = 30_000;
@@ -56,7 +56,7 @@ function coveredUntilMs({ condition, incident }: Subject, { channelId }: Recipie
     const severity = log?.openOf(other.condition.key)?.severity;
     if (severity === undefined || !covers({ ...other.condition, severity }, condition)) return 0;
     return other.condition.severity === 'ok'
-      ? other.changedMs + CATCH_UP_MS
+      ? other.changedMs + catchUpMsOf(condition)
       : Number.POSITIVE_INFINITY;
   });
   return Math.max(0, ...times);

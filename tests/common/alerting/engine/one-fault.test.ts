@@ -352,7 +352,7 @@ test.each([
   const symptom = { ...on(id, 'warning', 'item'), traits };
   const room = new Watchroom(settings());
   expect(play(room, 15 * MINUTE, cause, symptom)).toEqual(['problem 1']);
-  expect(play(room, MINUTE, ok(cause), ok(symptom))).toEqual(['recovery 1']);
+  expect(play(room, 7 * MINUTE, ok(cause), ok(symptom))).toEqual(['recovery 1']);
 });
 
 test('a problem that another sender has reported waits only on its channels, and only until then', () => {
