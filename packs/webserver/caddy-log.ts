@@ -1,6 +1,7 @@
 import { parseJson } from '@/common/base/json';
+import { SERVICE_PROBE_AGENT } from '@/common/monitoring/service-probe';
 import { routeOf } from './abandoned-requests';
-import { type LogEntry, PROBE_AGENT } from './status-reader';
+import type { LogEntry } from './status-reader';
 
 /** A request without a handler has status 0 too, but ends at once. */
 const ABANDONED_SECONDS = 0.1;
@@ -17,7 +18,7 @@ export function caddyEntry(line: string): LogEntry {
     };
   const { status, duration, request } = fields;
   if (typeof status !== 'number' || !String(logger).startsWith('http.log.access')) return {};
-  if (request?.headers?.['User-Agent']?.[0] === PROBE_AGENT) return {};
+  if (request?.headers?.['User-Agent']?.[0] === SERVICE_PROBE_AGENT) return {};
   const isAbandoned = status === 0 && duration >= ABANDONED_SECONDS && !request?.headers?.Upgrade;
   return { status: isAbandoned ? 499 : status, route: routeOf(`GET ${request?.uri}`) };
 }

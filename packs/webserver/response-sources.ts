@@ -9,14 +9,16 @@ import { exchange } from '@/agent/collectors/network/exchange';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { journalUnitOf, processesOf } from '@/agent/collectors/service/running-programs';
 import { messageOf } from '@/common/base/errors';
+import { SERVICE_PROBE_AGENT } from '@/common/monitoring/service-probe';
 import { parseShowStat, type StatLine } from '../haproxy/show-stat';
 import { AbandonedRequests, routeHistory, routeOf } from './abandoned-requests';
 import { caddyBackends, withBackendErrors } from './caddy-backends';
 import { caddyEntry } from './caddy-log';
 import { recentResponses, withBatch } from './recent-responses';
 import { countRequests, isSuccess, type RequestCounts } from './request-rates';
-import { CADDY, configOf, HAPROXY, type WebServer } from './servers';
-import { type LogEntry, PROBE_AGENT, type StatusReader, statusReader } from './status-reader';
+import { APACHE, CADDY, configOf, HAPROXY, NGINX, type WebServer } from './servers';
+import { type LogEntry, type StatusReader, statusReader } from './status-reader';
+import { unroutedProbes } from './unrouted-probes';
 
 const responseSource = z.object({
   server: z.string(),
@@ -61,15 +63,19 @@ export async function readAccessLogs(
   const { host, agent } = context;
   const logs = (await configOf(server, context))?.logs ?? [];
   // The agent's own requests would pass for successful traffic.
-  const statusPage = /^https?:\/\/[^/]+(\/[^?]+)/.exec(
-    agent.parametersOf(server.pack)?.text('url') ?? '',
-  )?.[1];
+  // One server may also receive those that are meant for the other.
+  const statusPages = [NGINX, APACHE].flatMap(
+    ({ pack }) =>
+      /^https?:\/\/[^/]+(\/[^?]+)/.exec(agent.parametersOf(pack)?.text('url') ?? '')?.[1] ?? [],
+  );
   const sources: ResponseSources = {};
   for (const path of new Set(logs.map((log) => log.path))) {
     const formats = new Set(logs.filter((log) => log.path === path).map(({ format }) => format));
     const readers = [...formats].flatMap((format) => statusReader(format) ?? []);
     const read =
-      server === CADDY ? caddyEntry : formatReader(readers, probeMarkOf(formats), statusPage);
+      server === CADDY
+        ? caddyEntry
+        : formatReader(readers, [...statusPages, probeMarkOf(formats), 'OPTIONS * ']);
     if (read === undefined || /^\/(?:dev|proc)\//.test(host.readLink(path) ?? path)) continue;
     const known = before[path] ?? { server: server.name, recent: [], problem: '' };
     sources[path] = await readAccessLog(path, known, read, host).catch((error: unknown) => ({
@@ -83,7 +89,9 @@ export async function readAccessLogs(
 
 /** Without the user agent, a probe is known only by its request. */
 function probeMarkOf(formats: ReadonlySet<string>): string {
-  return [...formats].every((format) => /user.agent/i.test(format)) ? PROBE_AGENT : 'HEAD / ';
+  return [...formats].every((format) => /user.agent/i.test(format))
+    ? SERVICE_PROBE_AGENT
+    : 'HEAD / ';
 }
 
 /** @returns `undefined` for a line that matches no format */
@@ -91,8 +99,7 @@ type EntryReader = (line: string) => LogEntry | undefined;
 
 function formatReader(
   readers: readonly StatusReader[],
-  probe: string,
-  statusPage = '\n',
+  ownRequests: readonly string[],
 ): EntryReader | undefined {
   if (readers.length === 0) return undefined;
   return (line) => {
@@ -100,11 +107,7 @@ function formatReader(
     if (status === undefined) return undefined;
     const route = routeOf(line);
     // nginx rejects the agent's `OPTIONS *`, which not every format shows.
-    const isOwn =
-      line.includes(statusPage) ||
-      line.includes(probe) ||
-      line.includes('OPTIONS * ') ||
-      (status === 400 && !route);
+    const isOwn = ownRequests.some((text) => line.includes(text)) || (status === 400 && !route);
     return isOwn ? {} : { status, route };
   };
 }
@@ -232,26 +235,42 @@ export async function readProxies(
     const name = `backend ${line.proxy}`;
     sources[name] = backendSource(line, before[name], host.wallMs());
   }
-  for (const { proxy, number } of proxies.filter(({ kind }) => kind === 'frontend')) {
-    const known = before[`frontend ${proxy}`];
-    const counts = [2, 3, 4, 5].map((digit) => number(`hrsp_${digit}xx`) ?? 0);
-    const counters = {
-      requests: counts.reduce((sum, count) => sum + count),
-      errors: counts[3] ?? 0,
-      successes: counts[0] ?? 0,
-    };
-    const batch = { atMs: host.wallMs(), ...increase(known?.counters ?? counters, counters) };
-    const added = counters.successes - (known?.counters?.successes ?? counters.successes);
-    const successes = Math.min(batch.requests, added < 0 ? counters.successes : added);
-    countRequests(host, `frontend ${proxy}`, { requests: batch.requests, successes });
-    sources[`frontend ${proxy}`] = {
-      server,
-      counters,
-      problem: '',
-      recent: withBatch(known?.recent ?? [], batch),
-    };
+  let probes = unroutedProbes(host, proxies);
+  for (const line of proxies.filter(({ kind }) => kind === 'frontend')) {
+    const name = `frontend ${line.proxy}`;
+    const { counters, requests, errors, successes } = frontendResponses(line, before[name]);
+    countRequests(host, name, { requests, successes });
+    const own = Math.min(probes, errors);
+    probes -= own;
+    const batch = { atMs: host.wallMs(), requests: requests - own, errors: errors - own };
+    const recent = withBatch(before[name]?.recent ?? [], {
+      ...batch,
+      successes: batch.errors > 0 ? 0 : batch.requests,
+    });
+    sources[name] = { server, counters, problem: '', recent };
   }
   return sources;
+}
+
+/** The responses since the previous run. */
+function frontendResponses(
+  { number }: StatLine,
+  known: ResponseSource | undefined,
+): RequestCounts & { errors: number; counters: Counters } {
+  const counts = [2, 3, 4, 5].map((digit) => number(`hrsp_${digit}xx`) ?? 0);
+  const counters = {
+    requests: counts.reduce((sum, count) => sum + count),
+    errors: counts[3] ?? 0,
+    successes: counts[0] ?? 0,
+  };
+  const { requests, errors } = increase(known?.counters ?? counters, counters);
+  const added = counters.successes - (known?.counters?.successes ?? counters.successes);
+  return {
+    counters,
+    requests,
+    errors,
+    successes: Math.min(requests, added < 0 ? counters.successes : added),
+  };
 }
 
 /**
@@ -278,9 +297,9 @@ function backendSource(
 type Counters = NonNullable<ResponseSource['counters']>;
 
 /** A reload resets the counters. */
-function increase(last: Counters, now: Counters): Counters & { successes: number } {
+function increase(last: Counters, now: Counters): Counters {
   const isReset = now.requests < last.requests || now.errors < last.errors;
   const requests = now.requests - (isReset ? 0 : last.requests);
   const errors = Math.min(requests, now.errors - (isReset ? 0 : last.errors));
-  return { requests, errors, successes: errors > 0 ? 0 : requests };
+  return { requests, errors };
 }

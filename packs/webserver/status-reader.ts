@@ -5,9 +5,6 @@ export interface LogEntry {
   readonly backendError?: string | undefined;
 }
 
-/** The user agent of the probes that other nodes send. */
-export const PROBE_AGENT = 'opsbro-service-probe';
-
 export type StatusReader = (line: string) => number | undefined;
 
 /** Spaces within a value, which matter where a format does not quote it. */

@@ -2,9 +2,7 @@ import type { Host } from '@/agent/collectors/host';
 import { type RequestCounts, requestRates } from './request-rates';
 import type { ResponseSources } from './response-sources';
 import { HAPROXY } from './servers';
-
-/** Three nodes, every 30 seconds. HAProxy's counters include them, so they are subtracted. */
-const PROBES_PER_MINUTE = 6;
+import { PROBES_PER_MINUTE } from './unrouted-probes';
 
 export type ServerTraffic = { name: string; requests_per_minute?: number; pending_reason?: string };
 

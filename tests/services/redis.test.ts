@@ -194,3 +194,31 @@ describe.runIf(hasPrograms(SERVER, CLIENT))('redis', () => {
     expect(await answerWith({ tls_ca: ca, port: plain })).toMatch(/timed out$/);
   });
 });
+
+test.runIf(hasPrograms(SERVER, CLIENT))(
+  'long lists are found among many keys, without errors',
+  async () => {
+    const port = await freePort();
+    await using _redis = await startRedis(port);
+    const fill = "for i = 1, ARGV[1] do redis.call('rpush', KEYS[1], i) end";
+    redisCli(port, 'eval', "for i = 1, 5000 do redis.call('set', i, 1) end", '0');
+    redisCli(port, 'eval', fill, '1', 'short', '3');
+    redisCli(port, 'eval', fill, '1', 'queue:mail é', '40');
+    redisCli(port, '-n', '3', 'eval', fill, '1', 'jobs', '500');
+    redisCli(port, 'config', 'set', 'requirepass', PASSWORD);
+    using pack = await packOnMachine('redis', { port, password: PASSWORD });
+    await pack.run();
+    expect(pack.facts.lists).toEqual([
+      { name: 'jobs (db3)', length: 500 },
+      { name: 'queue:mail é', length: 40 },
+    ]);
+
+    const admin = (...words: string[]) =>
+      redisCli(port, '--no-auth-warning', '-a', PASSWORD, ...words);
+    expect(admin('info', 'errorstats')).not.toContain('errorstat_');
+    admin('acl', 'setuser', 'monitor', 'on', '>secret', '+info');
+    using limited = await packOnMachine('redis', { port, user: 'monitor', password: 'secret' });
+    expect(await limited.run()).toMatchObject({ state: 'ok' });
+    expect(limited.facts.lists).toBeUndefined();
+  },
+);

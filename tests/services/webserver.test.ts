@@ -2,13 +2,14 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { DAY_MS } from '@/common/base/duration';
+import { SERVICE_PROBE_AGENT } from '@/common/monitoring/service-probe';
 import certificates from '@/packs/webserver/collectors/webserver_certificates';
 import errors from '@/packs/webserver/collectors/webserver_errors';
 import { PackRig } from '../packs/pack-rig';
 import { makeCertificate } from '../support/test-certificate';
 import { freePort, hasPrograms, startService } from './support/service-program';
 
-/** Each responds with 503 for /bad. */
+/** Each responds with 503 for /bad and for HEAD. */
 const SERVERS = {
   nginx: {
     command: ['/usr/sbin/nginx', '-c'],
@@ -21,6 +22,7 @@ const SERVERS = {
         server {
           listen 127.0.0.1:${port}; listen 127.0.0.1:${tlsPort} ssl;
           ssl_certificate site.pem; ssl_certificate_key site.pem;
+          if ($request_method = HEAD) { return 503; }
           location /bad { return 503; }
         }
       }`,
@@ -38,6 +40,9 @@ const SERVERS = {
       Listen 127.0.0.1:${tlsPort}
       CustomLog access.log "%v:%p %h %t \\"%r\\" %>s %b"
       Redirect 503 /bad
+      <If "%{REQUEST_METHOD} == 'HEAD'">
+        Redirect 503
+      </If>
       <VirtualHost *:${tlsPort}>
         SSLEngine on
         SSLCertificateFile site.pem
@@ -54,7 +59,7 @@ const SERVERS = {
         timeout client 5s
         bind 127.0.0.1:${port}
         bind 127.0.0.1:${tlsPort} ssl crt ${directory}/site.pem
-        http-request return status 200 unless { path /bad }
+        http-request return status 200 unless { path /bad } || { method HEAD }
 `,
   },
 };
@@ -79,6 +84,11 @@ test.each(Object.keys(SERVERS).filter((name) => hasPrograms(SERVERS[name].comman
         await (await fetch(`http://127.0.0.1:${port}${path}`)).text();
       return true;
     };
+    const headers = { 'User-Agent': SERVICE_PROBE_AGENT };
+    const probe = async () =>
+      expect((await fetch(`http://127.0.0.1:${port}/`, { method: 'HEAD', headers })).status).toBe(
+        503,
+      );
     await using server = await startService({
       user: 'www-data',
       prepare(directory) {
@@ -100,6 +110,12 @@ test.each(Object.keys(SERVERS).filter((name) => hasPrograms(SERVERS[name].comman
     await expect.poll(() => ofErrors.check('errors')).toMatch(/^critical: .* 5xx for 10 of/);
     await request('/', 30);
     expect(await ofErrors.check('errors')).toMatch(/^ok/);
+
+    for (let round = 0; round < 10; round++) {
+      for (let node = 0; node < 3; node++) await probe();
+      await ofErrors.check('errors', 30_000);
+    }
+    expect(await ofErrors.check('errors')).toMatch(/^ok: .* 5xx for 0 of/);
 
     writeFileSync(`${server.directory}/site.pem`, await pem(90));
     expect(await ofCertificates.check('certificates')).toMatch(

@@ -1,3 +1,5 @@
+import { SERVICE_PROBE_AGENT } from '@/common/monitoring/service-probe';
+
 /** Longer lines are rarely more informative, and a pattern's cost grows with the length. */
 const LENGTH_MAX = 500;
 
@@ -20,7 +22,7 @@ const CAUSED_BY_CLIENT = new RegExp(
     'SSL_do_handshake|TLS handshake error|SSL handshake failure|SSL_accept error',
     'SASL \\w+ authentication failed|auth failed|NOQUEUE: reject',
     // Probes, and the agent's own attempts to log in.
-    `Access denied for user ''@|opsbro-service-probe|role "root" does not exist`,
+    `Access denied for user ''@|${SERVICE_PROBE_AGENT}|role "root" does not exist`,
   ].join('|'),
 );
 
