@@ -62,9 +62,10 @@ export class CheckBaselines {
     if (known === undefined && this.#isFull())
       return new Missing(`a check can compare at most ${SERIES_MAX} values with their history`);
     const elapsedMs = known ? this.#ageMs - Math.max(known.seenMs, this.#earlierMs) : 0;
+    const followsGap = known !== undefined && known.seenMs < this.#earlierMs;
     const isSame = known?.baseline.direction === tolerance.direction;
     const before = isSame ? known.baseline : this.#first(comparison, wallMs);
-    return observe(before, { value, elapsedMs, wallMs, isReady }, tolerance);
+    return observe(before, { value, elapsedMs, wallMs, isReady, followsGap }, tolerance);
   }
 
   /** @returns whether the value became unusual, or usual again */

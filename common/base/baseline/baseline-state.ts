@@ -20,6 +20,8 @@ export interface Sample {
   readonly elapsedMs: number;
   /** Selects only the time of day. */
   readonly wallMs: number;
+  /** The value was absent from the previous run. */
+  readonly followsGap?: boolean;
   /** False keeps the baseline learning. */
   readonly isReady: boolean;
 }

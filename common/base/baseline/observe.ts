@@ -22,13 +22,13 @@ const GROWTH_MIN = 0.2;
 export function observe(before: Baseline, sample: Sample, tolerance: Tolerance): Observation {
   if (before.departure?.isConfirmed)
     return whileUnusual(before, before.departure, sample, tolerance);
-  const isLearning = !isLearned(before) || !sample.isReady;
+  const learnedMs = Math.min(LEARNING_MS, before.learnedMs + sample.elapsedMs);
+  const isLearning = !isLearned({ ...before, learnedMs }) || !sample.isReady;
   const learn = (baseline: Baseline): Baseline =>
     tolerance.direction === 'growth'
       ? withGrowth(baseline, sample, isLearning)
       : withSample(baseline, sample);
   if (isLearning) {
-    const learnedMs = Math.min(LEARNING_MS, before.learnedMs + sample.elapsedMs);
     const verdict = { is: 'learning', remainingMs: LEARNING_MS - learnedMs } as const;
     return { baseline: learn({ ...before, learnedMs, departure: null }), verdict };
   }
@@ -36,7 +36,7 @@ export function observe(before: Baseline, sample: Sample, tolerance: Tolerance):
   const departure = isOutside(sample.value, range, tolerance)
     ? extended(before.departure, range, sample, tolerance)
     : null;
-  const baseline = learn({ ...before, departure });
+  const baseline = learn({ ...before, learnedMs, departure });
   if (departure === null || !hasPersisted(departure, baseline.rise, tolerance))
     return { baseline, verdict: { is: 'usual', ...range } };
   const confirmed = { ...departure, ...range, isConfirmed: true };
@@ -82,7 +82,9 @@ function whileUnusual(
   const sinceMs = known.backMs === null ? 0 : known.backMs + sample.elapsedMs;
   const backMs = isBack(sample.value, range, tolerance) ? sinceMs : null;
   const departure = { ...extended(known, range, sample, tolerance), backMs };
-  const recoveryMs = tolerance.direction === 'growth' ? 0 : Math.min(RECOVERY_MS, tolerance.forMs);
+  // The alert of an absent item has ended, and must not open again for a usual value.
+  const isImmediate = tolerance.direction === 'growth' || sample.followsGap;
+  const recoveryMs = isImmediate ? 0 : Math.min(RECOVERY_MS, tolerance.forMs);
   if (backMs === null || backMs < recoveryMs)
     return { baseline: { ...before, departure }, verdict: { is: 'unusual', ...range } };
   const { fromMs, lastedMs, worst } = departure;

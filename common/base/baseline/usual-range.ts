@@ -25,8 +25,10 @@ export function usualRange(baseline: Baseline, sample: Sample, tolerance: Tolera
 
 /** An evening's decline continues, and may reach zero. */
 function lastHour(levels: readonly number[]): Range {
-  const decline = Math.max(0, (levels[0] ?? 0) - (levels.at(-1) ?? 0));
-  return { low: Math.max(0, Math.min(...levels) - decline / 2), high: Math.max(...levels) };
+  const [first = 0, middle = 0, last = 0] = [0, levels.length >> 1, -1].map((at) => levels.at(at));
+  // Both halves must show it, which the end of a burst does not.
+  const decline = Math.max(0, Math.min(first - middle, middle - last));
+  return { low: Math.max(0, Math.min(...levels) - decline), high: Math.max(...levels) };
 }
 
 export function isOutside(value: number, { low, high }: Range, tolerance: Tolerance): boolean {

@@ -34,7 +34,7 @@ test.each([
   const end = 30 + 21 * DAY;
   const valueAt = (at: number) => (within(at, 30, end) ? outage : usual);
   expect(replay(tolerance, end + HOUR, valueAt).changes).toEqual([
-    ['usual', 26],
+    ['usual', 25],
     ['unusual', 35],
     ['usual', end + 3],
   ]);
@@ -49,6 +49,13 @@ test('an outage hides neither the next one nor one at the same time the next day
 test('a short dip neither alerts nor hides the outage that follows', () => {
   const valueAt = (at: number) => (within(at, 60, 64) || at >= 80 ? 0 : 240);
   expect(replay(BELOW, 120, valueAt).alarms).toEqual([85]);
+});
+
+test('a burst hides no outage in the hour after it', () => {
+  for (let from = 85; from < 160; from += 5) {
+    const valueAt = (at: number) => (at >= from ? 0 : within(at, 70, 80) ? 5_000 : 240);
+    expect(replay(BELOW, 200, valueAt).alarms).toEqual([from + 5]);
+  }
 });
 
 const office = (at: number): number => {

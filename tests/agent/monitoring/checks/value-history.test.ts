@@ -82,6 +82,15 @@ test('a skipped item keeps its history, and learns nothing', async () => {
   expect(await see(6, 2)).toEqual([ALERT]);
 });
 
+test('an item that left during its alert and returns at its usual level does not alert', async () => {
+  const { agent, see } = start();
+  await see(27, 40);
+  await see(6, 2);
+  agent.data = { shop: { sites: {} } };
+  expect(await agent.collect(4)).toEqual([expect.stringContaining('no longer checked')]);
+  expect(await see(5, 40)).toEqual([]);
+});
+
 test('a damaged history is learned again, without ending the alert at once', async () => {
   const { agent, see } = start();
   await see(27, 40);
