@@ -120,6 +120,7 @@ export function fullRunSteps() {
     // The file's own job runs the container faults.
     gameDay('whole game day', '^game day'),
     gameDay('application game day', '^application game day'),
+    gameDay('learned game day', '^learned game day'),
     {
       name: 'package matrix',
       command: ['npm', 'run', 'test:package:matrix'],

@@ -8,6 +8,7 @@ import { canRunHosts } from '../hosts/support/can-run-hosts';
 import { sh } from '../hosts/support/host';
 import { CONTAINER_FAULTS, ROUTINE_CONTAINER_WORK } from './container-faults';
 import { INTENT_ROUTINE } from './intent-faults';
+import { LEARNED_ROUTINE, LEARNING_MS } from './learned-faults';
 import { doRoutineWork, doSteps, ROUTINE_HOST } from './routine-work';
 import { SERVICE_ROUTINE } from './service-faults';
 import { type Fault, isAbout, isOfDetour } from './support/fault';
@@ -148,6 +149,24 @@ if (selected.applicationFaults.length > 0 || selected.hasRoutine) {
       },
       doRoutine: hasRoutine ? () => doRoutine().then(() => sleep(240_000)) : undefined,
       settleMs: 130_000,
+    });
+  });
+}
+
+if (selected.learnedFaults.length > 0) {
+  describe.skipIf(!canRunHosts)('learned game day', () => {
+    const fleet = new Fleet();
+    const { learnedFaults: faults } = selected;
+    testFaults(fleet, {
+      faults,
+      results: `${RESULTS}-learned`,
+      async start(logPath) {
+        await fleet.start([...faults, LEARNED_ROUTINE], logPath);
+        await sleep(LEARNING_MS);
+      },
+      doRoutine: () => doSteps(fleet, LEARNED_ROUTINE.steps, 480_000).then(() => sleep(840_000)),
+      // Symptoms that depart from the past end up to ten minutes after their cause.
+      settleMs: 600_000,
     });
   });
 }

@@ -5,6 +5,7 @@ import type { Notified } from './webhook';
 
 /** Detects a missing notification; it is not a speed limit. */
 const WAIT_MS_MAX = 540_000;
+const DELAYED_WAIT_MS_MAX = 1_080_000;
 
 /** One fault's way from cause to recovery. Errors are recorded, so that other faults continue. */
 export class FaultRun {
@@ -55,8 +56,9 @@ export class FaultRun {
       this.changes.find(
         (change) => change.receivedMs >= atMs && isEnd(change) === (name === 'repair'),
       );
+    const waitMs = this.fault.isDelayed ? DELAYED_WAIT_MS_MAX : WAIT_MS_MAX;
     while (this.errors.length === 0 && find() === undefined) {
-      if (Date.now() > atMs + WAIT_MS_MAX) this.errors.push(`No notification after the ${name}.`);
+      if (Date.now() > atMs + waitMs) this.errors.push(`No notification after the ${name}.`);
       await sleep(500);
     }
     const found = find();

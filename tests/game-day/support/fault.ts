@@ -30,6 +30,10 @@ export interface Fault {
   readonly also?: readonly string[];
   /** The host also loses its way to the server, which is a second fault if the detour takes long. */
   readonly isCutOff?: true;
+  /** The node on which it may also have symptoms. */
+  readonly client?: HostName;
+  /** A comparison with the past notices it, which takes up to 15 minutes. */
+  readonly isDelayed?: true;
   /** The alert ends as no longer monitored instead of OK. */
   readonly isForgotten?: true;
   /** Caused and repaired again right after its recovery. */
@@ -38,7 +42,7 @@ export interface Fault {
 
 export function isAbout(fault: Fault, { kind, nodeName, check, item = '' }: Notified): boolean {
   return (
-    (fault.isFleetWide || nodeName === fault.host) &&
+    (fault.isFleetWide || nodeName === fault.host || nodeName === fault.client) &&
     [fault.check, ...(fault.also ?? [])].includes(kind === 'node' ? kind : check) &&
     (fault.item === undefined || item.includes(fault.item))
   );

@@ -7,6 +7,8 @@ const STARTS: Record<OptionalPackage, string> = {
   caddy: "sed -i 's/^:80 /:8180 /' /etc/caddy/Caddyfile; systemctl start caddy",
   apache2: `sed -i 's/\\b80\\b/8280/' /etc/apache2/ports.conf /etc/apache2/sites-available/000-default.conf
     systemctl start apache2`,
+  supervisor: 'systemctl start supervisor',
+  'libpam-systemd': 'systemctl start dbus systemd-logind',
 };
 
 /** Installs and starts a server, once. nginx has port 80, so Caddy gets 8180 and Apache 8280. */

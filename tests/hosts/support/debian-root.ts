@@ -62,7 +62,13 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
 /** Packages that are only unpacked: installed, they would bring Perl and Python. */
 const UNPACKED: Partial<Record<RootKind, string>> = { rules: 'git nfs-kernel-server' };
 /** Hosts have no route out, so `services` keeps these in `/var/cache/optional/NAME`. */
-export const OPTIONAL_PACKAGES = ['mariadb-server', 'caddy', 'apache2'] as const;
+export const OPTIONAL_PACKAGES = [
+  'mariadb-server',
+  'caddy',
+  'apache2',
+  'supervisor',
+  'libpam-systemd',
+] as const;
 /** Roots that extend another. */
 const BASE: Partial<Record<RootKind, RootKind>> = {
   ssh: 'systemd',
