@@ -7,7 +7,11 @@ SELECT 'upgrade-0-5-0', jsonb_build_object(
       "reachability.apache", "reachability.haproxy", "reachability.memcached",
       "reachability.mongodb", "reachability.mysql", "reachability.nginx", "reachability.nut",
       "reachability.postfix", "reachability.postgresql", "reachability.proxmox",
-      "reachability.rabbitmq", "reachability.redis"
+      "reachability.rabbitmq", "reachability.redis",
+      "linux.listeners", "linux.service-programs", "linux.user-services",
+      "mongodb.replication-sources", "mysql.replication-sources", "redis.replication-sources",
+      "linux.error-output", "linux.timer-run-time", "postfix.backlog", "rabbitmq.backlog",
+      "redis.backlog", "webserver.success-ratio", "webserver.traffic"
     ]}'::jsonb,
     'reason', 'The new alerts of version 0.5.0 are only recorded until you enable them on Overview.',
     'startsMs', floor(extract(epoch FROM now() - interval '1 day'))::bigint * 1000,
