@@ -60,6 +60,8 @@ export interface Condition extends AlertSubject, ResultCodes {
   readonly isAgentStopped?: boolean;
   /** For a heartbeat: the job itself reported the failure, so it is reachable. */
   readonly hasResponded?: boolean;
+  /** For the problem of a service: the nodes that use it, on which it may cause symptoms. */
+  readonly clientIds?: readonly string[];
   /** Set by the engine for a child that is in its parent's incident. */
   readonly isUnreachable?: boolean;
   /** HTTP(S) link to the external monitor. */

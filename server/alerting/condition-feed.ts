@@ -191,9 +191,9 @@ export class ConditionFeed {
     const found = all.filter((one) => !expected.includes(one));
     const fresh = found.filter(({ key, severity }) => severity !== 'ok' && !known.has(key));
     const reported = found.flatMap((one) => {
-      const { causes } = known.get(one.key) ?? {};
+      const { causes, clientIds } = known.get(one.key) ?? {};
       if (fresh.includes(one)) return [];
-      return [causes === undefined ? one : { ...one, causes }];
+      return [{ ...one, ...(causes && { causes }), ...(clientIds && { clientIds }) }];
     });
     return this.#compared([...reported, ...(await withCauses(database, fresh))], before);
   }

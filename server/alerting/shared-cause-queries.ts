@@ -2,6 +2,7 @@ import type { Condition } from '@/common/alerting/alert';
 import { CHANGE_LABELS, changeCauses } from '@/common/alerting/engine/cause';
 import type { Sql } from '@/server/db/database';
 import { isDefinedRoleSql } from '@/server/db/document-sql';
+import { findClientIds } from '@/server/monitoring/roles/service-client-store';
 
 /** A problem within this time after a change may have been caused by it. */
 const AFTER_MS = 600_000;
@@ -24,7 +25,7 @@ interface RoleCheck {
 /**
  * Adds possible shared causes to check conditions: a node change in the preceding ten minutes, and
  * the roles that use the check. Near-simultaneous changes of one kind count as one. Changes to new
- * nodes are ignored.
+ * nodes are ignored. A failed service also gets its clients.
  */
 export async function withCauses(
   sql: Sql,
@@ -35,7 +36,13 @@ export async function withCauses(
   const firstMs = Math.min(...conditions.map(({ sinceMs }) => sinceMs));
   const changes = await findChanges(sql, nodeIds, firstMs - AFTER_MS);
   const roles = await findRoles(sql, nodeIds);
-  return conditions.map((condition) => {
+  const clients = await findClientIds(
+    sql,
+    conditions.flatMap((one) => roleOf(one) ?? []),
+  );
+  return conditions.map((bare) => {
+    const clientIds = clients.get(roleOf(bare) ?? '');
+    const condition = clientIds === undefined ? bare : { ...bare, clientIds };
     const { nodeId, check, sinceMs } = condition;
     const change = changes.find((one) => {
       const agoMs = sinceMs - one.at.getTime();
@@ -48,6 +55,11 @@ export async function withCauses(
     ];
     return causes.length === 0 ? condition : { ...condition, causes };
   });
+}
+
+/** The detected role whose availability the check reports. */
+function roleOf({ traits }: Condition): string | undefined {
+  return traits?.service && `${traits.service}.service`;
 }
 
 /** The newest first. */

@@ -4,13 +4,13 @@ import { failedCollectorOf } from '../condition-meaning';
 
 /**
  * Grouping keys, most specific first: a failing dependency (`needs:db.main`), the condition's own
- * causes, then the check. Nodes group by zone, unless they name a cause, and external alerts by name. An item groups only with
+ * causes, then the check. Nodes group by zone and external alerts by name, unless they name a cause. An item groups only with
  * the same item on other nodes, so that it has its own acknowledgement.
  * @param needed the failing role that explains it, or null
  */
 export function causesOf(condition: Condition, needed: string | null): readonly string[] {
   const { kind, zone, check, key, item, nodeId, causes = [] } = condition;
-  if (kind === 'node' && causes.length > 0) return causes;
+  if (kind !== 'check' && causes.length > 0) return causes;
   if (kind !== 'check') return [`${kind}:${kind === 'node' ? zone : (check ?? key)}`];
   // An inhibited problem must not page the responders for the same check elsewhere.
   if (needed !== null) return [`needs:${needed}`];

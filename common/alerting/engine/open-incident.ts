@@ -89,19 +89,22 @@ export class OpenIncident {
   }
 
   #add(subject: Subject): void {
-    const { key, nodeId } = subject.condition;
+    const { key } = subject.condition;
     this.subjects.set(key, subject);
     if (!isLikeCheck(subject.condition)) return;
-    this.#keys.set(nodeId, (this.#keys.get(nodeId) ?? new Set()).add(key));
-    if (declaresRelations(subject.condition))
-      this.#relatedKeys.set(nodeId, (this.#relatedKeys.get(nodeId) ?? new Set()).add(key));
+    for (const nodeId of nodesOf(subject.condition)) {
+      this.#keys.set(nodeId, (this.#keys.get(nodeId) ?? new Set()).add(key));
+      if (declaresRelations(subject.condition))
+        this.#relatedKeys.set(nodeId, (this.#relatedKeys.get(nodeId) ?? new Set()).add(key));
+    }
   }
 
   /** The subjects, failing or ended, that are other symptoms of the same fault. */
   symptomsLike(condition: Condition): readonly Subject[] {
-    if (!isLikeCheck(condition) || !this.#keys.has(condition.nodeId)) return NO_SUBJECTS;
+    if (!isLikeCheck(condition)) return NO_SUBJECTS;
+    if (condition.clientIds === undefined && !this.#keys.has(condition.nodeId)) return NO_SUBJECTS;
     const keys = declaresRelations(condition) ? this.#keys : this.#relatedKeys;
-    return [...(keys.get(condition.nodeId) ?? [])]
+    return [...new Set(nodesOf(condition).flatMap((nodeId) => [...(keys.get(nodeId) ?? [])]))]
       .flatMap((key) => this.subjects.get(key) ?? [])
       .filter((other) => isSameFault(other.condition, condition));
   }
@@ -166,14 +169,15 @@ export class OpenIncident {
   /** A symptom that was never notified and outlasts its fault is a problem that nobody has seen. */
   #hasOutlived({ untilMs, atMs }: Acknowledgement, nowMs: number): boolean {
     if (untilMs !== null && untilMs <= nowMs) return true;
+    const outlasts = (other: Subject, endedMs: number): boolean =>
+      other.condition.severity !== 'ok' &&
+      endedMs + catchUpMsOf(other.condition) <= nowMs &&
+      !isNotified(other);
     return [...this.subjects.values()]
       .filter(({ condition, changedMs }) => condition.severity === 'ok' && changedMs > atMs)
-      .flatMap(({ condition, changedMs }) =>
-        this.symptomsLike(condition).filter(
-          (other) => changedMs + catchUpMsOf(other.condition) <= nowMs,
-        ),
-      )
-      .some((other) => other.condition.severity !== 'ok' && !isNotified(other));
+      .some(({ condition, changedMs }) =>
+        this.symptomsLike(condition).some((other) => outlasts(other, changedMs)),
+      );
   }
 
   /** Makes a message due on each channel whose knowledge of the subject is unconfirmed. */
@@ -223,6 +227,11 @@ export class OpenIncident {
       subjects: subjects.map(toIncidentSubject),
     };
   }
+}
+
+/** The nodes on which its fault can have symptoms. */
+function nodesOf({ nodeId, clientIds = [] }: Condition): readonly (string | null)[] {
+  return [nodeId, ...clientIds];
 }
 
 /** Whether a channel knows it as failing. */

@@ -6,9 +6,9 @@ import { declaredTraits, failedCollectorOf, reasonCodeOf } from '../condition-me
 import type { Named } from './title';
 
 /** The checks of one service notice its failure and its recovery at different times. */
-const CATCH_UP_MS = 180_000;
+export const CATCH_UP_MS = 180_000;
 /** A comparison with the past averages its value, and waits until that has stayed back. */
-const DELAYED_CATCH_UP_MS = 600_000;
+const DELAYED_CATCH_UP_MS = 900_000;
 
 /** How long a symptom may outlast its fault. */
 export function catchUpMsOf(symptom: Condition): number {
@@ -87,8 +87,8 @@ function leads(leader: Condition, { condition, severity }: Named): boolean {
 }
 
 function explains(known: Condition, symptom: Condition): boolean {
-  if (known.nodeId !== symptom.nodeId || known.check === symptom.check) return false;
-  if (known.severity === 'unknown') return false;
+  if (known.check === symptom.check || known.severity === 'unknown') return false;
+  if (known.nodeId !== symptom.nodeId) return explainsOnClient(known, symptom);
   const [ofKnown, ofSymptom] = [declaredTraits(known), declaredTraits(symptom)];
   if (symptom.severity === 'unknown')
     return ofKnown.explainsUnknown?.includes(reasonCodeOf(symptom) ?? '') ?? false;
@@ -100,6 +100,14 @@ function explains(known: Condition, symptom: Condition): boolean {
   // One unit never explains its whole service, which may have others.
   if (knownUnit === undefined || ofSymptom.service !== undefined) return false;
   return isRelatedUnit(knownUnit, ofSymptom.units);
+}
+
+/** A client of a failed service departs from its own past, for example by logging errors. */
+function explainsOnClient(known: Condition, symptom: Condition): boolean {
+  const { isDelayed, explainedBy = [] } = declaredTraits(symptom);
+  if (!isDelayed || symptom.severity === 'unknown') return false;
+  if (!known.clientIds?.includes(symptom.nodeId ?? '')) return false;
+  return explainedBy.some((rule) => matchesRule(rule, known, symptom));
 }
 
 /** An ended problem no longer has a reason, and meets every condition. */

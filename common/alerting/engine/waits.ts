@@ -1,6 +1,6 @@
 import type { Condition } from '../alert';
 import type { AlertRoute } from '../alert-route';
-import { failedCollectorOf } from '../condition-meaning';
+import { declaredTraits, failedCollectorOf } from '../condition-meaning';
 import type { CoveredAlert } from './alert-settings';
 import { isCollectorCause } from './cause';
 import { LOST_RESULTS_MS } from './lost-results';
@@ -52,8 +52,12 @@ export function notifiableMs(
 /** A symptom is not news while the channel knows its fault, or until it has had time to end too. */
 function coveredUntilMs({ condition, incident }: Subject, { channelId }: Recipient): number {
   const log = incident?.ledgers.get(channelId);
+  const { isDelayed } = declaredTraits(condition);
   const times = (incident?.symptomsLike(condition) ?? []).map((other) => {
-    const severity = log?.openOf(other.condition.key)?.severity;
+    const { key } = other.condition;
+    // The recovery does not wait for a comparison with the past, so it may have been sent.
+    const hasEnded = isDelayed && other.condition.severity === 'ok' && log?.subjects.has(key);
+    const severity = hasEnded ? other.worst : log?.openOf(key)?.severity;
     if (severity === undefined || !covers({ ...other.condition, severity }, condition)) return 0;
     return other.condition.severity === 'ok'
       ? other.changedMs + catchUpMsOf(condition)

@@ -10,6 +10,8 @@ export interface ServiceClient {
 }
 
 const RETENTION_MS = 7 * 86_400_000;
+/** They are stored with each alert of the service. */
+const CLIENT_IDS_MAX = 50;
 
 /** Every node's use of services in the last week, by role and then most recent first. */
 export async function findServiceClients(sql: Sql): Promise<ServiceClient[]> {
@@ -43,4 +45,18 @@ export async function expireServiceClients(sql: Sql, nowMs: number): Promise<voi
      WHERE "lastUsedAt" < $1 AND NOT ${isRetained('"lastUsedAt"', RETENTION_MS)}`,
     [new Date(nowMs - RETENTION_MS)],
   );
+}
+
+/** The nodes that used these roles most recently, by role. */
+export async function findClientIds(
+  sql: Sql,
+  roleIds: readonly string[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  if (roleIds.length === 0) return new Map();
+  const { rows } = await sql.query<{ roleId: string; ids: string[] }>(
+    `SELECT "roleId", (array_agg("nodeId" ORDER BY "lastUsedAt" DESC, "nodeId"))[:${CLIENT_IDS_MAX}] AS ids
+     FROM "ServiceClient" WHERE "roleId" = ANY($1::text[]) GROUP BY 1`,
+    [roleIds],
+  );
+  return new Map(rows.map(({ roleId, ids }) => [roleId, ids]));
 }

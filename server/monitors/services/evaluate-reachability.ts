@@ -46,6 +46,7 @@ export function evaluateReachability(
   if (failing.length > 0) {
     // The paths of one fault recover one after another, which is no new diagnosis.
     if (recovering.some((path) => !hasRecovered(path, problem))) return status;
+    if (failing.some(isInTransition)) return status;
     return { paths, problem: { ...problem, ...describe(failing, paths, member) } };
   }
   if (!recovering.every((path) => hasRecovered(path, problem))) return status;
@@ -58,6 +59,11 @@ export function evaluateReachability(
 function isFailing(path: ProbePath, problem: ReachabilityProblem | undefined): boolean {
   if (!hasChanged(path)) return false;
   return problem === undefined || problem.paths.includes(pathKey(path)) || isConfirmed(path);
+}
+
+/** It has just begun to fail in another way. A denied request is not repeated soon. */
+function isInTransition({ last }: ProbePath): boolean {
+  return last?.count === 1 && last.response !== 'denied';
 }
 
 function hasRecovered({ last }: ProbePath, { isRelapse }: ReachabilityProblem): boolean {
@@ -101,9 +107,11 @@ function describe(
     ...grouped([...worst, ...failing.filter((one) => !worst.includes(one))], changeOf),
   ];
   const [[change, paths] = ['', []], ...others] = changes;
-  const title = `${member.service} ${change} (from ${namesOf(paths)})`;
+  const first = `${member.service} ${change} (from ${namesOf(paths)})`;
+  const isPartial = paths.some((path) => respondingLike(path, all).some(({ isLocal }) => !isLocal));
+  const title = isPartial ? first : `${member.service} ${change}`;
   const sentences = [
-    title,
+    first,
     ...others.map(([other, own]) => `It ${other} (from ${namesOf(own)})`),
     ...diagnosis(paths, all, member),
     'If this is intended, select Forget on the page of the service',

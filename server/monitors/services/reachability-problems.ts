@@ -1,7 +1,9 @@
 import type { AlertSubject, Condition } from '@/common/alerting/alert';
 import { checkOf, externalSubject, nameInCheck } from '@/common/alerting/problem-sources';
+import { digestOf } from '@/common/base/digest';
 import { type CheckTraits, EXPLANATIONS_MAX } from '@/common/monitoring/check-traits';
 import type { Sql } from '@/server/db/database';
+import { findClientIds } from '@/server/monitoring/roles/service-client-store';
 import { findNodes, placeOf } from '@/server/monitoring/watched-node-queries';
 import type { ProblemSource } from '@/server/platform/problem-source';
 import { findCheckTraits } from './probed-fleet-queries';
@@ -22,7 +24,11 @@ export const reachabilityProblems: ProblemSource = {
       sql,
       members.map(({ nodeId }) => nodeId),
     );
-    return members.flatMap(({ nodeId, status, subject }): Condition[] => {
+    const clients = await findClientIds(
+      sql,
+      members.map(({ roleId }) => roleId),
+    );
+    return members.flatMap(({ nodeId, roleId, status, subject }): Condition[] => {
       if (status.problem === undefined) return [];
       const { severity, sinceMs, title, text, reasonCode } = status.problem;
       const own = traitsOf(
@@ -37,6 +43,9 @@ export const reachabilityProblems: ProblemSource = {
           title,
           text,
           traits: own,
+          // Members share an alert only if they fail in the same way.
+          causes: [`external:${subject.check}@${digestOf(title)}`],
+          clientIds: clients.get(roleId) ?? [],
           ...(reasonCode && { reasonCode }),
         },
       ];

@@ -352,7 +352,23 @@ test.each([
   const symptom = { ...on(id, 'warning', 'item'), traits };
   const room = new Watchroom(settings());
   expect(play(room, 15 * MINUTE, cause, symptom)).toEqual(['problem 1']);
-  expect(play(room, 7 * MINUTE, ok(cause), ok(symptom))).toEqual(['recovery 1']);
+  expect(play(room, MINUTE, ok(cause))).toEqual(['recovery 1']);
+  expect(play(room, 8 * MINUTE)).toEqual([]);
+  expect(play(room, HOUR, ok(symptom))).toEqual([]);
+
+  // One that outlasts its cause is a problem of its own.
+  expect(play(room, 15 * MINUTE, cause, symptom)).toEqual(['problem 2']);
+  expect(play(room, 16 * MINUTE, ok(cause))).toEqual(['recovery 2', 'problem 2']);
+});
+
+test('an acknowledgement does not hide a late symptom that outlasts its cause', () => {
+  const cause = down('postgresql.answers');
+  const traits = { isDelayed: true, explainedBy: [{ check: 'postgresql.answers' }] };
+  const room = new Watchroom(settings());
+  play(room, 12 * MINUTE, cause, { ...on('linux.error-output', 'warning', 'shop'), traits });
+  room.engine.acknowledge('1', { ...ack, atMs: room.nowMs }, room.nowMs);
+  room.pass(MINUTE);
+  expect(play(room, 16 * MINUTE, ok(cause))).toEqual(['recovery 1', 'problem 1']);
 });
 
 test('a problem that another sender has reported waits only on its channels, and only until then', () => {

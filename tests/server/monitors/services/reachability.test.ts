@@ -28,10 +28,12 @@ test('a closed firewall is notified within 90 s, and the member’s own node loc
   await using fleet = await learned();
   fleet.respond = only(['app', 'db'], 'none');
   expect(await fleet.pass(85_000)).toEqual([
-    'problem: web: nginx is unreachable on port 80: no response within 8 s (from app and db)',
+    'problem: web: nginx is unreachable on port 80: no response within 8 s',
   ]);
   expect(lastSeverity()).toBe('critical');
-  expect(lastText()).toContain('It responds as usual from web itself, so check the firewall');
+  expect(lastText()).toContain(
+    '(from app and db). It responds as usual from web itself, so check the firewall',
+  );
   expect(rig.receiver.messages[0]?.incidents[0]?.changes[0]?.url).toBe(
     'https://ops.example.org/cluster/services/nginx',
   );
@@ -63,11 +65,29 @@ test.each([
   expect(await fleet.pass(90_000)).toEqual([expect.stringMatching(/^recovery/)]);
 });
 
+test('members share an alert only if they fail in the same way', async () => {
+  await using fleet = await startFleet(rig);
+  await fleet.role({}, 'app');
+  await fleet.role({}, 'db');
+  await fleet.learn();
+  fleet.respond = (from, { address }) => {
+    const isDb = address === '10.0.0.3' || (from === 'db' && address === '127.0.0.1');
+    return { response: isDb ? 'denied' : 'error' };
+  };
+  await fleet.pass(150_000);
+  const alerts = await rig.database.prisma.alertIncident.findMany({ orderBy: { title: 'asc' } });
+  expect(alerts.map(({ title }) => title)).toEqual([
+    'app and web: nginx responds on port 80 with HTTP 502 instead of HTTP 200',
+    'db: nginx responds on port 80 with HTTP 403 instead of HTTP 200',
+  ]);
+});
+
 test('a single node probes itself', async () => {
   await using fleet = await learned(['web']);
   expect(new Set(fleet.sent.map(({ address }) => address))).toEqual(new Set(['127.0.0.1']));
   fleet.respond = always('denied');
-  expect(await fleet.pass(85_000)).toEqual([expect.stringContaining('(from web itself)')]);
+  expect(await fleet.pass(85_000)).toHaveLength(1);
+  expect(lastText()).toContain('HTTP 403 instead of HTTP 200 (from web itself)');
 });
 
 test('clients are preferred, and the failure of one is critical', async () => {
@@ -92,7 +112,8 @@ test('clients that refuse to probe are replaced', async () => {
   fleet.respond = only(['a', 'b'], 'refused');
   expect(await fleet.pass(480_000, 30_000)).toEqual([]);
   fleet.respond = (from) => ({ response: { web: 'ok', c: 'none' }[from] ?? 'refused' });
-  expect(await fleet.pass(85_000)).toEqual([expect.stringContaining('(from c)')]);
+  expect(await fleet.pass(85_000)).toHaveLength(1);
+  expect(lastText()).toContain('(from c)');
 });
 
 test('a firewall that admits only the clients is no fault, and is then probed rarely', async () => {
@@ -154,6 +175,32 @@ test('a check explains only the failures that it declares', async () => {
   fleet.respond = only(['app', 'db'], 'none');
   expect(await fleet.pass(180_000)).toEqual([expect.stringContaining('is unreachable')]);
 });
+
+test.each(['reachability.nginx', 'nginx.answers'])(
+  'the error output of a client joins %s, but not that of another node',
+  async (cause) => {
+    await using fleet = await startFleet(rig);
+    await fleet.uses('app');
+    await fleet.learn();
+    const define = (nodeId: string, key: string, traits: object) =>
+      rig.database.query(
+        `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
+         VALUES ($1, 'check', $2, $3::text::jsonb, now(), 'run', 1)`,
+        [nodeId, key, JSON.stringify({ traits })],
+      );
+    await define('web', 'nginx.answers', { service: 'nginx' });
+    for (const id of ['app', 'db'])
+      await define(id, 'linux.error-output', { isDelayed: true, explainedBy: [{ check: cause }] });
+    if (cause === 'nginx.answers') await rig.check('web', cause, 'critical');
+    else fleet.respond = only(['app'], 'error');
+    expect(await fleet.pass(720_000, 10_000)).toHaveLength(1);
+    await fleet.restart();
+    await rig.check('app', 'linux.error-output', 'warning', 'shop logs errors');
+    expect(await fleet.pass(60_000)).toEqual([]);
+    await rig.check('db', 'linux.error-output', 'warning', 'cron logs errors');
+    expect(await fleet.pass(60_000)).toEqual([expect.stringMatching(/^problem: db: cron/)]);
+  },
+);
 
 test('a member that its own node reports as failing is not probed', async () => {
   await using fleet = await learned();
