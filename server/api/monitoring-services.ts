@@ -25,7 +25,7 @@ import type { RequestNode } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 
-export interface MonitoringServicesDeps extends Pick<ClientSamplerDeps, 'log' | 'isProbe'> {
+export interface MonitoringServicesDeps extends Pick<ClientSamplerDeps, 'log'> {
   readonly claims: Claims;
   readonly database: Database;
   readonly checks: CheckStore;

@@ -20,8 +20,6 @@ export interface ClientSamplerDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly ask: RequestNode;
-  /** Whether a recent probe from this node had this source port. Default: none had. */
-  readonly isProbe?: (nodeId: string, sourcePort: number) => boolean;
 }
 
 /** The pause between calls of `run`. */
@@ -86,7 +84,8 @@ export class ClientSampler {
       if (signal.aborted) return;
       found.push(...(await Promise.all(some.map((node) => this.#sample(node, fleet)))).flat());
     }
-    await saveServiceClients(database, this.#withoutProbes(found), clock.wallMs());
+    const uses = found.filter(({ sourcePorts }) => sourcePorts.length > 0);
+    await saveServiceClients(database, uses, clock.wallMs());
   }
 
   /** Call while another server samples. */
@@ -166,7 +165,7 @@ export class ClientSampler {
 
   #awaitConfirmation(uses: readonly ServiceUse[]): void {
     const seenMs = this.#deps.clock.nowMs();
-    for (const use of this.#withoutProbes(uses)) {
+    for (const use of uses) {
       const state = this.#stateOf(use.nodeId);
       // Members are merged, so that a probe of one cannot hide the real use of another.
       const earlier = state.unconfirmed.get(use.roleId);
@@ -187,14 +186,6 @@ export class ClientSampler {
     );
     unconfirmed.clear();
     return uses;
-  }
-
-  #withoutProbes(uses: readonly ServiceUse[]): ServiceUse[] {
-    const { isProbe = (): boolean => false } = this.#deps;
-    return uses.flatMap((use) => {
-      const sourcePorts = use.sourcePorts.filter((port) => !isProbe(use.nodeId, port));
-      return sourcePorts.length === 0 ? [] : { ...use, sourcePorts };
-    });
   }
 }
 

@@ -21,7 +21,6 @@ export function openRoleModule(deps: RoleModuleDeps) {
   const job = new Job({
     clock,
     pauseMs: SAMPLER_PAUSE_MS,
-    // Only the server that runs the probes knows their source ports.
     claim: claims.claim('monitors'),
     run: (signal) => sampler.run(signal),
     onStandby: () => sampler.reset(),

@@ -4,7 +4,6 @@ import type { ConnectionSample, Flow } from '@/common/monitoring/connection-samp
 import { agentRequest } from '@/common/protocol/agent-request';
 import {
   ClientSampler,
-  type ClientSamplerDeps,
   SAMPLE_INTERVAL_MS,
   SAMPLER_PAUSE_MS,
 } from '@/server/monitoring/roles/client-sampler';
@@ -46,11 +45,11 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 type Samples = Record<string, Partial<ConnectionSample> | Error>;
 
-function startSampler(samples: Samples, more: Pick<ClientSamplerDeps, 'isProbe'> = {}) {
+function startSampler(samples: Samples) {
   const clock = new FakeClock();
   const asked: string[] = [];
   const sampler = new ClientSampler({
-    ...{ database: server.database, clock, log: new QuietLog(), ...more },
+    ...{ database: server.database, clock, log: new QuietLog() },
     async ask(nodeId, request) {
       agentRequest.parse(request);
       asked.push(nodeId);
@@ -143,15 +142,6 @@ test.each<[string, Samples, string[]]>([
   ],
 ])('finds %s', async (_, samples, expected) => {
   expect(await startSampler(samples).runFor(2.5 * SAMPLE_INTERVAL_MS)).toEqual(expected);
-});
-
-test('a probe is not a use, on either side', async () => {
-  const samples = {
-    db: { incoming: [flow(WEB, DB), flow(OLD, DB), flow(APP, DB, 6_379, [40_001])] },
-    web: { outgoing: [flow(WEB, DB)] },
-  };
-  const { runFor } = startSampler(samples, { isProbe: (_, port) => port === 40_000 });
-  expect(await runFor(2 * SAMPLE_INTERVAL_MS)).toEqual(['app redis.service']);
 });
 
 test("a replaced node's address belongs to the node that reports", async () => {
