@@ -2,6 +2,7 @@ import { ExternalLink } from 'lucide-react';
 import Link from 'next/link';
 import { cx } from '@/app/_lib/cx';
 import type { IncidentMember } from '@/common/alerting/incident';
+import { pageOfCheck } from '@/common/alerting/problem-sources';
 
 /** External alerts link to their source. */
 export function CheckName({
@@ -36,7 +37,15 @@ export function CheckName({
       </a>
     );
   }
-  if (kind === 'external') return <span className="font-medium">{check}</span>;
+  if (kind === 'external') {
+    const page = pageOfCheck(check);
+    if (page === undefined) return <span className="font-medium">{check}</span>;
+    return (
+      <Link href={page} prefetch={false} className={cx(className, 'text-accent underline')}>
+        {check}
+      </Link>
+    );
+  }
   const node = nodeId === null || member.isNodeRemoved ? '' : `?node=${nodeId}`;
   return (
     <Link
