@@ -178,7 +178,9 @@ function requestPauseMs(path: ProbePath, last: ResponseRun, local: ProbePath | u
 /** @param isAlike the member's own node sees the same, which confirms it without another request */
 function failingPauseMs({ response, count }: ResponseRun, isAlike: boolean): number {
   if (response === 'error') return 0;
-  return count === 1 && !isAlike ? CONFIRM_MS : DENIED_WINDOW_MS / DENIED_MAX;
+  // One request remains for the recovery.
+  if (isAlike) return DENIED_WINDOW_MS;
+  return count === 1 ? CONFIRM_MS : DENIED_WINDOW_MS / DENIED_MAX;
 }
 
 export function isHttp({ request }: ProbePath): boolean {

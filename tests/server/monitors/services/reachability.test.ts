@@ -60,7 +60,7 @@ test.each([
     expect.stringContaining(`problem: web: nginx ${text}`),
   ]);
   expect(lastSeverity()).toBe(severity);
-  expect(await fleet.pass(120_000, 10_000)).toEqual([]);
+  expect(await fleet.pass(330_000, 30_000)).toEqual([]);
   fleet.respond = always('ok');
   expect(await fleet.pass(90_000)).toEqual([expect.stringMatching(/^recovery/)]);
 });
