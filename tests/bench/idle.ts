@@ -3,10 +3,11 @@
  * Node.js process running at the same time. Other built checkouts can be added for comparison.
  *
  *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...] [--node PATH]...
- *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...] --services
+ *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...] --services [--connections N]
  *
  * `--node` adds an agent on that Node.js. `--services` needs root, and measures the installed
- * service on a systemd host with nginx, PostgreSQL and Redis.
+ * service on a systemd host with nginx, PostgreSQL and Redis. `--connections` adds that many
+ * established sockets to each host.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -25,7 +26,11 @@ const PARTS = 8;
 
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({
-    options: { node: { type: 'string', multiple: true }, services: { type: 'boolean' } },
+    options: {
+      node: { type: 'string', multiple: true },
+      services: { type: 'boolean' },
+      connections: { type: 'string', default: '0' },
+    },
     allowPositionals: true,
   });
   // A server's first checkpoint and backup are over after 12 minutes, and it has a cycle of ten.
@@ -37,7 +42,9 @@ async function main(): Promise<void> {
   try {
     if (values.services) {
       const { startOnServiceHosts } = await import('./service-hosts');
-      subjects.push(...(await startOnServiceHosts(checkouts, work, cleanUps)));
+      subjects.push(
+        ...(await startOnServiceHosts(checkouts, work, cleanUps, Number(values.connections))),
+      );
     } else {
       subjects.push(...(await startPeers(join(work, 'peers'))));
       for (const [index, checkout] of checkouts.entries())

@@ -18,6 +18,17 @@ const PREPARE = `: >/etc/resolv.conf
 sed -i '0,/^\\tlocation \\/ {/s||\\tlocation = /nginx_status { stub_status; }\\n&|' /etc/nginx/sites-available/default
 systemctl reload nginx`;
 
+const SOCKETS_PER_UNIT = 10_000;
+
+/** Starts a service that holds both ends of its connections. */
+function holdSockets(at: number): string {
+  const address = `"127.0.0.1:${9_000 + at}"`;
+  const code = `$s = IO::Socket::INET->new(LocalAddr => ${address}, Listen => 9) or die;
+    push @all, (IO::Socket::INET->new(${address}) or die), scalar $s->accept for 1..${SOCKETS_PER_UNIT / 2}; sleep`;
+  return `echo '${code}' >/srv/hold-${at}
+    systemd-run --unit hold-${at} -p LimitNOFILE=${SOCKETS_PER_UNIT + 100} perl -MIO::Socket /srv/hold-${at}`;
+}
+
 /**
  * Boots a Debian host with systemd, nginx, PostgreSQL, Redis, cron and sshd for each checkout, and
  * installs its agent with the install command. The peers run on a further host of the same kind.
@@ -27,6 +38,7 @@ export async function startOnServiceHosts(
   checkouts: readonly string[],
   directory: string,
   cleanUps: (() => unknown)[],
+  connections: number,
 ): Promise<Subject[]> {
   const own = <Thing extends AsyncDisposable>(thing: Thing): Thing => {
     cleanUps.push(() => thing[Symbol.asyncDispose]());
@@ -36,6 +48,7 @@ export async function startOnServiceHosts(
   const boot = async (name: string): Promise<TestHost> => {
     const host = own(await startHost({ network, name, kind: 'services' }));
     await sh(host, `set -e\necho '127.0.1.1 ${name}' >>/etc/hosts\n${PREPARE}`);
+    for (let at = 0; at * SOCKETS_PER_UNIT < connections; at++) await sh(host, holdSockets(at));
     return host;
   };
   const subjects = await startPeersOn(await boot('peers'), network.address, cleanUps);
