@@ -7,7 +7,16 @@ export const episode = z.object({ fromMs: z.number(), lastedMs: z.number(), wors
 
 export type Episode = Readonly<z.output<typeof episode>>;
 
-export const EPISODES_MAX = 16;
+const EPISODES_MAX = 16;
+
+/** A relapse within an hour continues its episode, or a long outage with pauses would be a schedule. */
+export function withEpisode(episodes: readonly Episode[], ended: Episode): readonly Episode[] {
+  const last = episodes.at(-1);
+  const sinceMs = ended.fromMs - (last?.fromMs ?? 0);
+  if (last === undefined || sinceMs < 0 || sinceMs > last.lastedMs + HOUR_MS)
+    return [...episodes, ended].slice(-EPISODES_MAX);
+  return [...episodes.slice(0, -1), { ...last, lastedMs: sinceMs + ended.lastedMs }];
+}
 
 /**
  * One episode is an outage. Two that began at the same time on different days are a schedule, such

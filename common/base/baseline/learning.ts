@@ -60,7 +60,7 @@ function continued(rise: Rise, { value, elapsedMs }: Sample): Rise | null {
   const stalledMs = rise.stalledMs + elapsedMs;
   if (value <= rise.peak)
     return value < rise.peak * REVERSAL || stalledMs >= STALL_MS ? null : { ...rise, stalledMs };
-  const roseMs = rise.peak === rise.from ? 0 : rise.roseMs + stalledMs;
+  const roseMs = rise.peak === rise.from ? elapsedMs : rise.roseMs + stalledMs;
   return { from: rise.from, peak: value, roseMs, stalledMs: 0 };
 }
 

@@ -1,6 +1,6 @@
 import { MINUTE_MS } from '../duration';
 import type { Baseline, Departure, Rise, Sample, Tolerance } from './baseline-state';
-import { EPISODES_MAX } from './episodes';
+import { withEpisode } from './episodes';
 import { isLearned, LEARNING_MS, withGrowth, withSample } from './learning';
 import type { Range } from './level-history';
 import { isBack, isOutside, usualRange } from './usual-range';
@@ -15,6 +15,8 @@ export interface Observation {
 }
 
 const RECOVERY_MS = 3 * MINUTE_MS;
+/** A run that is a moment early must not cost a whole interval. */
+const JITTER_MS = 5_000;
 /** Less than this share of its start is no growth, whatever the usual range. */
 const GROWTH_MIN = 0.2;
 
@@ -66,9 +68,9 @@ function extended(
 }
 
 function hasPersisted({ lastedMs }: Departure, rise: Rise | null, { forMs }: Tolerance): boolean {
-  if (rise === null) return lastedMs >= forMs;
+  if (rise === null) return lastedMs + JITTER_MS >= forMs;
   const hasGrown = rise.peak - rise.from > rise.from * GROWTH_MIN;
-  return hasGrown && rise.stalledMs === 0 && rise.roseMs >= forMs;
+  return hasGrown && rise.stalledMs === 0 && rise.roseMs + JITTER_MS >= forMs;
 }
 
 /** Nothing is learned, and the range stays as it was, however long the outage lasts. */
@@ -88,6 +90,6 @@ function whileUnusual(
   if (backMs === null || backMs < recoveryMs)
     return { baseline: { ...before, departure }, verdict: { is: 'unusual', ...range } };
   const { fromMs, lastedMs, worst } = departure;
-  const episodes = [...before.episodes, { fromMs, lastedMs, worst }].slice(-EPISODES_MAX);
+  const episodes = withEpisode(before.episodes, { fromMs, lastedMs, worst });
   return { baseline: { ...before, departure: null, episodes }, verdict: { is: 'usual', ...range } };
 }

@@ -46,6 +46,11 @@ test('an outage hides neither the next one nor one at the same time the next day
   expect(replay(BELOW, 2 * DAY, valueAt).alarms).toEqual(starts.map((from) => from + 5));
 });
 
+test('an outage of days is not learned although it pauses at the same times', () => {
+  const valueAt = (at: number) => (at < DAY || at % (6 * HOUR) < 10 ? 240 : 0);
+  expect(replay(BELOW, 5 * DAY, valueAt).alarms).toHaveLength(16);
+});
+
 test('a short dip neither alerts nor hides the outage that follows', () => {
   const valueAt = (at: number) => (within(at, 60, 64) || at >= 80 ? 0 : 240);
   expect(replay(BELOW, 120, valueAt).alarms).toEqual([85]);
@@ -92,9 +97,9 @@ test.each([-400 * DAY, -HOUR, 2 * HOUR, 400 * DAY])(
 );
 
 test.each([
-  ['fast', (at: number) => 300 * at, [71]],
+  ['fast', (at: number) => 300 * at, [70]],
   ['slow', (at: number) => Math.floor(at / 4), [60 + 404]],
-  ['stalled after its alert', (at: number) => 300 * Math.min(at, 15), [71]],
+  ['stalled after its alert', (at: number) => 300 * Math.min(at, 15), [70]],
   ['a single batch', (at: number) => (at > 0 ? Math.max(0, 5_000 - 100 * at) : 0), []],
   ['a list that stays long', (at: number) => (at > 0 ? 5_000 : 0), []],
 ])('a backlog that is %s', (_, lengthAt, alarms) => {
