@@ -87,7 +87,20 @@ function leads(leader: Condition, { condition, severity }: Named): boolean {
 }
 
 function explains(known: Condition, symptom: Condition): boolean {
-  if (known.check === symptom.check || known.severity === 'unknown') return false;
+  if (known.severity === 'unknown') return false;
+  return (known.check === symptom.check ? explainsSibling : explainsOther)(known, symptom);
+}
+
+/** A check that names itself has items that fail together. */
+function explainsSibling(known: Condition, symptom: Condition): boolean {
+  if (known.nodeId !== symptom.nodeId || known.item === symptom.item) return false;
+  const { explainedBy = [] } = declaredTraits(symptom);
+  return (
+    symptom.severity !== 'unknown' && explainedBy.some((rule) => matchesRule(rule, known, symptom))
+  );
+}
+
+function explainsOther(known: Condition, symptom: Condition): boolean {
   if (known.nodeId !== symptom.nodeId) return explainsOnClient(known, symptom);
   const [ofKnown, ofSymptom] = [declaredTraits(known), declaredTraits(symptom)];
   if (symptom.severity === 'unknown')

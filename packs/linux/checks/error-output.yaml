@@ -15,6 +15,7 @@ traits:
   gates_changes: false
 # A service also logs errors when another one that it uses fails.
 explained_by:
+  - check: linux.error-output
   - check: linux.services
   - check: linux.failed-units
   - check: linux.crash-loops
@@ -34,4 +35,3 @@ explained_by:
   - check: reachability.mysql
   - check: reachability.postgresql
   - check: reachability.redis
-  - check: redis.backlog

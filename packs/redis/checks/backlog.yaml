@@ -24,3 +24,5 @@ explained_by:
   - check: linux.crash-loops
   - check: linux.frozen
   - check: linux.timer-run-time
+  - check: linux.error-output
+  - check: redis.backlog

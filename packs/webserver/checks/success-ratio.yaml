@@ -20,6 +20,7 @@ traits:
   intermittent: true
 explained_by:
   - { check: webserver.errors, same_item: true }
+  - check: webserver.success-ratio
   - check: nginx.answers
   - check: apache.answers
   - check: haproxy.answers

@@ -23,6 +23,7 @@ explained_by:
   - check: reachability.haproxy
   - check: reachability.caddy
   - { check: linux.frozen, critical: true }
+  - check: webserver.traffic
   - check: webserver.errors
   - check: webserver.success-ratio
   - { check: webserver.certificates, critical: true }

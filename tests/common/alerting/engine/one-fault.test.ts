@@ -389,3 +389,30 @@ test('a problem that another sender has reported waits only on its channels, and
   room.pass(HOUR);
   expect(room.take()).toEqual([expect.stringMatching(/^mail problem: \/data/)]);
 });
+
+function errorsOf(...units: string[]) {
+  const file = shippedPack('linux').files.checks.find(({ name }) => name === 'error-output');
+  const { id, traits } = compileCheck(file, language);
+  return units.map((unit) => ({ ...on(id, 'warning', unit), traits }));
+}
+
+test.each([0, 2 * MINUTE])('two services that log errors %i ms apart are one alert', (gapMs) => {
+  const [app, database] = errorsOf('app', 'mariadb');
+  const room = new Watchroom(settings());
+  expect([...play(room, gapMs, app, database), ...play(room, HOUR)]).toEqual(['problem 1']);
+  expect([...play(room, gapMs, ok(app), ok(database)), ...play(room, HOUR)]).toEqual([
+    'recovery 1',
+  ]);
+});
+
+test('errors that outlast those of the notified service are notified', () => {
+  const [app, billing] = errorsOf('app', 'billing');
+  const room = new Watchroom(settings());
+  play(room, 2 * MINUTE, app, billing);
+  room.see(ok(app));
+  room.pass(16 * MINUTE);
+  expect(room.take()).toEqual([
+    expect.stringMatching(/^mail recovery: app/),
+    expect.stringMatching(/^mail problem: billing/),
+  ]);
+});
