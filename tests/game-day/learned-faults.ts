@@ -37,7 +37,7 @@ function replicate(fleet: Fleet): string {
 }
 
 const WEB_SYMPTOMS = ['webserver.success-ratio', 'webserver.traffic'];
-const AS_USER = 'systemctl --user -M ada@';
+const AS_USER = 'runuser -u ada -- env XDG_RUNTIME_DIR=/run/user/$(id -u ada) systemctl --user';
 
 const FAULTS: readonly Omit<Fault, 'round'>[] = [
   {
@@ -102,7 +102,8 @@ const FAULTS: readonly Omit<Fault, 'round'>[] = [
     prepare: `${install('libpam-systemd')}
       useradd -m ada; runuser -u ada -- mkdir -p ~ada/.config/systemd/user
       printf '[Service]\\nExecStart=/bin/sleep infinity\\n[Install]\\nWantedBy=default.target\\n' >~ada/.config/systemd/user/bot.service
-      loginctl enable-linger ada; systemctl start user@$(id -u ada); ${AS_USER} enable --now bot`,
+      install -D /dev/null /var/lib/systemd/linger/ada
+      systemctl start user@$(id -u ada); ${AS_USER} enable --now bot`,
     cause: 'pkill -SEGV -u ada sleep',
     repair: `${AS_USER} start bot`,
     check: 'linux.user-services',
@@ -133,7 +134,9 @@ const FAULTS: readonly Omit<Fault, 'round'>[] = [
   {
     id: 'postgresql-rejects-everyone',
     host: 'h5',
-    prepare: install('mariadb-server'),
+    // The cluster was created in a chroot without /dev/shm.
+    prepare: `${install('mariadb-server')}
+      pg_conftool set dynamic_shared_memory_type posix; systemctl restart postgresql`,
     cause: 'chown root: /dev/shm/PostgreSQL.*',
     repair: 'chown postgres: /dev/shm/PostgreSQL.*',
     check: 'postgresql.answers',
@@ -205,7 +208,7 @@ export const LEARNED_ROUTINE = {
       sleep 5; ${proxyTo(8002)}; sleep 5; systemctl disable --now shop-blue`,
     'certificate renewal': tlsSite('www', 443, 90),
     'log rotation': 'logrotate --force /etc/logrotate.conf; journalctl --rotate',
-    'service restart': 'systemctl restart nginx postgresql redis-server supervisor ssh',
+    'service restart': 'systemctl restart nginx postgresql redis-server supervisor ssh; sleep 10',
     'programs stopped on purpose':
       'supervisorctl stop indexer; rm /etc/supervisor/conf.d/old-job.conf; supervisorctl update',
     'package removal': 'apt-get remove -y redis-server',

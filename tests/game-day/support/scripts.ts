@@ -7,7 +7,7 @@ const STARTS: Record<OptionalPackage, string> = {
   caddy: "sed -i 's/^:80 /:8180 /' /etc/caddy/Caddyfile; systemctl start caddy",
   apache2: `sed -i 's/\\b80\\b/8280/' /etc/apache2/ports.conf /etc/apache2/sites-available/000-default.conf
     systemctl start apache2`,
-  supervisor: 'systemctl start supervisor',
+  supervisor: 'systemctl start supervisor; until supervisorctl pid; do sleep 1; done',
   'libpam-systemd': 'systemctl start dbus systemd-logind',
 };
 
