@@ -83,7 +83,8 @@ export class IncidentRegistry {
         (one) =>
           one.condition.severity !== 'ok' &&
           (nowMs - one.changedMs < joinMsOf(one.condition, condition) ||
-            supersedes(one.condition, condition)),
+            supersedes(one.condition, condition) ||
+            isItsLoss(one.condition, condition)),
       );
       const isCovered = recent.some((one) => covers(one.condition, condition));
       if (recent.length === 0 || (incident.ack?.isSticky && !isCovered)) continue;
@@ -152,6 +153,11 @@ function isJoinable(incident: OpenIncident | undefined, nowMs: number): incident
   const { cause, joinedMs, ack } = incident;
   if (isCollectorCause(cause)) return true;
   return nowMs - joinedMs < JOIN_MS && (ack === null || !(ack.isSticky || isItemCause(cause)));
+}
+
+/** An item that has been failing for long may be removed instead of repaired. */
+function isItsLoss(known: Condition, { isMissing, item }: Condition): boolean {
+  return isMissing === true && item === known.item;
 }
 
 function joinMsOf(...conditions: readonly Condition[]): number {

@@ -416,3 +416,12 @@ test('errors that outlast those of the notified service are notified', () => {
     expect.stringMatching(/^mail problem: billing/),
   ]);
 });
+
+test('an item that is discarded hours after it failed stays one alert', () => {
+  const file = shippedPack('mysql').files.checks.find(({ name }) => name === 'replication-sources');
+  const { id, traits } = compileCheck(file, language);
+  const lost = { ...on(id, 'warning', 'default'), traits, isMissing: true };
+  const room = new Watchroom(settings());
+  const failing = on('mysql.replication', 'critical', 'default');
+  expect(play(room, HOUR, failing, lost)).toEqual(['problem 1']);
+});
