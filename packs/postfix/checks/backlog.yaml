@@ -5,7 +5,7 @@ interval: 1m
 for_each: [Postfix]
 variables:
   backlog: >-
-    compare_with_history('backlog', {{collector.postfix.queued}}, 'growth', unit='messages', minutes=10,
+    compare_with_history('backlog', {{collector.postfix.queued}}, 'growth', unit='messages', minutes=11,
     factor={{parameters.backlog_factor}}, margin={{parameters.backlog_min}})
 warning_if: "{{variables.backlog.unusual}}"
 ok_output: "Postfix {{variables.backlog.text}}"

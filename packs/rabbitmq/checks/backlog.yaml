@@ -7,7 +7,7 @@ for_each: "[] if is_missing({{collector.rabbitmq.queues.*}}) else {{collector.ra
 skip_if: "not is_missing({{item.type}}) and {{item.type}} == 'stream'"
 variables:
   backlog: >-
-    compare_with_history('backlog', {{item.messages}}, 'growth', unit='messages', minutes=10, initial=0,
+    compare_with_history('backlog', {{item.messages}}, 'growth', unit='messages', minutes=11, initial=0,
     factor={{parameters.backlog_factor}}, margin={{parameters.backlog_min}})
 warning_if: "{{variables.backlog.unusual}}"
 ok_output: "RabbitMQ queue {{item.name}} {{variables.backlog.text}}"

@@ -7,7 +7,7 @@ skip_if: "is_missing({{item.length}})"
 # Redis deletes an empty list, so the queue of a healthy consumer is rarely seen.
 variables:
   backlog: >-
-    compare_with_history('backlog', {{item.length}}, 'growth', unit='entries', minutes=10, initial=0,
+    compare_with_history('backlog', {{item.length}}, 'growth', unit='entries', minutes=11, initial=0,
     factor={{parameters.backlog_factor}}, margin={{parameters.backlog_min}})
 warning_if: "{{variables.backlog.unusual}}"
 ok_output: "{{collector.redis.product}} list {{item.name}} {{variables.backlog.text}}"
