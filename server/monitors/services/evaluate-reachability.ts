@@ -36,7 +36,7 @@ export function evaluateReachability(
   if (problem === undefined) {
     if (!failing.some(isNew))
       return { ...status, paths: paths.map((path) => relearned(path, paths)) };
-    const isRelapse = recovery !== undefined && nowMs - recovery.atMs < RELAPSE_MS;
+    const isRelapse = recovery !== undefined && Math.abs(nowMs - recovery.atMs) < RELAPSE_MS;
     const sinceMs = Math.min(...failing.map(({ last }) => last?.changedMs ?? nowMs));
     return { paths, problem: { ...describe(failing, paths, member), sinceMs, isRelapse } };
   }

@@ -144,7 +144,8 @@ export class MemberProbes {
   #contextOf(path: ProbePath, nowMs: number): PathContext {
     const { paths, problem } = this.#status;
     const alike = paths.filter(({ request }) => request === path.request);
-    const isProbing = ({ usual, nodeId, unknownReason }: ProbePath): boolean => {
+    const isProbing = ({ usual, last, nodeId, unknownReason }: ProbePath): boolean => {
+      if (last?.response === 'unsafe') return false;
       const node = this.#fleet?.nodes.get(nodeId);
       return usual !== undefined && unknownReason === undefined && !!node && canProbe(node);
     };

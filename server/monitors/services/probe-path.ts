@@ -91,13 +91,13 @@ function nextRun(
   const isSlow =
     usual?.response === response &&
     (latencyMs ?? 0) > Math.max(SLOW_MS_MIN, SLOW_FACTOR * usual.latencyMs);
-  const isSame = last?.response === response && last.isSlow === isSlow;
+  const isSame = last?.response === response && last.isSlow === isSlow && last.sinceMs <= atMs;
   const isChange = isSlow || (usual !== undefined && isWorseOrOther(response, usual));
   return {
     ...{ response, isSlow, output, latencyMs, checkedMs: atMs },
     count: isSame ? last.count + 1 : 1,
     sinceMs: isSame ? last.sinceMs : atMs,
-    ...(isChange && { changedMs: last?.changedMs ?? atMs }),
+    ...(isChange && { changedMs: Math.min(last?.changedMs ?? atMs, atMs) }),
   };
 }
 
@@ -158,9 +158,10 @@ export function pauseMsOf(path: ProbePath, context: PathContext): number {
 export function requestOf(path: ProbePath, { local, nowMs }: PathContext): ProbeRequest {
   const { request, last, requestedMs = 0, deniedMs = [] } = path;
   if (!isHttp(path) || last === undefined) return request;
-  const recent = deniedMs.filter((atMs) => nowMs - atMs < DENIED_WINDOW_MS);
+  const recent = deniedMs.filter((atMs) => Math.abs(nowMs - atMs) < DENIED_WINDOW_MS);
   if (!path.isLocal && recent.length >= DENIED_MAX) return 'tcp';
-  const isDue = nowMs - requestedMs >= requestPauseMs(path, last, local);
+  // The clock may have been set back.
+  const isDue = Math.abs(nowMs - requestedMs) >= requestPauseMs(path, last, local);
   return isDue ? request : 'tcp';
 }
 

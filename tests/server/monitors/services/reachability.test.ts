@@ -82,6 +82,14 @@ test('members share an alert only if they fail in the same way', async () => {
   ]);
 });
 
+test('a clock that is set back delays no request', async () => {
+  await using fleet = await learned();
+  rig.clock.jumpWall(-86_400_000);
+  await fleet.pass(30_000);
+  fleet.respond = always('denied');
+  expect(await fleet.pass(90_000)).toEqual([expect.stringContaining('HTTP 403')]);
+});
+
 test('a single node probes itself', async () => {
   await using fleet = await learned(['web']);
   expect(new Set(fleet.sent.map(({ address }) => address))).toEqual(new Set(['127.0.0.1']));
