@@ -218,6 +218,16 @@ function describeDeployment(
       expect(opened.state).toMatchObject(opened.expected);
     });
 
+    test('only records the learned alerts, until they are enabled', async () => {
+      const { silenceId, total } = await server.query('alerts.recorded');
+      expect(total).toBe(0);
+      const silences = await server.query('silences.list', {});
+      expect(silences.find(({ id }) => id === silenceId)).toMatchObject({
+        state: 'active',
+        matcher: { checks: expect.arrayContaining(['reachability.nginx', 'linux.listeners']) },
+      });
+    });
+
     test.each([
       [ADMIN, 'admin'],
       [OPERATOR, 'operator'],

@@ -59,6 +59,10 @@ export async function serverState(
   const state: Record<string, unknown> = {};
   for (const [path, input] of Object.entries(queries))
     state[path] = await server.query(path, input);
+  // The upgrade adds this one, which has a test of its own.
+  state['silences.list'] = (state['silences.list'] as Untyped[]).filter(
+    (silence) => silence.id !== 'upgrade-0-5-0',
+  );
   const { id, severity, openedMs, closedMs, node, check, ack, events, deliveries } =
     await server.query('alerts.one', { id: incidentId });
   return stable({
