@@ -12,12 +12,15 @@ export type LabelledService = {
   readonly name: string;
   readonly address?: string;
   readonly port?: number;
+  readonly probe?: string;
   readonly problem: string;
 };
 
 const NAME_LABEL = 'opsbro.service';
 /** The port inside the container, for one that publishes several. */
 const PORT_LABEL = 'opsbro.service.port';
+/** The request that other nodes may safely send to that port. */
+const PROBE_LABEL = 'opsbro.service.probe';
 
 const publishedPort = z.object({
   IP: z.string().optional(),
@@ -43,10 +46,12 @@ export function labelledServices(listed: readonly ListedContainer[]): LabelledSe
     }
     const found = stateProblem(container) ?? servicePorts(container);
     if (typeof found === 'string') return failure(label, found);
+    const probe = container.Labels?.[PROBE_LABEL];
     return found.map(({ IP, PublicPort }) => ({
       name: label,
       address: IP || '0.0.0.0',
       port: PublicPort,
+      ...(typeof probe === 'string' && { probe: oneLine(probe, 70) }),
       problem: '',
     }));
   });

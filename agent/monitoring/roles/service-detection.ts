@@ -8,6 +8,7 @@ import {
   portParameter,
   serviceName,
 } from '@/common/base/pack-service';
+import { PROBE_REQUESTS, probeRequest } from '@/common/base/probe-requests';
 import { clipped } from '@/common/base/text';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { toJson } from '@/common/expression/json';
@@ -47,6 +48,7 @@ const discoveredInstance = z.object({
   name: serviceName,
   address: z.union([z.ipv4(), z.ipv6()]).default('::'),
   port: portNumber.optional(),
+  probe: z.string().optional().catch(undefined),
   /** Empty while it is healthy. */
   problem: z.string().default(''),
 });
@@ -145,7 +147,7 @@ export class ServiceDetection {
           summary,
           condition: `{{${pathText(path)}}}`,
         });
-        return { role, parameters, checks: [], ...statusOfInstances(own) };
+        return { role, parameters, checks: [], ...withProbe(statusOfInstances(own), own) };
       });
   }
 
@@ -209,6 +211,23 @@ function socketSigns({ parameters }: DetectingPack, { port, programs }: PackServ
     );
   });
   return { ports, programs };
+}
+
+/** Of several instances, the lowest port is probed. An invalid request withdraws no member. */
+function withProbe(
+  status: FoundStatus,
+  all: readonly z.output<typeof discoveredInstance>[],
+): FoundStatus & Pick<RoleEntry, 'probes'> {
+  const declaring = all.filter(({ probe, port }) => probe !== undefined && port !== undefined);
+  const [first] = declaring.toSorted((one, other) => (one.port ?? 0) - (other.port ?? 0));
+  if (first === undefined) return status;
+  const request = probeRequest.safeParse(first.probe).data;
+  if (request === undefined) {
+    const reason = `it is not probed, because "${first.probe}" is not one of ${PROBE_REQUESTS.join(', ')}`;
+    return { ...status, reason: status.reason || clipped(reason, 1_024) };
+  }
+  const endpoints = (status.endpoints ?? []).filter(({ port }) => port === first.port);
+  return { ...status, probes: [{ request, endpoints }] };
 }
 
 /** The node serves on the ports of its healthy instances. */

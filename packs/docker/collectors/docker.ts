@@ -79,7 +79,7 @@ export default defineCollector({
     ),
     services: optional(
       fact<LabelledService[]>(
-        'Containers with the label opsbro.service: name, address, port, problem.',
+        'Containers with the label opsbro.service: name, address, port, probe, problem.',
       ),
     ),
     unhealthy: optional(fact<string[]>('Containers with a failing health check.')),

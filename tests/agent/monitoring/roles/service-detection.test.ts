@@ -247,6 +247,22 @@ test.each([
   expect(node.roles.services()[0].reason).toContain(reason);
 });
 
+test('a label declares the safe request, and an invalid one is reported', async () => {
+  const node = startNode();
+  const see = async (probe: string) => {
+    const containers = [container('a', { 'opsbro.service.probe': probe }, [[80, 8080]])];
+    node.checks.data.docker = { services: labelledServices(containers) };
+    expect(await node.see('not-eligible')).toEqual(['shop passing 0.0.0.0:8080']);
+    return node.roles.services()[0];
+  };
+  expect((await see('http')).probes).toEqual([
+    { request: 'http', endpoints: [{ address: '0.0.0.0', port: 8080 }] },
+  ]);
+  const invalid = await see('web');
+  expect(invalid.probes).toBeUndefined();
+  expect(invalid.reason).toContain('"web" is not one of tcp, http');
+});
+
 test.each([
   ['the declared port', [on('::', 4369, 'web'), on('::', 443, 'web')], '[::]:443'],
   ['a reachable declared port', [on('127.0.0.1', 80, 'web'), on('::', 443, 'web')], '[::]:443'],
