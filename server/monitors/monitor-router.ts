@@ -81,7 +81,9 @@ export const monitorRouter = router({
   /** Accept how a service's member responds now. Its alert closes, and the probes learn again. */
   forgetReachability: operatorProcedure
     .input(z.strictObject({ service: serviceRef, nodeId: nodeRef }))
-    .mutation(({ ctx, input }) => ctx.services.reachability.forget(input.service, input.nodeId)),
+    .mutation(({ ctx, input }) =>
+      ctx.services.reachability.forget(input.service, input.nodeId, ctx.actor),
+    ),
 
   /** Probe a target once, without saving anything. */
   test: operatorProcedure

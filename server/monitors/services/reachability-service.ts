@@ -1,8 +1,10 @@
 import { AppError } from '@/common/base/errors';
 import { targetText } from '@/common/fleet/service-members';
 import type { MemberReachability, ProbePath } from '@/common/monitoring/reachability';
-import type { Sql } from '@/server/db/database';
+import type { Transactional } from '@/server/db/database';
 import { findNodes } from '@/server/monitoring/watched-node-queries';
+import type { Actor } from '@/server/platform/actor';
+import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import { hasChanged } from './probe-path';
 import { findReachability, forgetReachability } from './reachability-store';
@@ -11,14 +13,15 @@ export interface ReachabilityService {
   /** Members with a problem come first. */
   list(service: string): Promise<MemberReachability[]>;
   /** @throws {AppError} NOT_FOUND */
-  forget(service: string, nodeId: string): Promise<void>;
+  forget(service: string, nodeId: string, by: Actor): Promise<void>;
 }
 
 export function createReachabilityService(deps: {
-  readonly database: Sql;
+  readonly database: Transactional;
+  readonly audit: Pick<AuditService, 'record'>;
   readonly bus: Bus;
 }): ReachabilityService {
-  const { database, bus } = deps;
+  const { database, audit, bus } = deps;
   return {
     async list(service) {
       const stored = await findReachability(database, service);
@@ -46,12 +49,22 @@ export function createReachabilityService(deps: {
       );
     },
 
-    async forget(service, nodeId) {
+    async forget(service, nodeId, by) {
       const members = await findReachability(database, service);
       const member = members.find((one) => one.nodeId === nodeId);
       if (member === undefined)
         throw new AppError('NOT_FOUND', `The service ${service} is not probed on node ${nodeId}.`);
-      await forgetReachability(database, member);
+      const [node] = await findNodes(database, [nodeId]);
+      await database.transaction(async (sql) => {
+        await forgetReachability(sql, member);
+        await audit.record(sql, {
+          by,
+          action: 'service.forget',
+          target: `node:${nodeId}`,
+          targetName: node?.name ?? nodeId,
+          before: { service: member.status.service, problem: member.status.problem?.title ?? null },
+        });
+      });
       bus.publish({ kind: 'alerts', what: 'outside', id: '' });
     },
   };

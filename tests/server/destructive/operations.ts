@@ -51,7 +51,7 @@ export const OPERATIONS = {
   /** Ends or rotates something that holds no data, such as a session, silence or key. */
   renewable: operations({
     api: `account.endSession, account.endOtherSessions, users.endSessions, users.resetTwoFactor,
-      alerts.unacknowledge, checks.forgetItem, compliance.endWaiver, silences.end,
+      alerts.unacknowledge, checks.forgetItem, monitors.forgetReachability, compliance.endWaiver, silences.end,
       enrolment.refuse, enrolment.rotateNodeKey, enrolment.askNewKey,
       enrolment.rotateServerKey, zones.rotateKey, zones.forceKey`,
     server: `keys rotate`,

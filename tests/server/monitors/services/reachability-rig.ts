@@ -43,10 +43,16 @@ export async function startFleet(rig: AlertRig, names = ['web', 'app', 'db']) {
   const log = { ...quietLog, warn: (text, more) => errors.push(`${text} ${more.reason}`) };
   const errors: string[] = [];
   const open = () => new ReachabilityJob({ database, clock, bus, claim: HELD, log, prober });
+  const audited: unknown[] = [];
   let job = open();
   const fleet = {
     sent,
-    service: createReachabilityService({ database, bus }),
+    audited,
+    service: createReachabilityService({
+      database,
+      bus,
+      audit: { record: async (_, entry) => void audited.push(entry) },
+    }),
     respond: (_from: string, _probe): { response: string; latencyMs?: number } => ({
       response: 'ok',
     }),

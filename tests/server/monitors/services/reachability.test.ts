@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findRecordedAlerts } from '@/server/alerting/incidents/recorded-alert-queries';
 import { endSilences } from '@/server/alerting/silences/silence-store';
+import { admin } from '../../../support/test-server';
 import { AlertRig } from '../../alerting/alert-rig';
 import { startFleet } from './reachability-rig';
 
@@ -236,7 +237,8 @@ test('Forget and an uninstalled service close the alert without a recovery', asy
   await using fleet = await learned();
   fleet.respond = always('redirect');
   await fleet.pass(90_000);
-  await fleet.service.forget('nginx', 'web');
+  await fleet.service.forget('nginx', 'web', admin);
+  expect(fleet.audited).toMatchObject([{ action: 'service.forget', target: 'node:web' }]);
   expect(await fleet.pass(30_000)).toEqual([
     expect.stringMatching(/^closed: .*no longer monitored/),
   ]);
