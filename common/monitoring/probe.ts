@@ -63,6 +63,8 @@ export const probeResult = z.object({
   latencyMs: z.number().min(0).nullable(),
   /** Only for the probe of a service. */
   response: z.enum(RESPONSE_CLASSES).exactOptional(),
+  /** The node withheld the request, because the service's host has just denied several. */
+  onlyConnected: z.boolean().exactOptional(),
 });
 
 export type ProbeResult = z.infer<typeof probeResult>;

@@ -178,6 +178,24 @@ describe.runIf(isRoot && hasPrograms('/usr/sbin/sshd', FAIL2BAN))('sshd', () => 
   });
 });
 
+function startNginx(servers: string[], connectTo: () => ReturnType<typeof probe>) {
+  return startService({
+    user: 'www-data',
+    prepare: (directory) => {
+      const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+        (kind) => `${kind}_temp_path ${directory};`,
+      );
+      writeFileSync(
+        join(directory, 'nginx.conf'),
+        `daemon off; pid ${directory}/pid; error_log stderr; events {}
+         http { access_log ${directory}/access.log; ${paths.join('')} ${servers.map((server) => `server { ${server} }`).join('')} }`,
+      );
+    },
+    command: (directory) => ['/usr/sbin/nginx', '-e', 'stderr', '-c', `${directory}/nginx.conf`],
+    isReady: async () => (await connectTo()).response === 'ok',
+  });
+}
+
 describe.runIf(hasPrograms('/usr/sbin/nginx'))('nginx', () => {
   test('the class of each response is that of the status that curl sees', async () => {
     const sites = ['return 200', 'return 301 /', 'deny all', 'return 503', 'return 444'];
@@ -185,26 +203,14 @@ describe.runIf(hasPrograms('/usr/sbin/nginx'))('nginx', () => {
     while (ports.length < sites.length + 2) ports.push(await freePort());
     const [secure = 0, named = 0] = ports.slice(sites.length);
     using tls = await makeTlsFiles();
-    await using nginx = await startService({
-      user: 'www-data',
-      prepare: (directory) => {
-        const servers = [
-          ...sites.map((site, at) => `listen 127.0.0.1:${ports[at]}; location / { ${site}; }`),
-          `listen 127.0.0.1:${secure} ssl; ssl_certificate ${tls.cert}; ssl_certificate_key ${tls.key}; return 204;`,
-          `listen 127.0.0.1:${named} ssl; ssl_reject_handshake on;`,
-        ].map((server) => `server { ${server} }`);
-        const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-          (kind) => `${kind}_temp_path ${directory};`,
-        );
-        writeFileSync(
-          join(directory, 'nginx.conf'),
-          `daemon off; pid ${directory}/pid; error_log stderr; events {}
-           http { access_log ${directory}/access.log; ${paths.join('')} ${servers.join('')} }`,
-        );
-      },
-      command: (directory) => ['/usr/sbin/nginx', '-e', 'stderr', '-c', `${directory}/nginx.conf`],
-      isReady: async () => (await probe('tcp', named)).response === 'ok',
-    });
+    await using nginx = await startNginx(
+      [
+        ...sites.map((site, at) => `listen 127.0.0.1:${ports[at]}; location / { ${site}; }`),
+        `listen 127.0.0.1:${secure} ssl; ssl_certificate ${tls.cert}; ssl_certificate_key ${tls.key}; return 204;`,
+        `listen 127.0.0.1:${named} ssl; ssl_reject_handshake on;`,
+      ],
+      () => probe('tcp', named),
+    );
     const results = await Promise.all(sites.map((_, at) => probe('http', ports[at] ?? 0)));
     const classes = results.map(({ response }) => response);
     expect(classes).toEqual(['ok', 'redirect', 'denied', 'error', 'error']);
@@ -228,6 +234,23 @@ describe.runIf(hasPrograms('/usr/sbin/nginx'))('nginx', () => {
         output: 'connection refused',
       }),
     );
+  });
+});
+
+describe.runIf(OWN && hasPrograms('/usr/sbin/nginx'))('a site that denies a node', () => {
+  test('logs too few requests for a ban, however many probes the server asks for', async () => {
+    const ports = [await freePort(), await freePort()];
+    await using nginx = await startNginx(
+      ports.map((port) => `listen ${OWN}:${port}; deny all;`),
+      () => probe('tcp', ports[0] ?? 0, OWN),
+    );
+    const results = [];
+    for (let round = 0; round < 5; round++)
+      results.push(...(await Promise.all(ports.map((port) => probe('http', port, OWN)))));
+    expect(results.filter(({ response }) => response === 'denied')).toHaveLength(3);
+    expect(results.at(-1)).toMatchObject({ response: 'ok', onlyConnected: true });
+    const log = readFileSync(join(nginx.directory, 'output.txt'), 'utf8');
+    expect(log.match(/access forbidden by rule/g)).toHaveLength(3);
   });
 });
 

@@ -3,13 +3,14 @@ import { connect, type Socket } from 'node:net';
 import { serviceError } from '@/agent/collectors/network/service-error';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { messageOf } from '@/common/base/errors';
-import { targetText } from '@/common/fleet/service-members';
+import { isLoopbackEndpoint, targetText } from '@/common/fleet/service-members';
 import type { ProbeResult } from '@/common/monitoring/probe';
 import {
   SERVICE_PROBE_TIMEOUT_MS,
   type ServiceProbe,
   type ServiceResponse,
 } from '@/common/monitoring/service-probe';
+import { DeniedRequests } from './denied-requests';
 import { DIALOGUES, type Dialogue, type Outcome, type Step } from './service-dialogues';
 
 const RESPONSE_BYTES_MAX = 16_384;
@@ -22,6 +23,7 @@ const OTHER_PROTOCOL: ServiceResponse = { response: 'unsafe', output: 'another p
 
 /** The MySQL servers that a handshake still waits for. Abandoning it would count against this host. */
 const unfinished = new Set<string>();
+const denied = new DeniedRequests();
 
 /**
  * Sends a service the request that its pack declares safe.
@@ -31,6 +33,25 @@ export async function probeService(
   probe: ServiceProbe,
   nowMs: () => number,
   timeoutMs: number = SERVICE_PROBE_TIMEOUT_MS,
+): Promise<ProbeResult> {
+  // fail2ban ignores its own host.
+  if (!probe.request.startsWith('http') || isLoopbackEndpoint(probe))
+    return send(probe, nowMs, timeoutMs);
+  const end = denied.begin(probe.address, nowMs());
+  if (end === undefined)
+    return { ...(await send({ ...probe, request: 'tcp' }, nowMs, timeoutMs)), onlyConnected: true };
+  const result = await send(probe, nowMs, timeoutMs).catch((error: unknown) => {
+    end(false);
+    throw error;
+  });
+  end(result.response === 'denied');
+  return result;
+}
+
+async function send(
+  probe: ServiceProbe,
+  nowMs: () => number,
+  timeoutMs: number,
 ): Promise<ProbeResult> {
   const target = targetText(probe);
   const silence: ServiceResponse = {
@@ -71,8 +92,8 @@ async function converse(socket: Socket, probe: ServiceProbe): Promise<ServiceRes
       await once(socket, 'connect');
       return { response: 'ok', output: 'a connection' };
     }
-    const { send, ...response } = await follow(DIALOGUES[request](probe), socket);
-    if (send !== undefined) await new Promise((resolve) => socket.write(send, resolve));
+    const { send: last, ...response } = await follow(DIALOGUES[request](probe), socket);
+    if (last !== undefined) await new Promise((resolve) => socket.write(last, resolve));
     return response;
   } finally {
     socket.destroy();

@@ -59,11 +59,9 @@ export interface PathResult {
 export function afterProbe(before: ProbePath, { sent, result, atMs }: PathResult): ProbePath {
   const { unknownReason: _, ...path } = before;
   if (result.response === undefined) return { ...path, unknownReason: result.output };
-  const isWhole = sent === path.request;
+  const isWhole = sent === path.request && !result.onlyConnected;
   const response = classOf(path, result.response);
-  // A connection alone says only that the last response may still hold.
-  if (!isWhole && response === 'ok' && path.last !== undefined)
-    return hasChanged(path) ? path : learned({ ...path, last: continued(path.last, atMs) });
+  if (!isWhole && response === 'ok') return afterConnection(path, atMs);
   const last = nextRun(path, { ...result, response }, atMs);
   const deniedMs = response === 'denied' && [...(path.deniedMs ?? []), atMs].slice(-DENIED_MAX);
   return learned({
@@ -79,8 +77,11 @@ function classOf(path: ProbePath, response: ResponseClass): ResponseClass {
   return response === 'unsafe' && path.usual !== undefined && isHttp(path) ? 'error' : response;
 }
 
-function continued(run: ResponseRun, atMs: number): ResponseRun {
-  return { ...run, count: run.count + 1, checkedMs: atMs };
+/** A connection alone says only that a usual failure may still hold. It confirms no success. */
+function afterConnection(path: ProbePath, atMs: number): ProbePath {
+  const { last } = path;
+  if (last === undefined || hasChanged(path) || RANKS[last.response] === 0) return path;
+  return learned({ ...path, last: { ...last, count: last.count + 1, checkedMs: atMs } });
 }
 
 function nextRun(
@@ -141,7 +142,7 @@ export interface PathContext {
 /** The time from one probe to the next; Infinity if none may follow. */
 export function pauseMsOf(path: ProbePath, context: PathContext): number {
   const { usual, last } = path;
-  if (last === undefined) return 0;
+  if (last === undefined) return INTERVAL_MS;
   if (last.response === 'unsafe') return Number.POSITIVE_INFINITY;
   // A firewall may take regular attempts for a port scan.
   if (usual === undefined && last.response === 'none')
@@ -157,9 +158,10 @@ export function pauseMsOf(path: ProbePath, context: PathContext): number {
  */
 export function requestOf(path: ProbePath, { local, nowMs }: PathContext): ProbeRequest {
   const { request, last, requestedMs = 0, deniedMs = [] } = path;
-  if (!isHttp(path) || last === undefined) return request;
+  if (!isHttp(path)) return request;
   const recent = deniedMs.filter((atMs) => Math.abs(nowMs - atMs) < DENIED_WINDOW_MS);
   if (!path.isLocal && recent.length >= DENIED_MAX) return 'tcp';
+  if (last === undefined) return request;
   // The clock may have been set back.
   const isDue = Math.abs(nowMs - requestedMs) >= requestPauseMs(path, last, local);
   return isDue ? request : 'tcp';

@@ -34,6 +34,14 @@ export async function startFleet(rig: AlertRig, names = ['web', 'app', 'db']) {
       sent.push({ from, ...probe, atMs: clock.wallMs() });
       const { response, latencyMs = 3 } = fleet.respond(from, probe);
       if (response === 'refused') return { state: 'unknown', output: 'forbidden', latencyMs: null };
+      if (response === 'withheld')
+        return {
+          state: 'ok',
+          response: 'ok',
+          output: 'a connection',
+          latencyMs,
+          onlyConnected: true,
+        };
       if (probe.request === 'tcp' && response !== 'none')
         return { state: 'ok', response: 'ok', output: 'a connection', latencyMs };
       const output = OUTPUTS[response];

@@ -277,6 +277,18 @@ test('no node gets five denied requests in ten minutes, at which fail2ban bans i
   expect(messages.length).toBeLessThan(5);
 });
 
+test('a request that its node withholds is neither learned nor a recovery', async () => {
+  await using fleet = await learned();
+  fleet.respond = only(['app', 'db'], 'denied');
+  expect(await fleet.pass(90_000)).toHaveLength(1);
+  fleet.respond = only(['app', 'db'], 'withheld');
+  expect(await fleet.pass(900_000, 30_000)).toEqual([]);
+  await fleet.service.forget('nginx', 'web', admin);
+  await fleet.pass(480_000, 30_000);
+  const [{ probes }] = await fleet.service.list('nginx');
+  expect(probes.map(({ state }) => state)).toEqual(['ok', 'learning', 'learning']);
+});
+
 test('a port that speaks another protocol gets one request, also after a restart', async () => {
   await using fleet = await startFleet(rig);
   fleet.respond = always('unsafe');
