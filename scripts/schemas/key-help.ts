@@ -40,6 +40,8 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
       port: 'A port, a parameter such as "{{parameters.port}}", or a list in order of preference.',
       probe:
         'The request that other nodes may safely send to that port, or the ports for http and https.',
+      'probe.http': 'The ports on which HEAD / is safe over HTTP, in order of preference.',
+      'probe.https': 'The ports on which HEAD / is safe over HTTPS, in order of preference.',
     }),
     discovered_services: "A collector's list of further services, such as docker.services.",
   },

@@ -154,11 +154,23 @@ test("an older agent's built-in checks mean what the current ones declare", () =
     const { id, traits } = compileCheck(file, language);
     // Only their own agent reads these two kinds.
     if (['system.agent', 'system.rules'].includes(id)) continue;
-    // No older agent has it.
-    if (id === 'system.crashes') continue;
+    // No older agent has them.
+    if (
+      [
+        'system.crashes',
+        'linux.listeners',
+        'linux.service-programs',
+        'linux.user-services',
+      ].includes(id)
+    )
+      continue;
+    if (id.endsWith('.replication-sources')) continue;
+    // Its relation to a discarded channel is newer than the frozen adapter.
+    if (id === 'mysql.writes') continue;
     // Comparisons with the past are newer than traits.
     if (traits.isDelayed) continue;
-    expect(resolveTraits(id, undefined), id).toEqual(traits);
+    // The services of an older agent are not probed.
+    expect(resolveTraits(id, undefined), id).toEqual({ ...traits, explainsProbes: undefined });
   }
 });
 
