@@ -147,12 +147,15 @@ const FAULTS: readonly Omit<Fault, 'round'>[] = [
     host: 'h4',
     client: 'h5',
     prepare: PRIMARY,
-    configure: (fleet) =>
-      fleet.act(
+    async configure(fleet) {
+      // MariaDB counts errors only for an address that it has resolved.
+      await fleet.act('h4', `echo '${fleet.host('h5').address} h5' >>/etc/hosts`);
+      await fleet.act(
         'h5',
         `${script('shop', `while sleep 3; do [ -e /run/shop.paused ] || mariadb -h ${fleet.host('h4').address} -ushop -psecret --skip-ssl -e 'do 1'; done`)}
         ${service('shop', 'shop')}`,
-      ),
+      );
+    },
     // A successful login in between would reset the count.
     cause: (fleet) =>
       fleet.act(
