@@ -11,6 +11,8 @@ export const SERVICE_PROBE_TIMEOUT_MS = 8_000;
 export const declaredProbe = z.strictObject({
   request: probeRequest,
   endpoints: z.array(serviceEndpoint).max(ENDPOINTS_MAX),
+  /** It is not the port that the pack names first, so nothing shows that clients have moved there. */
+  isFallback: z.boolean().exactOptional(),
 });
 
 export type DeclaredProbe = z.infer<typeof declaredProbe>;

@@ -201,9 +201,9 @@ export class Roles {
   async #narrowProbes(role: DetectedRole): Promise<DetectedRole> {
     if (role.probes === undefined) return role;
     const probes: DeclaredProbe[] = [];
-    for (const { request, endpoints } of role.probes) {
+    for (const { endpoints, ...probe } of role.probes) {
       const narrowed = await this.#narrow({ health: role.health, reason: '', endpoints });
-      probes.push({ request, endpoints: narrowed.endpoints });
+      probes.push({ ...probe, endpoints: narrowed.endpoints });
     }
     return { ...role, probes };
   }

@@ -195,12 +195,21 @@ function declaredProbes(
 ): DeclaredProbe[] | undefined {
   const { probe } = service;
   if (probe === undefined) return undefined;
-  if (typeof probe === 'string') return [{ request: probe, endpoints }];
+  if (typeof probe === 'string') return [probeOn(probe, endpoints, socketSigns(pack, service))];
   return (['http', 'https'] as const).map((request) => {
     const signs = socketSigns(pack, { ...service, port: probe[request] ?? [] });
     const declared = listeners.filter(({ port }) => signs.ports.includes(port));
-    return { request, endpoints: findEndpoints(declared, signs) };
+    return probeOn(request, findEndpoints(declared, signs), signs);
   });
+}
+
+function probeOn(
+  request: DeclaredProbe['request'],
+  endpoints: ServiceEndpoint[],
+  { ports: [preferred] }: SocketSigns,
+): DeclaredProbe {
+  const isFallback = endpoints.some(({ port }) => port !== preferred);
+  return { request, endpoints, ...(isFallback && { isFallback }) };
 }
 
 function socketSigns({ parameters }: DetectingPack, { port, programs }: PackService): SocketSigns {

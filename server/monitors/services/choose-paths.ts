@@ -77,7 +77,10 @@ function withoutGap(ranked: readonly ProbePath[]): ProbePath[] {
     : [...chosen.slice(0, -1), learned];
 }
 
-/** Follows a port or address that has moved. @returns undefined if the path is no longer needed */
+/**
+ * Follows an address that has moved, and a port that has moved to where it is declared.
+ * @returns undefined if the path is no longer needed
+ */
 function updated(
   before: ProbePath,
   probe: DeclaredProbe,
@@ -88,14 +91,16 @@ function updated(
   const { isClosed: _, ...open } = before;
   const path = { ...open, ...placeOf(node, candidates) };
   const target = targetOf(probe, node, candidates);
-  if (target === undefined) {
-    // The member may still listen there, at an address that is no longer known to be its own.
-    const isStillThere = probe.endpoints.some((endpoint) => accepts(endpoint, path.address));
-    return path.usual === undefined || isStillThere ? undefined : { ...path, isClosed: true };
-  }
-  const hasMoved = target.address !== path.address || target.port !== path.port;
-  if (!hasMoved || path.usual !== undefined) return { ...path, ...target };
-  return { ...placeOf(node, candidates), request: path.request, ...target };
+  if (target?.address === path.address && target.port === path.port) return path;
+  if (path.usual === undefined)
+    return target && { ...placeOf(node, candidates), request: path.request, ...target };
+  if (target !== undefined && (target.port === path.port || !probe.isFallback))
+    return { ...path, ...target, ...(path.last && { last: { ...path.last, count: 1 } }) };
+  // The member may still listen there, at an address that is no longer known to be its own.
+  const isStillThere = probe.endpoints.some(
+    (endpoint) => endpoint.port === path.port && accepts(endpoint, path.address),
+  );
+  return isStillThere ? undefined : { ...path, isClosed: true };
 }
 
 function targetOf(

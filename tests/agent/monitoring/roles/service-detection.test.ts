@@ -378,6 +378,9 @@ test('a role announces its safe request with the sockets that clients can reach'
       ['redis', '[2001:db8::12]:6379', '[::1]:6379'],
     ],
   );
+  await node.see(UP, on('0.0.0.0', 6380));
+  expect(node.roles.descriptor('redis').probes).toMatchObject([{ isFallback: true }]);
+  expect(roles[1].probes[0].isFallback).toBeUndefined();
   const older = documentForProtocol(14, { kind: 'role', key: '', json: JSON.stringify(roles[0]) });
   expect(JSON.parse(older.json)).toEqual({ ...roles[0], probes: undefined });
 });

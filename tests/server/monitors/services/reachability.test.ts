@@ -233,6 +233,20 @@ test('a port that moves is followed, and one that is left on loopback is reporte
   expect(await fleet.pass(120_000)).toEqual([expect.stringContaining('no longer listens')]);
 });
 
+test('a closed port stays a problem while a fallback port responds', async () => {
+  await using fleet = await learned();
+  const listen = (port: number) => {
+    const endpoints = [{ address: '0.0.0.0', port }];
+    fleet.respond = (_, probe) => ({ response: probe.port === port ? 'ok' : 'none' });
+    return fleet.role({ probes: [{ request: 'http', endpoints, isFallback: port !== 80 }] });
+  };
+  await listen(8080);
+  expect(await fleet.pass(120_000)).toEqual(['problem: web: nginx no longer listens on port 80']);
+  expect(await fleet.pass(1_200_000, 30_000)).toEqual([]);
+  await listen(80);
+  expect(await fleet.pass(120_000)).toEqual([expect.stringMatching(/^recovery/)]);
+});
+
 test('Forget and an uninstalled service close the alert without a recovery', async () => {
   await using fleet = await learned();
   fleet.respond = always('redirect');
