@@ -49,11 +49,25 @@ export function notifiableMs(
   return Math.max(stepMs, Math.max(changedMs, log?.lastMs ?? 0) + LOST_RESULTS_MS);
 }
 
+/**
+ * A comparison with the past confirms a departure after five minutes or more. If that follows the
+ * other problem more closely than this, the departure came first, and is news of its own.
+ */
+const DELAYED_LAG_MS_MIN = 120_000;
+
+function predates(symptom: Subject, { condition, changedMs }: Subject): boolean {
+  if (!declaredTraits(symptom.condition).isDelayed || declaredTraits(condition).isDelayed)
+    return false;
+  return condition.severity !== 'ok' && symptom.changedMs < changedMs + DELAYED_LAG_MS_MIN;
+}
+
 /** A symptom is not news while the channel knows its fault, or until it has had time to end too. */
-function coveredUntilMs({ condition, incident }: Subject, { channelId }: Recipient): number {
+function coveredUntilMs(subject: Subject, { channelId }: Recipient): number {
+  const { condition, incident } = subject;
   const log = incident?.ledgers.get(channelId);
   const { isDelayed } = declaredTraits(condition);
   const times = (incident?.symptomsLike(condition) ?? []).map((other) => {
+    if (predates(subject, other)) return 0;
     const { key } = other.condition;
     // The recovery does not wait for a comparison with the past, so it may have been sent.
     const hasEnded = isDelayed && other.condition.severity === 'ok' && log?.subjects.has(key);

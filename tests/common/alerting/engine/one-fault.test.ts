@@ -425,3 +425,10 @@ test('an item that is discarded hours after it failed stays one alert', () => {
   const failing = on('mysql.replication', 'critical', 'default');
   expect(play(room, HOUR, failing, lost)).toEqual(['problem 1']);
 });
+
+test('a departure from the past that began before the other problem is notified too', () => {
+  const traits = { isDelayed: true, explainedBy: [{ check: 'apache.answers' }] };
+  const errors = { ...on('linux.error-output', 'warning', 'visitors.service'), traits };
+  const room = new Watchroom(settings());
+  expect(play(room, MINUTE, down('apache.answers'), errors)).toEqual(['problem 1', 'update 1']);
+});
