@@ -7,13 +7,19 @@ import { readHaproxyConfig } from './config/haproxy';
 import { readNginxConfig } from './config/nginx';
 import type { WebConfig } from './config/web-config';
 
+/** Debian keeps the program `apache2` in another package, which stays when Apache is removed. */
+const EXECUTABLES: Readonly<Record<string, readonly string[]>> = {
+  apache: ['apache2ctl', 'httpd'],
+};
+
 function webServer(
   pack: string,
   name: string,
   programs: readonly string[],
   read: typeof readNginxConfig,
 ) {
-  const watch = new ServiceWatch({ pack, name, programs, services: programs });
+  const executables = EXECUTABLES[pack] ?? programs;
+  const watch = new ServiceWatch({ pack, name, programs, executables, services: programs });
   const cache = perHost<{ path?: string; untilMs: number; config?: Promise<WebConfig> }>(() => ({
     untilMs: 0,
   }));

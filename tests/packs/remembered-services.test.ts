@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { CollectorOutages } from '@/agent/collectors/collector-outages';
 import { forgetItem } from '@/agent/monitoring/forget-item';
 import { DAY_MS } from '@/common/base/duration';
+import apache from '@/packs/apache/collectors/apache';
 import nginx from '@/packs/nginx/collectors/nginx';
 import redis from '@/packs/redis/collectors/redis';
 import { hostWith } from '../support/recorded-host';
@@ -42,6 +43,22 @@ test('a service that is not enabled stays critical across restarts', async () =>
 test('an uninstalled service is not expected, even if its unit remains enabled', async () => {
   const { rig, stop } = await withRedis();
   await stop(ENABLED);
+  expect(await rig.check('answers')).toBe('not for this machine');
+});
+
+test('Apache is uninstalled with its package, although Debian keeps its program', async () => {
+  const rig = new PackRig('apache', apache);
+  const server = await smallServer((socket) =>
+    socket.once('data', () => socket.end('HTTP/1.0 404 Not Found\r\n\r\n')),
+  );
+  rig.parameters = { 'apache.url': `http://127.0.0.1:${server.port}/server-status?auto` };
+  const installed = { '/usr/sbin/apache2': '', '/usr/sbin/apache2ctl': '' };
+  rig.setFiles(hostWith({ ...installed, ...running('apache2') }));
+  expect(await rig.check('answers')).toMatch(/^ok/);
+  await server[Symbol.asyncDispose]();
+  rig.setFiles(hostWith(installed));
+  expect(await rig.check('answers')).toMatch(/^critical/);
+  rig.setFiles(hostWith({ '/usr/sbin/apache2': '' }));
   expect(await rig.check('answers')).toBe('not for this machine');
 });
 
