@@ -35,10 +35,10 @@ export function layService(
     refuse(`service.check: the pack ${part.name} has no check ${service.check}; ${hint}`);
   }
   const numbers = parameters.filter(({ value }) => Number.isInteger(value)).map(({ name }) => name);
-  for (const name of service.port.flatMap((port) => portParameter(port) ?? [])) {
+  for (const [key, name] of portParameters(service)) {
     if (numbers.includes(name)) continue;
     const hint = didYouMean(name, numbers);
-    refuse(`service.port: the pack ${part.name} has no integer parameter ${name}; ${hint}`);
+    refuse(`service.${key}: the pack ${part.name} has no integer parameter ${name}; ${hint}`);
   }
   const declared = { ...service, isBuiltIn: declaring[0]?.level === 'core' };
   return {
@@ -47,4 +47,12 @@ export function layService(
       file.name === service.check ? { ...file, service: declared } : file,
     ),
   };
+}
+
+/** The parameters that a service's ports name, each with its key. */
+function portParameters({ port, probe }: PackService): (readonly [key: string, name: string])[] {
+  const probed = typeof probe === 'object' ? Object.values(probe).flat() : [];
+  return Object.entries({ port, probe: probed }).flatMap(([key, ports]) =>
+    ports.flatMap((one) => portParameter(one) ?? []).map((name) => [key, name] as const),
+  );
 }

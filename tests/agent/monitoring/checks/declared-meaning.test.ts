@@ -139,6 +139,11 @@ test.each([
     manifest('shop', 'service: { check: up, port: "{{parameters.prot}}" }'),
     /no integer parameter prot/,
   ],
+  [
+    'pack.yaml',
+    manifest('shop', 'service: { check: up, probe: { http: "{{parameters.prot}}" } }'),
+    /service\.probe: .* no integer parameter prot/,
+  ],
   ['checks/a.yaml', 'traits: { name_subject: true }', /has no name_subject/],
   ['checks/a.yaml', 'traits: { item_kind: unit }', /item_kind requires for_each/],
   ['checks/a.yaml', 'explained_by: [{ check: up }]', /a check with its pack/],
