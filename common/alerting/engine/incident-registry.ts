@@ -80,11 +80,7 @@ export class IncidentRegistry {
       const symptoms = incident.symptomsLike(condition);
       if (symptoms.length === 0) continue;
       const recent = symptoms.filter(
-        (one) =>
-          one.condition.severity !== 'ok' &&
-          (nowMs - one.changedMs < joinMsOf(one.condition, condition) ||
-            supersedes(one.condition, condition) ||
-            isItsLoss(one.condition, condition)),
+        (one) => isRecent(one, condition, nowMs) && !isExplainedOtherwise(one, condition),
       );
       const isCovered = recent.some((one) => covers(one.condition, condition));
       if (recent.length === 0 || (incident.ack?.isSticky && !isCovered)) continue;
@@ -153,6 +149,30 @@ function isJoinable(incident: OpenIncident | undefined, nowMs: number): incident
   const { cause, joinedMs, ack } = incident;
   if (isCollectorCause(cause)) return true;
   return nowMs - joinedMs < JOIN_MS && (ack === null || !(ack.isSticky || isItemCause(cause)));
+}
+
+/** Whether a new problem is close enough in time to belong to the same fault. */
+function isRecent(
+  { condition: known, changedMs }: Subject,
+  added: Condition,
+  nowMs: number,
+): boolean {
+  // An average reaches its limit minutes after the fault, which may have ended by then.
+  if (known.severity === 'ok')
+    return declaredTraits(added).isDelayed === true && nowMs - changedMs < REOPEN_MS;
+  return (
+    nowMs - changedMs < joinMsOf(known, added) ||
+    supersedes(known, added) ||
+    isItsLoss(known, added)
+  );
+}
+
+/** A departure from the past has many possible causes, and must not link two of them. */
+function isExplainedOtherwise({ condition, incident }: Subject, added: Condition): boolean {
+  if (!declaredTraits(condition).isDelayed || covers(condition, added)) return false;
+  return (incident?.symptomsLike(condition) ?? []).some((other) =>
+    covers(other.condition, condition),
+  );
 }
 
 /** An item that has been failing for long may be removed instead of repaired. */

@@ -12,7 +12,7 @@ import type { OpenIncident, Subject } from './open-incident';
 import { type Ringing, RingingReview } from './ringing';
 import { dueMsOf, type Recipient, type Routing } from './routing';
 import type { SilenceSuppression, Suppression } from './suppression';
-import { CATCH_UP_MS, catchUpMsOf } from './symptoms';
+import { catchUpMsOf } from './symptoms';
 import { groupWaitMs, notifiableMs } from './waits';
 
 /**
@@ -118,14 +118,15 @@ class Drafts {
   /** A short gap in results is not worth an update, nor is the end of one symptom before another. */
   awaitsResults({ condition, changedMs }: Subject): boolean {
     const others = condition.severity === 'ok' ? this.#incident.symptomsLike(condition) : [];
-    const failing = others
-      .map((other) => other.condition)
-      .filter(({ severity }) => severity !== 'ok');
-    // An acknowledgement ends when a symptom has outlasted its cause.
-    for (const atMs of failing.map((other) => changedMs + catchUpMsOf(other)))
-      if (atMs > this.#court.nowMs) this.nextMs = Math.min(this.nextMs, atMs);
-    const isPartial = failing.some((other) => !declaredTraits(other).isDelayed);
-    const untilMs = changedMs + (isPartial ? CATCH_UP_MS : LOST_RESULTS_MS);
+    // A comparison with the past that is only recorded delays no recovery.
+    const waitsMs = others
+      .filter((other) => other.condition.severity !== 'ok')
+      .filter(
+        (other) => !declaredTraits(other.condition).isDelayed || !this.#court.silenceOf(other),
+      )
+      .map((other) => catchUpMsOf(other.condition));
+    const isPartial = waitsMs.length > 0;
+    const untilMs = changedMs + (isPartial ? Math.max(...waitsMs) : LOST_RESULTS_MS);
     if (!(isPartial || hasLostResults(condition)) || untilMs <= this.#court.nowMs) return false;
     this.nextMs = Math.min(this.nextMs, untilMs);
     return true;

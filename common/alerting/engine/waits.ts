@@ -69,7 +69,7 @@ function coveredUntilMs(subject: Subject, { channelId }: Recipient): number {
   const times = (incident?.symptomsLike(condition) ?? []).map((other) => {
     if (predates(subject, other)) return 0;
     const { key } = other.condition;
-    // The recovery does not wait for a comparison with the past, so it may have been sent.
+    // A comparison with the past may confirm a departure just after its cause has recovered.
     const hasEnded = isDelayed && other.condition.severity === 'ok' && log?.subjects.has(key);
     const severity = hasEnded ? other.worst : log?.openOf(key)?.severity;
     if (severity === undefined || !covers({ ...other.condition, severity }, condition)) return 0;

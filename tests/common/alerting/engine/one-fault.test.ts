@@ -352,13 +352,12 @@ test.each([
   const symptom = { ...on(id, 'warning', 'item'), traits };
   const room = new Watchroom(settings());
   expect(play(room, 15 * MINUTE, cause, symptom)).toEqual(['problem 1']);
-  expect(play(room, MINUTE, ok(cause))).toEqual(['recovery 1']);
-  expect(play(room, 8 * MINUTE)).toEqual([]);
-  expect(play(room, HOUR, ok(symptom))).toEqual([]);
+  expect(play(room, 8 * MINUTE, ok(cause))).toEqual([]);
+  expect(play(room, HOUR, ok(symptom))).toEqual(['recovery 1']);
 
   // One that outlasts its cause is a problem of its own.
   expect(play(room, 15 * MINUTE, cause, symptom)).toEqual(['problem 2']);
-  expect(play(room, 16 * MINUTE, ok(cause))).toEqual(['recovery 2', 'problem 2']);
+  expect(play(room, 11 * MINUTE, ok(cause))).toEqual(['update 2']);
 });
 
 test('an acknowledgement does not hide a late symptom that outlasts its cause', () => {
@@ -368,7 +367,7 @@ test('an acknowledgement does not hide a late symptom that outlasts its cause', 
   play(room, 12 * MINUTE, cause, { ...on('linux.error-output', 'warning', 'shop'), traits });
   room.engine.acknowledge('1', { ...ack, atMs: room.nowMs }, room.nowMs);
   room.pass(MINUTE);
-  expect(play(room, 16 * MINUTE, ok(cause))).toEqual(['recovery 1', 'problem 1']);
+  expect(play(room, 11 * MINUTE, ok(cause))).toEqual(['update 1']);
 });
 
 test('a problem that another sender has reported waits only on its channels, and only until then', () => {
@@ -411,10 +410,7 @@ test('errors that outlast those of the notified service are notified', () => {
   play(room, 2 * MINUTE, app, billing);
   room.see(ok(app));
   room.pass(16 * MINUTE);
-  expect(room.take()).toEqual([
-    expect.stringMatching(/^mail recovery: app/),
-    expect.stringMatching(/^mail problem: billing/),
-  ]);
+  expect(room.take()).toEqual([expect.stringMatching(/^mail update: billing/)]);
 });
 
 test('an item that is discarded hours after it failed stays one alert', () => {
@@ -431,4 +427,39 @@ test('a departure from the past that began before the other problem is notified 
   const errors = { ...on('linux.error-output', 'warning', 'visitors.service'), traits };
   const room = new Watchroom(settings());
   expect(play(room, MINUTE, down('apache.answers'), errors)).toEqual(['problem 1', 'update 1']);
+});
+
+const departed = (check: string, ...causes: string[]) => ({
+  ...on(check, 'warning', 'item'),
+  traits: { isDelayed: true, explainedBy: causes.map((cause) => ({ check: cause })) },
+});
+
+test('a departure that is confirmed just after its cause has recovered is no news', () => {
+  const [cause, traffic] = [down('nginx.answers'), departed('webserver.traffic', 'nginx.answers')];
+  const room = new Watchroom(settings());
+  expect(play(room, 13 * MINUTE, cause)).toEqual(['problem 1']);
+  expect(play(room, MINUTE, ok(cause))).toEqual(['recovery 1']);
+  expect(play(room, 6 * MINUTE, traffic, ok(traffic))).toEqual([]);
+
+  // One that lasts is notified.
+  play(room, HOUR);
+  expect(play(room, MINUTE, cause, ok(cause))).toEqual(['problem 2', 'recovery 2']);
+  expect(play(room, 11 * MINUTE, traffic)).toEqual(['problem 2']);
+});
+
+test('a departure with two possible causes does not merge their alerts', () => {
+  const errors = departed('linux.error-output', 'postgresql.answers', 'redis.backlog');
+  const room = new Watchroom(settings());
+  const faults = [down('postgresql.answers'), errors, departed('redis.backlog')];
+  expect(play(room, 6 * MINUTE, ...faults)).toEqual(['problem 1', 'problem 2']);
+});
+
+test('a departure that is only recorded does not delay the recovery', () => {
+  const cause = down('nginx.answers');
+  const silences = [
+    silenceOf({ matcher: { checks: ['webserver.traffic'] }, durationMs: 9 * HOUR }),
+  ];
+  const room = new Watchroom(settings({ silences }));
+  play(room, 14 * MINUTE, cause, departed('webserver.traffic', 'nginx.answers'));
+  expect(play(room, MINUTE, ok(cause))).toEqual(['recovery 1']);
 });
