@@ -49,10 +49,17 @@ export function evaluateReachability(
     if (failing.some(isInTransition)) return status;
     return { paths, problem: { ...problem, ...describe(failing, paths, member) } };
   }
-  if (!recovering.every((path) => hasRecovered(path, problem))) return status;
+  if (!recovering.every((path) => hasRecovered(path, problem)))
+    return { paths, problem: awaitingRecovery(problem) };
   if (recovering.length === 0) return { paths };
   const text = `${member.service} responds as usual again, from ${namesOf(recovering)}`;
   return { paths, recovery: { atMs: nowMs, text } };
+}
+
+function awaitingRecovery(problem: ReachabilityProblem): ReachabilityProblem {
+  if (!problem.isRelapse) return problem;
+  const text = `${problem.title}. It responds as usual again. Because it had failed shortly before, the alert ends once that has lasted ten minutes.`;
+  return { ...problem, text };
 }
 
 /** Once there is a problem, its paths fail until they respond as usual. */
@@ -103,16 +110,16 @@ function describe(
   member: EvaluatedMember,
 ): Omit<ReachabilityProblem, 'sinceMs' | 'isRelapse'> {
   const worst = failing.filter((path) => isSevere(path, all));
-  const changes = [
-    ...grouped([...worst, ...failing.filter((one) => !worst.includes(one))], changeOf),
-  ];
-  const [[change, paths] = ['', []], ...others] = changes;
-  const first = `${member.service} ${change} (from ${namesOf(paths)})`;
+  const ordered = [...worst, ...failing.filter((one) => !worst.includes(one))];
+  const groups = grouped(ordered, (path) => (path.last?.isSlow ? `${path.port}` : changeOf(path)));
+  const [paths = [], ...others] = groups.values();
+  const change = `${member.service} ${paths.slice(0, 1).map(changeOf)}`;
   const isPartial = paths.some((path) => respondingLike(path, all).some(({ isLocal }) => !isLocal));
-  const title = isPartial ? first : `${member.service} ${change}`;
+  const title = isPartial ? `${change} (from ${namesOf(paths)})` : change;
   const sentences = [
-    first,
-    ...others.map(([other, own]) => `It ${other} (from ${namesOf(own)})`),
+    title,
+    ...(isPartial ? [] : [`This was seen from ${namesOf(paths)}`]),
+    ...others.map((own) => `It ${own.slice(0, 1).map(changeOf)} (from ${namesOf(own)})`),
     ...diagnosis(paths, all, member),
     'If this is intended, select Forget on the page of the service',
   ];

@@ -85,7 +85,7 @@ function resultOf(path: ProbePath): PathResult {
   if (response === 'unsafe')
     return { state: 'unknown', output: `no longer probed, because it responded with ${output}` };
   if (hasChanged(path)) return { state: 'failing', output: isSlow ? `${output}, slowly` : output };
-  if (response === 'none') return { state: 'unknown', output: `never reached: ${output}` };
+  if (response === 'none') return { state: 'unknown', output: `not reached: ${output}` };
   if (usual?.response !== response) return { state: 'learning', output };
   return response === 'ok' || response === 'redirect'
     ? { state: 'ok', output }

@@ -33,7 +33,7 @@ test('a closed firewall is notified within 90 s, and the member’s own node loc
   ]);
   expect(lastSeverity()).toBe('critical');
   expect(lastText()).toContain(
-    '(from app and db). It responds as usual from web itself, so check the firewall',
+    'seen from app and db. It responds as usual from web itself, so check the firewall',
   );
   expect(rig.receiver.messages[0]?.incidents[0]?.changes[0]?.url).toBe(
     'https://ops.example.org/cluster/services/nginx',
@@ -91,12 +91,25 @@ test('a clock that is set back delays no request', async () => {
   expect(await fleet.pass(90_000)).toEqual([expect.stringContaining('HTTP 403')]);
 });
 
+test('after a relapse, the recovery waits ten minutes and says so', async () => {
+  await using fleet = await learned();
+  for (const response of ['error', 'ok', 'error']) {
+    fleet.respond = always(response);
+    expect(await fleet.pass(90_000)).toHaveLength(1);
+  }
+  fleet.respond = always('ok');
+  expect(await fleet.pass(480_000, 30_000)).toEqual([]);
+  const [{ problem }] = await fleet.service.list('nginx');
+  expect(problem.text).toContain('It responds as usual again');
+  expect(await fleet.pass(270_000, 30_000)).toEqual([expect.stringMatching(/^recovery/)]);
+});
+
 test('a single node probes itself', async () => {
   await using fleet = await learned(['web']);
   expect(new Set(fleet.sent.map(({ address }) => address))).toEqual(new Set(['127.0.0.1']));
   fleet.respond = always('denied');
   expect(await fleet.pass(85_000)).toHaveLength(1);
-  expect(lastText()).toContain('HTTP 403 instead of HTTP 200 (from web itself)');
+  expect(lastText()).toContain('HTTP 403 instead of HTTP 200. This was seen from web itself');
 });
 
 test('clients are preferred, and the failure of one is critical', async () => {
@@ -122,7 +135,7 @@ test('clients that refuse to probe are replaced', async () => {
   expect(await fleet.pass(480_000, 30_000)).toEqual([]);
   fleet.respond = (from) => ({ response: { web: 'ok', c: 'none' }[from] ?? 'refused' });
   expect(await fleet.pass(85_000)).toHaveLength(1);
-  expect(lastText()).toContain('(from c)');
+  expect(lastText()).toContain('seen from c.');
 });
 
 test('a firewall that admits only the clients is no fault, and is then probed rarely', async () => {

@@ -71,7 +71,11 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
         pages={Math.ceil(all / ROLE_MEMBERS_PAGE)}
         onPage={(next) => void setPage(next + 1)}
       />
-      <ServiceReachability service={data.name} nodeIds={data.members.map(({ nodeId }) => nodeId)} />
+      <ServiceReachability
+        service={data.name}
+        nodeIds={data.members.map(({ nodeId }) => nodeId)}
+        onForgotten={() => void refetch()}
+      />
       <ServiceMap service={data} memberCount={all} />
       <ServiceDiscovery service={data} />
       <RoleDefinitions definitions={data.definitions} />

@@ -24,14 +24,19 @@ interface ServiceReachabilityProps {
   readonly service: string;
   /** The members on this page. */
   readonly nodeIds: readonly string[];
+  readonly onForgotten: () => void;
 }
 
 /** How each member responds to the nodes that probe it. */
-export function ServiceReachability({ service, nodeIds }: ServiceReachabilityProps): ReactElement {
+export function ServiceReachability({
+  service,
+  nodeIds,
+  onForgotten,
+}: ServiceReachabilityProps): ReactElement {
   const { data, error, refetch } = useQuery(
     useTRPC().monitors.reachability.queryOptions({ service }, { refetchInterval: REFRESH_MS }),
   );
-  const members = data?.filter(({ nodeId, probes }) => nodeIds.includes(nodeId) && probes.length);
+  const members = data?.filter(({ nodeId }) => nodeIds.includes(nodeId));
   return (
     <Card flush title="Reachability">
       {error !== null && <p className="px-4 py-3 text-warning">Failed to load: {error.message}</p>}
@@ -45,7 +50,20 @@ export function ServiceReachability({ service, nodeIds }: ServiceReachabilityPro
         {members?.map((member) => (
           <li key={member.nodeId} className="flex flex-col gap-2 px-4 py-3">
             <h3 className="font-medium [overflow-wrap:anywhere]">{member.nodeName}</h3>
-            <Problem service={service} member={member} onForgotten={() => void refetch()} />
+            <Problem
+              service={service}
+              member={member}
+              onForgotten={() => {
+                void refetch();
+                onForgotten();
+              }}
+            />
+            {member.probes.length === 0 && (
+              <p className="text-ink-2">
+                No probe yet. One starts within a minute if the member serves on a port that its
+                pack names.
+              </p>
+            )}
             <ul aria-label={`Probes of ${member.nodeName}`} className="flex flex-col gap-1">
               {member.probes.map(({ from, target, state, output }) => (
                 <li key={`${from} ${target}`} className="flex flex-wrap items-baseline gap-x-3">
