@@ -6,7 +6,7 @@ import { declaredTraits, failedCollectorOf, reasonCodeOf } from '../condition-me
 import type { Named } from './title';
 
 /** The checks of one service notice its failure and its recovery at different times. */
-const CATCH_UP_MS = 180_000;
+export const CATCH_UP_MS = 180_000;
 /** A comparison with the past averages its value, and waits until that has stayed back. */
 const DELAYED_CATCH_UP_MS = 600_000;
 
