@@ -26,8 +26,8 @@ function probe(request: ProbeRequest, port: number, address = '127.0.0.1', timeo
 
 /** How many lines of the log a fail2ban filter counts as failures. */
 function countFailures(log: string, filter: string): number {
-  const { stdout } = spawnSync(FAIL2BAN, ['-o', 'ip', log, filter], { encoding: 'utf8' });
-  return stdout.split('\n').filter((line) => /^[\d.]+$/.test(line)).length;
+  const { stdout } = spawnSync(FAIL2BAN, ['--raw', '-o', 'ip', log, filter], { encoding: 'utf8' });
+  return stdout.split('\n').filter(Boolean).length;
 }
 
 async function abandonHandshake(port: number): Promise<void> {
@@ -42,7 +42,7 @@ const DATABASES = [
     name: 'MariaDB',
     server: '/usr/sbin/mariadbd',
     client: '/usr/bin/mariadb',
-    install: ['/usr/bin/mariadb-install-db', '--no-defaults', '--skip-test-db'],
+    install: ['/usr/bin/mariadb-install-db', '--no-defaults', '--skip-test-db', '--user=root'],
     options: [],
   },
   {
@@ -50,7 +50,7 @@ const DATABASES = [
     server: MYSQLD,
     client: MYSQLD.replace(/d$/, ''),
     install: [MYSQLD, '--no-defaults', '--initialize-insecure'],
-    options: ['--mysqlx=0', '--log-error-verbosity=3', '--user=root'],
+    options: ['--mysqlx=0', '--log-error-verbosity=3'],
   },
 ];
 
@@ -61,19 +61,24 @@ for (const { name, server, client, install, options } of DATABASES) {
       let socket = '';
       const words = () => ['--no-defaults', '-uroot', '-S', socket, '-N', '-e'];
       const program = await startService({
-        user: name === 'MySQL' ? 'root' : 'mysql',
+        user: 'root',
         prepare: (directory, asUser) => {
           socket = join(directory, 'socket');
+          writeFileSync(join(directory, 'hosts'), `127.0.0.1 localhost\n${OWN} client\n`);
           const [installer = '', ...rest] = install;
           asUser(installer, ...rest, `--datadir=${directory}/data`);
         },
+        // It counts errors only for an address whose name lookup has an answer.
         command: (directory) => [
+          'unshare',
+          ...['-m', 'sh', '-ec', 'mount --bind "$0" /etc/hosts; exec "$@"', `${directory}/hosts`],
           server,
           '--no-defaults',
           `--datadir=${directory}/data`,
           `--socket=${socket}`,
           `--port=${port}`,
           `--bind-address=${OWN}`,
+          '--user=root',
           '--max-connect-errors=3',
           '--innodb-buffer-pool-size=32M',
           ...options,
