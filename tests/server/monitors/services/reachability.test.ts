@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findRecordedAlerts } from '@/server/alerting/incidents/recorded-alert-queries';
-import { endSilences } from '@/server/alerting/silences/silence-store';
+import { endSilences, findSilence } from '@/server/alerting/silences/silence-store';
 import { admin } from '../../../support/test-server';
 import { AlertRig } from '../../alerting/alert-rig';
 import { startFleet } from './reachability-rig';
@@ -373,4 +373,22 @@ test('after an upgrade, an alert is only recorded until its notifications are en
   await endSilences(database, [recorded.silenceId], clock.wallMs());
   expect(await fleet.pass(20_000)).toEqual([expect.stringContaining('problem: web: nginx')]);
   expect(await findRecordedAlerts(database)).toBeNull();
+});
+
+test("an upgrade does not silence a user's own check that has one of the new IDs", async () => {
+  const { database } = rig;
+  await rig.reset();
+  await rig.addNodes('old', 'new');
+  await database.prisma.node.update({
+    where: { id: 'new' },
+    data: { capabilities: ['service-probes'] },
+  });
+  await rig.check('old', 'redis.backlog', 'ok');
+  await rig.check('old', 'reachability.nginx', 'ok');
+  await rig.check('new', 'linux.listeners', 'ok');
+  await database.query(readFileSync('prisma/migrations/0133_record_only/migration.sql', 'utf8'));
+  const { checks } = (await findSilence(database, 'upgrade-0-5-0')).matcher;
+  expect(checks).toEqual(expect.arrayContaining(['linux.listeners', 'reachability.redis']));
+  expect(checks).not.toContain('redis.backlog');
+  expect(checks).not.toContain('reachability.nginx');
 });
