@@ -54,6 +54,8 @@ export function notifiableMs(
  * other problem more closely than this, the departure came first, and is news of its own.
  */
 const DELAYED_LAG_MS_MIN = 120_000;
+/** Only its timing links a departure to its cause, so a long alert must not hide it for good. */
+const DELAYED_COVER_MS = 7_200_000;
 
 function predates(symptom: Subject, { condition, changedMs }: Subject): boolean {
   if (!declaredTraits(symptom.condition).isDelayed || declaredTraits(condition).isDelayed)
@@ -73,9 +75,8 @@ function coveredUntilMs(subject: Subject, { channelId }: Recipient): number {
     const hasEnded = isDelayed && other.condition.severity === 'ok' && log?.subjects.has(key);
     const severity = hasEnded ? other.worst : log?.openOf(key)?.severity;
     if (severity === undefined || !covers({ ...other.condition, severity }, condition)) return 0;
-    return other.condition.severity === 'ok'
-      ? other.changedMs + catchUpMsOf(condition)
-      : Number.POSITIVE_INFINITY;
+    if (other.condition.severity === 'ok') return other.changedMs + catchUpMsOf(condition);
+    return isDelayed ? subject.changedMs + DELAYED_COVER_MS : Number.POSITIVE_INFINITY;
   });
   return Math.max(0, ...times);
 }

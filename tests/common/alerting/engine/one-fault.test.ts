@@ -463,3 +463,11 @@ test('a departure that is only recorded does not delay the recovery', () => {
   play(room, 14 * MINUTE, cause, departed('webserver.traffic', 'nginx.answers'));
   expect(play(room, MINUTE, ok(cause))).toEqual(['recovery 1']);
 });
+
+test('a departure is notified after two hours, even if its supposed cause stays open', () => {
+  const errors = departed('linux.error-output', 'linux.failed-units');
+  const room = new Watchroom(settings());
+  expect(play(room, 10 * MINUTE, failed('backup.service'), errors)).toEqual(['problem 1']);
+  expect(play(room, 100 * MINUTE)).toEqual([]);
+  expect(play(room, 15 * MINUTE)).toEqual(['update 1']);
+});
