@@ -2,7 +2,7 @@ import { hostingDrivers } from '@/agent/collectors/hosting-drivers';
 import { NO_LOG, NOWHERE } from '@/agent/collectors/no-log';
 import { CollectorRunner } from '@/agent/collectors/runner';
 import { createSystemHost } from '@/agent/collectors/system-host';
-import { compileRules } from '@/agent/compliance/compiled-rules';
+import { compileRules } from '@/agent/compliance/definitions/compiled-rules';
 import { openCompliance } from '@/agent/compliance/open-compliance';
 import { compileDetector } from '@/agent/monitoring/detection/compiled-detector';
 import { Detection } from '@/agent/monitoring/detection/detection';

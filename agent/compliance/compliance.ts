@@ -17,17 +17,17 @@ import {
   worstState,
 } from '@/common/compliance/compliance';
 import { parseGeneratorId } from '@/common/compliance/generator-id';
-import type { CompiledRule, CompiledRules } from './compiled-rules';
-import type { DormantRules } from './dormant-rules';
-import { FileWatch } from './file-watch';
-import { type LoadedRules, loadedRules } from './loaded-rules';
-import { backoffMs } from './pass/failures';
-import type { PassQueue } from './pass/pass-queue';
-import { enforcedRules, hasConverged, isEnforcing, type PassFile } from './pass/related-files';
-import { isCorrection, staggerLeftMs } from './pass/safeguards';
-import { definitionMark, type Step } from './pass/step';
-import { outcome, type RuleOutcome } from './rule-outcome';
+import { backoffMs } from './applying/failures';
+import type { PassQueue } from './applying/pass-queue';
+import type { CompiledRule, CompiledRules } from './definitions/compiled-rules';
+import type { DormantRules } from './definitions/dormant-rules';
+import { type LoadedRules, loadedRules } from './definitions/loaded-rules';
+import { FileWatch } from './inspection/file-watch';
+import { enforcedRules, hasConverged, isEnforcing, type PassFile } from './planning/related-files';
+import { outcome, type RuleOutcome } from './planning/rule-outcome';
+import { definitionMark, type Step } from './planning/step';
 import type { RuleStateStore } from './rule-state-store';
+import { isCorrection, staggerLeftMs } from './safeguards/safeguards';
 
 export interface ComplianceDeps {
   readonly clock: Clock;

@@ -1,6 +1,6 @@
-import type { CompiledRules } from '@/agent/compliance/compiled-rules';
 import type { Compliance } from '@/agent/compliance/compliance';
-import type { PauseSwitch } from '@/agent/compliance/pause-switch';
+import type { CompiledRules } from '@/agent/compliance/definitions/compiled-rules';
+import type { PauseSwitch } from '@/agent/compliance/safeguards/pause-switch';
 import { ruleNote } from '@/common/compliance/compliance';
 import type { MemberView } from '@/common/fleet/member';
 import { DRAINING_GROUP, isIgnored } from '@/common/fleet/patch';

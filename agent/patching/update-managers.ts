@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
 import { release } from 'node:os';
-import { MANAGERS, type PackageManager } from '@/agent/compliance/package-managers';
+import {
+  MANAGERS,
+  type PackageManager,
+} from '@/agent/compliance/inspection/packages/package-managers';
 import { AppError } from '@/common/base/errors';
 import { aptPlan, unusedKernels } from './apt-plan';
 import { dnfPlan } from './dnf-plan';

@@ -1,12 +1,12 @@
-import { compileRules } from '@/agent/compliance/compiled-rules';
 import type { RuleSource } from '@/agent/compliance/compliance';
+import { compileRules } from '@/agent/compliance/definitions/compiled-rules';
+import { loadedRules } from '@/agent/compliance/definitions/loaded-rules';
 import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { compileGenerator } from '@/agent/compliance/generators/compile-generator';
 import { generatedFile } from '@/agent/compliance/generators/generated-file';
-import { loadedRules } from '@/agent/compliance/loaded-rules';
 import type { OpenCompliance } from '@/agent/compliance/open-compliance';
-import { describePlan } from '@/agent/compliance/pass/describe-plan';
-import { fileOrder, reportedId } from '@/agent/compliance/pass/file-order';
+import { describePlan } from '@/agent/compliance/planning/describe-plan';
+import { fileOrder, reportedId } from '@/agent/compliance/planning/file-order';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import type { Pack } from '@/agent/packs/pack-tree';
 import { clipped } from '@/common/base/text';

@@ -1,5 +1,5 @@
-import type { CompiledParameters } from '@/agent/compliance/compiled-parameters';
-import type { CompiledRules } from '@/agent/compliance/compiled-rules';
+import type { CompiledParameters } from '@/agent/compliance/definitions/compiled-parameters';
+import type { CompiledRules } from '@/agent/compliance/definitions/compiled-rules';
 
 /** Records what generators render while they are planned. */
 export class RenderedTemplates {

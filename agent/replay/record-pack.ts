@@ -1,4 +1,4 @@
-import { compileRules } from '@/agent/compliance/compiled-rules';
+import { compileRules } from '@/agent/compliance/definitions/compiled-rules';
 import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { compileDetector } from '@/agent/monitoring/detection/compiled-detector';
 import type { CollectorValues } from '@/agent/monitoring/expression/collector-scope';

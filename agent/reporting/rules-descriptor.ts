@@ -1,4 +1,4 @@
-import type { CompiledRules } from '@/agent/compliance/compiled-rules';
+import type { CompiledRules } from '@/agent/compliance/definitions/compiled-rules';
 import type { ComplianceMode, ComplianceReport, RuleEvent } from '@/common/compliance/compliance';
 import {
   REPORTED_DIFFERENCES_MAX,

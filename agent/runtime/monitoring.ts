@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import type { Host } from '@/agent/collectors/host';
 import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
+import { undoRevision } from '@/agent/compliance/applying/restore/undo-revision';
 import type { Compliance } from '@/agent/compliance/compliance';
-import type { FleetRestrictions } from '@/agent/compliance/fleet/fleet-restrictions';
 import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { type OpenCompliance, openCompliance } from '@/agent/compliance/open-compliance';
-import { undoRevision } from '@/agent/compliance/undo-revision';
+import type { FleetRestrictions } from '@/agent/compliance/safeguards/fleet/fleet-restrictions';
 import { BaselineStore } from '@/agent/monitoring/checks/baseline-store';
 import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
 import { CheckStore } from '@/agent/monitoring/checks/check-store';

@@ -1,7 +1,7 @@
-import { validateRules } from '@/agent/compliance/compiled-rules';
+import { validateRules } from '@/agent/compliance/definitions/compiled-rules';
 import { validateGenerator } from '@/agent/compliance/generators/compile-generator';
 import { templateErrors } from '@/agent/compliance/generators/template-errors';
-import { orderErrors } from '@/agent/compliance/pass/file-order';
+import { orderErrors } from '@/agent/compliance/planning/file-order';
 import { validateCheck } from '@/agent/monitoring/checks/compiled-check';
 import { validateDetector } from '@/agent/monitoring/detection/compiled-detector';
 import { validateProfile } from '@/agent/monitoring/devices/compiled-profile';

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import { templateErrors } from '@/agent/compliance/generators/template-errors';
-import { orderErrors } from '@/agent/compliance/pass/file-order';
+import { orderErrors } from '@/agent/compliance/planning/file-order';
 import { CHECKS_ROOT } from '@/agent/monitoring/roles/compiled-role';
 import type { Pack, PackFile, PackTree } from '@/agent/packs/pack-tree';
 import { shapeProblem } from '@/agent/packs/shape-path';

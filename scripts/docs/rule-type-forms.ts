@@ -1,6 +1,6 @@
 // The fields of the rule form. The server cannot import the rule types, so it reads this file.
 import { z } from 'zod';
-import { RULE_TYPES } from '@/agent/compliance/rule-types';
+import { RULE_TYPES } from '@/agent/compliance/definitions/rule-types';
 import type { RuleField, RuleFieldKind, RuleTypeForm } from '@/common/packs/rule-form';
 import { fieldText } from '@/server/packs/forms/rule-field-text';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { RULE_TYPES } from '@/agent/compliance/rule-types';
+import { RULE_TYPES } from '@/agent/compliance/definitions/rule-types';
 import { settings } from '@/agent/config/config';
 import { VARIABLES } from '@/agent/config/settings-from-environment';
 import { code, prose, table } from './markdown';

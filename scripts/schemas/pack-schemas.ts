@@ -1,8 +1,8 @@
 // JSON Schemas of pack files, derived from the schemas that agents parse them with.
 
 import { z } from 'zod';
+import { RULE_TYPES } from '@/agent/compliance/definitions/rule-types';
 import { generatorSchema } from '@/agent/compliance/generators/read-generator';
-import { RULE_TYPES } from '@/agent/compliance/rule-types';
 import { packManifest } from '@/common/base/pack';
 import { parameterDefinition } from '@/common/base/parameter';
 import { OWN_RULES, ownRuleFile } from '@/common/compliance/read-compliance';

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { RULE_TYPE_NAMES } from '@/agent/compliance/rule-types';
+import { RULE_TYPE_NAMES } from '@/agent/compliance/definitions/rule-types';
 import type { RuleResult } from '@/common/compliance/compliance';
 import { buildRuleKeeper } from './support/build-rule-keeper';
 import { canRunHosts } from './support/can-run-hosts';

@@ -1,6 +1,6 @@
 import type { PackedCollector } from '@/agent/collectors/packed-collector';
 import type { Shape, Spec } from '@/agent/collectors/shape';
-import { RULE_TYPES } from '@/agent/compliance/rule-types';
+import { RULE_TYPES } from '@/agent/compliance/definitions/rule-types';
 import type { Pack } from '@/agent/packs/pack-tree';
 import type { ParameterDefinition, ParameterType } from '@/common/base/parameter';
 import { typeOfSchema } from './schema-type';

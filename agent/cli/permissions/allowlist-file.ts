@@ -1,8 +1,12 @@
 import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, isAbsolute } from 'node:path';
 import { type Document, isSeq, LineCounter, type YAMLSeq } from 'yaml';
-import { allowlistPaths, allowlistSchema, readAllowlist } from '@/agent/compliance/allowlist';
-import { RULE_TYPE_NAMES } from '@/agent/compliance/rule-types';
+import { RULE_TYPE_NAMES } from '@/agent/compliance/definitions/rule-types';
+import {
+  allowlistPaths,
+  allowlistSchema,
+  readAllowlist,
+} from '@/agent/compliance/safeguards/allowlist';
 import { AppError } from '@/common/base/errors';
 import { parseYaml } from '@/common/base/parse-yaml';
 import { decodeTextFile } from '@/common/node/decode-text-file';

@@ -5,7 +5,7 @@ import {
   allowlistPaths,
   OWNER_DIRECTORY,
   readAllowlist,
-} from '@/agent/compliance/allowlist';
+} from '@/agent/compliance/safeguards/allowlist';
 import type { AgentConfig } from '@/agent/config/config';
 import { AppError } from '@/common/base/errors';
 import type { Output } from '../output';

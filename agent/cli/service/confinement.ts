@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Allowlist } from '@/agent/compliance/allowlist';
+import type { Allowlist } from '@/agent/compliance/safeguards/allowlist';
 
 /** The service's sandbox level, which applies to all code in the agent. */
 export type Confinement =

@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { columnsOf, effectiveOptions } from '@/agent/compliance/formats/fstab';
+import { columnsOf, effectiveOptions } from '@/agent/compliance/inspection/formats/fstab';
 import type { AgentConfig } from '@/agent/config/config';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';

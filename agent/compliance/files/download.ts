@@ -3,7 +3,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { AppError, messageOf } from '@/common/base/errors';
-import type { DownloadChange, FileHash } from '../change';
+import type { DownloadChange, FileHash } from '../planning/change';
 
 const DOWNLOAD_MS_MAX = 600_000;
 const FILE_BYTES_MAX = 4 * 1_024 ** 3;

@@ -4,7 +4,7 @@ import { type FileHandle, lstat, open, readdir, readlink } from 'node:fs/promise
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
-import type { FileHash } from '../change';
+import type { FileHash } from '../planning/change';
 import { openParent, type PathHandle } from './directory-handle';
 import { failureReason } from './failure-reason';
 

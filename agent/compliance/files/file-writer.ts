@@ -24,7 +24,7 @@ import type {
   Permissions,
   PermissionsChange,
   RemoveChange,
-} from '../change';
+} from '../planning/change';
 import { openParent, type PathHandle } from './directory-handle';
 import { download, writePieces } from './download';
 import { failureReason } from './failure-reason';

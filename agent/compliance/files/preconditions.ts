@@ -1,7 +1,7 @@
 import { type FileHandle, opendir, readlink } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { AppError } from '@/common/base/errors';
-import type { FileHash, Permissions } from '../change';
+import type { FileHash, Permissions } from '../planning/change';
 import type { PathHandle } from './directory-handle';
 import { hashWhole, readWhole } from './file-reader';
 import { changed, pathOfOpen } from './replace-file';

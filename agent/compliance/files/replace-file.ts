@@ -3,7 +3,7 @@ import { type FileHandle, lstat, mkdir, open, rename, rm, rmdir } from 'node:fs/
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
-import type { Permissions } from '../change';
+import type { Permissions } from '../planning/change';
 import { openSubdirectory, type PathHandle } from './directory-handle';
 import { setPermissions, TEMP_FILE } from './temp-file';
 

@@ -10,10 +10,10 @@ import { createTextTemplate, type Rendered } from '@/common/expression/jinja/tex
 import type { Language } from '@/common/expression/parser';
 import { createProgram, type Program } from '@/common/expression/program';
 import { Missing } from '@/common/expression/values';
-import { type CompiledParameters, compileParameters } from '../compiled-parameters';
-import type { CompiledRules } from '../compiled-rules';
-import { withItemRoot } from '../for-each';
-import { linePattern } from '../line-pattern';
+import { type CompiledParameters, compileParameters } from '../definitions/compiled-parameters';
+import type { CompiledRules } from '../definitions/compiled-rules';
+import { withItemRoot } from '../definitions/for-each';
+import { linePattern } from '../definitions/line-pattern';
 import { generatorLanguage, generatorScope, type KnownNodes } from './cluster-values';
 import { generatedFile } from './generated-file';
 import { type GeneratorDefinition, generatorSchema } from './read-generator';

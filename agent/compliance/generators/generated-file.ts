@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import { defineRuleType } from '../define-rule-type';
-import { path, rightsSchema } from '../parameter-schemas';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { path, rightsSchema } from '../definitions/parameter-schemas';
+import { linesOf, textFinding } from '../inspection/text-finding';
 import { fileBlock } from '../rule-types/file-block';
 import { fileLine } from '../rule-types/file-line';
-import { linesOf, textFinding } from '../text-finding';
 
 /** A generator's rule type, enforced, allowlisted and reverted like any other. */
 export const generatedFile = defineRuleType({

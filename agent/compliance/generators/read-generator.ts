@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { duration, expression, itemList, line, summary } from '@/common/base/definition-schema';
 import type { ComplianceMode } from '@/common/compliance/compliance';
 import { afterNames, changeKeys, command } from '@/common/compliance/read-compliance';
-import { path, rightsSchema } from '../parameter-schemas';
+import { path, rightsSchema } from '../definitions/parameter-schemas';
 
 /** Delimits the generated part of a file. The rest is left unchanged. */
 const mark = z.string().min(1).max(1_024).optional();

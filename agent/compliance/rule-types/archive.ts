@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path } from '../parameter-schemas';
+import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { path } from '../definitions/parameter-schemas';
 
 export const archive = defineRuleType({
   name: 'archive',

@@ -9,14 +9,14 @@ import {
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import { keyFingerprint } from '@/common/fleet/host-account';
-import type { UserAccount } from '../accounts';
-import { defineRuleType, joinFindings, manualFinding } from '../define-rule-type';
-import { keyFilePatterns } from '../formats/authorized-key-files';
-import type { MachineView } from '../machine-view';
-import { accountName, oneLine, yesOrNo } from '../parameter-schemas';
-import { joinLines, linesOf, textFinding } from '../text-finding';
-import { homeFinding } from '../users/home-directory';
-import { revocationFinding } from '../users/revoke-keys';
+import { defineRuleType, joinFindings, manualFinding } from '../definitions/define-rule-type';
+import { accountName, oneLine, yesOrNo } from '../definitions/parameter-schemas';
+import type { UserAccount } from '../inspection/accounts';
+import { keyFilePatterns } from '../inspection/formats/authorized-key-files';
+import type { MachineView } from '../inspection/machine-view';
+import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
+import { homeFinding } from '../inspection/users/home-directory';
+import { revocationFinding } from '../inspection/users/revoke-keys';
 import { directory } from './directory';
 
 /** Such a line loads even if sshd would ignore it, so that the file's other rules still apply. */

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { duration } from '@/common/base/definition-schema';
-import { defineRuleType } from '../define-rule-type';
-import { registryFinding } from '../registry-finding';
-import { textFinding } from '../text-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { registryFinding } from '../inspection/registry-finding';
+import { textFinding } from '../inspection/text-finding';
 
 const FILE = '/etc/profile.d/opsbro-logout.sh';
 /** The policy "Interactive logon: Machine inactivity limit". */

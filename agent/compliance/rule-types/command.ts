@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { splitArguments } from '@/common/monitoring/plugin-arguments';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path, yesOrNo } from '../parameter-schemas';
+import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { path, yesOrNo } from '../definitions/parameter-schemas';
 
 const COMMAND_MS = 600_000;
 

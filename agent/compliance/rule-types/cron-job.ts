@@ -6,11 +6,17 @@ import {
   type Finding,
   joinFindings,
   manualFinding,
-} from '../define-rule-type';
-import type { MachineView } from '../machine-view';
-import { accountName, entryName, oneLine, present, yesOrNo } from '../parameter-schemas';
-import { absentFinding, textFinding } from '../text-finding';
-import { zoneJobCommand, zoneJobFinding } from '../zone-job';
+} from '../definitions/define-rule-type';
+import {
+  accountName,
+  entryName,
+  oneLine,
+  present,
+  yesOrNo,
+} from '../definitions/parameter-schemas';
+import type { MachineView } from '../inspection/machine-view';
+import { absentFinding, textFinding } from '../inspection/text-finding';
+import { zoneJobCommand, zoneJobFinding } from '../inspection/zone-job';
 
 /** Such a schedule loads even if it never runs, so that the file's other rules still apply. */
 const FIVE_FIELDS = /^[0-9A-Za-z*,/-]+(?: [0-9A-Za-z*,/-]+){4}$/;

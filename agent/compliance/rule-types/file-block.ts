@@ -1,8 +1,14 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import { defineRuleType } from '../define-rule-type';
-import { MULTILINE, path, rightsSchema } from '../parameter-schemas';
-import { checkParameter, joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { MULTILINE, path, rightsSchema } from '../definitions/parameter-schemas';
+import {
+  checkParameter,
+  joinLines,
+  linesOf,
+  requireOneLine,
+  textFinding,
+} from '../inspection/text-finding';
 
 export const fileBlock = defineRuleType({
   name: 'file-block',

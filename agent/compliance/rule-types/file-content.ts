@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
-import { MULTILINE, path, rightsSchema, yesOrNo } from '../parameter-schemas';
-import { absentPathFinding, checkParameter, textFinding } from '../text-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { MULTILINE, path, rightsSchema, yesOrNo } from '../definitions/parameter-schemas';
+import { absentPathFinding, checkParameter, textFinding } from '../inspection/text-finding';
 
 export const fileContent = defineRuleType({
   name: 'file-content',

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
-import { defineRuleType } from '../define-rule-type';
-import { path } from '../parameter-schemas';
-import { linesOf } from '../text-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { path } from '../definitions/parameter-schemas';
+import { linesOf } from '../inspection/text-finding';
 
 const PLAIN_LINE = /^\s*\\?(?<hash>[\da-f]{64})[ \t][ *]?(?<file>\/.+)$/i;
 const TAGGED_LINE = /^\s*\\?SHA256 ?\((?<file>\/.+)\) ?= (?<hash>[\da-fA-F]{64})$/;

@@ -1,8 +1,14 @@
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
-import { linePattern } from '../line-pattern';
-import { path, rightsSchema, yesOrNo } from '../parameter-schemas';
-import { checkParameter, joinLines, linesOf, requireOneLine, textFinding } from '../text-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { linePattern } from '../definitions/line-pattern';
+import { path, rightsSchema, yesOrNo } from '../definitions/parameter-schemas';
+import {
+  checkParameter,
+  joinLines,
+  linesOf,
+  requireOneLine,
+  textFinding,
+} from '../inspection/text-finding';
 
 export const fileLine = defineRuleType({
   name: 'file-line',

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { path, rightsSchema } from '../parameter-schemas';
-import { rightsDifferences, rightsOf } from '../rights';
+import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { path, rightsSchema } from '../definitions/parameter-schemas';
+import { rightsDifferences, rightsOf } from '../inspection/rights';
 
 export const fileRights = defineRuleType({
   name: 'file-rights',

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import type { Change } from '../change';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { present, yesOrNo } from '../parameter-schemas';
-import { linesOf } from '../text-finding';
+import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { present, yesOrNo } from '../definitions/parameter-schemas';
+import { linesOf } from '../inspection/text-finding';
+import type { Change } from '../planning/change';
 
 const COMMAND_MS = 10_000;
 const MARK_LENGTH = 12;

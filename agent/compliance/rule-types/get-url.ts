@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
-import type { FileHash } from '../change';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
+import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { column, path, rightsSchema } from '../definitions/parameter-schemas';
 import { hashNow } from '../files/file-reader';
-import { column, path, rightsSchema } from '../parameter-schemas';
-import { rightsDifferences, rightsOf } from '../rights';
+import { rightsDifferences, rightsOf } from '../inspection/rights';
+import type { FileHash } from '../planning/change';
 
 const digits = (length: number) =>
   z

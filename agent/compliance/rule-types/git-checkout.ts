@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { type Change, TARGET } from '../change';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
+import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { column, path } from '../definitions/parameter-schemas';
 import type { FileReader } from '../files/file-reader';
-import { column, path } from '../parameter-schemas';
+import { type Change, TARGET } from '../planning/change';
 
 const COMMAND_MS = 600_000;
 /** Programs inside the checkout must not run as root. */

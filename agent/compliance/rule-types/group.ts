@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { accountId, accountName } from '../parameter-schemas';
+import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { accountId, accountName } from '../definitions/parameter-schemas';
 
 const COMMAND_MS = 30_000;
 

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
-import { canonicalAddress } from '../formats/ip-address';
-import { column, path, present } from '../parameter-schemas';
-import { joinLines, linesOf, textFinding } from '../text-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { column, path, present } from '../definitions/parameter-schemas';
+import { canonicalAddress } from '../inspection/formats/ip-address';
+import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
 
 export const hostsEntry = defineRuleType({
   name: 'hosts-entry',

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { Change } from '../change';
-import { defineRuleType, joinFindings } from '../define-rule-type';
-import { yesOrNo } from '../parameter-schemas';
-import { absentFinding, textFinding } from '../text-finding';
+import { defineRuleType, joinFindings } from '../definitions/define-rule-type';
+import { yesOrNo } from '../definitions/parameter-schemas';
+import { absentFinding, textFinding } from '../inspection/text-finding';
+import type { Change } from '../planning/change';
 
 const COMMAND_MS = 30_000;
 

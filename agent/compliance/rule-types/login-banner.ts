@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { defineRuleType, joinFindings } from '../define-rule-type';
-import { MULTILINE } from '../parameter-schemas';
-import { textFinding } from '../text-finding';
+import { defineRuleType, joinFindings } from '../definitions/define-rule-type';
+import { MULTILINE } from '../definitions/parameter-schemas';
+import { textFinding } from '../inspection/text-finding';
 
 export const loginBanner = defineRuleType({
   name: 'login-banner',

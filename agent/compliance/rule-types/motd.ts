@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
-import { MULTILINE } from '../parameter-schemas';
-import { textFinding } from '../text-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { MULTILINE } from '../definitions/parameter-schemas';
+import { textFinding } from '../inspection/text-finding';
 
 export const motd = defineRuleType({
   name: 'motd',

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
-import { mountFinding } from '../mount-finding';
-import { column, mountPoint, present } from '../parameter-schemas';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { column, mountPoint, present } from '../definitions/parameter-schemas';
+import { mountFinding } from '../inspection/mount-finding';
 
 export const mount = defineRuleType({
   name: 'mount',

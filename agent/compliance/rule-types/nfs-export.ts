@@ -1,18 +1,23 @@
 import { z } from 'zod';
 import type { Difference } from '@/common/compliance/compliance';
-import type { Change } from '../change';
-import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  manualFinding,
+} from '../definitions/define-rule-type';
+import { column, present } from '../definitions/parameter-schemas';
 import { readLinked } from '../files/read-linked';
 import {
   canonicalClients,
   type ExportClient,
   isClientGroup,
   parseExports,
-} from '../formats/exports';
-import { canonicalPath, unescapeOctal } from '../formats/fstab';
-import type { MachineView } from '../machine-view';
-import { column, present } from '../parameter-schemas';
-import { joinLines, textFinding } from '../text-finding';
+} from '../inspection/formats/exports';
+import { canonicalPath, unescapeOctal } from '../inspection/formats/fstab';
+import type { MachineView } from '../inspection/machine-view';
+import { joinLines, textFinding } from '../inspection/text-finding';
+import type { Change } from '../planning/change';
 
 const FILE = '/etc/exports';
 const ACCESS_OPTIONS = ['rw', 'no_root_squash', 'all_squash', 'insecure', 'async'];

@@ -2,25 +2,25 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import { Missing } from '@/common/expression/values';
-import type { CommandChange } from '../change';
-import { compareApkVersions, compareVersions } from '../compare-versions';
 import {
   COMPLIANT,
   defineRuleType,
   type Finding,
   joinFindings,
   manualFinding,
-} from '../define-rule-type';
-import { listOrText } from '../formats/list-parameter';
-import type { MachineView } from '../machine-view';
-import { findPackageManager, type PackageManager } from '../package-managers';
+} from '../definitions/define-rule-type';
+import { unsignedText, yesOrNo } from '../definitions/parameter-schemas';
+import { listOrText } from '../inspection/formats/list-parameter';
+import type { MachineView } from '../inspection/machine-view';
+import { compareApkVersions, compareVersions } from '../inspection/packages/compare-versions';
 import {
   PACKAGE_COMMAND_MS,
   type PackageAction,
   packageCommand,
-} from '../packages/package-command';
-import { hasAptIndex } from '../packages/virtual-packages';
-import { unsignedText, yesOrNo } from '../parameter-schemas';
+} from '../inspection/packages/package-command';
+import { findPackageManager, type PackageManager } from '../inspection/packages/package-managers';
+import { hasAptIndex } from '../inspection/packages/virtual-packages';
+import type { CommandChange } from '../planning/change';
 
 const packageName = z
   .string()

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
-import { yesOrNo } from '../parameter-schemas';
-import { registryFinding } from '../registry-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { yesOrNo } from '../definitions/parameter-schemas';
+import { registryFinding } from '../inspection/registry-finding';
 
 const HIVE = /^(?:HKLM|HKEY_LOCAL_MACHINE):?\\(?=[^\\])/i;
 const DWORD_MAX = 0xffff_ffff;

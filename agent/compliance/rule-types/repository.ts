@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { Change } from '../change';
-import { defineRuleType, joinFindings } from '../define-rule-type';
-import { findPackageManager } from '../package-managers';
-import { column, entryName, MULTILINE, oneLine } from '../parameter-schemas';
-import { textFinding } from '../text-finding';
+import { defineRuleType, joinFindings } from '../definitions/define-rule-type';
+import { column, entryName, MULTILINE, oneLine } from '../definitions/parameter-schemas';
+import { findPackageManager } from '../inspection/packages/package-managers';
+import { textFinding } from '../inspection/text-finding';
+import type { Change } from '../planning/change';
 
 const COMMAND_MS = 300_000;
 

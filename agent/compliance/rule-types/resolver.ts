@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { defineRuleType } from '../define-rule-type';
-import { canonicalAddress } from '../formats/ip-address';
-import { column } from '../parameter-schemas';
-import { joinLines, linesOf, textFinding } from '../text-finding';
+import { defineRuleType } from '../definitions/define-rule-type';
+import { column } from '../definitions/parameter-schemas';
+import { canonicalAddress } from '../inspection/formats/ip-address';
+import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
 
 const FILE = '/etc/resolv.conf';
 const SERVERS_MAX = 3;

@@ -1,9 +1,9 @@
 import { isIPv6 } from 'node:net';
 import { z } from 'zod';
-import type { Change } from '../change';
-import { COMPLIANT, defineRuleType } from '../define-rule-type';
-import { present } from '../parameter-schemas';
-import { type Route, readRoutes, shortAddress } from '../routes';
+import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { present } from '../definitions/parameter-schemas';
+import { type Route, readRoutes, shortAddress } from '../inspection/routes';
+import type { Change } from '../planning/change';
 
 const COMMAND_MS = 10_000;
 const address = z.union([z.ipv4(), z.ipv6()]);

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { Difference } from '@/common/compliance/compliance';
-import type { Change } from '../change';
-import { defineRuleType, joinFindings, manualFinding } from '../define-rule-type';
-import { yesOrNo } from '../parameter-schemas';
-import type { ServiceFacts, ServiceVerb } from '../service-managers';
+import { defineRuleType, joinFindings, manualFinding } from '../definitions/define-rule-type';
+import { yesOrNo } from '../definitions/parameter-schemas';
+import type { ServiceFacts, ServiceVerb } from '../inspection/service-managers';
+import type { Change } from '../planning/change';
 
 const COMMAND_MS = 90_000;
 

@@ -14,7 +14,9 @@ import {
   type Finding,
   joinFindings,
   OVERRIDDEN,
-} from '../define-rule-type';
+} from '../definitions/define-rule-type';
+import { linePattern } from '../definitions/line-pattern';
+import { oneLine } from '../definitions/parameter-schemas';
 import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
 import {
@@ -22,10 +24,8 @@ import {
   readSshdSettings,
   SSHD_DEFAULTS,
   spellingsOf,
-} from '../formats/sshd-settings';
-import { linePattern } from '../line-pattern';
-import { oneLine } from '../parameter-schemas';
-import { joinLines, linesOf, textFinding } from '../text-finding';
+} from '../inspection/formats/sshd-settings';
+import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
 
 /** Read before the rest of the main file, if that file includes the directory first. */
 const FIRST = '/etc/ssh/sshd_config.d/00-opsbro.conf';

@@ -6,11 +6,11 @@ import {
   type Finding,
   joinFindings,
   manualFinding,
-} from '../define-rule-type';
+} from '../definitions/define-rule-type';
+import { entryName, MULTILINE, present } from '../definitions/parameter-schemas';
 import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
-import { entryName, MULTILINE, present } from '../parameter-schemas';
-import { absentFinding, textFinding } from '../text-finding';
+import { absentFinding, textFinding } from '../inspection/text-finding';
 
 /** sudo-rs prefers the second. Either program may be the one in use. */
 const MAIN_FILES = ['/etc/sudoers', '/etc/sudoers-rs'];

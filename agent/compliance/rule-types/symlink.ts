@@ -1,8 +1,13 @@
 import { z } from 'zod';
-import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  manualFinding,
+} from '../definitions/define-rule-type';
+import { path, yesOrNo } from '../definitions/parameter-schemas';
 import type { FileReader } from '../files/file-reader';
-import { path, yesOrNo } from '../parameter-schemas';
-import { absentPathFinding } from '../text-finding';
+import { absentPathFinding } from '../inspection/text-finding';
 
 export const symlink = defineRuleType({
   name: 'symlink',

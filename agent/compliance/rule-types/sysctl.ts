@@ -1,23 +1,28 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
-import type { Change } from '../change';
-import { COMPLIANT, defineRuleType, type Finding, manualFinding } from '../define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  manualFinding,
+} from '../definitions/define-rule-type';
+import { yesOrNo } from '../definitions/parameter-schemas';
 import {
   assignedValue,
   bootSetting,
   canonicalSysctlValue,
   settingIn,
   sysctlPath,
-} from '../formats/sysctl-config';
+} from '../inspection/formats/sysctl-config';
 import {
   interfaceKey,
   isAllInterfacesKey,
   overridingInterfaces,
   type RunningSetting,
-} from '../formats/sysctl-interfaces';
-import type { MachineView } from '../machine-view';
-import { yesOrNo } from '../parameter-schemas';
-import { joinLines, linesOf, textFinding } from '../text-finding';
+} from '../inspection/formats/sysctl-interfaces';
+import type { MachineView } from '../inspection/machine-view';
+import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
+import type { Change } from '../planning/change';
 import { directory } from './directory';
 
 /** Read last, even after `99-sysctl.conf`, so that it overrides other files; see sysctl.d(5). */

@@ -1,13 +1,18 @@
 import { z } from 'zod';
-import type { GroupAccount, UserAccount } from '../accounts';
-import { COMPLIANT, defineRuleType, type Finding, joinFindings } from '../define-rule-type';
-import { listOrText } from '../formats/list-parameter';
-import type { MachineView } from '../machine-view';
-import { accountId, accountName, path, yesOrNo } from '../parameter-schemas';
-import { EXPIRE, lockFinding } from '../users/account-lock';
-import { absentUserFinding, lockedUserFinding } from '../users/end-access';
-import { homeFinding, isHomeReserved } from '../users/home-directory';
-import { userCommand } from '../users/user-command';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+} from '../definitions/define-rule-type';
+import { accountId, accountName, path, yesOrNo } from '../definitions/parameter-schemas';
+import type { GroupAccount, UserAccount } from '../inspection/accounts';
+import { listOrText } from '../inspection/formats/list-parameter';
+import type { MachineView } from '../inspection/machine-view';
+import { EXPIRE, lockFinding } from '../inspection/users/account-lock';
+import { absentUserFinding, lockedUserFinding } from '../inspection/users/end-access';
+import { homeFinding, isHomeReserved } from '../inspection/users/home-directory';
+import { userCommand } from '../inspection/users/user-command';
 
 const parameters = z
   .strictObject({

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { editPermissions, type PermissionEdit } from '@/agent/cli/permissions/edit-permissions';
-import { AUDIT_ONLY, readAllowlist } from '@/agent/compliance/allowlist';
+import { AUDIT_ONLY, readAllowlist } from '@/agent/compliance/safeguards/allowlist';
 import { HOST_PERMISSION_NAMES } from '@/common/fleet/host-permissions';
 
 let directory: string;

@@ -1,4 +1,4 @@
-import type { Finding } from '@/agent/compliance/define-rule-type';
+import type { Finding } from '@/agent/compliance/definitions/define-rule-type';
 import { runProgram } from './run-program';
 import type { SmallMachine } from './small-machine';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readAllowlist } from '@/agent/compliance/allowlist';
+import { readAllowlist } from '@/agent/compliance/safeguards/allowlist';
 
 let directory: string;
 beforeEach(() => {

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Change } from '@/agent/compliance/change';
-import { ChangeBudget } from '@/agent/compliance/change-budget';
-import { postCommand } from '@/agent/compliance/post-command';
+import type { Change } from '@/agent/compliance/planning/change';
+import { postCommand } from '@/agent/compliance/planning/post-command';
+import { ChangeBudget } from '@/agent/compliance/safeguards/change-budget';
 import { QuietLog } from '@/tests/support/quiet-log';
 
 const MINUTE_MS = 60_000;

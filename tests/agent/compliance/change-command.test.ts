@@ -3,9 +3,9 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, readlinkSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { allowCommand } from '@/agent/compliance/allowlist';
-import type { Change } from '@/agent/compliance/change';
-import { shellCommand } from '@/agent/compliance/change-command';
+import type { Change } from '@/agent/compliance/planning/change';
+import { shellCommand } from '@/agent/compliance/planning/change-command';
+import { allowCommand } from '@/agent/compliance/safeguards/allowlist';
 import { hashOfText } from '@/common/node/text-hash';
 import { SmallMachine } from './small-machine';
 

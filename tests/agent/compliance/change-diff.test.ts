@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Change } from '@/agent/compliance/change';
-import { changeDiff } from '@/agent/compliance/change-diff';
+import type { Change } from '@/agent/compliance/planning/change';
+import { changeDiff } from '@/agent/compliance/planning/change-diff';
 
 const numbers = Array.from({ length: 200 }, (_, at) => `${at + 1}\n`);
 const edited = (edits: Record<number, string>) =>

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { ChangeJournal } from '@/agent/compliance/change-journal';
-import { StepStates } from '@/agent/compliance/pass/step-states';
+import { ChangeJournal } from '@/agent/compliance/applying/restore/change-journal';
+import { StepStates } from '@/agent/compliance/applying/step-states';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 

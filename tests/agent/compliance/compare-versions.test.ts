@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { compareVersions } from '@/agent/compliance/compare-versions';
+import { compareVersions } from '@/agent/compliance/inspection/packages/compare-versions';
 
 /** The order of `dpkg --compare-versions`. */
 test.each([

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { compileRules, validateRules } from '@/agent/compliance/compiled-rules';
-import { RULE_TYPES } from '@/agent/compliance/rule-types';
+import { compileRules, validateRules } from '@/agent/compliance/definitions/compiled-rules';
+import { RULE_TYPES } from '@/agent/compliance/definitions/rule-types';
 import { language } from '../monitoring/checks/check-file';
 import { ruleFile } from './compliance-rig';
 

@@ -1,8 +1,8 @@
 // @module-tag linux
 import { chmodSync, existsSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { RULE_TYPES } from '@/agent/compliance/rule-types';
-import { RunView } from '@/agent/compliance/run-view';
+import { RULE_TYPES } from '@/agent/compliance/definitions/rule-types';
+import { RunView } from '@/agent/compliance/inspection/run-view';
 import { ComplianceRig } from './compliance-rig';
 import { DRIFTED } from './every-rule';
 

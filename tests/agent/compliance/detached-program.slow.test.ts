@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { detachedPrograms } from '@/agent/compliance/detached-program';
+import { detachedPrograms } from '@/agent/compliance/applying/detached-program';
 import { runPlugin } from '@/agent/platform/plugin-process';
 import { buildRuleKeeper } from '../../hosts/support/build-rule-keeper';
 import { keepOnce } from '../../hosts/support/keep-once';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { FileBackups } from '@/agent/compliance/file-backups';
+import { FileBackups } from '@/agent/compliance/applying/restore/file-backups';
 
 test('backups are removed with their changes or oldest first for space, but never the newest', () => {
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-copies-'));

@@ -1,12 +1,12 @@
 // @module-tag linux
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
-import { allowlistRefusal } from '@/agent/compliance/allowlist';
 import { authorizedKeys } from '@/agent/compliance/rule-types/authorized-keys';
 import { fileBlock } from '@/agent/compliance/rule-types/file-block';
 import { fileContent } from '@/agent/compliance/rule-types/file-content';
 import { fileLine } from '@/agent/compliance/rule-types/file-line';
 import { symlink } from '@/agent/compliance/rule-types/symlink';
+import { allowlistRefusal } from '@/agent/compliance/safeguards/allowlist';
 import { SmallMachine } from './small-machine';
 
 const [ONE, TWO] = ['B', 'C'].map((letter) => `ssh-ed25519 AAAA${letter.repeat(40)}`);

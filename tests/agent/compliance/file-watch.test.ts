@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { FileWatch } from '@/agent/compliance/file-watch';
-import { RunView } from '@/agent/compliance/run-view';
+import { FileWatch } from '@/agent/compliance/inspection/file-watch';
+import { RunView } from '@/agent/compliance/inspection/run-view';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 

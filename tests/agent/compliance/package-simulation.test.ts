@@ -1,9 +1,15 @@
 // @module-tag linux
 import { beforeEach, expect, test, vi } from 'vitest';
-import { type Change, changeText } from '@/agent/compliance/change';
-import { createMachineView } from '@/agent/compliance/machine-view';
-import { approveChange, previewChange } from '@/agent/compliance/packages/simulate-change';
-import { apkTransaction, dnfTransaction } from '@/agent/compliance/packages/simulation-output';
+import { createMachineView } from '@/agent/compliance/inspection/machine-view';
+import {
+  approveChange,
+  previewChange,
+} from '@/agent/compliance/inspection/packages/simulate-change';
+import {
+  apkTransaction,
+  dnfTransaction,
+} from '@/agent/compliance/inspection/packages/simulation-output';
+import { type Change, changeText } from '@/agent/compliance/planning/change';
 import { packageInstalled } from '@/agent/compliance/rule-types/package';
 import { SmallMachine } from './small-machine';
 

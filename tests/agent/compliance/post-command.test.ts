@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { interruptedBy } from '@/agent/compliance/change';
-import { postCommand } from '@/agent/compliance/post-command';
+import { interruptedBy } from '@/agent/compliance/planning/change';
+import { postCommand } from '@/agent/compliance/planning/post-command';
 
 test.each([
   ['systemctl restart ssh', 'service ssh'],

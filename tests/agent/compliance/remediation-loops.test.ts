@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { RemediationLoops } from '@/agent/compliance/remediation-loops';
+import { RemediationLoops } from '@/agent/compliance/safeguards/remediation-loops';
 import { QuietLog } from '@/tests/support/quiet-log';
 
 const HOUR_MS = 3_600_000;

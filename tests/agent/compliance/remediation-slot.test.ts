@@ -1,6 +1,6 @@
 // @module-tag linux
 import { afterEach, expect, test, vi } from 'vitest';
-import { RemediationSlot } from '@/agent/compliance/remediation-slot';
+import { RemediationSlot } from '@/agent/compliance/safeguards/remediation-slot';
 import { WAITS_FOR_TURN } from '@/common/compliance/compliance';
 import { Missing } from '@/common/expression/values';
 import { FakeClock } from '../../support/fake-clock';

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { compileRules } from '@/agent/compliance/compiled-rules';
+import { compileRules } from '@/agent/compliance/definitions/compiled-rules';
 import { rulesDescriptorOf, toReportedRuleEvent } from '@/agent/reporting/rules-descriptor';
 import { exportCompliance } from '@/common/compliance/export/export-compliance';
 import { reportedRuleEvent } from '@/common/compliance/reported-rules';

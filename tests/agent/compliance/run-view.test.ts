@@ -1,6 +1,6 @@
 // @module-tag linux
 import { afterEach, expect, test } from 'vitest';
-import { RunView } from '@/agent/compliance/run-view';
+import { RunView } from '@/agent/compliance/inspection/run-view';
 import { FakeClock } from '@/tests/support/fake-clock';
 import { ComplianceRig } from './compliance-rig';
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { createSimulatedProviders } from '@/agent/compliance/packages/simulated-providers';
+import { createSimulatedProviders } from '@/agent/compliance/inspection/packages/simulated-providers';
 
 const ended = (code, stderr = '') => ({ is: 'ended', code, stdout: '', stderr });
 

@@ -12,10 +12,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { Finding, RuleType } from '@/agent/compliance/define-rule-type';
+import { runCommand } from '@/agent/compliance/applying/run-command';
+import type { Finding, RuleType } from '@/agent/compliance/definitions/define-rule-type';
 import { FileWriter } from '@/agent/compliance/files/file-writer';
-import { createMachineView } from '@/agent/compliance/machine-view';
-import { runCommand } from '@/agent/compliance/run-command';
+import { createMachineView } from '@/agent/compliance/inspection/machine-view';
 import { runProgram } from './run-program';
 
 const { uid, gid } = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };

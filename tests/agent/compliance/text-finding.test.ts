@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { createMachineView } from '@/agent/compliance/machine-view';
-import { textFinding } from '@/agent/compliance/text-finding';
+import { createMachineView } from '@/agent/compliance/inspection/machine-view';
+import { textFinding } from '@/agent/compliance/inspection/text-finding';
 
 test.each([
   ['/etc/shadow', 'line 1 of /etc/shadow (account bob)'],

@@ -1,6 +1,6 @@
 import { renameSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { undoRevision } from '@/agent/compliance/undo-revision';
+import { undoRevision } from '@/agent/compliance/applying/restore/undo-revision';
 import { ComplianceRig } from './compliance-rig';
 
 let rig: ComplianceRig;

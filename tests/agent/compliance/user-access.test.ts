@@ -1,8 +1,8 @@
 // @module-tag linux
 import { symlinkSync } from 'node:fs';
 import { beforeEach, expect, test } from 'vitest';
-import { changeText } from '@/agent/compliance/change';
-import { withoutSudoUser } from '@/agent/compliance/formats/sudoers-users';
+import { withoutSudoUser } from '@/agent/compliance/inspection/formats/sudoers-users';
+import { changeText } from '@/agent/compliance/planning/change';
 import { user } from '@/agent/compliance/rule-types/user';
 import { SmallMachine } from './small-machine';
 

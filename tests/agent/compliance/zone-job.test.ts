@@ -6,8 +6,8 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { recordRun } from '@/agent/cli/record-run';
 import { claimName, keptClaims } from '@/agent/cluster/raft/job-claims';
 import { LockTable } from '@/agent/cluster/raft/lock-table';
+import { zoneJobCommand, zoneJobFinding } from '@/agent/compliance/inspection/zone-job';
 import { user } from '@/agent/compliance/rule-types/user';
-import { zoneJobCommand, zoneJobFinding } from '@/agent/compliance/zone-job';
 import { idOf } from '../reporting/small-cluster';
 import { SmallMachine } from './small-machine';
 

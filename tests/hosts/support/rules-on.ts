@@ -1,8 +1,11 @@
-import type { Change } from '@/agent/compliance/change';
-import type { RuleType } from '@/agent/compliance/define-rule-type';
+import type { RuleType } from '@/agent/compliance/definitions/define-rule-type';
 import { FileWriter } from '@/agent/compliance/files/file-writer';
-import { createMachineView, type MachineViewDeps } from '@/agent/compliance/machine-view';
-import { approveChange } from '@/agent/compliance/packages/simulate-change';
+import {
+  createMachineView,
+  type MachineViewDeps,
+} from '@/agent/compliance/inspection/machine-view';
+import { approveChange } from '@/agent/compliance/inspection/packages/simulate-change';
+import type { Change } from '@/agent/compliance/planning/change';
 import { runProgram } from '@/tests/agent/compliance/run-program';
 
 const COMMAND_MS = 120_000;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
-import type { FilesChange } from '@/agent/compliance/change';
+import type { FilesChange } from '@/agent/compliance/planning/change';
 import { directory } from '@/agent/compliance/rule-types/directory';
 import { runProgram } from '../../agent/compliance/run-program';
 import type { SmallMachine } from '../../agent/compliance/small-machine';

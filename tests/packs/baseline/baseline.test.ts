@@ -1,6 +1,6 @@
 // @module-tag linux
 import { expect, test } from 'vitest';
-import { RULE_TYPES } from '@/agent/compliance/rule-types';
+import { RULE_TYPES } from '@/agent/compliance/definitions/rule-types';
 import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { loadPackTree } from '@/agent/packs/pack-loader';
 import { packValidators } from '@/agent/runtime/pack-validators';

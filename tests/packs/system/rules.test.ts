@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createMachineView } from '@/agent/compliance/machine-view';
+import { createMachineView } from '@/agent/compliance/inspection/machine-view';
 import { fileLine } from '@/agent/compliance/rule-types/file-line';
 import { clusterFacts } from '@/agent/monitoring/expression/cluster-facts';
 import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { createLocalClient } from '@/agent/api/local/local-client';
 import { socketPath } from '@/agent/api/local/socket-path';
 import { keyFilePath, readKeyFile, writeKeyFile } from '@/agent/cluster/transport/key-file';
-import { OWNER_DIRECTORY } from '@/agent/compliance/allowlist';
+import { OWNER_DIRECTORY } from '@/agent/compliance/safeguards/allowlist';
 import { configFilePath, loadConfig } from '@/agent/config/load-config';
 import { readKnownZones } from '@/agent/uplink/zone-store';
 import { AppError } from '@/common/base/errors';

@@ -1,5 +1,9 @@
 import { z } from 'zod';
-import { findRuleType, RULE_TYPE_NAMES, RULE_TYPES } from '@/agent/compliance/rule-types';
+import {
+  findRuleType,
+  RULE_TYPE_NAMES,
+  RULE_TYPES,
+} from '@/agent/compliance/definitions/rule-types';
 import { AppError } from '@/common/base/errors';
 import { didYouMean } from '@/common/base/nearest';
 import { defineCommand } from '../../define-command';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { confinementOf, FILE_TYPES } from '@/agent/cli/service/confinement';
 import { systemdUnit } from '@/agent/cli/service/systemd-unit';
-import { RULE_TYPE_NAMES } from '@/agent/compliance/rule-types';
+import { RULE_TYPE_NAMES } from '@/agent/compliance/definitions/rule-types';
 
 const ceiling = { enforce: ['motd', 'file-line'], files: ['/etc/motd', '/srv/a b/'], exec: [] };
 const unitFor = (allowed: Parameters<typeof confinementOf>[0]) =>

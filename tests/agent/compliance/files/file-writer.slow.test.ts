@@ -16,9 +16,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { FileChange } from '@/agent/compliance/change';
 import { createFileReader } from '@/agent/compliance/files/file-reader';
 import { FileWriter } from '@/agent/compliance/files/file-writer';
+import type { FileChange } from '@/agent/compliance/planning/change';
 import { runProgram } from '../run-program';
 
 let root: string;

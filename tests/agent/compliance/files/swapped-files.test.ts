@@ -1,10 +1,10 @@
 // @module-tag linux
 import * as fs from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { FilesChange } from '@/agent/compliance/change';
 import { openParent } from '@/agent/compliance/files/directory-handle';
 import { openFile } from '@/agent/compliance/files/file-reader';
 import { requireOneName } from '@/agent/compliance/files/preconditions';
+import type { FilesChange } from '@/agent/compliance/planning/change';
 import { directory } from '@/agent/compliance/rule-types/directory';
 import { fileRights } from '@/agent/compliance/rule-types/file-rights';
 import { SmallMachine } from '../small-machine';

@@ -1,7 +1,7 @@
 // @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RpcHandler } from '@/agent/cluster/peer-rpc';
-import { FleetRestrictions } from '@/agent/compliance/fleet/fleet-restrictions';
+import { FleetRestrictions } from '@/agent/compliance/safeguards/fleet/fleet-restrictions';
 import { writeServerFile } from '@/agent/uplink/server-file';
 import { seededRandom } from '@/common/base/random';
 import { signerOfSeed } from '@/common/node/ed25519';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, onTestFinished } from 'vitest';
-import type { RuleType } from '@/agent/compliance/define-rule-type';
+import type { RuleType } from '@/agent/compliance/definitions/define-rule-type';
 import { TEST_SEED } from '@/tests/support/seed';
 import { SmallMachine } from '../small-machine';
 

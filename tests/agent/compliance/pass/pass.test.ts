@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ruleOperations } from '@/agent/api/operations';
-import { orderErrors } from '@/agent/compliance/pass/file-order';
+import { orderErrors } from '@/agent/compliance/planning/file-order';
 import { clusterFacts } from '@/agent/monitoring/expression/cluster-facts';
 import { toJson } from '@/common/expression/json';
 import { Meter } from '@/common/expression/limits';

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { ChangeJournal } from '@/agent/compliance/change-journal';
+import { ChangeJournal } from '@/agent/compliance/applying/restore/change-journal';
 import { isRoot } from '../account-tools';
 import { SiteRig, write } from './site-rig';
 

@@ -1,9 +1,9 @@
 // @module-tag linux
 import { mkdirSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { allowlistRefusal } from '@/agent/compliance/allowlist';
 import { archive } from '@/agent/compliance/rule-types/archive';
 import { gitCheckout } from '@/agent/compliance/rule-types/git-checkout';
+import { allowlistRefusal } from '@/agent/compliance/safeguards/allowlist';
 import { SmallMachine } from '../small-machine';
 
 let machine: SmallMachine;

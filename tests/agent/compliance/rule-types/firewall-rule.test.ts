@@ -1,7 +1,7 @@
 // @module-tag linux
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createMachineView, type MachineView } from '@/agent/compliance/machine-view';
+import { createMachineView, type MachineView } from '@/agent/compliance/inspection/machine-view';
 import { firewallRule } from '@/agent/compliance/rule-types/firewall-rule';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { runProgram } from '../run-program';

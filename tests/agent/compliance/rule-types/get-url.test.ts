@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { undoOfFile } from '@/agent/compliance/applying/restore/undo-change';
 import { FileWriter } from '@/agent/compliance/files/file-writer';
 import { getUrl } from '@/agent/compliance/rule-types/get-url';
-import { undoOfFile } from '@/agent/compliance/undo-change';
 import { runProgram } from '../run-program';
 import { SmallMachine } from '../small-machine';
 

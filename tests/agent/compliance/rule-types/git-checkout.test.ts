@@ -1,7 +1,7 @@
 // @module-tag linux
 import { execFileSync } from 'node:child_process';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { isRestored, withState } from '@/agent/compliance/command-state';
+import { isRestored, withState } from '@/agent/compliance/applying/command-state';
 import { gitCheckout } from '@/agent/compliance/rule-types/git-checkout';
 import { SmallMachine } from '../small-machine';
 

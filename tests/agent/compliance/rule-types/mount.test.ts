@@ -1,7 +1,7 @@
 // @module-tag linux
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { changeText } from '@/agent/compliance/change';
+import { changeText } from '@/agent/compliance/planning/change';
 import { mount } from '@/agent/compliance/rule-types/mount';
 import { SmallMachine } from '../small-machine';
 

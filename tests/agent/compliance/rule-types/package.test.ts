@@ -1,9 +1,9 @@
 // @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { compareApkVersions } from '@/agent/compliance/compare-versions';
-import { createMachineView } from '@/agent/compliance/machine-view';
+import { runCommand } from '@/agent/compliance/applying/run-command';
+import { createMachineView } from '@/agent/compliance/inspection/machine-view';
+import { compareApkVersions } from '@/agent/compliance/inspection/packages/compare-versions';
 import { packageInstalled } from '@/agent/compliance/rule-types/package';
-import { runCommand } from '@/agent/compliance/run-command';
 import { SmallMachine } from '../small-machine';
 
 let machine: SmallMachine;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { isRestored, withState } from '@/agent/compliance/command-state';
-import { findRuleType } from '@/agent/compliance/rule-types';
-import { createWindowsMachine } from '@/agent/compliance/windows-machine';
+import { isRestored, withState } from '@/agent/compliance/applying/command-state';
+import { findRuleType } from '@/agent/compliance/definitions/rule-types';
+import { createWindowsMachine } from '@/agent/compliance/inspection/windows-machine';
 
 /** @param stdout what opsbro-helper.exe prints */
 async function inspect(name: string, parameters: object, stdout: string) {

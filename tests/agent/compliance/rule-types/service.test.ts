@@ -1,9 +1,9 @@
 // @module-tag linux
 import { symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createMachineView, type MachineView } from '@/agent/compliance/machine-view';
+import { createMachineView, type MachineView } from '@/agent/compliance/inspection/machine-view';
+import { unitFacts } from '@/agent/compliance/inspection/service-managers';
 import { service } from '@/agent/compliance/rule-types/service';
-import { unitFacts } from '@/agent/compliance/service-managers';
 import { SmallMachine } from '../small-machine';
 
 let machine: SmallMachine;

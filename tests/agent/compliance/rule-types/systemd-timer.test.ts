@@ -1,7 +1,7 @@
 // @module-tag linux
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { unitFacts } from '@/agent/compliance/inspection/service-managers';
 import { systemdTimer } from '@/agent/compliance/rule-types/systemd-timer';
-import { unitFacts } from '@/agent/compliance/service-managers';
 import { SmallMachine } from '../small-machine';
 
 let machine: SmallMachine;

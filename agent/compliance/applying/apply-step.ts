@@ -1,0 +1,91 @@
+import { AppError } from '@/common/base/errors';
+import type { Finding } from '../definitions/define-rule-type';
+import { type Change, objectOf, writesFile } from '../planning/change';
+import type { Plan } from '../planning/plan';
+import type { Hold } from '../planning/rule-outcome';
+import type { Step } from '../planning/step';
+import { requireRunning } from './agent-stopping';
+
+/** Per file. Further writes are restored together with the last one. */
+const OPEN_WRITES_MAX = 10;
+
+/** Makes a step's changes and sets its result. An item that fails does not stop the others. */
+export async function applyStep(step: Step, plan: Plan): Promise<void> {
+  const holds = skippedItem(step);
+  for (const item of step.resolved?.items.keys() ?? []) {
+    const hold = await applyItem(step, item, plan).catch((error: unknown): Hold => {
+      return { code: 'failed', reason: plan.failureText(error) };
+    });
+    if (hold !== undefined) holds.push(hold);
+    // The next item would replace this one's pending follow-up commands.
+    if (step.stores.followUps.has(step.author.rule)) break;
+  }
+  setResult(step, holds);
+}
+
+function setResult(step: Step, holds: readonly Hold[]): void {
+  const hold = holds.find(({ code }) => code === 'failed') ?? holds[0];
+  if (hold !== undefined) step.hold(hold, hold.code === 'unknown' ? 'unknown' : undefined);
+  else if (step.applied.length > 0) step.result = { ...step.result, state: 'fixed', reason: '' };
+  else step.result = { ...step.result, state: 'compliant', reason: '', differences: [] };
+}
+
+function skippedItem({ resolved }: Step): Hold[] {
+  if (resolved?.skipped === undefined) return [];
+  const { state, reason } = resolved.skipped.result;
+  return [{ code: state === 'error' ? 'failed' : 'unknown', reason }];
+}
+
+/** @throws {AppError} if a change fails or does not remediate the item */
+async function applyItem(step: Step, item: number, plan: Plan): Promise<Hold | undefined> {
+  requireRunning(plan.deps);
+  const { followUps } = step.stores;
+  const view = plan.viewOf(step);
+  // Changes must be based on the host's current state, not on reads cached by other rules.
+  await view.forget();
+  const { differences, changes, remark = '' } = await step.finding(item, view);
+  if (differences.length === 0) return undefined;
+  if (changes.length === 0) return { code: 'manual', reason: remark };
+  followUps.keep(step.author, changes);
+  for (const [at, change] of changes.entries()) {
+    const hold = await applyChange(step, change, plan);
+    if (hold !== undefined) return hold;
+    followUps.keep(step.author, changes.slice(at + 1));
+  }
+  const left = await step.finding(item, view);
+  if (left.differences.length > 0) throw new AppError('CONFLICT', stillDiffers(left));
+  return undefined;
+}
+
+async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold | undefined> {
+  const { enforcer, states, clock } = plan.deps;
+  await plan.invalidate();
+  if (writesFile(change)) requireRunning(plan.deps);
+  const made = await enforcer.make(change, step.author, {
+    ruleType: step.rule.type.name,
+    usesBudget: !step.isRequested && step.failure === undefined,
+    onBegin(id) {
+      if (step.isOpen && !step.keepsFiles && writesFile(change))
+        states.addOpen(step.key, id, objectOf(change));
+    },
+  });
+  if (made.is === 'refused') return made;
+  limitWrites(step, made.id, plan);
+  step.applied.push(change);
+  step.changeIds.push(made.id);
+  if (step.isChanged) states.markDeployed(step.pack, clock.wallMs());
+  return undefined;
+}
+
+/** A change stays open while its service is stopped, and must not fill the disk meanwhile. */
+function limitWrites(step: Step, id: string, { deps: { enforcer, states } }: Plan): void {
+  const path = states.pathOf(id);
+  const earlier = step.restorable.filter((other) => other !== id && states.pathOf(other) === path);
+  const last = earlier.at(-1);
+  if (path !== undefined && last !== undefined && earlier.length >= OPEN_WRITES_MAX)
+    enforcer.absorb(id, last);
+}
+
+function stillDiffers({ differences: [first], remark }: Finding): string {
+  return `after remediation, ${first?.what} is still ${first?.found} instead of ${first?.expected}${remark ? `: ${remark}` : ''}`;
+}

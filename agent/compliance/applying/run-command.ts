@@ -1,0 +1,36 @@
+import { AppError } from '@/common/base/errors';
+import type { FileWriter } from '../files/file-writer';
+import { type CommandChange, TARGET } from '../planning/change';
+import type { RunDetached } from './detached-program';
+
+export interface RunCommandDeps {
+  readonly run: RunDetached;
+  readonly writer: Pick<FileWriter, 'within'>;
+}
+
+/** Enough program output to show the cause of a failure. */
+const OUTPUT_LENGTH_MAX = 500;
+
+/**
+ * Runs a change's command.
+ * @throws {AppError} INVALID with its output if it fails
+ */
+export async function runCommand(
+  { words, target, timeoutMs, okCodes = [], isFollowUp = false }: CommandChange,
+  { run, writer }: RunCommandDeps,
+): Promise<void> {
+  const runAt = (path: string) =>
+    run(
+      words.map((word) => (word === TARGET ? path : word)),
+      timeoutMs,
+    );
+  const end =
+    target === undefined
+      ? await run(words, timeoutMs, { waitsForPrevious: isFollowUp })
+      : await writer.within(target, runAt);
+  if (end.is === 'ended' && (okCodes === 'any' || [0, ...okCodes].includes(end.code))) return;
+  const output = end.is === 'failed' ? end.reason : end.stderr.trim() || end.stdout.trim();
+  const how = end.is === 'failed' ? 'failed' : `exited with code ${end.code}`;
+  const detail = output && `: ${output.slice(-OUTPUT_LENGTH_MAX)}`;
+  throw new AppError('INVALID', `${words.join(' ')} ${how}${detail}`);
+}

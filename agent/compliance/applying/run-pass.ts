@@ -1,0 +1,192 @@
+import { objectOf } from '../planning/change';
+import { applyDependencies } from '../planning/dependencies';
+import type { Plan } from '../planning/plan';
+import { outcome } from '../planning/rule-outcome';
+import { definitionMark, type Step } from '../planning/step';
+import type { Safeguards } from '../safeguards/safeguards';
+import { Activation } from './activation';
+import { AgentStopping } from './agent-stopping';
+import { applyStep } from './apply-step';
+import { recordFailure } from './failures';
+import { inspectWatched } from './service-watch';
+
+export interface PassControl {
+  /** Wraps a step that runs programs, which can last for minutes. */
+  readonly duringProgram: (work: Promise<void>) => Promise<void>;
+}
+
+/** Applies an inspected plan in order, then runs each distinct command once. */
+export class Pass {
+  readonly #plan: Plan;
+  readonly #safeguards: Safeguards;
+  readonly #control: PassControl;
+  readonly #activation: Activation;
+
+  constructor(plan: Plan, safeguards: Safeguards, control: PassControl) {
+    this.#plan = plan;
+    this.#safeguards = safeguards;
+    this.#control = control;
+    this.#activation = new Activation(plan, (step) => this.#revisit(step));
+  }
+
+  async run(): Promise<void> {
+    const plan = this.#plan;
+    try {
+      await this.#applyAll();
+    } catch (error) {
+      if (!(error instanceof AgentStopping)) throw error;
+      for (const step of plan.steps)
+        if (!step.isVisited || step.isDue || step.isOpen) markStopped(step);
+    }
+    for (const step of plan.steps.filter((each) => each.isEnforced)) {
+      this.#settle(step);
+      await inspectWatched(step, plan.deps);
+    }
+    plan.deps.states.save();
+  }
+
+  async #applyAll(): Promise<void> {
+    const plan = this.#plan;
+    await this.#activation.recover(
+      plan.steps.filter((step) => this.#safeguards.isRecovering(step)),
+    );
+    for (const step of plan.steps) if (plan.steps.includes(step)) await this.#visit(step);
+    if (!this.#plan.deps.isStopped()) {
+      await this.#retryServices();
+      await this.#activation.finish();
+    }
+  }
+
+  async #visit(step: Step): Promise<void> {
+    if (this.#plan.deps.isStopped()) return markStopped(step);
+    await this.#activation.runIndependent(step);
+    await this.#refresh(step);
+    if (step.isEnforced) await this.#prepare(step);
+    if (step.isDue && step.commands.length > 0) await this.#refreshLater();
+    step.isVisited = true;
+    this.#markSecretFiles(step);
+    applyDependencies(step, this.#plan);
+    const overBudget = step.isDue ? this.#safeguards.overBudget(step, true) : undefined;
+    if (overBudget !== undefined) step.hold(overBudget);
+    if (step.isDue) await this.#apply(step);
+    else if (this.#isAbandoned(step)) await this.#activation.abandon(step);
+  }
+
+  async #prepare(step: Step): Promise<void> {
+    // A unit or a package may be unknown until an earlier rule's command has run.
+    if (step.runsProgram || step.result.hold === 'manual') {
+      await this.#activation.prepare(step);
+      await this.#refresh(step);
+    }
+    // An inspection may need what such a command creates, such as a file's owner.
+    const hasFailed = step.result.state === 'error' && step.failure === undefined;
+    if (hasFailed && (await this.#activation.prepare(step, true))) await this.#refresh(step);
+  }
+
+  /** A step that an earlier rule's command has not affected keeps its result. */
+  async #revisit(step: Step): Promise<void> {
+    const { result, planned, cause } = step;
+    const { states } = this.#plan.deps;
+    if (this.#plan.deps.isStopped() || (!step.isCompliant && result.hold !== 'manual')) return;
+    await step.inspect(this.#plan.viewOf(step));
+    if (!step.isDue) return void Object.assign(step, { result, planned, cause });
+    // The command has replaced these files, so a restore returns to its output.
+    const paths = step.planned.filter(({ is }) => is === 'file').map(objectOf);
+    for (const id of step.restorable) {
+      if (step.changeIds.includes(id) && paths.includes(states.pathOf(id) ?? ''))
+        states.release(id);
+    }
+    this.#safeguards.apply(step);
+    await this.#visit(step);
+  }
+
+  #markSecretFiles({ secrets, resolved }: Step): void {
+    if (secrets.needed.size === 0) return;
+    for (const item of resolved?.items ?? []) this.#plan.deps.states.markSecret(Object(item).file);
+  }
+
+  async #refresh(step: Step): Promise<void> {
+    // A step that failed in this pass, or is backing off, keeps its result.
+    const hasFailed = step.result.hold !== undefined && step.result.reason === step.failure?.reason;
+    if (!step.isStale || hasFailed) return;
+    await this.#plan.refresh(step);
+    this.#safeguards.apply(step);
+  }
+
+  /** Before a shared change begins, its other parts must be known as they are now. */
+  async #refreshLater(): Promise<void> {
+    for (const step of this.#plan.steps) {
+      const isRelevant =
+        step.result.hold !== undefined || (step.commands.length > 0 && !step.isOpen);
+      if (!step.isVisited && isRelevant) await this.#refresh(step);
+    }
+  }
+
+  async #apply(step: Step): Promise<void> {
+    await this.#attempt(step);
+    if (mayLackInput(step) && !(await this.#attemptPrepared(step))) return;
+    if (this.#isAbandoned(step)) await this.#activation.abandon(step);
+    else if (step.result.hold === 'failed') recordFailure([step], {}, this.#plan.deps);
+  }
+
+  async #attempt(step: Step): Promise<void> {
+    this.#activation.open(step);
+    const work = applyStep(step, this.#plan);
+    await (step.runsProgram ? this.#control.duringProgram(work) : work);
+  }
+
+  /**
+   * Tries a failed step again after the pending commands of earlier rules, if there are any.
+   * @returns false if one of them failed, and the step was restored with it
+   */
+  async #attemptPrepared(step: Step): Promise<boolean> {
+    const { result } = step;
+    const due = outcome('drifted');
+    step.result = due;
+    const isPrepared = await this.#activation.prepare(step, true);
+    if (step.result !== due) return false;
+    step.result = isPrepared ? { ...due, differences: result.differences } : result;
+    if (isPrepared) applyDependencies(step, this.#plan);
+    if (step.isDue) await this.#attempt(step);
+    return true;
+  }
+
+  /** A pause also forbids restoring, so the change stays open until it ends. */
+  #isAbandoned({ isOpen, result }: Step): boolean {
+    return isOpen && result.hold !== undefined && this.#plan.deps.pause.reason() === undefined;
+  }
+
+  /** A service that did not start gets another attempt with the files that were written since. */
+  async #retryServices(): Promise<void> {
+    const { steps } = this.#plan;
+    for (const step of steps.filter((each) => each.isEnforced && each.startsService)) {
+      const isCorrected = steps.some(
+        (other) => other.pack === step.pack && other.result.state === 'fixed' && !other.runsProgram,
+      );
+      if (step.result.state !== 'error' || !isCorrected) continue;
+      await this.#plan.refresh(step);
+      if (step.isDue) await this.#apply(step);
+    }
+  }
+
+  #settle(step: Step): void {
+    const { enforcer, states } = this.#plan.deps;
+    if (!step.isCompliant || step.owed.length > 0) return;
+    enforcer.ran(step.author, step.applied);
+    const settled = definitionMark(step.file, step.rule);
+    states.update(step.key, { settled, failure: undefined, unrestored: undefined });
+  }
+}
+
+function markStopped(step: Step): void {
+  step.result = { ...outcome('unknown', 'the agent is stopping'), hold: 'pending' };
+}
+
+/**
+ * Whether it may have failed for lack of what an earlier rule's command creates, such as a directory.
+ * A service may need later files instead, and no command may read a change that a validator rejected.
+ */
+function mayLackInput({ result, planned, startsService }: Step): boolean {
+  const hasValidator = planned.some((change) => change.is === 'file' && change.check !== undefined);
+  return result.hold === 'failed' && !startsService && !hasValidator;
+}

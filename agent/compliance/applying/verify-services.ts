@@ -1,0 +1,113 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AppError } from '@/common/base/errors';
+import type { MachineView } from '../inspection/machine-view';
+import type { ServiceFacts } from '../inspection/service-managers';
+import { activatedServices, postCommand, reloadedServices } from '../planning/post-command';
+
+/** A service that may still fail after its reload or restart. */
+export interface ActivatedService {
+  readonly name: string;
+  /** Its automatic restarts so far. Omitted if it may exit by design. */
+  readonly restarts?: number | undefined;
+}
+
+/** Rejects with the reason if the command has not had its effect. */
+export type Verification = () => Promise<readonly ActivatedService[]>;
+
+/** Services that were running have exited with the new files. */
+export class ServiceCrash extends AppError {
+  readonly services: readonly string[];
+
+  constructor(message: string, services: readonly string[]) {
+    super('INVALID', message);
+    this.services = services;
+  }
+}
+
+/** systemd reports success before a simple service has read its configuration. */
+const SETTLE_MS = 1_000;
+/** How long to wait for a first automatic restart, which a busy port or a lock file may need. */
+const RETRY_WAIT_MS = 10_000;
+
+export function hasFailed(facts: ServiceFacts | undefined): boolean {
+  return facts?.isRunning === false && !['', 'success'].includes(facts.process?.result ?? '');
+}
+
+/** Call before a reload or restart, whose exit code does not show that the files were accepted. */
+export async function prepareVerification(
+  words: readonly string[],
+  machine: MachineView,
+): Promise<Verification> {
+  const verifications = await Promise.all(
+    activatedServices(words).map((name) => prepareService(name, words, machine)),
+  );
+  return async () => {
+    const ends = await Promise.allSettled(verifications.map((verify) => verify?.() ?? []));
+    const errors = ends.flatMap((end): unknown[] =>
+      end.status === 'rejected' ? [end.reason] : [],
+    );
+    const crashes = errors.filter((error) => error instanceof ServiceCrash);
+    const crashed = crashes.flatMap(({ services }) => services);
+    if (crashes[0] !== undefined) throw new ServiceCrash(crashes[0].message, crashed);
+    if (errors.length > 0) throw errors[0];
+    return ends.flatMap((end) => (end.status === 'fulfilled' ? end.value : []));
+  };
+}
+
+async function prepareService(
+  name: string,
+  words: readonly string[],
+  machine: MachineView,
+): Promise<Verification | undefined> {
+  const before = await machine.service(name).catch(() => undefined);
+  if (!before?.process?.result) return undefined;
+  if (!before.isRunning) {
+    // It may be down for another reason, so its failure is reported and the files are kept.
+    const isStarted = words.includes('restart') || words.includes('reload-or-restart');
+    return isStarted ? () => sleep(SETTLE_MS, [{ name }]) : undefined;
+  }
+  const { pid, restarts } = before.process;
+  if (pid === 0) return undefined;
+  const title = await machine.files.text(`/proc/${pid}/cmdline`).catch(() => undefined);
+  if (!postCommand(words).interrupts && title?.startsWith('nginx: master')) {
+    const { prepareNginxReload } = await import('./verify-nginx-reload');
+    const verify = await prepareNginxReload(pid, machine.files);
+    return verify && (() => verify().then(() => []));
+  }
+  return () => verifyRunning(name, restarts, words, machine);
+}
+
+async function verifyRunning(
+  name: string,
+  restartsBefore: number,
+  words: readonly string[],
+  machine: MachineView,
+): ReturnType<Verification> {
+  const isRestart = postCommand(words).interrupts === true;
+  const after = await settledFacts(name, isRestart ? 0 : restartsBefore, machine);
+  if (after?.process === undefined) return [{ name }];
+  // A service that was already restarted automatically may exit by design.
+  const restarts = restartsBefore === 0 ? after.process.restarts : undefined;
+  // systemd counts the exit on an unhandled SIGHUP as a success.
+  const hasStopped = after.runs === 'inactive' && reloadedServices(words).includes(name);
+  if (!hasFailed(after) && !hasStopped && (restarts ?? 0) < 2) return [{ name, restarts }];
+  const action = isRestart ? 'restart' : 'reload';
+  const message = `service ${name} exited after its ${action} (see "journalctl -u ${name}")`;
+  throw new ServiceCrash(message, [name]);
+}
+
+/** The status once the service has had time to start, including one automatic restart. */
+async function settledFacts(
+  name: string,
+  restarts: number,
+  machine: MachineView,
+): Promise<ServiceFacts | undefined> {
+  const read = (): Promise<ServiceFacts | undefined> =>
+    sleep(SETTLE_MS).then(() => machine.service(name).catch(() => undefined));
+  let facts = await read();
+  for (let leftMs = RETRY_WAIT_MS; leftMs > 0; leftMs -= SETTLE_MS) {
+    if (!facts?.isRestarting || facts.process?.restarts !== restarts) break;
+    facts = await read();
+  }
+  return facts?.process?.restarts === restarts + 1 ? read() : facts;
+}

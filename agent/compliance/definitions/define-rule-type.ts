@@ -1,0 +1,68 @@
+import type { z } from 'zod';
+import { AppError } from '@/common/base/errors';
+import type { Difference } from '@/common/compliance/compliance';
+import type { MachineView } from '../inspection/machine-view';
+import type { Change } from '../planning/change';
+
+/** How the host differs from a rule, and the changes that would remediate it. */
+export interface Finding {
+  /** Empty if compliant. */
+  readonly differences: readonly Difference[];
+  /** In execution order; empty if no remediation is known. */
+  readonly changes: readonly Change[];
+  /** Why there is no change for a difference. */
+  readonly remark?: string;
+}
+
+export interface RuleType<Parameters = unknown> {
+  /** The type's name in pack files and of its source file, such as `file-rights`. */
+  readonly name: string;
+  /** Its name in the original OpsBro, if different. */
+  readonly originalName?: string;
+  /** The desired state, in one sentence. */
+  readonly summary: string;
+  /** Other types report an error on Windows. */
+  readonly supportsWindows?: true;
+  /** The documentation is generated from each parameter's description. */
+  readonly parameters: z.ZodType<Parameters>;
+  /** A path that the rule could not create if a directory with files were there. */
+  reserves?(wanted: Parameters): string | undefined;
+  /**
+   * Inspects the host read-only and proposes changes.
+   * @throws {AppError} if the state cannot be determined
+   */
+  inspect(wanted: Parameters, machine: MachineView): Promise<Finding>;
+}
+
+/** Defines a rule type in one file: its parameters and its inspection. */
+export function defineRuleType<Parameters>(type: RuleType<Parameters>): RuleType {
+  // Callers of `inspect` have parsed the parameters with this schema.
+  return {
+    ...type,
+    inspect: (wanted, machine) =>
+      machine.windows === undefined || type.supportsWindows
+        ? type.inspect(wanted as Parameters, machine)
+        : Promise.reject(
+            new AppError('INVALID', `${type.name} rules are not supported on Windows`),
+          ),
+  };
+}
+
+export const COMPLIANT: Finding = { differences: [], changes: [] };
+
+export const OVERRIDDEN = 'a line that this rule does not manage takes effect; edit it manually';
+
+/** Drift that an operator has to remediate. */
+export function manualFinding(differences: readonly Difference[], remark = OVERRIDDEN): Finding {
+  return differences.length === 0 ? COMPLIANT : { differences, changes: [], remark };
+}
+
+/** Combines the differences and changes of several findings. */
+export function joinFindings(findings: readonly Finding[]): Finding {
+  const remark = findings.find((each) => each.remark !== undefined)?.remark;
+  return {
+    differences: findings.flatMap(({ differences }) => differences),
+    changes: findings.flatMap(({ changes }) => changes),
+    ...(remark === undefined ? {} : { remark }),
+  };
+}

@@ -1,0 +1,161 @@
+import { schemaError } from '@/agent/packs/schema-error';
+import { AppError } from '@/common/base/errors';
+import type { EvaluationContext } from '@/common/expression/frame';
+import type { Program } from '@/common/expression/program';
+import type { RootScope } from '@/common/expression/scope';
+import { isTrue, Missing } from '@/common/expression/values';
+import { contextOfCheck } from '@/common/monitoring/evaluate-check';
+import { failureText, outcome, type RuleOutcome } from '../planning/rule-outcome';
+import type { CompiledEnvironment, CompiledRule } from './compiled-rules';
+import type { RuleType } from './define-rule-type';
+import { itemScopes, requireDistinctFiles } from './for-each';
+import type { RuleSecrets } from './rule-secrets';
+
+/** A rule's desired state on this host. */
+export interface ResolvedRule {
+  /** The parameters for the rule type, once per item of `for_each`. */
+  readonly items: readonly unknown[];
+  readonly postCommands: readonly (readonly string[])[];
+  /** The first item that could not be resolved. The others are still applied. */
+  readonly skipped?: Unresolved | undefined;
+}
+
+/** The result of a rule without a desired state. */
+export interface Unresolved {
+  readonly result: RuleOutcome;
+  /** The rule applies, but one of its values is unknown. */
+  readonly lacksValue?: boolean;
+}
+
+export interface ResolveContext {
+  readonly secrets: RuleSecrets;
+  readonly surroundings: (roots: Readonly<Record<string, RootScope>>) => EvaluationContext;
+}
+
+type Resolution = ResolvedRule | Unresolved;
+
+/** Evaluates a rule's conditions and parameters. */
+export async function resolveRule(
+  rule: CompiledRule,
+  context: ResolveContext,
+): Promise<Resolution> {
+  try {
+    if (rule.forEach !== undefined) return await resolveItems(rule, rule.forEach, context);
+    return fixedOf(rule) ?? (await resolveItem(rule, {}, context));
+  } catch (error) {
+    return { result: outcome('error', failureText(error)) };
+  }
+}
+
+async function resolveItems(
+  rule: CompiledRule,
+  list: Program,
+  context: ResolveContext,
+): Promise<Resolution> {
+  const scopes = itemScopes(await list.resolve(context.surroundings({})));
+  if (scopes instanceof Missing) return lacking(scopes);
+  const all: Resolution[] = [];
+  for (const scope of scopes) all.push(await resolveListed(rule, scope, context));
+  const resolved = all.filter((one) => 'items' in one);
+  const skipped = all
+    .filter((one) => 'result' in one)
+    .find(({ result }) => result.state !== 'not-eligible');
+  if (resolved.length === 0)
+    return skipped ?? notApplicable(false, 'no item of for_each applies here');
+  const items = resolved.flatMap((one) => one.items);
+  const postCommands = [...new Set(resolved.flatMap((one) => one.postCommands))];
+  requireDistinctFiles(rule.type, items);
+  // Items with a command are one change.
+  return skipped !== undefined && postCommands.length > 0
+    ? skipped
+    : { items, postCommands, skipped };
+}
+
+/** A field that an item lacks is an error, because waiting does not supply it. */
+async function resolveListed(
+  rule: CompiledRule,
+  [name, scope]: readonly [string, RootScope],
+  context: ResolveContext,
+): Promise<Resolution> {
+  const absent: string[] = [];
+  const lookup: RootScope['lookup'] = (path) => {
+    const value = scope.lookup(path);
+    if (value instanceof Missing) absent.push(value.reason);
+    return value;
+  };
+  const one = await resolveItem(rule, { item: { ...scope, lookup } }, context).catch(
+    (error: unknown) => ({ result: outcome('error', failureText(error)) }),
+  );
+  if ('items' in one) return one;
+  const { state, reason } = one.result;
+  const lacksField = absent.some((each) => reason.includes(each));
+  return { ...one, result: outcome(lacksField ? 'error' : state, `item ${name}: ${reason}`) };
+}
+
+async function resolveItem(
+  rule: CompiledRule,
+  roots: Readonly<Record<string, RootScope>>,
+  { surroundings, secrets }: ResolveContext,
+): Promise<Resolution> {
+  const around = await contextOfCheck(rule, (variables) => surroundings({ ...roots, variables }));
+  const ifRule = await holds(rule.condition, around);
+  if (ifRule !== true) return notApplicable(ifRule, `${rule.condition?.text} is not true here`);
+  const environment = await environmentOf(rule, around);
+  if (environment === undefined || environment instanceof Missing) {
+    return notApplicable(environment ?? false, 'no matching environment');
+  }
+  const filled = await secrets.fill(rule.type.name, environment.parameters, around);
+  if (filled instanceof Missing) return lacking(filled);
+  const { postCommands, wanted = wantedOf(rule.type, filled, secrets.needed.size > 0) } =
+    environment;
+  return { postCommands, items: [wanted] };
+}
+
+/** Most rules have a constant desired state and need no expression evaluation. */
+function fixedOf({ condition, environments: [first] }: CompiledRule): ResolvedRule | undefined {
+  if (condition !== null || first?.condition !== null || first.wanted === undefined)
+    return undefined;
+  return { postCommands: first.postCommands, items: [first.wanted] };
+}
+
+/** The first matching environment; missing if that cannot be determined. */
+async function environmentOf(
+  { environments }: CompiledRule,
+  around: EvaluationContext,
+): Promise<CompiledEnvironment | Missing | undefined> {
+  for (const environment of environments) {
+    const isThis = await holds(environment.condition, around);
+    if (isThis instanceof Missing) return isThis;
+    if (isThis) return environment;
+  }
+  return undefined;
+}
+
+export async function holds(
+  condition: Program | null,
+  around: EvaluationContext,
+): Promise<boolean | Missing> {
+  if (condition === null) return true;
+  const value = await condition.resolve(around);
+  return value instanceof Missing ? value : isTrue(value);
+}
+
+/** @throws {AppError} INVALID if the resolved parameters do not match the schema */
+function wantedOf(type: RuleType, filled: unknown, hasSecret: boolean): unknown {
+  const read = type.parameters.safeParse(filled);
+  if (read.success) return read.data;
+  // The usual message quotes the value.
+  const fault = hasSecret
+    ? read.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`)[0]
+    : schemaError(type.parameters, filled, () => 'parameters', type.name);
+  throw new AppError('INVALID', fault ?? read.error.message);
+}
+
+function lacking({ reason }: Missing): Unresolved {
+  return { result: outcome('unknown', reason), lacksValue: true };
+}
+
+function notApplicable(found: Missing | boolean, reason: string): Unresolved {
+  if (found instanceof Missing) return { result: outcome('unknown', found.reason) };
+  return { result: outcome('not-eligible', reason) };
+}

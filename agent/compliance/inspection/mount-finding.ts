@@ -1,0 +1,166 @@
+import { posix } from 'node:path';
+import type { Difference } from '@/common/compliance/compliance';
+import type { Finding } from '../definitions/define-rule-type';
+import type { FileReader } from '../files/file-reader';
+import type { Change } from '../planning/change';
+import {
+  canonicalMount,
+  canonicalPath,
+  columnsOf,
+  effectiveOptions,
+  unescapeOctal,
+} from './formats/fstab';
+import type { MachineView } from './machine-view';
+import { joinLines, linesOf, textFinding } from './text-finding';
+
+const COMMAND_MS = 60_000;
+
+export interface DesiredMount {
+  readonly point: string;
+  /** `undefined` if nothing should be mounted. */
+  readonly source: MountSource | undefined;
+}
+
+interface MountSource {
+  /** `/dev/sdb1`, `UUID=…`, `nas:/export`. */
+  readonly device: string;
+  readonly type: string;
+  readonly options: string;
+}
+
+/** A mount point's drift, both live and in fstab. */
+export async function mountFinding(
+  { point: path, source }: DesiredMount,
+  machine: MachineView,
+): Promise<Finding> {
+  const point = canonicalPath(path);
+  // Read PID 1's mounts, because an agent in a systemd sandbox sees different ones.
+  const mounts = linesOf((await machine.files.text('/proc/1/mounts')) ?? '').map(columnsOf);
+  // The last mount at a mount point hides the earlier ones.
+  const mounted = mounts.findLast(([, at]) => at === point);
+  const wanted = source && [source.device, point, source.type, source.options];
+  const kept = await textFinding({ file: '/etc/fstab' }, machine, (text) =>
+    withMount(text, point, wanted),
+  );
+  const { difference, commands } = await liveFinding({ point, source }, mounted, machine.files);
+  if (difference === undefined) return kept;
+  const probe = { is: 'mount', name: point } as const;
+  const back = source === undefined && { back: ['mount', '--', point], probe };
+  const changes = commands.map((words): Change => {
+    return { is: 'command', object: `mount ${point}`, words, ...back, timeoutMs: COMMAND_MS };
+  });
+  return {
+    differences: [difference, ...kept.differences],
+    changes: [...kept.changes, ...changes],
+  };
+}
+
+interface LiveFinding {
+  readonly difference?: Difference;
+  readonly commands: readonly (readonly string[])[];
+}
+
+/**
+ * The drift of the live mount.
+ * @param mounted the columns of its line in the kernel's table
+ */
+async function liveFinding(
+  { point, source }: DesiredMount,
+  mounted: readonly string[] | undefined,
+  files: FileReader,
+): Promise<LiveFinding> {
+  const [mount, unmount] = [
+    ['mount', '--', point],
+    ['umount', '--', point],
+  ];
+  const differing = (expected: string, found: string, ...commands: string[][]) => {
+    return { difference: { what: point, expected, found }, commands };
+  };
+  if (mounted === undefined) {
+    return source === undefined ? { commands: [] } : differing('mounted', 'not mounted', mount);
+  }
+  if (source === undefined) return differing('not mounted', 'mounted', unmount);
+  const [device = '', , type, options = ''] = mounted;
+  // It is mounted on first access.
+  if (type === 'autofs') return { commands: [] };
+  if (
+    (source.type === 'tmpfs' && type !== 'tmpfs') ||
+    !(await isSameDevice(source, device, files))
+  ) {
+    return differing(`${source.device} mounted`, `${device} mounted`, unmount, mount);
+  }
+  const missing = missingOptions(source.options, options);
+  if (missing.length === 0) return { commands: [] };
+  // mount reads the other options from fstab, which is updated first.
+  const again = ['mount', '-o', 'remount', '--', point];
+  return differing(`mounted with ${missing.join()}`, `mounted with ${options}`, again);
+}
+
+/** A source that the kernel does not list as a device counts as matching. */
+async function isSameDevice(
+  { device, type, options }: MountSource,
+  mounted: string,
+  files: FileReader,
+): Promise<boolean> {
+  // The kernel may list any device of a multi-device file system, and sometimes `/dev/root` for the
+  // root.
+  if (type === 'btrfs' || mounted === '/dev/root') return true;
+  if (options.split(',').some((option) => option === 'bind' || option === 'rbind')) return true;
+  if (device.includes(':')) return canonicalPath(unescapeOctal(device)) === canonicalPath(mounted);
+  const [, tag = '', value = ''] = /^((?:PART)?(?:UUID|LABEL))="?([^"]+)"?$/.exec(device) ?? [];
+  const path = tag === '' ? device : `/dev/disk/by-${tag.toLowerCase()}/${value}`;
+  if (!path.startsWith('/dev/')) return true;
+  const wanted = await deviceOf(path, files);
+  // The device cannot be identified without its link.
+  if (tag !== '' && wanted === path) return true;
+  return wanted === (await deviceOf(mounted, files));
+}
+
+/** `/dev/mapper/root` and `/dev/disk/by-uuid/…` are links to the device. */
+async function deviceOf(path: string, files: FileReader): Promise<string> {
+  const target = path.startsWith('/') ? await files.link(path) : undefined;
+  return target === undefined ? path : posix.resolve(posix.dirname(path), target);
+}
+
+function withMount(text: string, point: string, wanted: readonly string[] | undefined): string {
+  const lines = linesOf(text);
+  const found = lines.filter((line) => columnsOf(line)[1] === point);
+  const isRight =
+    wanted === undefined
+      ? found.length === 0
+      : found.length === 1 && canonicalMount(found[0] ?? '') === canonicalMount(wanted.join(' '));
+  if (isRight) return text;
+  const others = lines.filter((line) => !found.includes(line));
+  if (wanted === undefined) return joinLines(others);
+  // Replace in place, because nested mounts must follow it. fsck uses the last column.
+  const [first] = found;
+  const [dump = '0', pass = '0'] = columnsOf(first?.replace(/\s#.*/, '') ?? '').slice(4);
+  const at = first === undefined ? lines.length : lines.indexOf(first);
+  return joinLines(others.toSpliced(at, 0, [...wanted, dump, pass].join(' ')));
+}
+
+/**
+ * The options that the kernel reports for a mount point. Other fstab(5) options are not compared.
+ */
+const FLAGS = ['ro', 'nosuid', 'nodev', 'noexec', 'noatime', 'nodiratime'];
+const OPPOSITES: Readonly<Record<string, string>> = {
+  rw: 'ro',
+  suid: 'nosuid',
+  dev: 'nodev',
+  exec: 'noexec',
+};
+
+/**
+ * The desired options that a mount lacks. Only explicit options are compared, so `defaults` does
+ * not remount a file system that the kernel made read-only after an error.
+ * @param wanted in fstab(5) format
+ * @param mounted as in `/proc/1/mounts`
+ */
+function missingOptions(wanted: string, mounted: string): readonly string[] {
+  const has = mounted.split(',');
+  return effectiveOptions(wanted).filter((option) => {
+    if (FLAGS.includes(option)) return !has.includes(option);
+    const opposite = OPPOSITES[option];
+    return opposite !== undefined && has.includes(opposite);
+  });
+}

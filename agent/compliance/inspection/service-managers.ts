@@ -1,0 +1,199 @@
+import type { PluginExit } from '@/agent/platform/plugin-process';
+import { AppError } from '@/common/base/errors';
+import type { FileReader } from '../files/file-reader';
+
+/** A service's status, independent of the init system. */
+export interface ServiceFacts {
+  readonly isThere: boolean;
+  readonly isRunning: boolean;
+  readonly isEnabled: boolean;
+  /** The unit's own name, if it was looked up by an alias. */
+  readonly realName?: string | undefined;
+  /** It is enabled only until a reboot, or only some of its sockets and timers are. */
+  readonly isPartlyEnabled?: boolean;
+  /** It exited and is being restarted, so it is neither running nor stopped. */
+  readonly isRestarting?: boolean;
+  /** Known only to systemd. `pid` is 0 without a main process, and `result` is why the last one ended. */
+  readonly process?: { readonly pid: number; readonly restarts: number; readonly result: string };
+  /** Set for a unit that cannot be enabled or disabled: the units that start it, if any. */
+  readonly startedBy?: string | undefined;
+  /** The service manager's own term, such as `failed` or `masked`. */
+  readonly runs: string;
+  readonly starts: string;
+  readonly manager: ServiceManager;
+}
+
+export type ServiceVerb = 'start' | 'stop' | 'enable' | 'disable';
+
+interface ServiceSight {
+  readonly files: FileReader;
+  /** Runs a read-only command. */
+  readonly ask: (words: readonly string[]) => Promise<PluginExit>;
+}
+
+/** A service manager, detected by the state that it creates at boot. */
+export interface ServiceManager {
+  readonly name: string;
+  readonly sign: string;
+  /** @throws {AppError} INVALID if the manager cannot be queried */
+  facts(name: string, sight: ServiceSight): Promise<ServiceFacts>;
+  /** The command lines for an action, in order. */
+  commands(verb: ServiceVerb, name: string): readonly (readonly string[])[];
+}
+
+const ENABLED = /^(?:enabled|static|alias)$/;
+const PROPERTIES =
+  '--property=Id,LoadState,ActiveState,SubState,NRestarts,MainPID,Result,UnitFileState,SourcePath,WantedBy,RequiredBy,TriggeredBy';
+
+const systemd: ServiceManager = {
+  name: 'systemd',
+  sign: '/run/systemd/system',
+  async facts(name, { ask }) {
+    const unit = /\.[a-z]+$/.test(name) ? name : `${name}.service`;
+    const text = await systemctl(['show', PROPERTIES], unit, ask);
+    const [, id = unit] = /^Id=(.+)$/m.exec(text) ?? [];
+    const facts = { ...unitFacts(text), realName: id === unit ? undefined : id };
+    return facts.starts === 'indirect' ? { ...facts, ...(await indirectFacts(id, ask)) } : facts;
+  },
+  commands: (verb, name) => [['systemctl', verb, '--', name]],
+};
+
+async function systemctl(
+  words: readonly string[],
+  unit: string,
+  ask: ServiceSight['ask'],
+): Promise<string> {
+  const end = await ask(['systemctl', ...words, '--', unit]);
+  if (end.is === 'ended' && end.code === 0) return end.stdout;
+  const reason = end.is === 'failed' ? end.reason : end.stderr.trim();
+  throw new AppError('INVALID', `systemctl ${words[0]} ${unit} failed: ${reason}`);
+}
+
+/** An indirect unit is enabled through the units in its `Also=`, such as its socket. */
+async function indirectFacts(
+  unit: string,
+  ask: ServiceSight['ask'],
+): Promise<Partial<ServiceFacts>> {
+  const stem = unit.replace(/\.\w+$/, '');
+  const [prefix, instance = ''] = stem.split('@');
+  const specifiers: Record<string, string | undefined> = {
+    '%N': stem,
+    '%p': prefix,
+    '%i': instance,
+  };
+  const text = (await systemctl(['cat'], unit, ask))
+    .replaceAll('\\\n', ' ')
+    .replace(/%./g, (token) => specifiers[token] ?? token);
+  const others = [...text.matchAll(/^\s*Also\s*=(.*)/gm)].flatMap(
+    ([, list]) => list?.match(/\S+/g) ?? [],
+  );
+  const states: (readonly [unit: string, state: string])[] = [];
+  for (const other of others) {
+    const { starts } = unitFacts(await systemctl(['show', PROPERTIES], other, ask));
+    if (/^(?:enabled|disabled)/.test(starts)) states.push([other, starts]);
+  }
+  if (states.length === 0) return {};
+  return {
+    isEnabled: states.every(([, state]) => state === 'enabled'),
+    isPartlyEnabled: states.some(([, state]) => state === 'enabled'),
+    starts: `indirect (${states.map((pair) => pair.join(' is ')).join(', ')})`,
+  };
+}
+
+/** @param text the output of `systemctl show`, one property per line */
+export function unitFacts(text: string): ServiceFacts {
+  const of = (property: string) => new RegExp(`^${property}=(.*)$`, 'm').exec(text)?.[1] ?? '';
+  const [runs, starts] = [of('ActiveState'), of('UnitFileState')];
+  const isRestarting =
+    runs === 'activating' &&
+    (of('SubState').includes('auto-restart') || Number(of('NRestarts')) > 0);
+  const startedBy = `${of('WantedBy')} ${of('RequiredBy')}`.trim();
+  const isStarted = `${startedBy}${of('TriggeredBy')}` !== '';
+  // Of generated units, systemctl can enable and disable only System V scripts.
+  const isFixed =
+    starts === 'static' || (starts === 'generated' && !of('SourcePath').includes('/init.d/'));
+  return {
+    isThere: of('LoadState') !== 'not-found',
+    isRestarting,
+    process: {
+      pid: Number(of('MainPID')),
+      restarts: Number(of('NRestarts')),
+      result: of('Result'),
+    },
+    isRunning: !isRestarting && ['active', 'activating', 'reloading'].includes(runs),
+    isEnabled: ['generated', 'indirect'].includes(starts) ? isStarted : ENABLED.test(starts),
+    isPartlyEnabled: starts === 'enabled-runtime',
+    startedBy: isFixed ? startedBy : undefined,
+    runs: isRestarting ? 'restarting' : runs,
+    starts,
+    manager: systemd,
+  };
+}
+
+function factsOf(
+  manager: ServiceManager,
+  [isThere, isRunning, isEnabled]: readonly [boolean, boolean, boolean],
+): ServiceFacts {
+  const runs = isRunning ? 'active' : 'inactive';
+  return {
+    isThere,
+    isRunning,
+    isEnabled,
+    runs,
+    starts: isEnabled ? 'enabled' : 'disabled',
+    manager,
+  };
+}
+
+const openrc: ServiceManager = {
+  name: 'OpenRC',
+  sign: '/run/openrc/softlevel',
+  async facts(name, { files }) {
+    const has = async (path: string) => (await files.facts(path)) !== undefined;
+    return factsOf(openrc, [
+      await has(`/etc/init.d/${name}`),
+      await has(`/run/openrc/started/${name}`),
+      await has(`/etc/runlevels/default/${name}`),
+    ]);
+  },
+  commands(verb, name) {
+    if (verb === 'enable') return [['rc-update', 'add', name, 'default']];
+    if (verb === 'disable') return [['rc-update', 'delete', name, 'default']];
+    return [['rc-service', name, verb]];
+  },
+};
+
+const init: ServiceManager = {
+  name: 'System V init',
+  sign: '/etc/init.d',
+  async facts(name, { files, ask }) {
+    const isThere = (await files.facts(`/etc/init.d/${name}`)) !== undefined;
+    const starts = await Promise.all(
+      ['2', '3', '4', '5'].map((level) => files.names(`/etc/rc${level}.d`)),
+    );
+    const isEnabled = starts.flat().some((link) => /^S\d\d/.test(link) && link.slice(3) === name);
+    // LSB init scripts report status by exit code: 0 means running.
+    const end = isThere ? await ask([`/etc/init.d/${name}`, 'status']) : undefined;
+    // A script that cannot be executed belongs to a disabled service.
+    if (end?.is === 'failed' && !/EACCES|ENOENT/.test(end.reason))
+      throw new AppError('INVALID', `/etc/init.d/${name} status failed: ${end.reason}`);
+    const isRunning = end?.is === 'ended' && end.code === 0;
+    return factsOf(init, [isThere, isRunning, isEnabled]);
+  },
+  commands(verb, name) {
+    if (verb === 'start' || verb === 'stop') return [[`/etc/init.d/${name}`, verb]];
+    // A service that was never enabled has no links to enable yet.
+    const links = verb === 'enable' ? [['update-rc.d', name, 'defaults']] : [];
+    return [...links, ['update-rc.d', name, verb]];
+  },
+};
+
+/** Debian also has System V scripts under systemd, so System V is tried last. */
+const MANAGERS = [systemd, openrc, init];
+
+export async function findServiceManager(files: FileReader): Promise<ServiceManager | undefined> {
+  for (const manager of MANAGERS) {
+    if ((await files.facts(manager.sign)) !== undefined) return manager;
+  }
+  return undefined;
+}

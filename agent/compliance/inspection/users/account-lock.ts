@@ -1,0 +1,36 @@
+import { DAY_MS } from '@/common/base/duration';
+import { systemClock } from '@/common/node/system-clock';
+import { COMPLIANT, type Finding } from '../../definitions/define-rule-type';
+import type { FileReader } from '../../files/file-reader';
+import { linesOf } from '../text-finding';
+import { userCommand } from './user-command';
+
+/** A locked password alone still allows SSH keys, sudo and cron; see usermod(8). */
+export const EXPIRE: readonly string[] = ['--expiredate', '1'];
+
+export async function lockFinding(
+  name: string,
+  locked: boolean,
+  files: FileReader,
+): Promise<Finding> {
+  const line = linesOf((await files.text('/etc/shadow')) ?? '').find((each) =>
+    each.startsWith(`${name}:`),
+  );
+  const { 1: password = '', 7: expiry = '' } = line?.split(':') ?? [];
+  const isExpired = /^\d+$/.test(expiry) && Number(expiry) * DAY_MS <= systemClock.wallMs();
+  const finding = (expected: string, found: string, options: readonly string[]): Finding => ({
+    differences: [{ what: `account of user ${name}`, expected, found }],
+    changes: [userCommand(name, ['usermod', ...options, '--', name])],
+  });
+  if (locked) {
+    // Some programs read an expiry date of 0 as "never".
+    const isLocked = isExpired && Number(expiry) > 0 && /^[!*]/.test(password);
+    return isLocked ? COMPLIANT : finding('locked', 'not locked', ['--lock', ...EXPIRE]);
+  }
+  // "!" without a hash is an account that has no password.
+  const options = [
+    ...(/^!+[^!*]/.test(password) ? ['--unlock'] : []),
+    ...(isExpired ? ['--expiredate', '-1'] : []),
+  ];
+  return options.length === 0 ? COMPLIANT : finding('not locked', 'locked', options);
+}

@@ -1,0 +1,40 @@
+import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
+import type { Clock } from '@/common/base/clock';
+import type { Enforcer } from '../applying/enforcer';
+import type { FollowUps } from '../applying/follow-ups';
+import type { PendingCommands } from '../applying/pending-commands';
+import type { StepStates } from '../applying/step-states';
+import type { WaiverOf } from '../definitions/loaded-rules';
+import type { MachineView } from '../inspection/machine-view';
+import type { ChangeBudget } from '../safeguards/change-budget';
+import type { PauseSwitch } from '../safeguards/pause-switch';
+import type { RemediationSlot } from '../safeguards/remediation-slot';
+import type { RuleKind } from './file-order';
+
+/** What rules and generators store separately, because their IDs can be equal. */
+export interface KindState {
+  readonly owed: PendingCommands;
+  readonly followUps: FollowUps;
+  readonly waiverOf: WaiverOf;
+}
+
+export interface PassDeps {
+  readonly clock: Clock;
+  readonly evaluator: Pick<Evaluator, 'surroundings'>;
+  readonly machine: MachineView;
+  /** The file system root. */
+  readonly root: string;
+  readonly enforcer: Pick<
+    Enforcer,
+    'make' | 'refusal' | 'ran' | 'restore' | 'unrestored' | 'absorb' | 'startAgain'
+  >;
+  readonly budget: ChangeBudget;
+  readonly pause: Pick<PauseSwitch, 'reason' | 'isExempt'>;
+  readonly turn: Pick<RemediationSlot, 'waitMs' | 'staggerMs' | 'take'>;
+  readonly states: StepStates;
+  readonly kinds: Readonly<Record<RuleKind, KindState>>;
+  /** Whether the agent is stopping. */
+  readonly isStopped: () => boolean;
+  /** Disables enforcement, regardless of each file's mode. */
+  readonly auditOnly?: boolean;
+}

@@ -1,0 +1,134 @@
+import { grouped } from '@/common/base/grouped';
+import { Missing } from '@/common/expression/values';
+import type { LoadedRules } from '../definitions/loaded-rules';
+import {
+  holds,
+  type ResolvedRule,
+  resolveRule,
+  type Unresolved,
+} from '../definitions/resolve-rule';
+import { secretValues, withoutSecrets } from '../definitions/rule-secrets';
+import { RunView } from '../inspection/run-view';
+import type { FilePlace } from './file-order';
+import type { PassDeps } from './pass-deps';
+import { failureText, outcome } from './rule-outcome';
+import { Step, type StepRequest } from './step';
+
+export interface PlanRequest {
+  readonly files: readonly LoadedRules[];
+  readonly order: ReadonlyMap<string, FilePlace>;
+  /** The key of the file that an operator launched. */
+  readonly launched?: string | undefined;
+  /** The only rule to run, which is then enforced. */
+  readonly fixed?: string | undefined;
+}
+
+/** Each read wakes a thread, and concurrent reads share the wake-up. */
+const INSPECTION_CONCURRENCY = 8;
+
+/** The steps of a pass, in order, and the view of the host through which they are inspected. */
+export class Plan implements AsyncDisposable {
+  readonly deps: PassDeps;
+  readonly order: PlanRequest['order'];
+  steps: readonly Step[];
+  readonly #views = new Map<LoadedRules, RunView>();
+  readonly #conditions = new Map<LoadedRules, Promise<Unresolved | undefined>>();
+
+  constructor({ files, order, launched, fixed }: PlanRequest, deps: PassDeps) {
+    this.deps = deps;
+    this.order = order;
+    const keys = [...order.keys()];
+    const manual: StepRequest = fixed === undefined ? 'launch' : 'fix';
+    this.steps = files
+      .toSorted((a, b) => keys.indexOf(a.key) - keys.indexOf(b.key))
+      .flatMap((file) =>
+        file.compiled.rules
+          .filter(({ definition: { name } }) => name === (fixed ?? name))
+          .map((rule) => new Step(file, rule, file.key === launched ? manual : 'schedule', deps)),
+      );
+  }
+
+  /** Resolves all steps before it inspects any, so that they see the same cluster data. */
+  async inspect(): Promise<void> {
+    const { steps } = this;
+    await Promise.all(steps.map(async (step) => step.setResolution(await this.#resolve(step))));
+    for (let at = 0; at < steps.length; at += INSPECTION_CONCURRENCY) {
+      for (const view of this.#views.values()) await view.refresh();
+      const some = steps.slice(at, at + INSPECTION_CONCURRENCY);
+      const inspections = [...grouped(some, (step) => this.viewOf(step))].flatMap(([view, own]) => {
+        const shared = view.forBatch();
+        return own.map((step) => step.inspect(shared));
+      });
+      await Promise.all(inspections);
+    }
+  }
+
+  /** Inspects a step again. One that shares a command keeps the values that its partners saw. */
+  async refresh(step: Step): Promise<void> {
+    const found = await this.#resolve(step);
+    const hasPartner = this.steps.some((other) => other.isOpen && step.sharesCommand(other));
+    if (!hasPartner || step.resolved === undefined || 'result' in found) step.setResolution(found);
+    await step.inspect(this.viewOf(step));
+  }
+
+  /** Call before the host changes. A file that has begun stays applicable. */
+  async invalidate(): Promise<void> {
+    for (const step of this.steps) step.isStale = true;
+    for (const file of this.#conditions.keys()) {
+      const hasBegun = this.steps.some((step) => step.file === file && step.isVisited);
+      if (!hasBegun) this.#conditions.delete(file);
+    }
+    await this[Symbol.asyncDispose]();
+  }
+
+  /** The text of a failed change. A validator or a service may quote a file with a secret. */
+  failureText(error: unknown): string {
+    return withoutSecrets(
+      failureText(error),
+      this.steps.flatMap(({ file }) => secretValues(file.pack)),
+    );
+  }
+
+  viewOf({ file }: Step): RunView {
+    const reservedPaths = (): string[] =>
+      this.steps
+        .filter((step) => step.isEnforced || step.file === file)
+        .flatMap((step) => step.reservedPaths);
+    const view =
+      this.#views.get(file) ?? new RunView({ ...this.deps, looked: file.looked, reservedPaths });
+    this.#views.set(file, view);
+    return view;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const view of this.#views.values()) await view.forget();
+  }
+
+  async #resolve({ file, rule, secrets }: Step): Promise<ResolvedRule | Unresolved> {
+    const condition = this.#conditions.get(file) ?? this.#whyNotApplicable(file);
+    this.#conditions.set(file, condition);
+    const { parameters } = file;
+    return (
+      (await condition) ??
+      resolveRule(rule, {
+        secrets,
+        surroundings: (roots) => this.deps.evaluator.surroundings({ ...roots, parameters }),
+      })
+    );
+  }
+
+  async #whyNotApplicable(file: LoadedRules): Promise<Unresolved | undefined> {
+    const { compiled, parameters, isLaunched, key } = file;
+    try {
+      const around = this.deps.evaluator.surroundings({ parameters });
+      const found = isLaunched || (await holds(compiled.condition, around));
+      if (found instanceof Missing) return { result: outcome('unknown', found.reason) };
+      if (!found)
+        return { result: outcome('not-eligible', `${compiled.condition?.text} is not true here`) };
+    } catch (error) {
+      return { result: outcome('error', failureText(error)) };
+    }
+    const error = this.order.get(key)?.error;
+    return error === undefined ? undefined : { result: outcome('error', error) };
+  }
+}

@@ -1,0 +1,243 @@
+import { isDeepStrictEqual } from 'node:util';
+import { hashOfText } from '@/common/node/text-hash';
+import type { Commands } from '../applying/pending-commands';
+import type { Failure } from '../applying/step-states';
+import type { CompiledRule } from '../definitions/compiled-rules';
+import { type Finding, joinFindings } from '../definitions/define-rule-type';
+import type { LoadedRules } from '../definitions/loaded-rules';
+import type { ResolvedRule, Unresolved } from '../definitions/resolve-rule';
+import { RuleSecrets } from '../definitions/rule-secrets';
+import type { MachineView } from '../inspection/machine-view';
+import type { ChangeAuthor } from '../safeguards/remediation-loops';
+import type { Change } from './change';
+import type { KindState, PassDeps } from './pass-deps';
+import { consumersOf } from './post-command';
+import { failureText, type Hold, outcome, type RuleOutcome } from './rule-outcome';
+
+/** `launch` runs a file at an operator's request. `fix` also enforces an audit-only rule. */
+export type StepRequest = 'schedule' | 'launch' | 'fix';
+
+const OWED = 'a post-change command is pending, but the rules are now audit-only';
+
+export function stepKey({ key }: LoadedRules, { definition }: CompiledRule): string {
+  return `${key}: ${definition.name}`;
+}
+
+export function definitionMark({ settingsMark }: LoadedRules, { version }: CompiledRule): string {
+  return `${version} ${settingsMark}`;
+}
+
+export function ruleConsumers({ environments }: CompiledRule): readonly string[] {
+  return environments.flatMap(({ postCommands }) => postCommands.flatMap(consumersOf));
+}
+
+/** One rule or generator in one pass. */
+export class Step {
+  readonly file: LoadedRules;
+  readonly rule: CompiledRule;
+  readonly key: string;
+  readonly isEnforced: boolean;
+  /** Why the rule is only audited although its file enforces it. */
+  readonly waiver: string | undefined;
+  readonly isManual: boolean;
+  /** Its definition has changed, and the host has not complied since. */
+  readonly isChanged: boolean;
+  readonly stores: KindState;
+  resolved: ResolvedRule | undefined;
+  lacksValue = false;
+  readonly secrets: RuleSecrets;
+  /** What the last inspection proposed. */
+  planned: readonly Change[] = [];
+  result: RuleOutcome = outcome('pending');
+  /** The other step that blocks it. */
+  cause: Step | undefined;
+  /** The pass has reached it. */
+  isVisited = false;
+  /** The host has changed since its inspection. */
+  isStale = false;
+  /** What this pass changed for it, and the IDs of those changes and its commands. */
+  readonly applied: Change[] = [];
+  readonly changeIds: string[] = [];
+  readonly #deps: PassDeps;
+  readonly #journalName: string;
+  #author: ChangeAuthor | undefined;
+  #consumers: readonly string[] | undefined;
+
+  constructor(file: LoadedRules, rule: CompiledRule, request: StepRequest, deps: PassDeps) {
+    const { id } = file.compiled;
+    this.file = file;
+    this.rule = rule;
+    this.secrets = new RuleSecrets(file.pack);
+    this.key = stepKey(file, rule);
+    this.stores = deps.kinds[file.kind];
+    this.#deps = deps;
+    this.#journalName = `${id}: ${rule.definition.name}`;
+    const mode = file.modeOf(rule.definition.name);
+    const isAudit = deps.auditOnly === true || (mode === 'audit' && request !== 'fix');
+    this.waiver = isAudit ? undefined : this.stores.waiverOf(id, rule.definition.name);
+    this.isEnforced = !isAudit && this.waiver === undefined;
+    this.isManual = request !== 'schedule';
+    this.isChanged =
+      this.isEnforced && deps.states.of(this.key).settled !== definitionMark(file, rule);
+  }
+
+  get pack(): string {
+    return this.file.pack.name;
+  }
+
+  /** The desired state may track the cluster, so only repeating the same content counts as a loop. */
+  get author(): ChangeAuthor {
+    const items = this.resolved?.items ?? [];
+    this.#author ??= {
+      rule: this.#journalName,
+      version: `${this.rule.version} ${hashOfText(JSON.stringify(items.length === 1 ? items[0] : items))}`,
+    };
+    return this.#author;
+  }
+
+  get commands(): Commands {
+    return this.resolved?.postCommands ?? [];
+  }
+
+  /** Its commands that still have to run. */
+  get owed(): Commands {
+    return this.stores.owed.of(this.#journalName);
+  }
+
+  set owed(commands: Commands) {
+    this.stores.owed.set(this.#journalName, commands);
+  }
+
+  /** The last failure of its current desired state. */
+  get failure(): Failure | undefined {
+    const { failure } = this.#deps.states.of(this.key);
+    return failure !== undefined && failure.version === this.author.version ? failure : undefined;
+  }
+
+  /** It is part of a change whose commands have not succeeded yet. */
+  get isOpen(): boolean {
+    return this.isEnforced && this.#deps.states.of(this.key).open !== undefined;
+  }
+
+  /** The IDs of the file changes that a restore reverts. */
+  get restorable(): string[] {
+    const { open = [], unrestored = [] } = this.#deps.states.of(this.key);
+    return [...new Set([...unrestored, ...open])];
+  }
+
+  get keepsOnFailure(): boolean {
+    return this.rule.definition.keepOnFailure === true;
+  }
+
+  /** Files that a rule's own program has acted on cannot be restored alone. */
+  get keepsFiles(): boolean {
+    return this.keepsOnFailure || this.runsProgram;
+  }
+
+  get isIndependent(): boolean {
+    return this.rule.definition.isIndependent === true;
+  }
+
+  /** It has changes that nothing is known to hold. */
+  get isDue(): boolean {
+    return this.isEnforced && this.result.state === 'drifted' && this.result.hold === undefined;
+  }
+
+  get isCompliant(): boolean {
+    return this.result.state === 'compliant' || this.result.state === 'fixed';
+  }
+
+  /** An operator asked for it, so the budget and the restart limit do not apply. */
+  get isRequested(): boolean {
+    return this.isManual || (this.isChanged && this.failure?.isDisruptive !== true);
+  }
+
+  get runsProgram(): boolean {
+    return this.planned.some((change) => change.is === 'command');
+  }
+
+  get reservedPaths(): string[] {
+    return this.resolved?.items.flatMap((item) => this.rule.type.reserves?.(item) ?? []) ?? [];
+  }
+
+  get startsService(): boolean {
+    const isStart = (item: unknown): boolean => Object(item).running === true;
+    return this.rule.type.name === 'service' && this.resolved?.items.every(isStart) === true;
+  }
+
+  /** Whether the same command or service reads the changes of both. */
+  sharesCommand(other: Step): boolean {
+    if (this.isIndependent || other.isIndependent) return false;
+    this.#consumers ??= ruleConsumers(this.rule);
+    other.#consumers ??= ruleConsumers(other.rule);
+    const isShared = this.#consumers.some((each) => other.#consumers?.includes(each));
+    return other !== this && other.isEnforced && isShared;
+  }
+
+  hasCommand(words: readonly string[]): boolean {
+    return this.commands.some((own) => isDeepStrictEqual(own, words));
+  }
+
+  setResolution(found: ResolvedRule | Unresolved): void {
+    this.#author = undefined;
+    this.resolved = 'items' in found ? found : undefined;
+    this.lacksValue = ('result' in found ? found : found.skipped)?.lacksValue === true;
+    if ('result' in found) this.#setResult(found.result, []);
+  }
+
+  async inspect(machine: MachineView): Promise<void> {
+    this.isStale = false;
+    if (this.resolved === undefined) return;
+    const findings: Finding[] = [];
+    let problem = this.resolved.skipped?.result;
+    for (const at of this.resolved.items.keys()) {
+      try {
+        findings.push(await this.finding(at, machine));
+      } catch (error) {
+        problem ??= outcome('error', failureText(error));
+      }
+    }
+    const finding = joinFindings(findings);
+    // One broken item must not keep the others from changing, such as from revoking a key.
+    const mayContinue = this.isEnforced && finding.changes.length > 0 && this.commands.length === 0;
+    if (problem === undefined || mayContinue) this.#setFinding(finding, problem?.reason);
+    else this.#setResult({ ...problem, differences: finding.differences }, []);
+  }
+
+  #setFinding({ differences, changes, remark }: Finding, problem: string | undefined): void {
+    const note = !this.isEnforced && this.owed.length > 0 ? OWED : '';
+    if (differences.length === 0) this.#setResult(outcome('compliant', note), []);
+    else
+      this.#setResult(
+        { ...outcome('drifted', this.waiver ?? problem ?? remark), differences },
+        changes,
+      );
+  }
+
+  /**
+   * One item's finding. The first includes the rule's pending follow-up commands.
+   * @throws {AppError} if inspection fails
+   */
+  async finding(item: number, machine: MachineView): Promise<Finding> {
+    const { followUps } = this.stores;
+    const found = await this.rule.type.inspect(this.resolved?.items[item], machine);
+    const isPending = item === 0 && followUps.has(this.#journalName);
+    return isPending ? followUps.addedTo(found, this.author) : found;
+  }
+
+  hold({ code, reason }: Hold, state?: RuleOutcome['state']): void {
+    const usual = code === 'failed' ? 'error' : 'drifted';
+    this.result = { ...this.result, state: state ?? usual, reason, hold: code };
+  }
+
+  #setResult(result: RuleOutcome, planned: readonly Change[]): void {
+    const { state } = result;
+    this.planned = planned;
+    this.cause = undefined;
+    this.result = result;
+    if (state === 'error') this.result = { ...result, hold: 'failed' };
+    if (state === 'unknown') this.result = { ...result, hold: 'unknown' };
+    if (state === 'drifted' && (planned.length === 0 || !this.isEnforced))
+      this.result = { ...result, hold: 'manual' };
+  }
+}
