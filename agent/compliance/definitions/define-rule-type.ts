@@ -21,6 +21,8 @@ export interface RuleType<Parameters = unknown> {
   readonly originalName?: string;
   /** The desired state, in one sentence. */
   readonly summary: string;
+  /** What the agent observes before it reports a rule as compliant, for the reference. */
+  readonly proof?: string;
   /** Other types report an error on Windows. */
   readonly supportsWindows?: true;
   /** The documentation is generated from each parameter's description. */
@@ -29,6 +31,7 @@ export interface RuleType<Parameters = unknown> {
   reserves?(wanted: Parameters): string | undefined;
   /**
    * Inspects the host read-only and proposes changes.
+   * @throws {RejectedConfiguration} if the program that reads the configuration rejects it
    * @throws {AppError} if the state cannot be determined
    */
   inspect(wanted: Parameters, machine: MachineView): Promise<Finding>;
@@ -46,6 +49,13 @@ export function defineRuleType<Parameters>(type: RuleType<Parameters>): RuleType
             new AppError('INVALID', `${type.name} rules are not supported on Windows`),
           ),
   };
+}
+
+/** A program rejects its configuration. If a remediation caused that, its files are restored. */
+export class RejectedConfiguration extends AppError {
+  constructor(message: string) {
+    super('INVALID', message);
+  }
 }
 
 export const COMPLIANT: Finding = { differences: [], changes: [] };

@@ -13,12 +13,17 @@ import { type Accounts, readAccounts } from './accounts';
 import { previewChange, type SimulatedChange } from './packages/simulate-change';
 import type { ProviderReader } from './packages/simulated-providers';
 import { createProviderReader } from './packages/virtual-packages';
+import { type AskProgram, cachingAnswers } from './program-answers';
 import { findServiceManager, type ServiceFacts } from './service-managers';
 import { createWindowsMachine, type WindowsMachine } from './windows-machine';
 
 /** The rules' view of the host. It is read-only, so an audit cannot change anything. */
 export interface MachineView {
   readonly files: FileReader;
+  /** The file system root; a temporary directory in tests. */
+  readonly root: string;
+  /** Asks a program for its effective configuration. */
+  readonly ask: AskProgram;
   /** Set only on Windows. */
   readonly windows?: WindowsMachine | undefined;
   /** In a pass: the paths that its rules create, and that must not be directories beforehand. */
@@ -60,6 +65,11 @@ export function createMachineView({
   const windows = isWindows ? createWindowsMachine(ask) : undefined;
   return {
     files,
+    root,
+    ask: cachingAnswers(
+      (words, options) => (options?.isPrivileged ? runPrivileged : run)(words, ASK_MS),
+      () => performance.now(),
+    ),
     windows,
     accounts: () => readAccounts(files),
     packages,

@@ -26,6 +26,8 @@ const RETENTION_MS = 1_000;
  */
 export class RunView implements MachineView, AsyncDisposable {
   readonly files: FileReader;
+  readonly root: string;
+  readonly ask: MachineView['ask'];
   readonly windows: MachineView['windows'];
   readonly provider: MachineView['provider'];
   readonly preview: MachineView['preview'];
@@ -47,6 +49,8 @@ export class RunView implements MachineView, AsyncDisposable {
       createFileReader(root, (path) => this.#folders.hold(path)),
       looked,
     );
+    this.root = root;
+    this.ask = machine.ask;
     this.windows = machine.windows;
     this.provider = machine.provider;
     this.preview = machine.preview;
@@ -71,6 +75,8 @@ export class RunView implements MachineView, AsyncDisposable {
     const { windows, provider, preview, service, firewallChain, reservedPaths } = this;
     return {
       ...{ windows, provider, preview, service, firewallChain, reservedPaths },
+      root: this.root,
+      ask: this.ask,
       files: sharingReads(this.files),
       accounts: () => this.accounts(),
       packages: () => this.packages(),
