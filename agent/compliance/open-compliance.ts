@@ -15,7 +15,7 @@ import { FollowUps } from './applying/follow-ups';
 import { PassQueue } from './applying/pass-queue';
 import { PendingCommands } from './applying/pending-commands';
 import { ChangeJournal } from './applying/restore/change-journal';
-import { StepStates } from './applying/step-states';
+import { StoredSteps } from './applying/stored-steps';
 import { Compliance, type ComplianceDeps, type RuleSource } from './compliance';
 import { compileRules } from './definitions/compiled-rules';
 import { DormantRules } from './definitions/dormant-rules';
@@ -88,7 +88,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     forcePath: join(ownerDirectory, 'force-audit'),
     fleet: () => fleet?.pause(),
   });
-  const states = new StepStates({ log, directory });
+  const states = new StoredSteps({ log, directory });
   const journal = new ChangeJournal(join(directory, 'changes'), { clock, log, open: states });
   const budget = new ChangeBudget({ log, directory, limits: options.limits });
   const enforcer = createEnforcer(options, { directory, machine, pause, run, journal, budget });

@@ -65,12 +65,12 @@ export class Activation {
     const { steps } = this.#plan;
     return this.#runAll((owner) => {
       const [words = []] = owner.owed;
-      if (!owner.isVisited || controlsService(words)) return false;
+      if (!this.#plan.hasReached(owner) || controlsService(words)) return false;
       const isPartner = (other: Step): boolean =>
         owner.sharesCommand(other) && (!hasFailed || other.hasCommand(words));
       const group = [owner, ...steps.filter(isPartner)];
       const isNeeded = group.some((each) => dependsOn(step, each, this.#plan));
-      const isComplete = group.every((each) => each.isVisited && !each.isDue);
+      const isComplete = group.every((each) => this.#plan.hasReached(each) && !each.isDue);
       return isNeeded && (isComplete || isPreparation(words));
     });
   }
@@ -104,7 +104,7 @@ export class Activation {
     for (const step of change) {
       const { hold: code = 'failed', reason } = cause.result;
       const text = `not applied, because ${causeText(step, cause.cause ?? cause)}`;
-      if (step === cause) step.result = { ...step.result, reason: reason + note };
+      if (step === cause) step.hold({ code, reason: reason + note }, step.result.state);
       else step.hold({ code, reason: text + note + independenceHint(step, cause, this.#plan) });
     }
     const needsRecovery = note !== '' && !(await this.#repeat(change));
@@ -148,7 +148,7 @@ export class Activation {
     if (controlsService(words) || !owners.every((owner) => owner.isCompliant)) return;
     for (const step of this.#plan.steps) {
       const isLater = owners.some((owner) => dependsOn(step, owner, this.#plan));
-      if (isLater && step.isVisited && step.isEnforced && !step.hasCommand(words))
+      if (isLater && this.#plan.hasReached(step) && step.isEnforced && !step.hasCommand(words))
         await this.#revisit(step);
     }
   }
@@ -160,7 +160,7 @@ export class Activation {
       const reached = step.commands.length - step.owed.length + (hold === undefined ? 0 : 1);
       if (reached > (this.#attempted.get(step)?.length ?? 0))
         this.#attempted.set(step, step.commands.slice(0, reached));
-      if (hold === undefined) step.result = { ...step.result, state: 'fixed' };
+      if (hold === undefined) step.markActivated();
       else step.hold({ ...hold, reason: `${words.join(' ')} is pending: ${hold.reason}` }, 'error');
     }
     if (hold?.code === 'failed') await this.#rollBack(owners, hold.reason);
@@ -171,8 +171,8 @@ export class Activation {
     const unfinished = steps.find(
       (step) =>
         step.isOpen &&
-        step.isVisited &&
-        step.result.hold &&
+        this.#plan.hasReached(step) &&
+        step.state === 'held' &&
         owners.some((one) => one.sharesCommand(step)),
     );
     if (unfinished !== undefined && !isPreparation(words)) {

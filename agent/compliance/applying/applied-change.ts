@@ -4,13 +4,13 @@ import { changeText, objectOf } from '../planning/change';
 import { changeDiff } from '../planning/change-diff';
 import { isPrivate } from '../planning/is-private';
 import type { JournalEntry } from './restore/change-journal';
-import type { StepStates } from './step-states';
+import type { StoredSteps } from './stored-steps';
 
 /** Describes a journalled change, with its diff. */
 export async function appliedChange(
   entry: JournalEntry,
   files: FileReader,
-  states: Pick<StepStates, 'hasSecret'>,
+  states: Pick<StoredSteps, 'hasSecret'>,
 ): Promise<AppliedChange> {
   const { change } = entry;
   if (states.hasSecret(objectOf(change)))

@@ -26,8 +26,7 @@ export async function applyStep(step: Step, plan: Plan): Promise<void> {
 function setResult(step: Step, holds: readonly Hold[]): void {
   const hold = holds.find(({ code }) => code === 'failed') ?? holds[0];
   if (hold !== undefined) step.hold(hold, hold.code === 'unknown' ? 'unknown' : undefined);
-  else if (step.applied.length > 0) step.result = { ...step.result, state: 'fixed', reason: '' };
-  else step.result = { ...step.result, state: 'compliant', reason: '', differences: [] };
+  else step.markApplied();
 }
 
 function skippedItem({ resolved }: Step): Hold[] {

@@ -1,7 +1,7 @@
 import { MINUTE_MS } from '@/common/base/duration';
 import type { PassDeps } from '../planning/pass-deps';
 import type { Step } from '../planning/step';
-import type { Failure } from './step-states';
+import type { Failure } from './stored-steps';
 
 const FIRST_DELAY_MS = 10_000;
 /** Writing a file or starting a service is cheap to repeat. */

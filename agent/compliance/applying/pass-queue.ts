@@ -247,7 +247,7 @@ export class PassQueue {
     const needed = keys.flatMap((key) => this.#order.get(key)?.after ?? []);
     const isInvolved = plan.steps
       .filter((step) => keys.includes(step.file.key) && (step.planned.length > 0 || step.isOpen))
-      .some((step) => step.isChanged || step.isVisited || step.isOpen || step.runsProgram);
+      .some((step) => step.isChanged || plan.hasReached(step) || step.isOpen || step.runsProgram);
     const isSettled = this.#files.every((file) =>
       keys.includes(file.key)
         ? !file.isPending || plan.steps.some((step) => step.file === file)

@@ -1,7 +1,6 @@
 import { objectOf } from '../planning/change';
 import { applyDependencies } from '../planning/dependencies';
 import type { Plan } from '../planning/plan';
-import { outcome } from '../planning/rule-outcome';
 import { definitionMark, type Step } from '../planning/step';
 import type { Safeguards } from '../safeguards/safeguards';
 import { Activation } from './activation';
@@ -36,7 +35,7 @@ export class Pass {
     } catch (error) {
       if (!(error instanceof AgentStopping)) throw error;
       for (const step of plan.steps)
-        if (!step.isVisited || step.isDue || step.isOpen) markStopped(step);
+        if (!plan.hasReached(step) || step.isDue || step.isOpen) step.interrupt();
     }
     for (const step of plan.steps.filter((each) => each.isEnforced)) {
       this.#settle(step);
@@ -58,12 +57,12 @@ export class Pass {
   }
 
   async #visit(step: Step): Promise<void> {
-    if (this.#plan.deps.isStopped()) return markStopped(step);
+    if (this.#plan.deps.isStopped()) return step.interrupt();
     await this.#activation.runIndependent(step);
     await this.#refresh(step);
     if (step.isEnforced) await this.#prepare(step);
     if (step.isDue && step.commands.length > 0) await this.#refreshLater();
-    step.isVisited = true;
+    this.#plan.reach(step);
     this.#markSecretFiles(step);
     applyDependencies(step, this.#plan);
     const overBudget = step.isDue ? this.#safeguards.overBudget(step, true) : undefined;
@@ -85,11 +84,10 @@ export class Pass {
 
   /** A step that an earlier rule's command has not affected keeps its result. */
   async #revisit(step: Step): Promise<void> {
-    const { result, planned, cause } = step;
     const { states } = this.#plan.deps;
-    if (this.#plan.deps.isStopped() || (!step.isCompliant && result.hold !== 'manual')) return;
-    await step.inspect(this.#plan.viewOf(step));
-    if (!step.isDue) return void Object.assign(step, { result, planned, cause });
+    if (this.#plan.deps.isStopped() || (!step.isCompliant && step.result.hold !== 'manual')) return;
+    await this.#plan.recheck(step);
+    if (!step.isDue) return;
     // The command has replaced these files, so a restore returns to its output.
     const paths = step.planned.filter(({ is }) => is === 'file').map(objectOf);
     for (const id of step.restorable) {
@@ -107,8 +105,8 @@ export class Pass {
 
   async #refresh(step: Step): Promise<void> {
     // A step that failed in this pass, or is backing off, keeps its result.
-    const hasFailed = step.result.hold !== undefined && step.result.reason === step.failure?.reason;
-    if (!step.isStale || hasFailed) return;
+    const hasFailed = step.state === 'held' && step.result.reason === step.failure?.reason;
+    if (!this.#plan.isStale(step) || hasFailed) return;
     await this.#plan.refresh(step);
     this.#safeguards.apply(step);
   }
@@ -116,9 +114,8 @@ export class Pass {
   /** Before a shared change begins, its other parts must be known as they are now. */
   async #refreshLater(): Promise<void> {
     for (const step of this.#plan.steps) {
-      const isRelevant =
-        step.result.hold !== undefined || (step.commands.length > 0 && !step.isOpen);
-      if (!step.isVisited && isRelevant) await this.#refresh(step);
+      const isRelevant = step.state === 'held' || (step.commands.length > 0 && !step.isOpen);
+      if (!this.#plan.hasReached(step) && isRelevant) await this.#refresh(step);
     }
   }
 
@@ -140,20 +137,19 @@ export class Pass {
    * @returns false if one of them failed, and the step was restored with it
    */
   async #attemptPrepared(step: Step): Promise<boolean> {
-    const { result } = step;
-    const due = outcome('drifted');
-    step.result = due;
+    const { reason } = step.result;
+    step.retry();
     const isPrepared = await this.#activation.prepare(step, true);
-    if (step.result !== due) return false;
-    step.result = isPrepared ? { ...due, differences: result.differences } : result;
+    if (!step.isDue) return false;
     if (isPrepared) applyDependencies(step, this.#plan);
+    else step.hold({ code: 'failed', reason });
     if (step.isDue) await this.#attempt(step);
     return true;
   }
 
   /** A pause also forbids restoring, so the change stays open until it ends. */
-  #isAbandoned({ isOpen, result }: Step): boolean {
-    return isOpen && result.hold !== undefined && this.#plan.deps.pause.reason() === undefined;
+  #isAbandoned({ isOpen, state }: Step): boolean {
+    return isOpen && state === 'held' && this.#plan.deps.pause.reason() === undefined;
   }
 
   /** A service that did not start gets another attempt with the files that were written since. */
@@ -161,7 +157,7 @@ export class Pass {
     const { steps } = this.#plan;
     for (const step of steps.filter((each) => each.isEnforced && each.startsService)) {
       const isCorrected = steps.some(
-        (other) => other.pack === step.pack && other.result.state === 'fixed' && !other.runsProgram,
+        (other) => other.pack === step.pack && other.state === 'fixed' && !other.runsProgram,
       );
       if (step.result.state !== 'error' || !isCorrected) continue;
       await this.#plan.refresh(step);
@@ -176,10 +172,6 @@ export class Pass {
     const settled = definitionMark(step.file, step.rule);
     states.update(step.key, { settled, failure: undefined, unrestored: undefined });
   }
-}
-
-function markStopped(step: Step): void {
-  step.result = { ...outcome('unknown', 'the agent is stopping'), hold: 'pending' };
 }
 
 /**

@@ -2,7 +2,7 @@ import { MINUTE_MS } from '@/common/base/duration';
 import type { PassDeps } from '../planning/pass-deps';
 import { activatedServices } from '../planning/post-command';
 import type { Step } from '../planning/step';
-import type { WatchedService } from './step-states';
+import type { WatchedService } from './stored-steps';
 import { type ActivatedService, hasFailed } from './verify-services';
 
 /** A service that has run for this long has accepted its files. */

@@ -43,7 +43,7 @@ export function partnersOf(step: Step, plan: Plan): readonly Step[] {
 export function applyDependencies(step: Step, plan: Plan): void {
   const hasOwnReason = step.planned.length > 0 && step.isEnforced && !step.isDue;
   // Otherwise a blocked step would alternate between queued and skipped with every slot.
-  if ((hasOwnReason && step.result.hold !== 'slot') || step.result.state === 'not-eligible') return;
+  if ((hasOwnReason && step.result.hold !== 'slot') || step.state === 'inapplicable') return;
   const failed = stepsBefore(step, plan).find(
     (other) =>
       other.result.state === 'error' &&
@@ -68,11 +68,10 @@ function blockedState({ isDue }: Step, { result }: Step): 'drifted' | 'unknown' 
 
 function block(step: Step, cause: Step, state: 'drifted' | 'unknown', hint: string): void {
   const { hold: code = 'failed', reason } = cause.result;
-  step.cause = cause;
-  if (state === 'unknown') step.result = { ...step.result, differences: [] };
   // These hold the whole host, and the server recognises their wording.
   const isShared = code === 'slot' || code === 'paused';
-  step.hold(
+  step.block(
+    cause,
     { code, reason: isShared ? reason : `skipped because ${causeText(step, cause)}${hint}` },
     state,
   );
@@ -119,13 +118,13 @@ function findCause(step: Step, plan: Plan, seen: Set<Step>): Step | undefined {
 function obstacleOf(step: Step, plan: Plan, seen: Set<Step>): Step | undefined {
   if (step.waiver !== undefined) return undefined;
   if (step.isDue) return seen.has(step) ? undefined : findCause(step, plan, seen.add(step));
-  if (step.result.hold === undefined) return undefined;
+  if (step.state !== 'held') return undefined;
   return step.cause ?? (isProvisional(step, plan) ? undefined : step);
 }
 
 /** Its inspection may succeed after earlier changes, such as the creation of a file's owner. */
 export function isProvisional(step: Step, plan: Plan): boolean {
-  if (step.isVisited || step.planned.length > 0 || step.result.hold === undefined) return false;
+  if (plan.hasReached(step) || step.planned.length > 0 || step.state !== 'held') return false;
   const needsProgram = step.resolved === undefined;
   return stepsBefore(step, plan).some(
     (other) => other.isDue && linkOf(step, other, plan) && (other.runsProgram || !needsProgram),

@@ -3,7 +3,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Enforcer } from '../applying/enforcer';
 import type { FollowUps } from '../applying/follow-ups';
 import type { PendingCommands } from '../applying/pending-commands';
-import type { StepStates } from '../applying/step-states';
+import type { StoredSteps } from '../applying/stored-steps';
 import type { WaiverOf } from '../definitions/loaded-rules';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeBudget } from '../safeguards/change-budget';
@@ -31,7 +31,7 @@ export interface PassDeps {
   readonly budget: ChangeBudget;
   readonly pause: Pick<PauseSwitch, 'reason' | 'isExempt'>;
   readonly turn: Pick<RemediationSlot, 'waitMs' | 'staggerMs' | 'take'>;
-  readonly states: StepStates;
+  readonly states: StoredSteps;
   readonly kinds: Readonly<Record<RuleKind, KindState>>;
   /** Whether the agent is stopping. */
   readonly isStopped: () => boolean;

@@ -8,6 +8,7 @@ import {
   type Unresolved,
 } from '../definitions/resolve-rule';
 import { secretValues, withoutSecrets } from '../definitions/rule-secrets';
+import type { MachineView } from '../inspection/machine-view';
 import { RunView } from '../inspection/run-view';
 import type { FilePlace } from './file-order';
 import type { PassDeps } from './pass-deps';
@@ -32,6 +33,10 @@ export class Plan implements AsyncDisposable {
   readonly order: PlanRequest['order'];
   steps: readonly Step[];
   readonly #views = new Map<LoadedRules, RunView>();
+  /** The steps that the pass has reached. */
+  readonly #reached = new Set<Step>();
+  /** The steps that were inspected since the host last changed. */
+  readonly #current = new Set<Step>();
   readonly #conditions = new Map<LoadedRules, Promise<Unresolved | undefined>>();
 
   constructor({ files, order, launched, fixed }: PlanRequest, deps: PassDeps) {
@@ -57,7 +62,7 @@ export class Plan implements AsyncDisposable {
       const some = steps.slice(at, at + INSPECTION_CONCURRENCY);
       const inspections = [...grouped(some, (step) => this.viewOf(step))].flatMap(([view, own]) => {
         const shared = view.forBatch();
-        return own.map((step) => step.inspect(shared));
+        return own.map((step) => this.#inspectStep(step, shared));
       });
       await Promise.all(inspections);
     }
@@ -68,14 +73,32 @@ export class Plan implements AsyncDisposable {
     const found = await this.#resolve(step);
     const hasPartner = this.steps.some((other) => other.isOpen && step.sharesCommand(other));
     if (!hasPartner || step.resolved === undefined || 'result' in found) step.setResolution(found);
-    await step.inspect(this.viewOf(step));
+    await this.#inspectStep(step, this.viewOf(step));
+  }
+
+  /** Inspects a step with the same desired state. It keeps its state unless it has become due. */
+  recheck(step: Step): Promise<void> {
+    return this.#inspectStep(step, this.viewOf(step), true);
+  }
+
+  reach(step: Step): void {
+    this.#reached.add(step);
+  }
+
+  hasReached(step: Step): boolean {
+    return this.#reached.has(step);
+  }
+
+  /** Whether the host has changed since the step's inspection. */
+  isStale(step: Step): boolean {
+    return !this.#current.has(step);
   }
 
   /** Call before the host changes. A file that has begun stays applicable. */
   async invalidate(): Promise<void> {
-    for (const step of this.steps) step.isStale = true;
+    this.#current.clear();
     for (const file of this.#conditions.keys()) {
-      const hasBegun = this.steps.some((step) => step.file === file && step.isVisited);
+      const hasBegun = this.steps.some((step) => step.file === file && this.hasReached(step));
       if (!hasBegun) this.#conditions.delete(file);
     }
     await this[Symbol.asyncDispose]();
@@ -102,6 +125,11 @@ export class Plan implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const view of this.#views.values()) await view.forget();
+  }
+
+  #inspectStep(step: Step, machine: MachineView, isRecheck = false): Promise<void> {
+    this.#current.add(step);
+    return step.inspect(machine, isRecheck);
   }
 
   async #resolve({ file, rule, secrets }: Step): Promise<ResolvedRule | Unresolved> {

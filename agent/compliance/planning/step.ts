@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { hashOfText } from '@/common/node/text-hash';
 import type { Commands } from '../applying/pending-commands';
-import type { Failure } from '../applying/step-states';
+import type { Failure } from '../applying/stored-steps';
 import type { CompiledRule } from '../definitions/compiled-rules';
 import { type Finding, joinFindings } from '../definitions/define-rule-type';
 import type { LoadedRules } from '../definitions/loaded-rules';
@@ -13,9 +13,25 @@ import type { Change } from './change';
 import type { KindState, PassDeps } from './pass-deps';
 import { consumersOf } from './post-command';
 import { failureText, type Hold, outcome, type RuleOutcome } from './rule-outcome';
+import { requireTransition, type StepEvent, type StepState } from './step-state';
 
 /** `launch` runs a file at an operator's request. `fix` also enforces an audit-only rule. */
 export type StepRequest = 'schedule' | 'launch' | 'fix';
+
+interface Progress {
+  readonly result: RuleOutcome;
+  /** What the last inspection proposed. */
+  readonly planned: readonly Change[];
+  /** The other step that blocks it. */
+  readonly cause?: Step;
+}
+
+/** Why an inspection's result leaves nothing to apply. */
+const HOLDS: Partial<Record<RuleOutcome['state'], Hold['code']>> = {
+  error: 'failed',
+  unknown: 'unknown',
+  drifted: 'manual',
+};
 
 const OWED = 'a post-change command is pending, but the rules are now audit-only';
 
@@ -43,23 +59,15 @@ export class Step {
   /** Its definition has changed, and the host has not complied since. */
   readonly isChanged: boolean;
   readonly stores: KindState;
-  resolved: ResolvedRule | undefined;
-  lacksValue = false;
   readonly secrets: RuleSecrets;
-  /** What the last inspection proposed. */
-  planned: readonly Change[] = [];
-  result: RuleOutcome = outcome('pending');
-  /** The other step that blocks it. */
-  cause: Step | undefined;
-  /** The pass has reached it. */
-  isVisited = false;
-  /** The host has changed since its inspection. */
-  isStale = false;
   /** What this pass changed for it, and the IDs of those changes and its commands. */
   readonly applied: Change[] = [];
   readonly changeIds: string[] = [];
   readonly #deps: PassDeps;
   readonly #journalName: string;
+  #state: StepState = 'new';
+  #resolution: ResolvedRule | Unresolved | undefined;
+  #progress: Progress = { result: outcome('pending'), planned: [] };
   #author: ChangeAuthor | undefined;
   #consumers: readonly string[] | undefined;
 
@@ -79,6 +87,33 @@ export class Step {
     this.isManual = request !== 'schedule';
     this.isChanged =
       this.isEnforced && deps.states.of(this.key).settled !== definitionMark(file, rule);
+  }
+
+  get state(): StepState {
+    return this.#state;
+  }
+
+  get result(): RuleOutcome {
+    return this.#progress.result;
+  }
+
+  get planned(): readonly Change[] {
+    return this.#progress.planned;
+  }
+
+  get cause(): Step | undefined {
+    return this.#progress.cause;
+  }
+
+  /** Its desired state on this host, if it has one. */
+  get resolved(): ResolvedRule | undefined {
+    return this.#resolution && 'items' in this.#resolution ? this.#resolution : undefined;
+  }
+
+  /** The rule applies, but one of its values is unknown. */
+  get lacksValue(): boolean {
+    const found = this.#resolution;
+    return (found && ('result' in found ? found : found.skipped))?.lacksValue === true;
   }
 
   get pack(): string {
@@ -138,13 +173,12 @@ export class Step {
     return this.rule.definition.isIndependent === true;
   }
 
-  /** It has changes that nothing is known to hold. */
   get isDue(): boolean {
-    return this.isEnforced && this.result.state === 'drifted' && this.result.hold === undefined;
+    return this.#state === 'due';
   }
 
   get isCompliant(): boolean {
-    return this.result.state === 'compliant' || this.result.state === 'fixed';
+    return this.#state === 'compliant' || this.#state === 'fixed';
   }
 
   /** An operator asked for it, so the budget and the restart limit do not apply. */
@@ -180,38 +214,36 @@ export class Step {
 
   setResolution(found: ResolvedRule | Unresolved): void {
     this.#author = undefined;
-    this.resolved = 'items' in found ? found : undefined;
-    this.lacksValue = ('result' in found ? found : found.skipped)?.lacksValue === true;
-    if ('result' in found) this.#setResult(found.result, []);
+    this.#resolution = found;
+    if ('result' in found) this.#enter('inspect', this.#inspected(found.result, []));
   }
 
-  async inspect(machine: MachineView): Promise<void> {
-    this.isStale = false;
+  /** @param isRecheck the step keeps its state unless it has become due */
+  async inspect(machine: MachineView, isRecheck = false): Promise<void> {
     if (this.resolved === undefined) return;
+    const progress = await this.#inspectItems(this.resolved, machine);
+    if (!isRecheck || stateOf(progress.result) === 'due') this.#enter('inspect', progress);
+  }
+
+  async #inspectItems({ items, skipped }: ResolvedRule, machine: MachineView): Promise<Progress> {
     const findings: Finding[] = [];
-    let problem = this.resolved.skipped?.result;
-    for (const at of this.resolved.items.keys()) {
+    let problem = skipped?.result;
+    for (const at of items.keys()) {
       try {
         findings.push(await this.finding(at, machine));
       } catch (error) {
         problem ??= outcome('error', failureText(error));
       }
     }
-    const finding = joinFindings(findings);
+    const { differences, changes, remark } = joinFindings(findings);
     // One broken item must not keep the others from changing, such as from revoking a key.
-    const mayContinue = this.isEnforced && finding.changes.length > 0 && this.commands.length === 0;
-    if (problem === undefined || mayContinue) this.#setFinding(finding, problem?.reason);
-    else this.#setResult({ ...problem, differences: finding.differences }, []);
-  }
-
-  #setFinding({ differences, changes, remark }: Finding, problem: string | undefined): void {
+    const mayContinue = this.isEnforced && changes.length > 0 && this.commands.length === 0;
+    if (problem !== undefined && !mayContinue)
+      return this.#inspected({ ...problem, differences }, []);
     const note = !this.isEnforced && this.owed.length > 0 ? OWED : '';
-    if (differences.length === 0) this.#setResult(outcome('compliant', note), []);
-    else
-      this.#setResult(
-        { ...outcome('drifted', this.waiver ?? problem ?? remark), differences },
-        changes,
-      );
+    if (differences.length === 0) return this.#inspected(outcome('compliant', note), []);
+    const reason = this.waiver ?? problem?.reason ?? remark;
+    return this.#inspected({ ...outcome('drifted', reason), differences }, changes);
   }
 
   /**
@@ -227,17 +259,57 @@ export class Step {
 
   hold({ code, reason }: Hold, state?: RuleOutcome['state']): void {
     const usual = code === 'failed' ? 'error' : 'drifted';
-    this.result = { ...this.result, state: state ?? usual, reason, hold: code };
+    this.#update('hold', { state: state ?? usual, reason, hold: code });
   }
 
-  #setResult(result: RuleOutcome, planned: readonly Change[]): void {
-    const { state } = result;
-    this.planned = planned;
-    this.cause = undefined;
-    this.result = result;
-    if (state === 'error') this.result = { ...result, hold: 'failed' };
-    if (state === 'unknown') this.result = { ...result, hold: 'unknown' };
-    if (state === 'drifted' && (planned.length === 0 || !this.isEnforced))
-      this.result = { ...result, hold: 'manual' };
+  /** Holds it because of another step. Without a known status, it has no differences either. */
+  block(cause: Step, hold: Hold, state: 'drifted' | 'unknown'): void {
+    this.hold(hold, state);
+    const differences = state === 'unknown' ? [] : this.result.differences;
+    this.#progress = { ...this.#progress, cause, result: { ...this.result, differences } };
   }
+
+  /** The agent is stopping before the step has completed. */
+  interrupt(): void {
+    this.#update('hold', { ...outcome('unknown', 'the agent is stopping'), hold: 'pending' });
+  }
+
+  /** Every item complies after its changes, if it still needed any. */
+  markApplied(): void {
+    if (this.applied.length > 0) this.#update('apply', { state: 'fixed', reason: '' });
+    else this.#update('apply', { state: 'compliant', reason: '', differences: [] });
+  }
+
+  /** One of its commands has succeeded. */
+  markActivated(): void {
+    this.#update('activate', { state: 'fixed' });
+  }
+
+  /** Makes a failed step due again. */
+  retry(): void {
+    this.#update('retry', { state: 'drifted', reason: '', hold: undefined });
+  }
+
+  #inspected(result: RuleOutcome, planned: readonly Change[]): Progress {
+    const isManual = planned.length === 0 || !this.isEnforced;
+    const hold = result.state === 'drifted' && !isManual ? undefined : HOLDS[result.state];
+    return { result: hold === undefined ? result : { ...result, hold }, planned };
+  }
+
+  #update(event: StepEvent, fields: Partial<RuleOutcome>): void {
+    this.#enter(event, { ...this.#progress, result: { ...this.result, ...fields } });
+  }
+
+  #enter(event: StepEvent, progress: Progress): void {
+    const state = stateOf(progress.result);
+    requireTransition(this.#state, event, state);
+    this.#state = state;
+    this.#progress = progress;
+  }
+}
+
+function stateOf({ state, hold }: RuleOutcome): StepState {
+  if (hold !== undefined) return 'held';
+  if (state === 'compliant' || state === 'fixed') return state;
+  return state === 'drifted' ? 'due' : 'inapplicable';
 }

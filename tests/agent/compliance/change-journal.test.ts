@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { ChangeJournal } from '@/agent/compliance/applying/restore/change-journal';
-import { StepStates } from '@/agent/compliance/applying/step-states';
+import { StoredSteps } from '@/agent/compliance/applying/stored-steps';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 
@@ -13,7 +13,7 @@ test('a clock far ahead expires no change until it has lasted for seven days', a
   const directory = mkdtempSync(join(tmpdir(), 'opsbro-journal-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const [clock, log] = [new FakeClock(), new QuietLog()];
-  const open = new StepStates({ log, directory });
+  const open = new StoredSteps({ log, directory });
   const entry = `${clock.wallMs().toString(36).padStart(9, '0')}-00000000.json`;
   writeFileSync(join(directory, entry), '{}');
   clock.jumpWall(400 * DAY_MS);

@@ -30,7 +30,7 @@ const watchedService = z.object({
 });
 export type WatchedService = z.output<typeof watchedService>;
 
-const stepState = z.object({
+const storedStep = z.object({
   /** The definition with which it was last compliant, unless another was loaded since. */
   settled: z.string().optional(),
   failure: failure.optional(),
@@ -46,11 +46,11 @@ const stepState = z.object({
   /** The services of its last commands, until they have stayed up. */
   watched: z.array(watchedService).optional(),
 });
-type StepState = z.output<typeof stepState>;
+type StoredStep = z.output<typeof storedStep>;
 
 const state = z.object({
   version: z.literal(1),
-  steps: z.record(z.string(), stepState),
+  steps: z.record(z.string(), storedStep),
   /** When a changed definition of each pack last changed the host. */
   deployedMs: z.record(z.string(), z.number()),
   /** Files that hold or held a secret. Their diffs are never shown. */
@@ -60,11 +60,11 @@ const state = z.object({
 });
 
 /** What passes remember about enforced rules, across restarts. */
-export class StepStates {
+export class StoredSteps {
   /** The steps that version 0.4.0 left open. It stored neither `paths` nor `attempted`. */
   readonly earlierOpenKeys: readonly string[];
   readonly #stored: StoredState<z.output<typeof state>>;
-  readonly #steps: Map<string, StepState>;
+  readonly #steps: Map<string, StoredStep>;
   readonly #deployedMs: Map<string, number>;
   readonly #secretFiles: Set<string>;
   readonly #paths: Map<string, string>;
@@ -83,11 +83,11 @@ export class StepStates {
     this.#deployedMs = new Map(Object.entries(stored?.deployedMs ?? {}));
   }
 
-  of(key: string): StepState {
+  of(key: string): StoredStep {
     return this.#steps.get(key) ?? {};
   }
 
-  update(key: string, fields: StepState): void {
+  update(key: string, fields: StoredStep): void {
     const updated = { ...this.of(key), ...fields };
     if (JSON.stringify(updated) === JSON.stringify(this.of(key))) return;
     this.#steps.set(key, updated);
