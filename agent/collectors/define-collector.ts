@@ -70,6 +70,19 @@ export interface CollectContext {
   readonly signal: AbortSignal;
 }
 
+/** A service's main process, just before a rule reloads it. */
+export interface ReloadedProcess {
+  readonly pid: number;
+  /** Its command line. */
+  readonly title: string;
+  /** These give `undefined` for a path that cannot be read. */
+  readonly read: (path: string) => Promise<string | undefined>;
+  readonly link: (path: string) => Promise<string | undefined>;
+}
+
+/** Called after the reload. Resolves to the reason if the program has rejected its files. */
+export type ReloadVerification = () => Promise<string | undefined>;
+
 export interface CollectorHeader<S> {
   /** The file's name, snake_case; the first word of every path: `collector.<name>.…`. */
   readonly name: string;
@@ -83,6 +96,8 @@ export interface CollectorHeader<S> {
   readonly fix?: string;
   /** The tree that `collect` returns: one spec for each key, or one for the whole. */
   readonly shape: S;
+  /** For one of the pack's `service.programs` whose reload command succeeds with invalid files. */
+  readonly prepareReload?: (process: ReloadedProcess) => Promise<ReloadVerification | undefined>;
 }
 
 export interface Collector extends CollectorHeader<Spec> {

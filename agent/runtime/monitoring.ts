@@ -224,6 +224,7 @@ export class Monitoring {
           enforcer,
           keepers,
           machine: passes.deps.machine,
+          reloadChecks: passes.deps.reloadChecks,
         }),
       ),
     );

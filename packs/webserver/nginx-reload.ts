@@ -4,7 +4,7 @@ import type { Host } from '@/agent/collectors/host';
 import { fileCursor } from '@/agent/collectors/logs/file-cursor';
 import { followFile } from '@/agent/collectors/logs/follow-file';
 import { newReading } from '@/agent/collectors/logs/log-reading';
-import { nginxErrorReason } from '@/agent/collectors/service/nginx-error';
+import { nginxErrorReason } from './nginx-error';
 
 const KEY = 'nginx_reload';
 const SAMPLE_BYTES = 262_144;

@@ -25,6 +25,7 @@ import {
 import { definitionMark, type Step, stepKey } from '../planning/step';
 import { Safeguards } from '../safeguards/safeguards';
 import { AgentStopping } from './agent-stopping';
+import { ReloadChecks, type ServicePack } from './reload-checks';
 import { adoptEarlierChanges, keepForStoppedServices } from './restore/earlier-changes';
 import { restoreWithdrawn } from './restore/withdrawn-changes';
 import { Pass } from './run-pass';
@@ -59,16 +60,21 @@ export class PassQueue {
   #waiting: { readonly plan: Plan; meanwhile: Promise<void> } | undefined;
   #isStopped = false;
 
-  constructor(deps: Omit<PassQueueDeps, 'isStopped'>) {
-    this.deps = { ...deps, isStopped: () => this.#isStopped };
+  constructor(deps: Omit<PassQueueDeps, 'isStopped' | 'reloadChecks'>) {
+    this.deps = { ...deps, reloadChecks: new ReloadChecks(), isStopped: () => this.#isStopped };
     this.#tail = deps.ready;
     const adopted = adoptEarlierChanges(this.deps);
     if (adopted.length > 0) void this.exclusively(() => keepForStoppedServices(adopted, this.deps));
   }
 
   /** Replaces the files of one kind. */
-  load(kind: RuleKind, files: readonly PassFile[], packs: readonly OrderedPack[]): void {
-    const { states } = this.deps;
+  load(
+    kind: RuleKind,
+    files: readonly PassFile[],
+    packs: readonly (OrderedPack & ServicePack)[],
+  ): void {
+    const { states, reloadChecks } = this.deps;
+    reloadChecks.load(packs);
     this.#order = fileOrder(packs);
     const keys = [...this.#order.keys()];
     const all = [...this.#files.filter((file) => file.kind !== kind), ...files];

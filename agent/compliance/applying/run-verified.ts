@@ -2,7 +2,12 @@ import { messageOf } from '@/common/base/errors';
 import type { MachineView } from '../inspection/machine-view';
 import { activatedServices, postCommand } from '../planning/post-command';
 import type { Enforced, Enforcer } from './enforcer';
-import { type ActivatedService, prepareVerification, ServiceCrash } from './verify-services';
+import {
+  type ActivatedService,
+  prepareVerification,
+  ServiceCrash,
+  type VerificationDeps,
+} from './verify-services';
 
 interface VerifiedCommand {
   /** @param running the services that this command would not start again if they crashed */
@@ -17,21 +22,22 @@ interface VerifiedCommand {
  */
 export async function runVerified(
   words: readonly string[],
-  { machine, enforcer }: { machine: MachineView; enforcer: Pick<Enforcer, 'startAgain'> },
+  deps: VerificationDeps & { readonly enforcer: Pick<Enforcer, 'startAgain'> },
   { run, needsStart }: VerifiedCommand,
 ): Promise<{ made: Enforced; services: readonly ActivatedService[] }> {
+  const { machine, enforcer } = deps;
   const names = activatedServices(words);
   const services: ActivatedService[] = [];
   let started = 0;
   for (const name of names) {
     if (!(await needsStart(name))) continue;
-    const verify = await prepareVerification(['systemctl', 'restart', name], machine);
+    const verify = await prepareVerification(['systemctl', 'restart', name], deps);
     const made = await enforcer.startAgain(name, postCommand(words));
     if (made.is === 'made') services.push(...(await verify()));
     // Each has read the current files, and a signal could end a service that is still starting.
     if (made.is === 'refused' || ++started === names.length) return { made, services };
   }
-  const verify = await prepareVerification(words, machine);
+  const verify = await prepareVerification(words, deps);
   const made = await detectingCrash(words, machine, run);
   return { made, services: made.is === 'made' ? await verify() : [] };
 }

@@ -3,12 +3,18 @@ import { AppError } from '@/common/base/errors';
 import type { MachineView } from '../inspection/machine-view';
 import type { ServiceFacts } from '../inspection/service-managers';
 import { activatedServices, postCommand, reloadedServices } from '../planning/post-command';
+import type { ReloadChecks } from './reload-checks';
 
 /** A service that may still fail after its reload or restart. */
 export interface ActivatedService {
   readonly name: string;
   /** Its automatic restarts so far. Omitted if it may exit by design. */
   readonly restarts?: number | undefined;
+}
+
+export interface VerificationDeps {
+  readonly machine: MachineView;
+  readonly reloadChecks: ReloadChecks;
 }
 
 /** Rejects with the reason if the command has not had its effect. */
@@ -36,10 +42,10 @@ export function hasFailed(facts: ServiceFacts | undefined): boolean {
 /** Call before a reload or restart, whose exit code does not show that the files were accepted. */
 export async function prepareVerification(
   words: readonly string[],
-  machine: MachineView,
+  deps: VerificationDeps,
 ): Promise<Verification> {
   const verifications = await Promise.all(
-    activatedServices(words).map((name) => prepareService(name, words, machine)),
+    activatedServices(words).map((name) => prepareService(name, words, deps)),
   );
   return async () => {
     const ends = await Promise.allSettled(verifications.map((verify) => verify?.() ?? []));
@@ -57,7 +63,7 @@ export async function prepareVerification(
 async function prepareService(
   name: string,
   words: readonly string[],
-  machine: MachineView,
+  { machine, reloadChecks }: VerificationDeps,
 ): Promise<Verification | undefined> {
   const before = await machine.service(name).catch(() => undefined);
   if (!before?.process?.result) return undefined;
@@ -68,13 +74,14 @@ async function prepareService(
   }
   const { pid, restarts } = before.process;
   if (pid === 0) return undefined;
-  const title = await machine.files.text(`/proc/${pid}/cmdline`).catch(() => undefined);
-  if (!postCommand(words).interrupts && title?.startsWith('nginx: master')) {
-    const { prepareNginxReload } = await import('./verify-nginx-reload');
-    const verify = await prepareNginxReload(pid, machine.files);
-    return verify && (() => verify().then(() => []));
-  }
-  return () => verifyRunning(name, restarts, words, machine);
+  const isReload = postCommand(words).interrupts !== true;
+  const verifyReload = isReload ? await reloadChecks.prepare(pid, machine.files) : undefined;
+  if (verifyReload === undefined) return () => verifyRunning(name, restarts, words, machine);
+  return async () => {
+    const reason = await verifyReload();
+    if (reason !== undefined) throw new AppError('INVALID', reason);
+    return [];
+  };
 }
 
 async function verifyRunning(

@@ -7,6 +7,7 @@ import { isContainerAgent, unavailableInContainer } from '@/agent/platform/conta
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
+import { systemClock } from '@/common/node/system-clock';
 import { createFileReader, type FileReader } from '../files/file-reader';
 import type { Change } from '../planning/change';
 import { type Accounts, readAccounts } from './accounts';
@@ -68,7 +69,7 @@ export function createMachineView({
     root,
     ask: cachingAnswers(
       (words, options) => (options?.isPrivileged ? runPrivileged : run)(words, ASK_MS),
-      () => performance.now(),
+      () => systemClock.nowMs(),
     ),
     windows,
     accounts: () => readAccounts(files),

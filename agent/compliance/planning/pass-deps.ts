@@ -3,6 +3,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Enforcer } from '../applying/enforcer';
 import type { FollowUps } from '../applying/follow-ups';
 import type { PendingCommands } from '../applying/pending-commands';
+import type { ReloadChecks } from '../applying/reload-checks';
 import type { StoredSteps } from '../applying/stored-steps';
 import type { WaiverOf } from '../definitions/loaded-rules';
 import type { MachineView } from '../inspection/machine-view';
@@ -22,6 +23,7 @@ export interface PassDeps {
   readonly clock: Clock;
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
   readonly machine: MachineView;
+  readonly reloadChecks: ReloadChecks;
   /** The file system root. */
   readonly root: string;
   readonly enforcer: Pick<

@@ -43,7 +43,9 @@ export function reloadedServices(words: readonly string[]): readonly string[] {
 
 /** The system services that keep running after a command, with the changed files. */
 export function activatedServices(words: readonly string[]): readonly string[] {
-  if (/^(?:\S*\/)?nginx -s reload$/.test(words.join(' '))) return ['nginx'];
+  // Such a program signals the main process of the service with its name.
+  const signalled = /^(?:\S*\/)?([\w.-]+) -s reload$/.exec(words.join(' '))?.[1];
+  if (signalled !== undefined) return [signalled];
   // An option may select another manager or host, or only queue the job.
   const hasOption = words.some((word) => /^-(?!q$|-quiet$|-$)/.test(word));
   return hasOption || words.includes('stop')

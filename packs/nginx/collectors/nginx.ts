@@ -11,12 +11,14 @@ import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape'
 import { queryStatusPage } from '../../webserver/query-status-page';
 import { NGINX } from '../../webserver/servers';
 import { parseStubStatus, type StubStatus } from '../stub-status';
+import { prepareNginxReload } from '../verify-reload';
 
 /** Source: the ngx_http_stub_status_module page. Each poll counts as one request. */
 export default defineCollector({
   name: 'nginx',
   summary: 'Nginx requests and connections from stub_status.',
   intervalMs: 10_000,
+  prepareReload: prepareNginxReload,
   shape: {
     available: gauge(
       'count',

@@ -5,20 +5,19 @@ import type { RuleEvent } from '@/common/compliance/compliance';
 import { reportedGeneratorId } from '@/common/compliance/generator-id';
 import { rolledBackText } from '@/common/packs/rollout';
 import type { Compliance } from '../../compliance';
-import type { MachineView } from '../../inspection/machine-view';
 import { changeText, objectOf } from '../../planning/change';
 import type { Enforced, Enforcer } from '../enforcer';
 import { runVerified } from '../run-verified';
+import type { VerificationDeps } from '../verify-services';
 import { hasFailed } from '../verify-services';
 import type { JournalEntry } from './change-journal';
 
-export interface UndoRevisionDeps {
+export interface UndoRevisionDeps extends VerificationDeps {
   readonly clock: Clock;
   readonly enforcer: Pick<
     Enforcer,
     'changesSince' | 'gapsSince' | 'revert' | 'repeat' | 'startAgain'
   >;
-  readonly machine: MachineView;
   /** All rule runners, including generators. */
   readonly keepers: readonly Pick<Compliance, 'enforcedRules'>[];
 }

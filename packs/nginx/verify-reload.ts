@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ReloadedProcess, ReloadVerification } from '@/agent/collectors/define-collector';
 import type { FileCursor } from '@/agent/collectors/logs/file-cursor';
 import { followFile } from '@/agent/collectors/logs/follow-file';
 import { newReading } from '@/agent/collectors/logs/log-reading';
-import { nginxErrorReason } from '@/agent/collectors/service/nginx-error';
-import { AppError } from '@/common/base/errors';
-import type { FileReader } from '../files/file-reader';
+import { nginxErrorReason } from '../webserver/nginx-error';
 
 const POLL_MS = 100;
 /** A large configuration loads slowly. */
@@ -18,34 +17,35 @@ const SAMPLE_BYTES = 262_144;
  * @returns the verification; `undefined` if the workers cannot be listed
  */
 export async function prepareNginxReload(
-  master: number,
-  files: FileReader,
-): Promise<(() => Promise<void>) | undefined> {
+  process: ReloadedProcess,
+): Promise<ReloadVerification | undefined> {
+  const { pid: master, title, read } = process;
+  if (!title.startsWith('nginx: master')) return undefined;
   const children = async (): Promise<string[] | undefined> => {
-    const text = await files.text(`/proc/${master}/task/${master}/children`).catch(() => undefined);
+    const text = await read(`/proc/${master}/task/${master}/children`);
     return text?.split(' ').filter(Boolean);
   };
   const before = await children();
   if (before === undefined) return undefined;
-  const readError = await followErrors(master, files);
+  const readError = await followErrors(process);
   return async () => {
     for (let leftMs = LOAD_MS; leftMs > 0; leftMs -= POLL_MS) {
       // A unit's reload may also replace the master.
-      if ((await children())?.some((pid) => !before.includes(pid)) ?? true) return;
+      if ((await children())?.some((pid) => !before.includes(pid)) ?? true) return undefined;
       if ((await readError()) !== undefined) leftMs = Math.min(leftMs, BIND_MS);
       await sleep(POLL_MS);
     }
     const reason = (await readError()) || 'it started no new workers; see its error log';
-    throw new AppError('INVALID', `nginx rejected the reload: ${reason}`);
+    return `nginx rejected the reload: ${reason}`;
   };
 }
 
 /** @returns a reader of the master's first fatal error from now on, if it logs to a file */
-async function followErrors(
-  master: number,
-  files: FileReader,
-): Promise<() => Promise<string | undefined>> {
-  const path = (await files.link(`/proc/${master}/fd/2`).catch(() => undefined)) ?? '';
+async function followErrors({
+  pid: master,
+  link,
+}: ReloadedProcess): Promise<() => Promise<string | undefined>> {
+  const path = (await link(`/proc/${master}/fd/2`)) ?? '';
   let cursor: FileCursor | undefined;
   let reason: string | undefined;
   const onLine = (line: string): boolean => {
