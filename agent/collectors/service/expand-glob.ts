@@ -16,11 +16,38 @@ export async function expandGlob(pattern: string, files: Directories): Promise<s
   return paths.sort();
 }
 
+const CLASSES: Readonly<Record<string, string>> = {
+  alnum: 'A-Za-z0-9',
+  alpha: 'A-Za-z',
+  blank: ' \\t',
+  cntrl: '\\0-\\x1f\\x7f',
+  digit: '0-9',
+  graph: '!-~',
+  lower: 'a-z',
+  print: ' -~',
+  punct: '!-/:-@\\[-`{-~',
+  space: '\\s',
+  upper: 'A-Z',
+  xdigit: '0-9A-Fa-f',
+};
+
 function globMatcher(pattern: string): RegExp {
-  const source = pattern.replace(/\[!?[\w.-]+\]|\*+|\W/g, (part) => {
+  const parts = /\\.|\[[!^]?\]?(?:\[:\w+:\]|[^\]])*\]|\*+|\W/gs;
+  const source = pattern.replace(parts, (part) => {
     if (part.startsWith('*')) return '.*';
     if (part === '?') return '.';
-    return part.length > 1 ? part.replace('!', '^') : `\\${part}`;
+    if (part.startsWith('[') && part.length > 2) return bracketSource(part);
+    return part.replace(/^\\(?=.)/s, '').replace(/\W/g, '\\$&');
   });
   return new RegExp(`^${pattern.startsWith('.') ? '' : '(?!\\.)'}${source}$`, 's');
+}
+
+function bracketSource(bracket: string): string {
+  const [, negation, members = ''] = /^\[([!^])?(.*)\]$/s.exec(bracket) ?? [];
+  const source = members.replace(/\[:(\w+):\]|(.)-(.)|./gs, (all, name, from, to) => {
+    if (name !== undefined) return CLASSES[name] ?? '';
+    if (from === undefined) return all.replace(/\W/, '\\$&');
+    return from > to ? '' : [from, to].map((end) => end.replace(/\W/, '\\$&')).join('-');
+  });
+  return `[${negation ? '^' : ''}${source}]`;
 }

@@ -32,7 +32,7 @@ export interface SshdConfig {
   readonly isComplete: boolean;
 }
 
-interface ConfigFiles {
+export interface ConfigFiles {
   /** Empty text for a missing file, `undefined` for an unreadable one. */
   read(path: string): Promise<{ readonly path: string; readonly text: string | undefined }>;
   names(directory: string): Promise<readonly string[]>;
@@ -72,7 +72,8 @@ export function parseSshdLine(line: string): SshdDirective | undefined {
   return { name, keyword: ALIASES.get(name) ?? name, values };
 }
 
-function splitValues(text: string): string[] {
+/** Splits at spaces outside quotes, up to a comment. */
+export function splitValues(text: string): string[] {
   const words: string[] = text.match(/(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\\.|\S)+/g) ?? [];
   const comment = words.findIndex((word) => word.startsWith('#'));
   return words
@@ -92,7 +93,7 @@ export function optionOf({ keyword, values }: SshdDirective): string {
 }
 
 /** Reads sshd_config and its includes with the precedence rules of sshd. */
-export async function readSshdConfig(files: ConfigFiles): Promise<SshdConfig> {
+export async function readSshdConfig(files: ConfigFiles, main = SSHD_CONFIG): Promise<SshdConfig> {
   const settings: SshdSetting[] = [];
   let isComplete = true;
   let fileCount = 0;
@@ -119,7 +120,7 @@ export async function readSshdConfig(files: ConfigFiles): Promise<SshdConfig> {
     }
   }
 
-  await readFile(SSHD_CONFIG, { scope: 'global', criteria: [] }, 0);
+  await readFile(main, { scope: 'global', criteria: [] }, 0);
   return { settings: withoutOverridden(settings), isComplete };
 }
 
