@@ -1,3 +1,5 @@
+import { encodeLossless } from './lossless-text';
+
 /** Quotes any string as one POSIX shell word. */
 export function shellQuote(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
@@ -20,9 +22,9 @@ const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '
 /** A command without control characters that prints exactly this text. */
 export function printCommand(text: string): string {
   const octal = (character: string): string =>
-    [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(4, '0')}`).join('');
+    [...encodeLossless(character)].map((byte) => `\\${byte.toString(8).padStart(4, '0')}`).join('');
   const escaped = text.replace(
-    /[\\\p{Cc}\p{Cf}]/gu,
+    /[\\\p{Cc}\p{Cf}\p{Cs}]/gu,
     (character) => ESCAPES[character] ?? octal(character),
   );
   return `printf %b ${shellQuote(escaped)}`;

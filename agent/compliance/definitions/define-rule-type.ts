@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { printableText } from '@/agent/platform/lossless-text';
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import type { MachineView } from '../inspection/machine-view';
@@ -44,10 +45,24 @@ export function defineRuleType<Parameters>(type: RuleType<Parameters>): RuleType
     ...type,
     inspect: (wanted, machine) =>
       machine.windows === undefined || type.supportsWindows
-        ? type.inspect(wanted as Parameters, machine)
+        ? type.inspect(wanted as Parameters, machine).then(printableFinding)
         : Promise.reject(
             new AppError('INVALID', `${type.name} rules are not supported on Windows`),
           ),
+  };
+}
+
+/** Evidence may quote bytes in another encoding, which a report cannot contain. */
+function printableFinding({ differences, remark, ...rest }: Finding): Finding {
+  return {
+    ...rest,
+    differences: differences.map((difference) => ({
+      ...difference,
+      what: printableText(difference.what),
+      expected: printableText(difference.expected),
+      found: printableText(difference.found),
+    })),
+    ...(remark === undefined ? {} : { remark: printableText(remark) }),
   };
 }
 

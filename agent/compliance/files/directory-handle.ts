@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, lstat, open, readlink } from 'node:fs/promises';
 import { posix } from 'node:path';
+import { hasEscapedBytes, printableText } from '@/agent/platform/lossless-text';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { failureReason } from './failure-reason';
@@ -111,6 +112,9 @@ export function splitPath(path: string): { readonly folders: string[]; readonly 
 }
 
 function plainNames(path: string): string[] {
+  // Node would open another name, and report this file as missing.
+  if (hasEscapedBytes(path))
+    throw new AppError('INVALID', `the name ${printableText(path)} is not valid UTF-8; rename it`);
   const isPlain = path.startsWith('/') && !path.includes('\0') && posix.normalize(path) === path;
   if (isPlain && (path === '/' || !path.endsWith('/'))) return path.split('/').filter(Boolean);
   const shown = JSON.stringify(path.slice(0, 200));

@@ -1,6 +1,8 @@
+import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, lstat, open, readdir, readlink } from 'node:fs/promises';
+import { decodeLossless } from '@/agent/platform/lossless-text';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
@@ -22,7 +24,7 @@ export interface FileReader {
   /** `undefined` if absent. */
   facts(path: string): Promise<FileFacts | undefined>;
   /**
-   * `undefined` if absent.
+   * `undefined` if absent. Bytes in another encoding are escaped; see `decodeLossless`.
    * @throws {AppError} INVALID unless it is a text file
    */
   text(path: string): Promise<string | undefined>;
@@ -66,12 +68,12 @@ export function createFileReader(
       }),
     async names(path) {
       // Resolving a placeholder child opens the directory itself.
-      const names = await at(`${path}/.opsbro`, ({ folder }) => readdir(folder.at('.')));
-      return names ?? [];
+      const names = await at(`${path}/.opsbro`, ({ folder }) => readdir(folder.at('.'), 'buffer'));
+      return names?.map(decodeLossless) ?? [];
     },
     link: (path) =>
       at(path, ({ folder, name }) =>
-        readlink(folder.at(name)).catch((error: unknown) => {
+        readlink(folder.at(name), 'buffer').then(decodeLossless, (error: unknown) => {
           if (hasErrno(error, 'EINVAL')) return undefined;
           throw error;
         }),
@@ -114,21 +116,17 @@ export async function hashWhole(
   return hash.digest('hex');
 }
 
-/**
- * @throws {AppError} INVALID if it is not a regular file, is too large or does not round-trip as
- *   text
- */
+/** @throws {AppError} INVALID if it is not a regular file, is too large or is binary */
 export async function readWhole(file: FileHandle, path: string): Promise<string> {
   const stats = await file.stat();
   if (!stats.isFile()) throw new AppError('INVALID', `${path} is not a regular file`);
   if (stats.size > TEXT_BYTES_MAX) throw new AppError('INVALID', `${path} is larger than 4 MiB`);
   const short = stats.size === 0 ? await readShort(file).catch(() => undefined) : undefined;
   const bytes = short ?? (await file.readFile());
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch (cause) {
-    throw new AppError('INVALID', `${path} is not valid UTF-8`, { cause });
-  }
+  // A line that is added to a binary or UTF-16 file would corrupt it.
+  if (bytes.includes(0) && !isUtf8(bytes))
+    throw new AppError('INVALID', `${path} is not valid UTF-8 and contains binary data`);
+  return decodeLossless(bytes);
 }
 
 /**

@@ -11,6 +11,7 @@ import {
   unlink,
 } from 'node:fs/promises';
 import { posix } from 'node:path';
+import { encodeLossless } from '@/agent/platform/lossless-text';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { missingBytes, type ReadSpace, readSpace } from '@/agent/uplink/outbox/disk-floor';
 import { AppError } from '@/common/base/errors';
@@ -148,7 +149,7 @@ export class FileWriter {
       fresh,
       old,
       rights,
-      write: (file: FileHandle) => file.writeFile(content),
+      write: (file: FileHandle) => file.writeFile(encodeLossless(content)),
       approve: async (file: FileHandle) => {
         if (check !== undefined) await this.#requireApproval(check, file, held.path);
         this.#requireNotPaused();

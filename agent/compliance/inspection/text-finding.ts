@@ -89,7 +89,7 @@ function lineDifference(path: string, found: string, expected: string): Differen
   const at = wants.findIndex((line, index) => line !== has[index]);
   const line = at === -1 ? wants.length : at;
   const shown = (text: string | undefined) =>
-    text === undefined ? 'the end of the file' : JSON.stringify(text.slice(0, LINE_LENGTH));
+    text === undefined ? 'the end of the file' : quotedLine(text);
   // The final newline is followed by the end of the file, not by an empty line.
   const isEnd = has[line] === '' && line === has.length - 1 && line < wants.length - 1;
   const isSurplus = line >= linesOf(expected).length || has[line + 1] === wants[line];
@@ -98,6 +98,13 @@ function lineDifference(path: string, found: string, expected: string): Differen
     expected: isSurplus && wants.length < has.length ? 'no such line' : shown(wants[line]),
     found: shown(isEnd ? undefined : has[line]),
   };
+}
+
+function quotedLine(line: string): string {
+  const quoted = JSON.stringify(line.slice(0, LINE_LENGTH));
+  return quoted.replace(/\\(?:\\|udc([89a-f].))/g, (all, byte?: string) =>
+    byte ? `\\x${byte.toUpperCase()}` : all,
+  );
 }
 
 /** Splits text into lines without terminators. */
@@ -154,6 +161,6 @@ function forbiddenLines(
     .map(([at, line]) => ({
       what: `line ${at + 1} of ${path}`,
       expected: 'no such line',
-      found: JSON.stringify(line.slice(0, LINE_LENGTH)),
+      found: quotedLine(line),
     }));
 }

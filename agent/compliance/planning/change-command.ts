@@ -1,7 +1,8 @@
+import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { encodeLossless } from '@/agent/platform/lossless-text';
 import { pasteQuote, printCommand } from '@/agent/platform/shell-quote';
 import { compareLines } from '@/common/base/line-difference';
-import { hashOfText } from '@/common/node/text-hash';
 import {
   type Change,
   type CommandChange,
@@ -85,7 +86,10 @@ function fileSteps(change: FileChange): string[] {
     // The edit uses line numbers, so the file must be as it was inspected.
     was === null
       ? `test ! -e ${pasteQuote(path)}`
-      : hashStep(pasteQuote(path), { algorithm: 'sha256', digits: hashOfText(was) }),
+      : hashStep(pasteQuote(path), {
+          algorithm: 'sha256',
+          digits: createHash('sha256').update(encodeLossless(was)).digest('hex'),
+        }),
     ...replaceSteps(change, [
       `{ ${contentCommands(change).join(' && ') || ':'}; } > "$new"`,
       ...(validator === undefined ? [] : [validator.join(' ')]),

@@ -1,3 +1,4 @@
+import { printableText } from '@/agent/platform/lossless-text';
 import { AppError } from '@/common/base/errors';
 import type { RuleResult } from '@/common/compliance/compliance';
 import type { HoldCode } from '@/common/compliance/convergence';
@@ -22,6 +23,6 @@ export function outcome(state: RuleOutcome['state'], reason = ''): RuleOutcome {
 /** The text of an expected failure. Other errors are thrown again. */
 export function failureText(error: unknown): string {
   if (error instanceof ExpressionError) return error.sentence;
-  if (AppError.is(error)) return error.message;
+  if (AppError.is(error)) return printableText(error.message);
   throw error;
 }

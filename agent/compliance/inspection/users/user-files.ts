@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { expandKeyPath } from '@/agent/collectors/service/authorized-key';
+import { hasEscapedBytes } from '@/agent/platform/lossless-text';
 import {
   COMPLIANT,
   type Finding,
@@ -34,7 +35,8 @@ async function filesIn(
   const found = [];
   for (const directory of directories) {
     if ((await files.facts(directory))?.kind !== 'directory') continue;
-    for (const name of await files.names(directory)) {
+    // A name in another encoding cannot be opened, and is not that of an account.
+    for (const name of (await files.names(directory)).filter((each) => !hasEscapedBytes(each))) {
       const path = `${directory}/${name}`;
       const facts = await files.facts(path);
       if (facts?.kind === 'file' && !name.startsWith('.')) found.push({ path, uid: facts.uid });
