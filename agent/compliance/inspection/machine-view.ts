@@ -39,7 +39,7 @@ export interface MachineView {
   /** A service's status; `undefined` without a supported service manager. */
   service(name: string): Promise<ServiceFacts | undefined>;
   /**
-   * The output of `nft --handle list chain`; `undefined` if the chain or nft does not exist.
+   * The output of `nft --stateless --handle list chain`; `undefined` if the chain or nft does not exist.
    * @throws {AppError} INVALID if the chain cannot be listed completely
    */
   firewallChain(words: readonly string[]): Promise<string | undefined>;
@@ -83,7 +83,8 @@ export function createMachineView({
     },
     async firewallChain(words) {
       if (isContainerAgent) throw new AppError('INVALID', unavailableInContainer('nftables'));
-      const end = await runPrivileged(['nft', '--handle', 'list', 'chain', ...words], ASK_MS);
+      const list = ['nft', '--stateless', '--handle', 'list', 'chain'];
+      const end = await runPrivileged([...list, ...words], ASK_MS);
       return chainText(end, words.join(' '));
     },
   };

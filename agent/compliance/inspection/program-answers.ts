@@ -24,6 +24,7 @@ interface Answer {
 /** Bounds the effect of an input that a caller does not know, such as an upgraded library. */
 const ANSWER_AGE_MAX_MS = 30 * MINUTE_MS;
 const ANSWERS_MAX = 256;
+const FAILURE_LENGTH_MAX = 400;
 
 /** Reuses successful answers whose inputs are unchanged. The oldest are evicted first. */
 export function cachingAnswers(ask: AskProgram, nowMs: () => number): AskProgram {
@@ -45,4 +46,11 @@ export function cachingAnswers(ask: AskProgram, nowMs: () => number): AskProgram
     if (hasFailed && answers.get(key) === answer) answers.delete(key);
     return exit;
   };
+}
+
+/** Why a program failed, on one line. */
+export function failureOf(exit: PluginExit): string {
+  if (exit.is === 'failed') return exit.reason;
+  const lines = exit.stderr.split('\n').filter((line) => /\w/.test(line));
+  return lines.join('; ').slice(0, FAILURE_LENGTH_MAX) || `exit code ${exit.code}`;
 }

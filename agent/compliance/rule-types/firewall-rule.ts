@@ -1,8 +1,21 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { AppError } from '@/common/base/errors';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import { present, yesOrNo } from '../definitions/parameter-schemas';
-import { linesOf } from '../inspection/text-finding';
+import {
+  effectOf,
+  hides,
+  type ListedRule,
+  type NormalForm,
+  normalFormOf,
+  rulesOf,
+} from '../inspection/nft-rules';
 import type { Change } from '../planning/change';
 
 const COMMAND_MS = 10_000;
@@ -26,7 +39,11 @@ export const firewallRule = defineRuleType({
         'expected one rule without a semicolon or comment',
       )
       .describe('In nft(8) format, such as tcp dport 22 accept.'),
-    first: yesOrNo.default(false).describe('Insert first instead of appending.'),
+    first: yesOrNo
+      .default(false)
+      .describe(
+        'Insert first instead of appending. Required if the chain ends with an unconditional verdict, such as reject.',
+      ),
     present,
   }),
   async inspect({ family, table, chain, rule, first, present }, machine) {
@@ -38,44 +55,65 @@ export const firewallRule = defineRuleType({
       const differences = [{ what, expected: rule, found: 'no such chain' }];
       return { differences, changes: [], remark: 'this rule does not create chains' };
     }
-    // nft rewrites rules, such as to `dport ssh`, so added rules are identified by a marker.
+    const normal = await normalFormOf(rule, place, text, machine);
+    const effect = normal.is === 'known' ? normal.effect : effectOf(rule);
     const mark = `opsbro-${createHash('sha256').update(rule).digest('hex').slice(0, MARK_LENGTH)}`;
-    const found = rulesOf(text).filter(
-      ({ words }) => effectOf(words) === effectOf(rule) || words.includes(`"${mark}"`),
-    );
-    if (found.length > 0 === present) return COMPLIANT;
-    const commands = present
-      ? [['nft', first ? 'insert' : 'add', 'rule', ...place, `${rule} comment "${mark}"`]]
-      : found.map(({ handle }) => ['nft', 'delete', 'rule', ...place, 'handle', handle]);
-    const [expected, has] = present ? [rule, 'no such rule'] : ['no such rule', rule];
-    return {
-      differences: [{ what, expected, found: has }],
-      changes: commands.map((words): Change => {
-        return {
-          is: 'command',
-          object: `firewall ${place.join(' ')}`,
-          words,
-          timeoutMs: COMMAND_MS,
-        };
-      }),
-    };
+    const comparison = { rule, place, what, normal, effect, mark, rules: rulesOf(text) };
+    return present ? presentFinding(comparison, first) : absentFinding(comparison);
   },
 });
 
-/** Omits the comment, extra spaces and a counter before a verdict, which do not affect packets. */
-function effectOf(rule: string): string {
-  const effect = rule
-    .trim()
-    .replace(/ comment "[^"]*"$/, '')
-    .replace(/"[^"]*"|\s+/g, (part) => (part.startsWith('"') ? part : ' '));
-  return effect
-    .replace(/\bcounter packets \d+ bytes \d+/, 'counter')
-    .replace(/(?<=^| )counter (?=(?:accept|drop|reject|jump|goto|return)\b)/, '');
+interface Comparison {
+  readonly rule: string;
+  /** The family, table and chain. */
+  readonly place: readonly string[];
+  readonly what: string;
+  readonly normal: NormalForm;
+  readonly effect: string;
+  /** The comment of a rule that the agent added. It identifies one without a normal form. */
+  readonly mark: string;
+  readonly rules: readonly ListedRule[];
 }
 
-function rulesOf(text: string): { readonly words: string; readonly handle: string }[] {
-  return linesOf(text).flatMap((line) => {
-    const [, words, handle] = /^\s*(.*?) # handle (\d+)$/.exec(line) ?? [];
-    return words === undefined || handle === undefined ? [] : [{ words, handle }];
-  });
+function presentFinding(comparison: Comparison, first: boolean): Finding {
+  const { rule, place, what, normal, effect, mark, rules } = comparison;
+  const differing = (found: string) => [{ what, expected: rule, found }];
+  if (normal.is === 'known' && normal.isTableDormant)
+    return manualFinding(differing('a dormant table'), "remove the table's dormant flag");
+  const marked = rules.find(({ text }) => text.includes(`"${mark}"`));
+  const isWanted = (each: ListedRule): boolean =>
+    each.effect === effect || (normal.is === 'unknown' && each === marked);
+  const reached = rules.find((each) => isWanted(each) || hides(each, effect, place[0] ?? ''));
+  if (reached !== undefined && isWanted(reached)) return COMPLIANT;
+  if (marked !== undefined && !isWanted(marked))
+    return manualFinding(
+      differing(marked.text),
+      `the rule that OpsBro added was edited; delete handle ${marked.handle}`,
+    );
+  const differences = differing(rules.some(isWanted) ? 'an unreachable rule' : 'no such rule');
+  // Inserting it earlier could open a port that has been closed so far.
+  if (reached !== undefined && !first)
+    return manualFinding(
+      differences,
+      `a rule after "${reached.effect}" never matches; set first: true to insert it at the start of the chain`,
+    );
+  const add = command(first ? 'insert' : 'add', place, `${rule} comment "${mark}"`);
+  return { differences, changes: [add] };
+}
+
+function absentFinding({ rule, place, what, normal, effect, mark, rules }: Comparison): Finding {
+  const found = rules.filter((each) => each.effect === effect || each.text.includes(`"${mark}"`));
+  if (found.length > 0)
+    return {
+      differences: [{ what, expected: 'no such rule', found: rule }],
+      changes: found.map(({ handle }) => command('delete', place, 'handle', handle)),
+    };
+  if (normal.is === 'known') return COMPLIANT;
+  const message = `cannot verify that the ${what} is absent, because nft cannot load it: ${normal.reason}`;
+  throw new AppError('INVALID', message);
+}
+
+function command(verb: string, place: readonly string[], ...rest: string[]): Change {
+  const words = ['nft', verb, 'rule', ...place, ...rest];
+  return { is: 'command', object: `firewall ${place.join(' ')}`, words, timeoutMs: COMMAND_MS };
 }

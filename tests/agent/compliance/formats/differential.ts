@@ -1,9 +1,12 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, onTestFinished } from 'vitest';
 import type { RuleType } from '@/agent/compliance/definitions/define-rule-type';
+import { createMachineView } from '@/agent/compliance/inspection/machine-view';
 import { TEST_SEED } from '@/tests/support/seed';
+import { runProgram } from '../run-program';
 import { SmallMachine } from '../small-machine';
 
 export function canCompareWith(...programs: readonly string[]): boolean {
@@ -75,4 +78,37 @@ export async function expectAgreement(
     for (const write of writes) machine.put(write.path, write.was ?? '');
   }
   expect(verdicts.size).toBe(2);
+}
+
+/**
+ * A host whose programs run in lasting mount and network namespaces, with the machine's /etc.
+ * @returns `sh`, which runs a script there, and functions that inspect and remediate a rule
+ */
+export async function isolatedHost(machine: SmallMachine) {
+  const script = 'mount -n --bind etc /etc; echo; read -r _';
+  const holder = spawn('unshare', ['--mount', '--net', 'sh', '-ec', script], { cwd: machine.root });
+  onTestFinished(() => void holder.kill());
+  await once(holder.stdout, 'data');
+  const run = (words: readonly string[]) =>
+    runProgram(['nsenter', `--target=${holder.pid}`, '--mount', '--net', ...words]);
+  const view = createMachineView({ root: machine.root, run });
+  const inspect = (type: RuleType, parameters: unknown) =>
+    type.inspect(type.parameters.parse(parameters), view);
+  return {
+    inspect,
+    async sh(text: string): Promise<string> {
+      const exit = await run(['sh', '-ec', text]);
+      if (exit.is === 'ended' && exit.code === 0) return exit.stdout;
+      throw new Error(JSON.stringify(exit));
+    },
+    /** Follow-up commands are omitted. */
+    async remediate(type: RuleType, parameters: unknown) {
+      for (const change of (await inspect(type, parameters)).changes) {
+        if (change.is === 'unpack' || change.is === 'tree') throw new Error('unsupported change');
+        if (change.is !== 'command') await machine.writer.apply(change, '.fresh');
+        else if (!change.isFollowUp) expect(await run(change.words)).toMatchObject({ code: 0 });
+      }
+      return inspect(type, parameters);
+    },
+  };
 }

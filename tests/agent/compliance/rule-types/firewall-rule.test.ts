@@ -1,10 +1,8 @@
 // @module-tag linux
-import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { createMachineView, type MachineView } from '@/agent/compliance/inspection/machine-view';
 import { firewallRule } from '@/agent/compliance/rule-types/firewall-rule';
 import type { PluginExit } from '@/agent/platform/plugin-process';
-import { runProgram } from '../run-program';
 
 /** As nft 1.0.6 prints a chain. */
 const CHAIN = `table inet filter {
@@ -16,7 +14,9 @@ const CHAIN = `table inet filter {
 `;
 
 function inspect(parameters: unknown, chain: string | undefined) {
-  const view = { firewallChain: async () => chain } as unknown as MachineView;
+  // The normal form of every rule in these tests.
+  const ask = async () => ({ is: 'ended', code: 0, stdout: CHAIN, stderr: '' });
+  const view = { firewallChain: async () => chain, ask } as unknown as MachineView;
   return firewallRule.inspect(firewallRule.parameters.parse(parameters), view);
 }
 
@@ -72,18 +72,13 @@ test('a rule cannot inject a second command', () => {
   }
 });
 
-const canRun = process.getuid?.() === 0 && existsSync('/usr/sbin/nft');
-test.runIf(canRun)(
-  'nft accepts the rule and lists it normalised, with its marker',
-  { tags: ['root'] },
-  async () => {
-    const [change] = (await inspect({ rule: 'tcp dport ssh accept', first: true }, CHAIN)).changes;
-    const words = change?.is === 'command' ? change.words.map((word) => `'${word}'`).join(' ') : '';
-    const made = 'nft add table inet filter; nft add chain inet filter input';
-    const script = `${made}; ${words}; nft --handle list chain inet filter input`;
-    const end = await runProgram(['unshare', '--net', 'sh', '-e', '-c', script]);
-    const chain = end.is === 'ended' ? end.stdout : '';
-    expect(chain).toContain('tcp dport 22 accept comment "opsbro-');
-    expect((await inspect({ rule: 'tcp dport ssh accept' }, chain)).differences).toEqual([]);
-  },
-);
+test('without a normal form, an added rule is recognised by its marker', async () => {
+  let chain = CHAIN;
+  const ask = async () => failure('unshare failed: Operation not permitted');
+  const view = { firewallChain: async () => chain, ask } as unknown as MachineView;
+  const parameters = firewallRule.parameters.parse({ rule: 'tcp dport http accept' });
+  const [add] = (await firewallRule.inspect(parameters, view)).changes;
+  const added = add?.is === 'command' ? add.words.at(-1) : undefined;
+  chain = CHAIN.replace('tcp dport 22 accept', added?.replace('http', '80') ?? '');
+  expect((await firewallRule.inspect(parameters, view)).differences).toEqual([]);
+});
