@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { defineRuleType, joinFindings } from '../definitions/define-rule-type';
 import { column, entryName, MULTILINE, oneLine } from '../definitions/parameter-schemas';
+import { aptObjection } from '../inspection/packages/apt-sources';
 import { findPackageManager } from '../inspection/packages/package-managers';
+import { rpmObjection } from '../inspection/packages/rpm-repositories';
 import { textFinding } from '../inspection/text-finding';
 import type { Change } from '../planning/change';
 
@@ -47,6 +49,10 @@ export const repository = defineRuleType({
         textFinding({ file, permissions: 0o644 }, machine, () => content),
       );
     const finding = joinFindings(await Promise.all(files));
+    const objection = await (manager.name === 'apt'
+      ? aptObjection(wanted, finding, machine)
+      : rpmObjection({ name: wanted.name, manager: manager.name }, finding, machine));
+    if (objection !== undefined) return objection;
     if (finding.changes.length === 0) return finding;
     const refresh = commandOf('package index', manager.refresh);
     const trust = manager.trust?.(wanted);

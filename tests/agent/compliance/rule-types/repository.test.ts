@@ -58,3 +58,16 @@ test('apt before 2.3.10 gets the key in a separate file', async () => {
     { is: 'command' },
   ]);
 });
+
+test.each([
+  ['dnf', '/etc/yum.repos.d/a.repo', true],
+  ['dnf', '/etc/yum.repos.d/vendor.repo', false],
+  ['dnf5', '/etc/yum.repos.d/vendor.repo', true],
+  ['dnf5', '/etc/yum.repos.d/vendor.repo.rpmsave', false],
+  ['zypper', '/etc/zypp/repos.d/vendor.repo', true],
+])('for %s, the same ID in %s prevents the change: %s', async (program, path, isRefused) => {
+  for (const name of [program, program.replace('5', '')]) machine.put(`/usr/bin/${name}`, '');
+  machine.put(path, '[site]\nbaseurl=https://vendor.example.org\n');
+  const { changes, remark = '' } = await machine.inspect(repository, wanted);
+  expect([changes.length === 0, remark.includes(path)]).toEqual([isRefused, isRefused]);
+});
