@@ -17,6 +17,10 @@ export interface ServiceFacts {
   readonly process?: { readonly pid: number; readonly restarts: number; readonly result: string };
   /** Set for a unit that cannot be enabled or disabled: the units that start it, if any. */
   readonly startedBy?: string | undefined;
+  /** The sockets, timers and paths that start it on demand. A masked unit has none. */
+  readonly triggers?: readonly string[];
+  /** systemd rejects its unit file. */
+  readonly isInvalid?: boolean;
   /** The service manager's own term, such as `failed` or `masked`. */
   readonly runs: string;
   readonly starts: string;
@@ -124,6 +128,8 @@ export function unitFacts(text: string): ServiceFacts {
     isEnabled: ['generated', 'indirect'].includes(starts) ? isStarted : ENABLED.test(starts),
     isPartlyEnabled: starts === 'enabled-runtime',
     startedBy: isFixed ? startedBy : undefined,
+    triggers: of('LoadState') === 'masked' ? [] : (of('TriggeredBy').match(/\S+/g) ?? []),
+    isInvalid: ['bad-setting', 'error'].includes(of('LoadState')),
     runs: isRestarting ? 'restarting' : runs,
     starts,
     manager: systemd,

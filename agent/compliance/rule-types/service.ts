@@ -1,7 +1,13 @@
 import { z } from 'zod';
 import type { Difference } from '@/common/compliance/compliance';
-import { defineRuleType, joinFindings, manualFinding } from '../definitions/define-rule-type';
+import {
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import { yesOrNo } from '../definitions/parameter-schemas';
+import type { MachineView } from '../inspection/machine-view';
 import type { ServiceFacts, ServiceVerb } from '../inspection/service-managers';
 import type { Change } from '../planning/change';
 
@@ -33,13 +39,57 @@ export const service = defineRuleType({
         : [];
       return { differences, changes: [], remark: 'add a package rule to install it' };
     }
-    if (facts.startedBy === undefined) return findingOf(name, { running, enabled }, facts);
+    const isFixed = facts.startedBy !== undefined;
     return joinFindings([
-      findingOf(name, { running, enabled: undefined }, facts),
-      staticFinding(name, enabled, facts),
+      findingOf(name, { running, enabled: isFixed ? undefined : enabled }, facts),
+      staticFinding(name, isFixed ? enabled : undefined, facts),
+      invalidFinding(name, running === true || enabled === true, facts),
+      await triggerFinding(name, { running, enabled }, facts, machine),
     ]);
   },
 });
+
+function invalidFinding(name: string, isWanted: boolean, { isInvalid }: ServiceFacts): Finding {
+  const difference = { what: `unit of service ${name}`, expected: 'loaded', found: 'invalid' };
+  return manualFinding(
+    isWanted && isInvalid ? [difference] : [],
+    `systemd cannot start it; see "systemctl status ${name}"`,
+  );
+}
+
+/** Triggers are only reported: stopping ssh.socket would lock everyone out. */
+async function triggerFinding(
+  name: string,
+  { running, enabled }: { running: boolean | undefined; enabled: boolean | undefined },
+  { triggers = [] }: ServiceFacts,
+  machine: MachineView,
+): Promise<Finding> {
+  const differences: Difference[] = [];
+  const rules: string[] = [];
+  for (const trigger of running === false || enabled === false ? triggers : []) {
+    const facts = await machine.service(trigger);
+    const states = [
+      { key: 'running', found: 'active', isWrong: running === false && facts?.isRunning },
+      { key: 'enabled', found: 'enabled', isWrong: enabled === false && startsAtBoot(facts) },
+    ].filter(({ isWrong }) => isWrong);
+    if (states.length === 0) continue;
+    differences.push({
+      what: `${trigger}, which starts service ${name}`,
+      expected: states.map(({ found }) => `not ${found}`).join(' and '),
+      found: states.map(({ found }) => found).join(' and '),
+    });
+    const keys = states.map(({ key }) => `${key}: false`).join(', ');
+    rules.push(`"service: {service: ${trigger}, ${keys}}"`);
+  }
+  return manualFinding(
+    differences,
+    `if nothing needs the service, add ${rules.join(' and ')} before this rule`,
+  );
+}
+
+function startsAtBoot(facts: ServiceFacts | undefined): boolean {
+  return facts?.startedBy === undefined ? facts?.isEnabled === true : facts.startedBy !== '';
+}
 
 /** A static or generated unit counts as disabled unless another unit starts it. */
 function staticFinding(

@@ -133,3 +133,24 @@ test.each([
     expect(changes).toMatchObject(verb ? [{ words: ['systemctl', verb, '--', 'a.service'] }] : []);
   },
 );
+
+test.each([
+  [{ running: false, enabled: false }, 'active', 'enabled', 'running: false, enabled: false'],
+  [{ running: false }, 'active', 'enabled', 'running: false}'],
+  [{ enabled: false }, 'inactive', 'enabled', 'enabled: false}'],
+  [{ running: false, enabled: false }, 'inactive', 'disabled', undefined],
+  [{ running: false }, 'inactive', 'enabled', undefined],
+])(
+  '%j with a socket that is %s and %s names a rule with %s',
+  async (wanted, runs, starts, keys) => {
+    const units: Record<string, string> = {
+      ssh: `${ANSWERS.ssh}TriggeredBy=ssh.socket\n`,
+      'ssh.socket': `ActiveState=${runs}\nUnitFileState=${starts}\n`,
+    };
+    const view = { ...machine.view, service: async (name: string) => unitFacts(units[name] ?? '') };
+    const parameters = service.parameters.parse({ service: 'ssh', ...wanted });
+    const { differences, changes, remark } = await service.inspect(parameters, view);
+    expect([differences.length, changes]).toEqual([keys ? 1 : 0, []]);
+    expect(remark).toEqual(keys && expect.stringContaining(`{service: ssh.socket, ${keys}`));
+  },
+);
