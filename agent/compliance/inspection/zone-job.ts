@@ -29,7 +29,7 @@ const UNEXPIRED = '$1 == u && $8 + 0 > 0 && $8 * 86400 <= t { exit 1 }';
 /** Shared by all rules and passes, so that an outage delays only one inspection. */
 let outageSinceMs: number | undefined;
 
-type Job = Readonly<Record<'name' | 'schedule' | 'user' | 'command', string>>;
+export type Job = Readonly<Record<'name' | 'schedule' | 'user' | 'command', string>>;
 
 /** The command for a job that runs once per zone. Only root may use the agent's socket. */
 export function zoneJobCommand({ name, schedule, user, command }: Job): string {

@@ -1,3 +1,6 @@
+import { lstat } from 'node:fs/promises';
+import { uptime } from 'node:os';
+import { join } from 'node:path';
 import { z } from 'zod';
 import { canonicalCrontab, portableSchedule, scheduleError } from '@/common/base/crontab';
 import {
@@ -14,9 +17,10 @@ import {
   present,
   yesOrNo,
 } from '../definitions/parameter-schemas';
+import { expiredUserFinding, missingUserFinding } from '../inspection/job-account';
 import type { MachineView } from '../inspection/machine-view';
 import { absentFinding, textFinding } from '../inspection/text-finding';
-import { zoneJobCommand, zoneJobFinding } from '../inspection/zone-job';
+import { type Job, zoneJobCommand, zoneJobFinding } from '../inspection/zone-job';
 
 /** Such a schedule loads even if it never runs, so that the file's other rules still apply. */
 const FIVE_FIELDS = /^[0-9A-Za-z*,/-]+(?: [0-9A-Za-z*,/-]+){4}$/;
@@ -28,6 +32,12 @@ const DAEMONS = [
     (folder) => `${folder}/systemd/system-generators/systemd-crontab-generator`,
   ),
 ];
+
+/** Debian's cron ignores a file with a longer command. */
+const COMMAND_BYTES_MAX = 998;
+/** The agent may start before cron. */
+const BOOT_SECONDS = 300;
+const RIGHTS = { owner: '0', group: '0', permissions: 0o644 };
 
 export const cronJob = defineRuleType({
   name: 'cron-job',
@@ -63,7 +73,11 @@ export const cronJob = defineRuleType({
     ),
   async inspect({ name, schedule = '', command = '', user, once_per_zone, present }, machine) {
     const file = `/etc/cron.d/${name}`;
-    if (!present) return absentFinding(file, machine);
+    if (!present)
+      return joinFindings([
+        await absentFinding(file, machine),
+        await absentFinding(scriptOf(name), machine),
+      ]);
     const error = scheduleError(portableSchedule(schedule));
     if (error !== undefined) {
       const difference = {
@@ -73,21 +87,73 @@ export const cronJob = defineRuleType({
       };
       return manualFinding([difference], `correct the rule: ${error}`);
     }
-    const line = once_per_zone
-      ? `root ${zoneJobCommand({ name, schedule: portableSchedule(schedule), user, command })}`
-      : `${user} ${command}`;
-    // cron ends the command at an unescaped %.
-    const escaped = line.replace(/\\.|%/g, (match) => (match === '%' ? '\\%' : match));
-    const wanted = `${portableSchedule(schedule)} ${escaped}\n`;
-    const edit = await textFinding(
-      { file, owner: '0', group: '0', permissions: 0o644 },
-      machine,
-      (text) => (canonicalCrontab(text) === canonicalCrontab(wanted) ? text : wanted),
-    );
-    const zone = once_per_zone ? await zoneJobFinding(name, machine) : COMPLIANT;
-    return joinFindings([edit, await daemonFinding(machine), zone]);
+    const job = { name, schedule: portableSchedule(schedule), user, command };
+    const account = await missingUserFinding(user, machine);
+    // cron would reject the file, and not read it again when the user is created.
+    if (account.differences.length > 0 && !once_per_zone) return account;
+    return joinFindings([
+      await filesFinding(job, once_per_zone === true, machine),
+      await hardLinkFinding(file, machine),
+      await daemonFinding(machine),
+      account,
+      await expiredUserFinding(once_per_zone ? 'root' : user, machine),
+      once_per_zone ? await zoneJobFinding(name, machine) : COMPLIANT,
+    ]);
   },
 });
+
+async function filesFinding(job: Job, isZoneJob: boolean, machine: MachineView): Promise<Finding> {
+  const { name, schedule, user, command } = job;
+  const lineOf = (text: string): string =>
+    escapePercent(isZoneJob ? zoneJobCommand({ ...job, command: text }) : text);
+  // The zone wrapper must not make a command too long, so such a command gets its own file.
+  const hasScript = isZoneJob && (await isTooLong(lineOf(command), machine));
+  const script = scriptOf(name);
+  const line = lineOf(hasScript ? `. ${script}` : command);
+  if (await isTooLong(line, machine)) {
+    const [expected, found] = [`at most ${COMMAND_BYTES_MAX}`, String(Buffer.byteLength(line))];
+    return manualFinding(
+      [{ what: `length of the command of ${name} in bytes`, expected, found }],
+      'the command is too long for cron; move it to a script',
+    );
+  }
+  const wanted = `${schedule} ${isZoneJob ? 'root' : user} ${line}\n`;
+  const entry = await textFinding({ file: `/etc/cron.d/${name}`, ...RIGHTS }, machine, (text) =>
+    canonicalCrontab(text) === canonicalCrontab(wanted) ? text : wanted,
+  );
+  if (!hasScript) return joinFindings([entry, await absentFinding(script, machine)]);
+  // What cron would have passed to the shell.
+  const content = `${command.replace(/\\([%\\])/g, '$1')}\n`;
+  return joinFindings([
+    await textFinding({ file: script, ...RIGHTS }, machine, () => content),
+    entry,
+  ]);
+}
+
+async function hardLinkFinding(file: string, { root }: MachineView): Promise<Finding> {
+  const links = (await lstat(join(root, file)).catch(() => undefined))?.nlink ?? 0;
+  return manualFinding(
+    links > 1 ? [{ what: `hard links of ${file}`, expected: '1', found: String(links) }] : [],
+    'cron ignores such a file; remove its other links',
+  );
+}
+
+/** cron ignores hidden files. */
+function scriptOf(name: string): string {
+  return `/etc/cron.d/.${name}.sh`;
+}
+
+/** cron ends the command at an unescaped %. */
+function escapePercent(command: string): string {
+  return command.replace(/\\.|%/g, (match) => (match === '%' ? '\\%' : match));
+}
+
+/** cronie accepts longer commands. SUSE installs it as /usr/sbin/cron. */
+async function isTooLong(command: string, machine: MachineView): Promise<boolean> {
+  if (Buffer.byteLength(command) <= COMMAND_BYTES_MAX) return false;
+  const versionOf = await machine.packages();
+  return typeof (await versionOf('cronie')) !== 'string';
+}
 
 /** Other packages create /etc/cron.d, so it exists on hosts that never run its jobs. */
 async function daemonFinding(machine: MachineView): Promise<Finding> {
@@ -97,10 +163,7 @@ async function daemonFinding(machine: MachineView): Promise<Finding> {
   for (const path of DAEMONS) {
     if (!(await isInstalled(path, machine))) continue;
     if (path.endsWith('-generator')) return COMPLIANT;
-    if (!(await machine.files.link(path))?.includes('busybox'))
-      return (await isDisabled(machine))
-        ? drift('stopped and disabled', 'enable and start the cron service')
-        : COMPLIANT;
+    if (!(await machine.files.link(path))?.includes('busybox')) return stoppedFinding(machine);
     found = 'BusyBox, which ignores /etc/cron.d';
   }
   return drift(found, 'install cron or cronie');
@@ -113,12 +176,15 @@ async function isInstalled(path: string, { files }: MachineView): Promise<boolea
   return (await files.facts(path)) !== undefined;
 }
 
-async function isDisabled(machine: MachineView): Promise<boolean> {
-  let isThere = false;
+async function stoppedFinding(machine: MachineView): Promise<Finding> {
+  let found: string | undefined;
   for (const name of ['cron', 'crond', 'cronie', 'dcron']) {
     const service = await machine.service(name);
-    if (service?.isRunning || service?.isEnabled) return false;
-    isThere ||= service?.isThere === true;
+    if (service?.isRunning || (service?.isEnabled && uptime() < BOOT_SECONDS)) return COMPLIANT;
+    if (service?.isThere) found ??= service.isEnabled ? 'stopped' : 'stopped and disabled';
   }
-  return isThere;
+  return manualFinding(
+    found === undefined ? [] : [{ what: 'cron daemon', expected: 'running', found }],
+    'enable and start the cron service',
+  );
 }

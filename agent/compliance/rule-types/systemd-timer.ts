@@ -1,6 +1,15 @@
 import { z } from 'zod';
-import { defineRuleType, joinFindings } from '../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import { accountName, entryName, oneLine, present } from '../definitions/parameter-schemas';
+import { missingUserFinding } from '../inspection/job-account';
+import { type DesiredTimer, loadedTimer } from '../inspection/loaded-timer';
+import type { MachineView } from '../inspection/machine-view';
 import { absentFinding, textFinding } from '../inspection/text-finding';
 import type { Change } from '../planning/change';
 import { service } from './service';
@@ -54,22 +63,46 @@ export const systemdTimer = defineRuleType({
         timerText(name, on_calendar),
       ),
     ]);
-    if (files.changes.length === 0) return runs;
     // systemd still has the old unit loaded.
-    const changes = [['daemon-reload'], ['enable', '--', timer], ['restart', '--', timer]].map(
-      (words): Change => {
-        return {
-          is: 'command',
-          object: `timer ${name}`,
-          words: ['systemctl', ...words],
-          timeoutMs: COMMAND_MS,
-          isFollowUp: true,
-        };
-      },
-    );
-    return { differences: files.differences, changes: [...files.changes, ...changes] };
+    if (files.changes.length > 0)
+      return { differences: files.differences, changes: [...files.changes, ...reload(name)] };
+    const wanted = { name, calendar: on_calendar ?? '', command: command ?? '', user };
+    const isSystemd = (await machine.files.facts('/run/systemd/system')) !== undefined;
+    return joinFindings([
+      isSystemd ? await loadedFinding(wanted, machine) : COMPLIANT,
+      runs,
+      await missingUserFinding(user, machine),
+    ]);
   },
 });
+
+async function loadedFinding(wanted: DesiredTimer, machine: MachineView): Promise<Finding> {
+  const { name, calendar } = wanted;
+  const { differences, needsReload, neverRuns } = await loadedTimer(wanted, machine);
+  if (differences.length > 0)
+    return needsReload
+      ? { differences, changes: reload(name) }
+      : manualFinding(
+          differences,
+          `another file overrides the rule; see "systemctl cat ${name}.timer ${name}.service"`,
+        );
+  const difference = { what: `calendar of timer ${name}`, expected: 'a future time' };
+  return manualFinding(
+    neverRuns ? [{ ...difference, found: calendar }] : [],
+    'the timer never runs; correct on_calendar',
+  );
+}
+
+function reload(name: string): Change[] {
+  const timer = `${name}.timer`;
+  return [['daemon-reload'], ['enable', '--', timer], ['restart', '--', timer]].map((words) => ({
+    is: 'command',
+    object: `timer ${name}`,
+    words: ['systemctl', ...words],
+    timeoutMs: COMMAND_MS,
+    isFollowUp: true,
+  }));
+}
 
 function serviceText(name: string, user: string, command = ''): string {
   return `[Unit]\nDescription=${name}\n\n[Service]\nType=oneshot\nUser=${user}\nExecStart=${command}\n`;

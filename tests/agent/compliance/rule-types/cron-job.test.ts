@@ -1,6 +1,6 @@
 // @module-tag linux
-import { symlinkSync } from 'node:fs';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { linkSync, symlinkSync } from 'node:fs';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { cronJob } from '@/agent/compliance/rule-types/cron-job';
 import { SmallMachine } from '../small-machine';
 
@@ -56,3 +56,56 @@ test.each([
     expect(differences.some(({ what }) => what === 'cron daemon')).toBe(isMissing);
   },
 );
+
+describe('jobs that the cron of Debian 12 and 13 does not run', { tags: ['root'] }, () => {
+  beforeEach(() => {
+    machine.put('/usr/sbin/cron', '');
+    machine.put('/etc/cron.d/.placeholder', '');
+    machine.put('/etc/pam.d/cron', '@include common-account\n');
+    machine.put('/var/lib/dpkg/status', '');
+  });
+  const found = async (more: object) =>
+    (await machine.mend(cronJob, { ...wanted, ...more })).differences.map((each) => each.found);
+
+  test.each([
+    ['x'.repeat(998), []],
+    ['x'.repeat(999), ['999']],
+    ['é'.repeat(500), ['1000']],
+    [`${'x'.repeat(997)}%`, ['999']],
+  ])('a command may have 998 bytes after escaping (%#)', async (command, expected) => {
+    expect(await found({ command })).toEqual(expected);
+  });
+
+  test('a long zone job runs its command from a hidden file, which is removed with it', async () => {
+    const padding = 'x'.repeat(900);
+    const command = String.raw`printf '%s\%s' 'a\\b' ${padding}`;
+    await found({ command, user: 'news', once_per_zone: true });
+    expect(machine.text('/etc/cron.d/backup')?.length).toBeLessThan(998);
+    expect(machine.text('/etc/cron.d/backup')).toContain('. /etc/cron.d/.backup.sh');
+    expect(machine.text('/etc/cron.d/.backup.sh')).toBe(`printf '%s%s' 'a\\b' ${padding}\n`);
+    await found({ present: false });
+    expect(machine.names('/etc/cron.d')).toEqual(['.placeholder']);
+  });
+
+  test('the file is not written before its user exists', async () => {
+    expect(await found({ user: 'no-such-user-here' })).toEqual(['nothing']);
+    expect(machine.names('/etc/cron.d')).toEqual(['.placeholder']);
+  });
+
+  test.each([
+    ['news:!:20000:0:99999:7:::', []],
+    ['news:*:20000:::::1:', ['an expired account']],
+    ['news:*:20000:::::0:', ['an expired account']],
+    ['news:*:0::::::', ['an expired password']],
+    ['news:*:100:0:90:7:::', ['an expired password']],
+  ])('the shadow entry %s gives %j', async (entry, expected) => {
+    machine.put('/etc/shadow', `${entry}\n`);
+    expect(await found({ user: 'news' })).toEqual(expected);
+  });
+
+  test('a file with a second hard link is reported', async () => {
+    await found({});
+    linkSync(machine.at('/etc/cron.d/backup'), machine.at('/etc/copy'));
+    expect(await found({})).toEqual(['2']);
+  });
+});
