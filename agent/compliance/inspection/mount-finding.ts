@@ -1,6 +1,11 @@
 import { posix } from 'node:path';
 import type { Difference } from '@/common/compliance/compliance';
-import type { Finding } from '../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import type { FileReader } from '../files/file-reader';
 import type { Change } from '../planning/change';
 import {
@@ -14,6 +19,7 @@ import type { MachineView } from './machine-view';
 import { joinLines, linesOf, textFinding } from './text-finding';
 
 const COMMAND_MS = 60_000;
+const BY_UUID = '/dev/disk/by-uuid';
 
 export interface DesiredMount {
   readonly point: string;
@@ -43,7 +49,10 @@ export async function mountFinding(
     withMount(text, point, wanted),
   );
   const { difference, commands } = await liveFinding({ point, source }, mounted, machine.files);
-  if (difference === undefined) return kept;
+  if (difference === undefined)
+    return source && mounted
+      ? joinFindings([kept, await sourceFinding(source, mounted, machine)])
+      : kept;
   const probe = { is: 'mount', name: point } as const;
   const back = source === undefined && { back: ['mount', '--', point], probe };
   const changes = commands.map((words): Change => {
@@ -53,6 +62,52 @@ export async function mountFinding(
     differences: [difference, ...kept.differences],
     changes: [...kept.changes, ...changes],
   };
+}
+
+/** File systems that the kernel lists under the type that mounts them. ext4 also mounts ext2. */
+const DISK_TYPE = /^(?:ext(?=[234]$)|(?:xfs|btrfs|vfat|f2fs|tmpfs)$)/;
+
+/** Another source is in use. It is not unmounted, because the rule's own may be unmountable. */
+async function sourceFinding(
+  { device, type, options }: MountSource,
+  [mountedDevice = '', point = '', mountedType = '']: readonly string[],
+  { ask, files }: MachineView,
+): Promise<Finding> {
+  const drift = (expected: string, found: string): Finding =>
+    manualFinding(
+      [{ what: point, expected, found }],
+      'correct the rule, or unmount the file system',
+    );
+  if (mountedType === 'autofs') return COMPLIANT;
+  if (isBind(options)) {
+    const exit = await ask(['stat', '-L', '-c', '%d:%i', '--', unescapeOctal(device), point]);
+    const [from, to] = exit.is === 'ended' ? linesOf(exit.stdout) : [];
+    return from === to ? COMPLIANT : drift(`${device} mounted`, 'another source');
+  }
+  const [wanted, found] = [type, mountedType].map((each) => DISK_TYPE.exec(each)?.[0]);
+  if (wanted && found && wanted !== found) return drift(`type ${type}`, `type ${mountedType}`);
+  const uuid = await otherUuid(device, mountedDevice, files);
+  return uuid === undefined ? COMPLIANT : drift(`${device} mounted`, `UUID=${uuid} mounted`);
+}
+
+/** The mounted device's UUID, if udev knows that one but not the desired one. */
+async function otherUuid(
+  device: string,
+  mounted: string,
+  files: FileReader,
+): Promise<string | undefined> {
+  const uuid = /^UUID="?([^"]+)/.exec(device)?.[1];
+  if (uuid === undefined) return undefined;
+  const known = await files.names(BY_UUID);
+  if (known.includes(uuid)) return undefined;
+  const actual = await deviceOf(mounted, files);
+  for (const other of known)
+    if ((await deviceOf(`${BY_UUID}/${other}`, files)) === actual) return other;
+  return undefined;
+}
+
+function isBind(options: string): boolean {
+  return options.split(',').some((option) => option === 'bind' || option === 'rbind');
 }
 
 interface LiveFinding {
@@ -105,7 +160,7 @@ async function isSameDevice(
   // The kernel may list any device of a multi-device file system, and sometimes `/dev/root` for the
   // root.
   if (type === 'btrfs' || mounted === '/dev/root') return true;
-  if (options.split(',').some((option) => option === 'bind' || option === 'rbind')) return true;
+  if (isBind(options)) return true;
   if (device.includes(':')) return canonicalPath(unescapeOctal(device)) === canonicalPath(mounted);
   const [, tag = '', value = ''] = /^((?:PART)?(?:UUID|LABEL))="?([^"]+)"?$/.exec(device) ?? [];
   const path = tag === '' ? device : `/dev/disk/by-${tag.toLowerCase()}/${value}`;

@@ -9,6 +9,8 @@ export interface Route {
   /** The gateway; `undefined` for a directly connected network. */
   readonly via: string | undefined;
   readonly device: string;
+  /** The kernel uses the route with the lowest metric. */
+  readonly metric: number;
 }
 
 const UP = 1;
@@ -38,24 +40,38 @@ function routeOfV4([
   flags = '',
   ,
   ,
-  ,
+  metric = '',
   mask = '',
 ]: string[]): Route[] {
   const bits = Number.parseInt(flags, 16);
   if ((bits & UP) === 0) return [];
   const length = [...Number.parseInt(mask, 16).toString(2)].filter((bit) => bit === '1').length;
   const hasGateway = (bits & GATEWAY) !== 0;
-  return [{ device, to: `${textOfV4(to)}/${length}`, via: hasGateway ? textOfV4(via) : undefined }];
+  return [
+    {
+      device,
+      metric: Number(metric),
+      to: `${textOfV4(to)}/${length}`,
+      via: hasGateway ? textOfV4(via) : undefined,
+    },
+  ];
 }
 
 /** Destination length source length next-hop metric references uses flags device. */
 function routeOfV6(columns: string[]): Route[] {
-  const [to = '', length = '', , , via = '', , , , flags = '', device = ''] = columns;
+  const [to = '', length = '', , , via = '', metric = '', , , flags = '', device = ''] = columns;
   const bits = Number.parseInt(flags, 16);
   if ((bits & UP) === 0 || device === 'lo') return [];
   const hasGateway = (bits & GATEWAY) !== 0;
   const target = `${textOfV6(to)}/${Number.parseInt(length, 16)}`;
-  return [{ device, to: target, via: hasGateway ? textOfV6(via) : undefined }];
+  return [
+    {
+      device,
+      metric: Number.parseInt(metric, 16),
+      to: target,
+      via: hasGateway ? textOfV6(via) : undefined,
+    },
+  ];
 }
 
 /** All supported hosts are little-endian. */

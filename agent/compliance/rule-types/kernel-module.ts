@@ -1,6 +1,13 @@
 import { z } from 'zod';
-import { defineRuleType, joinFindings } from '../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import { yesOrNo } from '../definitions/parameter-schemas';
+import { type ModuleFacts, moduleFacts } from '../inspection/modprobe';
 import { absentFinding, textFinding } from '../inspection/text-finding';
 import type { Change } from '../planning/change';
 
@@ -18,7 +25,9 @@ export const kernelModule = defineRuleType({
   }),
   async inspect({ module: name, loaded }, machine) {
     const id = name.replaceAll('-', '_');
-    const isLoaded = (await machine.files.facts(`/sys/module/${id}`)) !== undefined;
+    const facts = await moduleFacts(name, machine);
+    const isLoaded =
+      facts.isBuiltIn || (await machine.files.facts(`/sys/module/${facts.id}`)) !== undefined;
     const fileOf = (yes: boolean) =>
       `/etc/${yes ? 'modules-load' : 'modprobe'}.d/opsbro-${id}.conf`;
     const text = loaded ? `${name}\n` : `blacklist ${name}\ninstall ${name} /bin/false\n`;
@@ -26,14 +35,20 @@ export const kernelModule = defineRuleType({
       await absentFinding(fileOf(!loaded), machine),
       await textFinding({ file: fileOf(loaded) }, machine, () => text),
     ]);
-    if (isLoaded === loaded) return kept;
+    const object = `kernel module ${name}`;
+    if (facts.isBuiltIn && !loaded)
+      return manualFinding(
+        [{ what: object, expected: 'not loaded', found: 'built into the kernel' }],
+        'modprobe cannot block it; use another kernel or waive the rule',
+      );
+    if (isLoaded === loaded)
+      return kept.differences.length > 0 ? kept : overrideFinding(name, loaded, facts);
     const is = (yes: boolean) => (yes ? 'loaded' : 'not loaded');
     const load = ['modprobe', '--', name];
-    const probe = { is: 'module', name: id } as const;
+    const probe = { is: 'module', name: facts.id } as const;
     const commands = loaded
       ? { words: load }
       : { words: ['modprobe', '--remove', '--', name], back: load, probe };
-    const object = `kernel module ${name}`;
     const change: Change = { is: 'command', object, ...commands, timeoutMs: COMMAND_MS };
     return {
       differences: [
@@ -44,3 +59,19 @@ export const kernelModule = defineRuleType({
     };
   },
 });
+
+/** Whether the rest of modprobe's configuration defeats the rule's file. */
+function overrideFinding(name: string, loaded: boolean, facts: ModuleFacts): Finding {
+  const { id, isBuiltIn, isBlacklisted, install } = facts;
+  const isDisabled = install !== undefined && /^(?:\S*\/)?(?:true|false)$/.test(install);
+  const drift = (expected: string, found: string, remark = 'see "modprobe --showconfig"') =>
+    manualFinding([{ what: `kernel module ${name}`, expected, found }], remark);
+  if (loaded)
+    return !isBuiltIn && (isBlacklisted || isDisabled)
+      ? drift('loaded at boot', 'blocked by another setting')
+      : COMPLIANT;
+  if (isDisabled) return COMPLIANT;
+  if (id !== name.replaceAll('-', '_'))
+    return drift('blocked', `an alias of ${id}`, `set module to ${id}`);
+  return install === undefined ? COMPLIANT : drift('blocked', `installed by ${install}`);
+}

@@ -103,17 +103,17 @@ function liveDifferences(
     length > 0 ? 'exported' : 'not exported';
   if (stateOf(wanted) !== stateOf(active))
     return [{ what, expected: stateOf(wanted), found: stateOf(active) }];
-  // exportfs may resolve a single host to another name, so only matching names are comparable.
+  // exportfs may resolve a single host to another name, so such hosts are compared by their
+  // number and options.
   const isComparable = (client: ExportClient) =>
     isClientGroup(client) ||
     [wanted, active].every((list) => list.some(({ name }) => name === client.name));
   const accessOf = (clients: readonly ExportClient[]) =>
     clients
-      .filter(isComparable)
-      .map(
-        ({ name, options }) =>
-          `${name}(${options.filter((each) => ACCESS_OPTIONS.includes(each)).join() || 'ro'})`,
-      )
+      .map((client) => {
+        const access = client.options.filter((each) => ACCESS_OPTIONS.includes(each)).join();
+        return `${isComparable(client) ? client.name : 'a host'}(${access || 'ro'})`;
+      })
       .sort()
       .join(' ');
   const [expected, found] = [accessOf(wanted), accessOf(active)];

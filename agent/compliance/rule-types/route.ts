@@ -1,6 +1,11 @@
-import { isIPv6 } from 'node:net';
+import { BlockList, isIPv6 } from 'node:net';
 import { z } from 'zod';
-import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import { present } from '../definitions/parameter-schemas';
 import { type Route, readRoutes, shortAddress } from '../inspection/routes';
 import type { Change } from '../planning/change';
@@ -29,12 +34,12 @@ export const route = defineRuleType({
     }),
   async inspect({ to, via, device, present }, { files }) {
     const [start = '', length = ''] = to.split('/');
-    const target = `${shortAddress(start)}/${length}`;
-    const found = (await readRoutes(files)).filter((each) => each.to === target);
+    const found = (await readRoutes(files)).filter((each) => isSameNetwork(each.to, start, length));
     const isRight = (each: Route) =>
       (via === undefined || each.via === shortAddress(via)) &&
       (device === undefined || each.device === device);
-    if (found.some(isRight) === present) return COMPLIANT;
+    if (found.some(isRight) === present)
+      return present ? unusedFinding(to, found, isRight) : COMPLIANT;
     const nextHop = [...(via ? ['via', via] : []), ...(device ? ['dev', device] : [])];
     const verb = present ? 'replace' : 'delete';
     const words = ['ip', isIPv6(start) ? '-6' : '-4', 'route', verb, to, ...nextHop];
@@ -45,6 +50,31 @@ export const route = defineRuleType({
     return { differences: [{ what: object, expected, found: has }], changes: [change] };
   },
 });
+
+/** The kernel clears the host bits of a destination such as fd00::1/64. */
+function isSameNetwork(listed: string, start: string, length: string): boolean {
+  const [address = '', bits] = listed.split('/');
+  if (Number(bits) !== Number(length) || isIPv6(address) !== isIPv6(start)) return false;
+  const family = isIPv6(start) ? 'ipv6' : 'ipv4';
+  const network = new BlockList();
+  network.addSubnet(start, Number(length), family);
+  return network.check(address, family);
+}
+
+/** The preferred route is not replaced, because it may carry the host's traffic. */
+function unusedFinding(
+  to: string,
+  routes: readonly Route[],
+  isRight: (route: Route) => boolean,
+): Finding {
+  const wanted = routes.filter(isRight);
+  const preferred = routes.filter(({ metric }) => wanted.every((each) => metric < each.metric));
+  const expected = wanted.map(nextHopOf).join(', ');
+  return manualFinding(
+    preferred.map((each) => ({ what: `route to ${to}`, expected, found: nextHopOf(each) })),
+    'a route with a lower metric takes precedence; remove it or raise its metric',
+  );
+}
 
 function nextHopOf({ via, device }: Route): string {
   return via === undefined ? `dev ${device}` : `via ${via} dev ${device}`;

@@ -56,12 +56,12 @@ export async function aptObjection(
   const path = `${PARTS}/${wanted.name}.sources`;
   const cache = inputsOf(await readConfiguration(CONFIGURATION, machine.files));
   const list = (content?: string): Promise<PluginExit> =>
-    content === undefined
-      ? machine.ask(LIST, cache)
-      : machine.ask(['sh', '-c', STAGED, 'sh', `${wanted.name}.sources`, content, ...LIST], {
-          ...cache,
-          isPrivileged: true,
-        });
+    machine.ask(
+      content === undefined
+        ? LIST
+        : ['sh', '-c', STAGED, 'sh', `${wanted.name}.sources`, content, ...LIST],
+      cache,
+    );
   const write = files.changes.find((change) => change.is === 'file' && change.path === path);
   const staged = write?.is === 'file' ? write.content : undefined;
   const exit = await list(staged);

@@ -45,3 +45,28 @@ test('conflicting configuration is removed first', async () => {
   await machine.mend(kernelModule, { module: 'cramfs', loaded: false });
   expect(machine.names('/etc/modules-load.d')).toEqual(['x.conf']);
 });
+
+const INSMOD = 'insmod /lib/modules/6.12/kernel/fs/cramfs/cramfs.ko.xz \n';
+
+/** As kmod 30 answers --show-depends and --showconfig. */
+test.each([
+  [false, 'builtin cramfs\n', '', 'built into the kernel'],
+  [
+    false,
+    INSMOD,
+    'install cramfs /opt/load\ninstall cramfs /bin/false\n',
+    'installed by /opt/load',
+  ],
+  [false, INSMOD, 'install cramfs /bin/true\ninstall cramfs /bin/false\n', undefined],
+  [false, INSMOD.replace('cramfs.ko', 'real-name.ko'), '', 'an alias of real_name'],
+  [true, INSMOD, 'blacklist cramfs\n', 'blocked by another setting'],
+  [true, INSMOD, 'blacklist cramfs2\n', undefined],
+])('loaded: %s with %j and %j finds %s', async (loaded, steps, configuration, found) => {
+  machine.view.ask = async (words) => {
+    const stdout = words.includes('--showconfig') ? configuration : steps;
+    return { is: 'ended', code: 0, stdout, stderr: '' };
+  };
+  if (loaded) machine.put('/sys/module/cramfs/refcnt', '0');
+  const { differences } = await machine.mend(kernelModule, { module: 'cramfs', loaded });
+  expect(differences[0]?.found).toBe(found);
+});

@@ -57,3 +57,29 @@ test('a wrong device is unmounted first, and missing options cause a remount', a
   machine.put('/proc/1/mounts', '/dev/sdb1 /srv/data ext4 rw,nodev,relatime 0 0\n');
   expect(await wordsOf()).toEqual([]);
 });
+
+test.each([
+  ['/dev/sdb1 /srv/data xfs rw,nodev', 'type xfs'],
+  ['/dev/sdc1 /srv/data ext4 rw,nodev', 'UUID=3-4 mounted'],
+])('%s is reported, and not unmounted', async (mounted, found) => {
+  machine.put('/etc/fstab', 'UUID=1-2 /srv/data ext4 nodev 0 0\n');
+  machine.put('/proc/1/mounts', `${mounted} 0 0\n`);
+  mkdirSync(machine.at('/dev/disk/by-uuid'), { recursive: true });
+  symlinkSync('../../sdc1', machine.at('/dev/disk/by-uuid/3-4'));
+  expect(await machine.inspect(mount, wanted)).toMatchObject({
+    differences: [{ found }],
+    changes: [],
+  });
+});
+
+test.each([
+  ['/etc/.', 0],
+  ['/proc', 1],
+  ['/missing', 1],
+])('a bind mount of %s that shows /etc has %i differences', async (source, count) => {
+  const [device, point] = [`${machine.root}${source}`, machine.at('/etc')];
+  machine.put('/etc/fstab', `${device} ${point} none bind 0 0\n`);
+  machine.put('/proc/1/mounts', `/dev/sda1 ${point} ext4 rw 0 0\n`);
+  const bind = { mount_point: point, device, type: 'none', options: 'bind' };
+  expect((await machine.inspect(mount, bind)).differences).toHaveLength(count);
+});

@@ -19,7 +19,7 @@ test('an export is written and the server reloaded', async () => {
     { content: '/home *(ro)\n/srv 10.0.0.0/8(ro) db(rw)\n' },
     { words: ['exportfs', '-r', '-a'] },
   ]);
-  machine.put('/var/lib/nfs/etab', '/srv\t10.0.0.0/8(ro,wdelay)\n');
+  machine.put('/var/lib/nfs/etab', '/srv\t10.0.0.0/8(ro,wdelay)\n/srv\tdb.example.org(rw)\n');
   machine.put('/etc/exports', '/srv 10.0.0.0/8(ro) db(rw)');
   expect((await machine.inspect(nfsExport, wanted)).differences).toEqual([]);
 });
@@ -29,3 +29,13 @@ test('a host without exports needs no NFS server', async () => {
   const { changes } = await machine.inspect(nfsExport, { directory: '/srv', present: false });
   expect(changes).toEqual([]);
 });
+
+test.each(['', '/srv\tdb(rw)\n/srv\t192.0.2.9(rw)\n', '/srv\tdb.example.org(rw,no_root_squash)\n'])(
+  'the active hosts %j differ from the rule',
+  async (hosts) => {
+    machine.put('/etc/exports', '/srv 10.0.0.0/8(ro) db(rw)\n');
+    machine.put('/var/lib/nfs/etab', `/srv\t10.0.0.0/8(ro)\n${hosts}`);
+    const { changes } = await machine.inspect(nfsExport, wanted);
+    expect(changes).toMatchObject([{ words: ['exportfs', '-r', '-a'] }]);
+  },
+);

@@ -47,3 +47,18 @@ test('removing an unwanted route deletes no other route', async () => {
     { words: ['ip', '-4', 'route', 'delete', '0.0.0.0/0', 'via', '192.0.2.1'] },
   ]);
 });
+
+test('a route that loses to a lower metric is reported, and nothing is rerouted', async () => {
+  machine.put('/proc/1/net/route', `${V4}eth1\t00000000\t020200C0\t0003\t0\t0\t100\t00000000\n`);
+  expect(await machine.inspect(route, { to: '0.0.0.0/0', via: '192.0.2.2' })).toMatchObject({
+    differences: [{ found: 'via 192.0.2.1 dev eth0' }],
+    changes: [],
+  });
+  expect((await machine.inspect(route, { to: '0.0.0.0/0', via: '192.0.2.1' })).differences).toEqual(
+    [],
+  );
+});
+
+test.each(['fd00::1/8', '192.0.2.7/24'])('host bits do not hide a route to %s', async (to) => {
+  expect((await machine.inspect(route, { to, present: false })).differences).toHaveLength(1);
+});
