@@ -53,7 +53,7 @@ function settingRows(
 }
 
 export function ruleTypeReference(): string[] {
-  return RULE_TYPES.flatMap(({ name, summary, parameters }) => {
+  return RULE_TYPES.flatMap(({ name, summary, proof, parameters }) => {
     const { properties = {}, required = [] } = jsonSchema(parameters);
     // The input schema omits the default of a transformed value.
     const parsed = jsonSchema(parameters, 'output').properties;
@@ -63,7 +63,12 @@ export function ruleTypeReference(): string[] {
       const help = `${schema.description ?? ''}${values}`;
       return [code(key), required.includes(key) ? 'Required' : code(fallback), help];
     });
-    return [`## ${name}`, prose(summary), table(['Parameter', 'Default', 'Description'], rows)];
+    return [
+      `## ${name}`,
+      prose(summary),
+      ...(proof === undefined ? [] : [`**Compliant when:** ${prose(proof)}`]),
+      table(['Parameter', 'Default', 'Description'], rows),
+    ];
   });
 }
 

@@ -21,6 +21,8 @@ const POLICY = {
 export const autoLogout = defineRuleType({
   name: 'auto-logout',
   summary: 'Logs out idle shells. On Windows, locks idle sessions.',
+  proof:
+    'The profile script exists, and no earlier system profile assigns a longer or unlimited TMOUT; on Windows, the policy value is set. Open sessions, non-login shells and shells that ignore TMOUT are not covered.',
   supportsWindows: true,
   parameters: z.strictObject({ after: duration(10_000).describe('Idle timeout, such as 15m.') }),
   async inspect({ after }, machine) {

@@ -42,6 +42,8 @@ const RIGHTS = { owner: '0', group: '0', permissions: 0o644 };
 export const cronJob = defineRuleType({
   name: 'cron-job',
   summary: 'Manages a cron job.',
+  proof:
+    'The file has the job, its command is short enough for cron, its user exists and has not expired, and a cron daemon is installed and not stopped; a zone job also needs a Raft leader and no missed run. This does not prove that the command succeeds, or that other PAM modules allow it.',
   parameters: z
     .strictObject({
       name: entryName.describe('File name in /etc/cron.d.'),

@@ -6,6 +6,8 @@ import { rightsDifferences, rightsOf } from '../inspection/rights';
 export const directory = defineRuleType({
   name: 'directory',
   summary: 'Manages a directory and its permissions. The parent must exist.',
+  proof:
+    'The path is a directory with the given owner, group and mode. Its contents and ACLs are not examined.',
   parameters: z.strictObject({ directory: path.describe('Directory path.'), ...rightsSchema }),
   async inspect({ directory: wanted, ...wantedRights }, machine) {
     const accounts = await machine.accounts();

@@ -13,6 +13,8 @@ import {
 export const fileBlock = defineRuleType({
   name: 'file-block',
   summary: 'Manages the text between two marker lines.',
+  proof:
+    'The first pair of markers encloses exactly this text, and the file has the given owner, group and mode. This does not prove that a program accepts or has loaded the file.',
   parameters: z.strictObject({
     file: path.describe('File path. Created if missing.'),
     block: z.string().max(1_048_576).describe('Text between the markers.').meta(MULTILINE),

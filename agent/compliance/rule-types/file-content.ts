@@ -6,6 +6,8 @@ import { absentPathFinding, checkParameter, textFinding } from '../inspection/te
 export const fileContent = defineRuleType({
   name: 'file-content',
   summary: "Manages a file's content, creating it if missing.",
+  proof:
+    'The file has exactly this content and the given owner, group and mode, or is absent with present: false. This does not prove that a program accepts or has loaded the file.',
   parameters: z
     .strictObject({
       file: path.describe('File path.'),

@@ -15,6 +15,8 @@ const sha256 = z
 export const fileIntegrity = defineRuleType({
   name: 'file-integrity',
   summary: 'Verifies file hashes. No remediation.',
+  proof:
+    'Each listed file was read and has its SHA-256. Unlisted files, permissions and the baseline itself are not verified.',
   parameters: z
     .strictObject({
       files: z.record(path, sha256).optional().describe('Files with their SHA-256.'),

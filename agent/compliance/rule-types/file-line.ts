@@ -13,6 +13,8 @@ import {
 export const fileLine = defineRuleType({
   name: 'file-line',
   summary: 'Adds, replaces or removes a line in a file.',
+  proof:
+    'The file has the line once and no other matching line, or none with present: false. Another line or file may still override it, and a program may not have loaded it.',
   parameters: z
     .strictObject({
       file: path.describe('File path. Created if missing.'),

@@ -6,6 +6,8 @@ import { rightsDifferences, rightsOf } from '../inspection/rights';
 export const fileRights = defineRuleType({
   name: 'file-rights',
   summary: 'Manages the owner, group and mode of a file or directory.',
+  proof:
+    'The path itself has the given owner, group and mode. ACLs and the files below a directory are not examined.',
   parameters: z.strictObject({
     file: path.describe('File or directory path.'),
     ...rightsSchema,

@@ -25,6 +25,8 @@ const word = z.string().regex(/^[A-Za-z_][\w-]{0,63}$/, 'expected a name such as
 export const firewallRule = defineRuleType({
   name: 'firewall-rule',
   summary: 'Manages an nftables rule. Reapplied on the first run after a reboot.',
+  proof:
+    'The running chain of an active table has a rule with the same nft normal form before any unconditional verdict, or has none with present: false; comments and counters are ignored. This does not prove that a port is open or closed, because broader rules, jumps and other chains also decide.',
   parameters: z.strictObject({
     family: z
       .enum(['inet', 'ip', 'ip6', 'arp', 'bridge', 'netdev'])

@@ -16,6 +16,8 @@ const digits = (length: number) =>
 export const getUrl = defineRuleType({
   name: 'get-url',
   summary: 'Downloads a file if it is missing or its hash differs.',
+  proof:
+    'The file has the given hash, owner, group and mode. Without a hash, any content is compliant, and the URL is not requested again.',
   parameters: z
     .strictObject({
       url: column.regex(/^https?:\/\//, 'expected a URL').describe('Source URL.'),

@@ -13,6 +13,8 @@ const COMMIT = /^[0-9a-f]{40}$/;
 export const gitCheckout = defineRuleType({
   name: 'git-checkout',
   summary: 'Checks out a Git commit.',
+  proof:
+    'HEAD is the commit, and the repository has an index. Edited, deleted and untracked files, submodules and the remote URL are not examined.',
   parameters: z.strictObject({
     directory: path.describe('Checkout directory. The parent must exist.'),
     url: column

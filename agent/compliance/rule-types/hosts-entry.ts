@@ -8,6 +8,8 @@ import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
 export const hostsEntry = defineRuleType({
   name: 'hosts-entry',
   summary: 'Manages a hosts file entry.',
+  proof:
+    'The file maps each name to this address and to no other of its family, or not to this address with present: false. Caches, and sources that precede files in nsswitch.conf, may answer differently.',
   parameters: z.strictObject({
     address: z.union([z.ipv4(), z.ipv6()]).describe('IPv4 or IPv6 address.'),
     names: z.array(column).min(1).max(64).describe('Host names, canonical name first.'),

@@ -16,6 +16,8 @@ const COMMAND_MS = 30_000;
 export const kernelModule = defineRuleType({
   name: 'kernel-module',
   summary: 'Loads or blocks a kernel module, now and at boot.',
+  proof:
+    "The module is loaded or built in, or neither with loaded: false; the rule's file exists; and modprobe shows no setting that overrides it. insmod and the initramfs can still load a blocked module.",
   parameters: z.strictObject({
     module: z
       .string()

@@ -6,6 +6,8 @@ import { textFinding } from '../inspection/text-finding';
 export const loginBanner = defineRuleType({
   name: 'login-banner',
   summary: 'Sets the pre-login banner. SSH needs Banner /etc/issue.net.',
+  proof:
+    '/etc/issue and /etc/issue.net have the text. This does not prove that sshd or a display manager shows it.',
   parameters: z.strictObject({
     text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.').meta(MULTILINE),
   }),

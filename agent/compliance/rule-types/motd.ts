@@ -6,6 +6,7 @@ import { textFinding } from '../inspection/text-finding';
 export const motd = defineRuleType({
   name: 'motd',
   summary: 'Sets the message of the day.',
+  proof: '/etc/motd has the text. PAM or sshd may omit it or add other messages.',
   parameters: z.strictObject({
     text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.').meta(MULTILINE),
   }),

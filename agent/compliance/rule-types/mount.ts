@@ -6,6 +6,8 @@ import { mountFinding } from '../inspection/mount-finding';
 export const mount = defineRuleType({
   name: 'mount',
   summary: 'Manages a mount, now and at boot.',
+  proof:
+    'fstab has the entry, and the kernel lists a mount of that source with its generic flags, such as noexec; with present: false, neither has it. File system options such as size, and the source of an automount, are compared only in fstab.',
   parameters: z
     .strictObject({
       mount_point: mountPoint,

@@ -26,6 +26,8 @@ const COMMAND_MS = 30_000;
 export const nfsExport = defineRuleType({
   name: 'nfs-export',
   summary: 'Manages an NFS export.',
+  proof:
+    'The export files and the active table of exportfs have the same clients and access options as the rule. This does not prove that the NFS server is running or reachable.',
   parameters: z
     .strictObject({
       directory: column.regex(/^\//, 'expected an absolute path').describe('Exported directory.'),

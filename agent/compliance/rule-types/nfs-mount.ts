@@ -6,6 +6,8 @@ import { mountFinding } from '../inspection/mount-finding';
 export const nfsMount = defineRuleType({
   name: 'nfs-mount',
   summary: 'Manages an NFS mount.',
+  proof:
+    'fstab has the entry, and the kernel lists a mount of that export with its generic flags, such as ro; with present: false, neither has it. NFS options are compared only in fstab, and the server is not contacted.',
   parameters: z
     .strictObject({
       mount_point: mountPoint,

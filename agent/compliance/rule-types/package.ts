@@ -38,6 +38,8 @@ export const packageInstalled = defineRuleType({
   name: 'package',
   originalName: 'package-install',
   summary: 'Installs or removes packages with apt, dnf, yum, zypper, apk, pacman or rpm-ostree.',
+  proof:
+    'The package database lists each package, or a provider of it, in the required version, or lists neither with installed: false. Package files are not verified, and running processes may still use an older version.',
   parameters: z
     .strictObject({
       packages: listOrText(z.array(packageName).min(1).max(256)).describe('Package names.'),

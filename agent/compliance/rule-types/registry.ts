@@ -14,6 +14,8 @@ const text = z
 export const registry = defineRuleType({
   name: 'registry',
   summary: 'Manages a Windows registry value below HKEY_LOCAL_MACHINE.',
+  proof:
+    'The registry has the value with this type and data, or lacks it with present: false. This does not prove that Windows or a program has applied it.',
   supportsWindows: true,
   parameters: z
     .strictObject({

@@ -11,6 +11,8 @@ const words = z.array(column).max(16).optional();
 export const resolver = defineRuleType({
   name: 'resolver',
   summary: 'Sets DNS servers, unless another program manages /etc/resolv.conf.',
+  proof:
+    '/etc/resolv.conf, read by the rules of glibc, has these servers, domains and options. The servers are not queried, and nsswitch.conf may prefer another resolver.',
   parameters: z.strictObject({
     servers: z
       .array(z.union([z.ipv4(), z.ipv6()]))

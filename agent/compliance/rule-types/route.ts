@@ -16,6 +16,8 @@ const address = z.union([z.ipv4(), z.ipv6()]);
 export const route = defineRuleType({
   name: 'route',
   summary: 'Manages an IP route. Reapplied on the first run after a reboot.',
+  proof:
+    'The kernel has the route and none to the same destination with a lower metric, or lacks it with present: false. More specific routes, policy routing and the reachability of the gateway are not examined.',
   parameters: z
     .strictObject({
       to: z

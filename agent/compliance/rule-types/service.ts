@@ -19,6 +19,8 @@ const REVERTED_BY: Partial<Record<ServiceVerb, ServiceVerb>> = { stop: 'start', 
 export const service = defineRuleType({
   name: 'service',
   summary: 'Manages a systemd, OpenRC, System V or Windows service.',
+  proof:
+    'The service manager reports the given state; under systemd, no socket, timer or path unit can start a stopped or disabled service. This does not prove that a running service responds, or that D-Bus or a dependent unit cannot start a stopped one.',
   supportsWindows: true,
   parameters: z.strictObject({
     service: z

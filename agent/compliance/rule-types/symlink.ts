@@ -12,6 +12,8 @@ import { absentPathFinding } from '../inspection/text-finding';
 export const symlink = defineRuleType({
   name: 'symlink',
   summary: 'Manages a symlink. The target does not have to exist.',
+  proof:
+    'The path is a symlink with exactly this target, or is absent with present: false. The target is not examined.',
   parameters: z
     .strictObject({
       link: path.describe('Symlink path.'),

@@ -32,6 +32,8 @@ const SET_MS = 10_000;
 export const sysctl = defineRuleType({
   name: 'sysctl',
   summary: 'Sets a kernel parameter, now and at boot.',
+  proof:
+    'The running kernel reports the value and, unless kept is false, the last assignment in sysctl.d and sysctl.conf agrees. A program such as a network manager may still change it after boot.',
   parameters: z
     .strictObject({
       key: z

@@ -19,6 +19,8 @@ const COMMAND_MS = 30_000;
 export const systemdTimer = defineRuleType({
   name: 'systemd-timer',
   summary: 'Manages a systemd timer. Missed runs are caught up.',
+  proof:
+    'systemd has loaded both units with this calendar, user and command, the user exists, and the timer is active and enabled. This does not prove that the command succeeds; one with quotes, escapes or variables is compared only in the unit file.',
   parameters: z
     .strictObject({
       name: entryName.describe('Unit name in /etc/systemd/system.'),
