@@ -1,12 +1,14 @@
 import type { RuleSource } from '@/agent/compliance/compliance';
 import { compileRules } from '@/agent/compliance/definitions/compiled-rules';
-import { loadedRules } from '@/agent/compliance/definitions/loaded-rules';
+import { type LoadedRules, loadedRules } from '@/agent/compliance/definitions/loaded-rules';
 import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { compileGenerator } from '@/agent/compliance/generators/compile-generator';
 import { generatedFile } from '@/agent/compliance/generators/generated-file';
 import type { OpenCompliance } from '@/agent/compliance/open-compliance';
 import { describePlan } from '@/agent/compliance/planning/describe-plan';
 import { fileOrder, reportedId } from '@/agent/compliance/planning/file-order';
+import type { PlanRequest } from '@/agent/compliance/planning/plan';
+import { enforcedRules } from '@/agent/compliance/planning/related-files';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import type { Pack } from '@/agent/packs/pack-tree';
 import { clipped } from '@/common/base/text';
@@ -21,6 +23,7 @@ export interface RulePreviewDeps extends Pick<OpenCompliance, 'passes'> {
 
 const DIFF_LENGTH = 8_000;
 const TEXT_LENGTH = 1_000;
+const OVERRIDES_MAX = 500;
 
 /** Rules and generated files whose status or planned changes would differ. */
 export async function previewRules(
@@ -30,8 +33,12 @@ export async function previewRules(
   deps: RulePreviewDeps,
 ): Promise<readonly PreviewedRule[]> {
   const templates = new RenderedTemplates();
-  const was = await planned(before, touched, deps);
-  const will = await planned(after, touched, deps, templates);
+  const [present, drafted] = [load(before, deps), load(after, deps, templates)];
+  const hasRemoval = [...present.all, ...drafted.all].some(
+    (file) => touched.has(file.pack.name) && mayRemoveAccess(file),
+  );
+  const was = await planned(present, { touched, hasRemoval }, deps);
+  const will = await planned(drafted, { touched, hasRemoval }, deps);
   return [...new Set([...will.keys(), ...was.keys()])].flatMap((key): PreviewedRule[] => {
     const [one, other] = [was.get(key), will.get(key)];
     if (textOf(one) === textOf(other)) return [];
@@ -43,6 +50,7 @@ export async function previewRules(
         ...(title && { title }),
         ...(type === generatedFile.name && { isGenerator: true }),
         ...allowance(other),
+        ...(other?.overriddenBy && { overriddenBy: other.overriddenBy.slice(-OVERRIDES_MAX) }),
         before: one?.state ?? 'absent',
         after: other?.state ?? 'absent',
         reason: (other?.reason ?? '').slice(0, TEXT_LENGTH),
@@ -80,12 +88,11 @@ function textOf(rule: PlannedRule | undefined): string {
   return JSON.stringify([rule?.state, rule?.mode, rule?.reason, rule?.differences, rule?.planned]);
 }
 
-async function planned(
+function load(
   packs: readonly Pack[],
-  touched: ReadonlySet<string | undefined>,
-  { evaluator, nodes, passes }: RulePreviewDeps,
+  { evaluator, nodes }: RulePreviewDeps,
   templates = new RenderedTemplates(),
-): Promise<ReadonlyMap<string, PlannedRule>> {
+): Pick<PlanRequest, 'all' | 'order'> {
   const sources: readonly RuleSource[] = [
     { kind: 'compliance', compile: (file) => compileRules(file, evaluator.language) },
     {
@@ -95,21 +102,43 @@ async function planned(
     },
   ];
   const order = fileOrder(packs);
-  const own = [...order.values()].filter(({ pack }) => touched.has(pack));
-  const keys = new Set(own.flatMap(({ key, after }) => [key, ...after]));
-  const files = sources.flatMap(({ kind, compile }) =>
+  const all = sources.flatMap(({ kind, compile }) =>
     packs.flatMap((pack) =>
       pack.files[kind]
-        .filter(({ name }) => keys.has(reportedId(kind, `${pack.name}.${name}`)))
+        .filter(({ name }) => order.has(reportedId(kind, `${pack.name}.${name}`)))
         .map((file) => loadedRules(kind, compile(file, pack), pack, evaluator)),
     ),
   );
+  return { all, order };
+}
+
+/** A removal of access also affects the rules of other packs. */
+async function planned(
+  { all, order }: Pick<PlanRequest, 'all' | 'order'>,
+  { touched, hasRemoval }: { touched: ReadonlySet<string | undefined>; hasRemoval: boolean },
+  { evaluator, passes }: RulePreviewDeps,
+): Promise<ReadonlyMap<string, PlannedRule>> {
+  const own = [...order.values()].filter(({ pack }) => touched.has(pack));
+  const keys = new Set(own.flatMap(({ key, after }) => [key, ...after]));
+  const files = all.filter((file) => keys.has(file.key) || (hasRemoval && mayRestoreAccess(file)));
   const ids = new Map(files.map(({ key, compiled }) => [key, compiled.id]));
-  const plan = await describePlan({ files, order }, files, { ...passes.deps, evaluator });
+  const plan = await describePlan({ files, all, order }, files, { ...passes.deps, evaluator });
   return new Map(
     plan.map((rule) => [
       `${rule.rules} ${rule.name}`,
       { ...rule, rules: ids.get(rule.rules) ?? '' },
     ]),
   );
+}
+
+function mayRemoveAccess(file: LoadedRules): boolean {
+  return enforcedRules(file).some(({ type, environments }) =>
+    environments.some(
+      ({ wanted }) => type.removes && (wanted === undefined || type.removes(wanted)),
+    ),
+  );
+}
+
+function mayRestoreAccess(file: LoadedRules): boolean {
+  return enforcedRules(file).some(({ type }) => type.withoutAccess !== undefined);
 }

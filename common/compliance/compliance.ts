@@ -134,6 +134,8 @@ export interface PlannedRule
   /** Its file: `linux.passwd`. */
   readonly rules: string;
   readonly planned: readonly PlannedChange[];
+  /** The rule files whose removal of access takes precedence over all or part of it. */
+  readonly overriddenBy?: readonly string[];
   /** Absent if there is nothing that the agent could change. */
   readonly fix?: RuleFix;
 }

@@ -33,6 +33,8 @@ const previewedRule = z.object({
   isGenerator: z.boolean().exactOptional(),
   /** For an enforced rule that the host does not allow: the command that does. */
   allowCommand: machineText(8_000).exactOptional(),
+  /** The rule files whose removal of access would take precedence over it. */
+  overriddenBy: list(name).exactOptional(),
   before: z.enum([...COMPLIANCE_STATES, 'absent']),
   after: z.enum([...COMPLIANCE_STATES, 'absent']),
   reason: machineText(1_000),

@@ -11,7 +11,7 @@ export const hostAccessRouter = router({
   /** List the local accounts of all nodes, with their key fingerprints and sudo rights. */
   inventory: adminProcedure.query(({ ctx }) => ctx.services.hostAccess.inventory()),
 
-  /** Get the rule files that would remove an account or keys, and the nodes that they affect. */
+  /** Get the rule files that would remove an account or keys, the nodes that they affect, and the rules that they override. */
   draftRemoval: adminProcedure
     .input(accessRemoval)
     .query(({ ctx, input }) => ctx.services.hostAccess.draft(input)),

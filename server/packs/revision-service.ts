@@ -153,6 +153,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       };
     },
 
+    /** The nodes' own previews, for a caller that reveals only the names of rules. */
+    async askNodes(draft: PackDraft): Promise<Pick<FleetPreview, 'answers' | 'silent'>> {
+      const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
+      return previewPush(await draftForNodes(database, draft), nodes, deps.requests);
+    },
+
     /** Validates a draft as a node would, without revealing node data. */
     check: async (draft: PackDraft): Promise<PackDraftCheck> =>
       checkDraft(draft, await listNodes(database, draft.scope, deps.clock.wallMs()), deps),

@@ -165,7 +165,7 @@ export class PassQueue {
 
   /** What the next pass would do for these files; by default for all. */
   plan(shown: readonly PassFile[] = this.#files): Promise<readonly PlannedRule[]> {
-    return describePlan({ files: this.#withRelated(shown), order: this.#order }, shown, this.deps);
+    return describePlan(this.#request(this.#withRelated(shown)), shown, this.deps);
   }
 
   /** The enforced rules that are not compliant. It is empty once the host has converged. */
@@ -204,7 +204,7 @@ export class PassQueue {
         const files = this.#files.filter((file) =>
           keys.some((key) => key.startsWith(`${file.key}: `)),
         );
-        await using plan = new Plan({ files, order: this.#order }, this.deps);
+        await using plan = new Plan(this.#request(files), this.deps);
         await plan.inspect();
         await restoreWithdrawn(keys, plan, this.deps.onWithdrawn);
       }
@@ -275,6 +275,10 @@ export class PassQueue {
     }
   }
 
+  #request(files: readonly PassFile[]): PlanRequest {
+    return { files, all: this.#files, order: this.#order };
+  }
+
   #withRelated(files: readonly PassFile[]): PassFile[] {
     return withLinked(files, this.#files, (file, other) => isRelated(file, other, this.#order));
   }
@@ -297,7 +301,7 @@ export class PassQueue {
     options: PassOptions,
   ): Promise<PassFile[] | undefined> {
     if (options.fixed === undefined) for (const { looked } of files) looked.clear();
-    await using plan = new Plan({ ...options, files, order: this.#order }, this.deps);
+    await using plan = new Plan({ ...options, ...this.#request(files) }, this.deps);
     await plan.inspect();
     const safeguards = new Safeguards(plan);
     const hasWork = (step: Step): boolean =>

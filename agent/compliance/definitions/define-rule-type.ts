@@ -4,6 +4,8 @@ import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import type { MachineView } from '../inspection/machine-view';
 import type { Change } from '../planning/change';
+import type { Claim } from './claims';
+import type { RemovedAccess } from './removed-access';
 
 /** How the host differs from a rule, and the changes that would remediate it. */
 export interface Finding {
@@ -30,6 +32,12 @@ export interface RuleType<Parameters = unknown> {
   readonly parameters: z.ZodType<Parameters>;
   /** A path that the rule could not create if a directory with files were there. */
   reserves?(wanted: Parameters): string | undefined;
+  /** What the rule manages. The plan applies neither of two rules whose claims contradict. */
+  manages(wanted: Parameters): readonly Claim[];
+  /** The access that the rule ends, if any. */
+  removes?(wanted: Parameters): RemovedAccess | undefined;
+  /** The same object if it restores none of this access; `undefined` if nothing else remains. */
+  withoutAccess?(wanted: Parameters, removed: RemovedAccess): Parameters | undefined;
   /**
    * Inspects the host read-only and proposes changes.
    * @throws {RejectedConfiguration} if the program that reads the configuration rejects it

@@ -4,7 +4,6 @@ import { type RootScope, treeScope } from '@/common/expression/scope';
 import { Dict, type HashKey, Missing, type Value } from '@/common/expression/values';
 import { ITEM_LIMITS } from '@/common/monitoring/check';
 import { listedItems } from '@/common/monitoring/listed-items';
-import type { RuleType } from './define-rule-type';
 
 /** The language of a definition with `for_each`, which can refer to `item`. */
 export function withItemRoot(language: Language): Language {
@@ -31,14 +30,4 @@ export function itemScopes(list: Value): (readonly [string, RootScope])[] | Miss
     ]);
     return [name, treeScope(new Dict(fields))] as const;
   });
-}
-
-/** @throws {AppError} INVALID if two items would overwrite each other */
-export function requireDistinctFiles({ name }: RuleType, items: readonly unknown[]): void {
-  if (name !== 'generator' && name !== 'file-content') return;
-  const files = items.map((item) => String(Object(item).file));
-  const repeated = files.find((file, at) => files.indexOf(file) < at);
-  if (repeated === undefined) return;
-  const message = `several items of for_each write ${repeated}; use {{item.name}} in the path`;
-  throw new AppError('INVALID', message);
 }

@@ -8,13 +8,23 @@ import { contextOfCheck } from '@/common/monitoring/evaluate-check';
 import { failureText, outcome, type RuleOutcome } from '../planning/rule-outcome';
 import type { CompiledEnvironment, CompiledRule } from './compiled-rules';
 import type { RuleType } from './define-rule-type';
-import { itemScopes, requireDistinctFiles } from './for-each';
+import { itemScopes } from './for-each';
 import type { RuleSecrets } from './rule-secrets';
+
+/** A removal of access takes precedence over all or part of a rule. */
+export interface Override {
+  /** The rule files that remove it. */
+  readonly by: readonly string[];
+  readonly reason: string;
+}
 
 /** A rule's desired state on this host. */
 export interface ResolvedRule {
   /** The parameters for the rule type, once per item of `for_each`. */
   readonly items: readonly unknown[];
+  /** The names of these items. */
+  readonly names?: readonly string[] | undefined;
+  readonly override?: Override;
   readonly postCommands: readonly (readonly string[])[];
   /** The first item that could not be resolved. The others are still applied. */
   readonly skipped?: Unresolved | undefined;
@@ -23,6 +33,7 @@ export interface ResolvedRule {
 /** The result of a rule without a desired state. */
 export interface Unresolved {
   readonly result: RuleOutcome;
+  readonly override?: Override;
   /** The rule applies, but one of its values is unknown. */
   readonly lacksValue?: boolean;
 }
@@ -64,11 +75,11 @@ async function resolveItems(
     return skipped ?? notApplicable(false, 'no item of for_each applies here');
   const items = resolved.flatMap((one) => one.items);
   const postCommands = [...new Set(resolved.flatMap((one) => one.postCommands))];
-  requireDistinctFiles(rule.type, items);
+  const names = scopes.flatMap(([name], at) => ('items' in (all[at] ?? {}) ? [name] : []));
   // Items with a command are one change.
   return skipped !== undefined && postCommands.length > 0
     ? skipped
-    : { items, postCommands, skipped };
+    : { items, names, postCommands, skipped };
 }
 
 /** A field that an item lacks is an error, because waiting does not supply it. */

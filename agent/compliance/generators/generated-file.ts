@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
+import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { path, rightsSchema } from '../definitions/parameter-schemas';
+import { fileWithoutAccess } from '../definitions/removed-access';
 import { linesOf, textFinding } from '../inspection/text-finding';
 import { fileBlock } from '../rule-types/file-block';
 import { fileLine } from '../rule-types/file-line';
@@ -20,6 +22,15 @@ export const generatedFile = defineRuleType({
     check: z.array(z.string()).optional(),
     ...rightsSchema,
   }),
+  manages({ file, content, start, end, match, append: _append, check: _check, ...rights }) {
+    if (match !== undefined)
+      return fileLine.manages({ file, line: content.trimEnd(), match, present: true, ...rights });
+    if (start === undefined || end === undefined)
+      return pathClaims(file, { ...rights, type: 'file', content });
+    return fileBlock.manages({ file, block: content, start, end, ...rights });
+  },
+  withoutAccess: (wanted, removed) =>
+    fileWithoutAccess(wanted, 'content', removed, wanted.match === undefined),
   async inspect({ content, start, end, match, append, check, ...file }, machine) {
     const checked = { ...file, ...(check === undefined ? {} : { check, isFree: true }) };
     if (match !== undefined) {

@@ -21,7 +21,7 @@ export async function describePlan(
   shown: readonly LoadedRules[],
   deps: PassDeps,
 ): Promise<readonly PlannedRule[]> {
-  await using plan = new Plan(request, deps);
+  await using plan = new Plan({ ...request, isPreview: true }, deps);
   await plan.inspect();
   const safeguards = new Safeguards(plan);
   for (const step of plan.steps.filter(({ isDue }) => isDue)) {
@@ -58,6 +58,7 @@ async function describeStep(step: Step, commands: Commands, plan: Plan): Promise
   const mode = file.modeOf(name);
   const described = {
     ...{ rules: file.key, name, title, type: rule.type.name, differences, planned },
+    ...(step.override && { overriddenBy: step.override.by }),
     ...(mode !== file.compiled.definition.mode && { mode }),
   };
   if (step.planned.length > 0) {

@@ -10,14 +10,20 @@ import {
 import { secretValues, withoutSecrets } from '../definitions/rule-secrets';
 import type { MachineView } from '../inspection/machine-view';
 import { RunView } from '../inspection/run-view';
+import { Declarations } from './declarations';
 import type { FilePlace } from './file-order';
 import type { PassDeps } from './pass-deps';
+import { isEnforcing } from './related-files';
 import { failureText, outcome } from './rule-outcome';
 import { Step, type StepRequest } from './step';
 
 export interface PlanRequest {
   readonly files: readonly LoadedRules[];
+  /** All files of the host, whose rules these must not contradict. */
+  readonly all: readonly LoadedRules[];
   readonly order: ReadonlyMap<string, FilePlace>;
+  /** Shows the overrides of compliant rules too, which only matter after the removal. */
+  readonly isPreview?: boolean;
   /** The key of the file that an operator launched. */
   readonly launched?: string | undefined;
   /** The only rule to run, which is then enforced. */
@@ -32,6 +38,8 @@ export class Plan implements AsyncDisposable {
   readonly deps: PassDeps;
   readonly order: PlanRequest['order'];
   steps: readonly Step[];
+  readonly #declarations: Declarations;
+  readonly #isPreview: boolean;
   readonly #views = new Map<LoadedRules, RunView>();
   /** The steps that the pass has reached. */
   readonly #reached = new Set<Step>();
@@ -39,7 +47,10 @@ export class Plan implements AsyncDisposable {
   readonly #current = new Set<Step>();
   readonly #conditions = new Map<LoadedRules, Promise<Unresolved | undefined>>();
 
-  constructor({ files, order, launched, fixed }: PlanRequest, deps: PassDeps) {
+  constructor(
+    { files, all, order, launched, fixed, isPreview = false }: PlanRequest,
+    deps: PassDeps,
+  ) {
     this.deps = deps;
     this.order = order;
     const keys = [...order.keys()];
@@ -51,6 +62,9 @@ export class Plan implements AsyncDisposable {
           .filter(({ definition: { name } }) => name === (fixed ?? name))
           .map((rule) => new Step(file, rule, file.key === launched ? manual : 'schedule', deps)),
       );
+    const { steps } = this;
+    this.#isPreview = isPreview;
+    this.#declarations = new Declarations(steps, () => this.#resolveOthers(steps, all));
   }
 
   /** Resolves all steps before it inspects any, so that they see the same cluster data. */
@@ -127,9 +141,29 @@ export class Plan implements AsyncDisposable {
     for (const view of this.#views.values()) await view.forget();
   }
 
-  #inspectStep(step: Step, machine: MachineView, isRecheck = false): Promise<void> {
+  /** Only a step that would change the host is compared with the other rules. */
+  async #inspectStep(step: Step, machine: MachineView, isRecheck = false): Promise<void> {
     this.#current.add(step);
-    return step.inspect(machine, isRecheck);
+    await step.inspect(machine, isRecheck);
+    if ((step.isCompliant && !this.#isPreview) || (isRecheck && !step.isDue)) return;
+    const overridden = await this.#declarations.overrideOf(step);
+    if (overridden !== undefined) step.setResolution(overridden);
+    const hasChanged =
+      step.resolved && step.setConflicts(await this.#declarations.conflictsOf(step));
+    if (overridden !== undefined || hasChanged) await step.inspect(machine);
+  }
+
+  /** The enforced steps of the host that are not in this plan. */
+  async #resolveOthers(own: readonly Step[], all: readonly LoadedRules[]): Promise<Step[]> {
+    const keys = new Set(own.map(({ key }) => key));
+    const others = all
+      .filter(isEnforcing)
+      .flatMap((file) =>
+        file.compiled.rules.map((rule) => new Step(file, rule, 'schedule', this.deps)),
+      )
+      .filter(({ key, isEnforced }) => isEnforced && !keys.has(key));
+    await Promise.all(others.map(async (step) => step.setResolution(await this.#resolve(step))));
+    return others;
   }
 
   async #resolve({ file, rule, secrets }: Step): Promise<ResolvedRule | Unresolved> {

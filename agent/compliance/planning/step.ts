@@ -3,9 +3,9 @@ import { hashOfText } from '@/common/node/text-hash';
 import type { Commands } from '../applying/pending-commands';
 import type { Failure } from '../applying/stored-steps';
 import type { CompiledRule } from '../definitions/compiled-rules';
-import { type Finding, joinFindings } from '../definitions/define-rule-type';
+import { type Finding, joinFindings, manualFinding } from '../definitions/define-rule-type';
 import type { LoadedRules } from '../definitions/loaded-rules';
-import type { ResolvedRule, Unresolved } from '../definitions/resolve-rule';
+import type { Override, ResolvedRule, Unresolved } from '../definitions/resolve-rule';
 import { RuleSecrets } from '../definitions/rule-secrets';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeAuthor } from '../safeguards/remediation-loops';
@@ -68,6 +68,8 @@ export class Step {
   #state: StepState = 'new';
   #resolution: ResolvedRule | Unresolved | undefined;
   #progress: Progress = { result: outcome('pending'), planned: [] };
+  /** Why an item may not be applied, by its position. */
+  #conflicts: ReadonlyMap<number, string> = new Map();
   #author: ChangeAuthor | undefined;
   #consumers: readonly string[] | undefined;
 
@@ -108,6 +110,10 @@ export class Step {
   /** Its desired state on this host, if it has one. */
   get resolved(): ResolvedRule | undefined {
     return this.#resolution && 'items' in this.#resolution ? this.#resolution : undefined;
+  }
+
+  get override(): Override | undefined {
+    return this.#resolution?.override;
   }
 
   /** The rule applies, but one of its values is unknown. */
@@ -215,7 +221,15 @@ export class Step {
   setResolution(found: ResolvedRule | Unresolved): void {
     this.#author = undefined;
     this.#resolution = found;
+    this.#conflicts = new Map();
     if ('result' in found) this.#enter('inspect', this.#inspected(found.result, []));
+  }
+
+  /** @returns whether they differ from those of its last inspection */
+  setConflicts(conflicts: ReadonlyMap<number, string>): boolean {
+    const isSame = isDeepStrictEqual(conflicts, this.#conflicts);
+    this.#conflicts = conflicts;
+    return !isSame;
   }
 
   /** @param isRecheck the step keeps its state unless it has become due */
@@ -240,7 +254,7 @@ export class Step {
     const mayContinue = this.isEnforced && changes.length > 0 && this.commands.length === 0;
     if (problem !== undefined && !mayContinue)
       return this.#inspected({ ...problem, differences }, []);
-    const note = !this.isEnforced && this.owed.length > 0 ? OWED : '';
+    const note = !this.isEnforced && this.owed.length > 0 ? OWED : this.override?.reason;
     if (differences.length === 0) return this.#inspected(outcome('compliant', note), []);
     const reason = this.waiver ?? problem?.reason ?? remark;
     return this.#inspected({ ...outcome('drifted', reason), differences }, changes);
@@ -253,6 +267,10 @@ export class Step {
   async finding(item: number, machine: MachineView): Promise<Finding> {
     const { followUps } = this.stores;
     const found = await this.rule.type.inspect(this.resolved?.items[item], machine);
+    // Items with a command are one change.
+    const [first] = this.commands.length > 0 ? this.#conflicts.values() : [];
+    const conflict = this.#conflicts.get(item) ?? first;
+    if (conflict !== undefined) return manualFinding(found.differences, conflict);
     const isPending = item === 0 && followUps.has(this.#journalName);
     return isPending ? followUps.addedTo(found, this.author) : found;
   }
@@ -276,8 +294,9 @@ export class Step {
 
   /** Every item complies after its changes, if it still needed any. */
   markApplied(): void {
-    if (this.applied.length > 0) this.#update('apply', { state: 'fixed', reason: '' });
-    else this.#update('apply', { state: 'compliant', reason: '', differences: [] });
+    const reason = this.override?.reason ?? '';
+    if (this.applied.length > 0) this.#update('apply', { state: 'fixed', reason });
+    else this.#update('apply', { state: 'compliant', reason, differences: [] });
   }
 
   /** One of its commands has succeeded. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { presenceClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { path } from '../definitions/parameter-schemas';
 
@@ -17,6 +18,7 @@ export const archive = defineRuleType({
     ),
   }),
   reserves: ({ creates }) => creates,
+  manages: ({ creates }) => presenceClaims(creates, true),
   async inspect({ file, directory, creates }, { files }) {
     if ((await files.facts(creates)) !== undefined) return COMPLIANT;
     const differences = [{ what: creates, expected: `extracted from ${file}`, found: 'nothing' }];

@@ -11,6 +11,7 @@ import type { Difference } from '@/common/compliance/compliance';
 import { keyFingerprint } from '@/common/fleet/host-account';
 import { defineRuleType, joinFindings, manualFinding } from '../definitions/define-rule-type';
 import { accountName, oneLine, yesOrNo } from '../definitions/parameter-schemas';
+import { isRevokedKey } from '../definitions/removed-access';
 import type { UserAccount } from '../inspection/accounts';
 import { keyFilePatterns } from '../inspection/formats/authorized-key-files';
 import type { MachineView } from '../inspection/machine-view';
@@ -62,6 +63,35 @@ export const authorizedKeys = defineRuleType({
         present === false || (user !== EVERY_USER && !fingerprints),
       { error: 'fingerprints and user "*" only remove keys; add present: false' },
     ),
+  manages: ({ user, keys = [], exclusive, present = true }) =>
+    present
+      ? [
+          {
+            object: `user ${user}`,
+            property: 'SSH keys',
+            edit: (text) => withKeys(text, keys, exclusive),
+          },
+        ]
+      : [],
+  removes: ({ user, keys = [], fingerprints = [], present = true }) =>
+    present
+      ? undefined
+      : {
+          is: 'revoked',
+          account: user === EVERY_USER ? undefined : user,
+          fingerprints: new Set([
+            ...fingerprints,
+            ...keys.map((line) => fingerprintOf(blobOf(line) ?? '')),
+          ]),
+        },
+  withoutAccess(wanted, removed) {
+    const { user, keys = [], exclusive, present = true } = wanted;
+    if (!present || (removed.account ?? user) !== user) return wanted;
+    if (removed.is === 'deleted') return undefined;
+    const left = keys.filter((line) => !isRevokedKey(line, removed));
+    if (left.length === keys.length) return wanted;
+    return left.length > 0 || exclusive ? { ...wanted, keys: left } : undefined;
+  },
   async inspect({ user, keys = [], fingerprints = [], exclusive, present = true }, machine) {
     const invalid = keys.find((line) => parseAuthorizedKey(line) === undefined);
     if (invalid !== undefined) {

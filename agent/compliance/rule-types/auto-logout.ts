@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { duration } from '@/common/base/definition-schema';
+import { valueClaims } from '../definitions/claims';
 import {
   defineRuleType,
   type Finding,
@@ -25,6 +26,7 @@ export const autoLogout = defineRuleType({
     'The profile script exists, and no earlier system profile assigns a longer or unlimited TMOUT; on Windows, the policy value is set. Open sessions, non-login shells and shells that ignore TMOUT are not covered.',
   supportsWindows: true,
   parameters: z.strictObject({ after: duration(10_000).describe('Idle timeout, such as 15m.') }),
+  manages: ({ after }) => valueClaims('idle sessions', { timeout: Math.round(after / 1_000) }),
   async inspect({ after }, machine) {
     if (machine.windows !== undefined) {
       return registryFinding(

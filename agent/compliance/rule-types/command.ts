@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { splitArguments } from '@/common/monitoring/plugin-arguments';
+import { presenceClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { path, yesOrNo } from '../definitions/parameter-schemas';
 
@@ -25,6 +26,7 @@ export const command = defineRuleType({
     present: yesOrNo.default(true).describe('Set to false if the command removes the file.'),
   }),
   reserves: ({ creates, present }) => (present ? creates : undefined),
+  manages: ({ creates, present }) => presenceClaims(creates, present),
   async inspect({ run, creates, present }, { files }) {
     const isThere = (await files.facts(creates)) !== undefined;
     if (isThere === present) return COMPLIANT;

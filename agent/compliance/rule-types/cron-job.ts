@@ -3,6 +3,7 @@ import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { canonicalCrontab, portableSchedule, scheduleError } from '@/common/base/crontab';
+import { pathClaims, valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -17,6 +18,7 @@ import {
   present,
   yesOrNo,
 } from '../definitions/parameter-schemas';
+import { isDeleted } from '../definitions/removed-access';
 import { expiredUserFinding, missingUserFinding } from '../inspection/job-account';
 import type { MachineView } from '../inspection/machine-view';
 import { absentFinding, textFinding } from '../inspection/text-finding';
@@ -73,6 +75,22 @@ export const cronJob = defineRuleType({
         !present || (schedule !== undefined && command !== undefined),
       { error: 'expected a schedule and a command' },
     ),
+  manages({ name, schedule = '', command, user, once_per_zone, present }) {
+    const file = `/etc/cron.d/${name}`;
+    if (!present) return pathClaims(file, { type: 'nothing' });
+    const line = `${portableSchedule(schedule)} ${user} ${command}\n`;
+    const content = (text: string): string =>
+      canonicalCrontab(text.replaceAll('\\%', '%')) ===
+      canonicalCrontab(line.replaceAll('\\%', '%'))
+        ? text
+        : line;
+    return [
+      ...pathClaims(file, { type: 'file', content, permissions: 0o644 }),
+      ...valueClaims(file, { once_per_zone: once_per_zone === true }),
+    ];
+  },
+  withoutAccess: (wanted, removed) =>
+    wanted.present && isDeleted(wanted.user, removed) ? undefined : wanted,
   async inspect({ name, schedule = '', command = '', user, once_per_zone, present }, machine) {
     const file = `/etc/cron.d/${name}`;
     if (!present)

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { path, rightsSchema } from '../definitions/parameter-schemas';
 import { rightsDifferences, rightsOf } from '../inspection/rights';
@@ -9,6 +10,7 @@ export const directory = defineRuleType({
   proof:
     'The path is a directory with the given owner, group and mode. Its contents and ACLs are not examined.',
   parameters: z.strictObject({ directory: path.describe('Directory path.'), ...rightsSchema }),
+  manages: ({ directory, ...rights }) => pathClaims(directory, { ...rights, type: 'directory' }),
   async inspect({ directory: wanted, ...wantedRights }, machine) {
     const accounts = await machine.accounts();
     const rights = rightsOf(wantedRights, accounts);

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
+import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { MULTILINE, path, rightsSchema } from '../definitions/parameter-schemas';
+import { fileWithoutAccess } from '../definitions/removed-access';
 import {
   checkParameter,
   joinLines,
@@ -23,6 +25,12 @@ export const fileBlock = defineRuleType({
     check: checkParameter,
     ...rightsSchema,
   }),
+  manages({ file, block, start, end, ...rights }) {
+    const content = (text: string): string =>
+      withBlock(text, [start, ...linesOf(block), end], file);
+    return pathClaims(file, { ...rights, type: 'file', content });
+  },
+  withoutAccess: (wanted, removed) => fileWithoutAccess(wanted, 'block', removed, true),
   inspect: ({ block, start, end, ...file }, machine) => {
     const marked = [requireOneLine(start, 'start'), ...linesOf(block), requireOneLine(end, 'end')];
     if (start === end) throw new AppError('INVALID', 'start and end markers must differ');

@@ -1,6 +1,8 @@
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { MULTILINE, path, rightsSchema, yesOrNo } from '../definitions/parameter-schemas';
+import { fileWithoutAccess } from '../definitions/removed-access';
 import { absentPathFinding, checkParameter, textFinding } from '../inspection/text-finding';
 
 export const fileContent = defineRuleType({
@@ -25,6 +27,10 @@ export const fileContent = defineRuleType({
       path: ['content'],
       error: 'expected content, or present: false',
     }),
+  manages: ({ file, content = '', present = true, ...rights }) =>
+    pathClaims(file, present ? { ...rights, type: 'file', content } : { type: 'nothing' }),
+  withoutAccess: (wanted, removed) =>
+    wanted.present === false ? wanted : fileWithoutAccess(wanted, 'content', removed, true),
   inspect: ({ content = '', present = true, ...file }, machine) =>
     present
       ? textFinding({ ...file, isFree: true }, machine, () => content)

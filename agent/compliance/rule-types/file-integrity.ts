@@ -27,6 +27,8 @@ export const fileIntegrity = defineRuleType({
     .refine(({ files, baseline }) => files !== undefined || baseline !== undefined, {
       error: 'expected files or a baseline',
     }),
+  // It never changes the host.
+  manages: () => [],
   async inspect({ files = {}, baseline }, machine) {
     const text = baseline === undefined ? '' : await machine.files.text(baseline);
     if (text === undefined)

@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { linePattern } from '../definitions/line-pattern';
 import { path, rightsSchema, yesOrNo } from '../definitions/parameter-schemas';
+import { fileWithoutAccess } from '../definitions/removed-access';
 import {
   checkParameter,
   joinLines,
@@ -31,6 +33,14 @@ export const fileLine = defineRuleType({
     .refine(({ line, match, present }) => line !== undefined || (!present && match !== undefined), {
       error: 'expected a line; match alone requires present: false',
     }),
+  manages({ file, line, match, present, ...rights }) {
+    const isSelected = meaning(line, match);
+    const content = (text: string): string =>
+      withLine(text, present ? line : undefined, isSelected);
+    return pathClaims(file, { ...rights, type: present ? 'file' : undefined, content });
+  },
+  withoutAccess: (wanted, removed) =>
+    wanted.present ? fileWithoutAccess(wanted, 'line', removed, false) : wanted,
   inspect: ({ line, match, present, ...file }, machine) => {
     const isSelected = meaning(line, match);
     const wanted = line === undefined || !present ? undefined : requireOneLine(line, 'line');

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { path, rightsSchema } from '../definitions/parameter-schemas';
 import { rightsDifferences, rightsOf } from '../inspection/rights';
@@ -12,6 +13,7 @@ export const fileRights = defineRuleType({
     file: path.describe('File or directory path.'),
     ...rightsSchema,
   }),
+  manages: ({ file, ...rights }) => pathClaims(file, rights),
   async inspect({ file, ...wanted }, machine) {
     const facts = await machine.files.facts(file);
     if (facts === undefined) {

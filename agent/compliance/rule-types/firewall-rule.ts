@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
+import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -48,6 +49,10 @@ export const firewallRule = defineRuleType({
       ),
     present,
   }),
+  manages: ({ family, table, chain, rule, present }) =>
+    valueClaims(`the rule "${rule.trim().replace(/\s+/g, ' ')}" in ${family} ${table} ${chain}`, {
+      existence: present,
+    }),
   async inspect({ family, table, chain, rule, first, present }, machine) {
     const place = [family, table, chain];
     const text = await machine.firewallChain(place);

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
+import { pathClaims, pathObject, valueClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { column, path, rightsSchema } from '../definitions/parameter-schemas';
 import { hashNow } from '../files/file-reader';
@@ -34,6 +35,20 @@ export const getUrl = defineRuleType({
     .refine((wanted) => wanted.url.startsWith('https:') || hashOf(wanted) !== undefined, {
       error: 'expected a sha256 for a download without TLS',
     }),
+  manages({ url, file, dest_directory = '/', sha256, sha1, md5, ...rights }) {
+    const target =
+      file ??
+      posix.join(dest_directory, posix.basename(URL.canParse(url) ? new URL(url).pathname : ''));
+    const hashes = {
+      'SHA-256 hash': sha256?.toLowerCase(),
+      'SHA-1 hash': sha1?.toLowerCase(),
+      'MD5 hash': md5?.toLowerCase(),
+    };
+    return [
+      ...pathClaims(target, { ...rights, type: 'file' }),
+      ...valueClaims(pathObject(target), hashes),
+    ];
+  },
   async inspect({ url, file, dest_directory = '/', ...wanted }, machine) {
     const target = file ?? posix.join(dest_directory, posix.basename(new URL(url).pathname));
     const accounts = await machine.accounts();

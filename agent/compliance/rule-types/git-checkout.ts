@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
+import { pathClaims, pathObject, valueClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { column, path } from '../definitions/parameter-schemas';
 import type { FileReader } from '../files/file-reader';
@@ -26,6 +27,10 @@ export const gitCheckout = defineRuleType({
       .describe('Full commit hash.'),
   }),
   reserves: ({ directory }) => directory,
+  manages: ({ directory, commit }) => [
+    ...pathClaims(directory, { type: 'directory' }),
+    ...valueClaims(pathObject(directory), { commit }),
+  ],
   async inspect({ directory, url, commit }, { files }) {
     const head = await headOf(files, directory);
     const found = head && (await commitOf(files, directory, head));

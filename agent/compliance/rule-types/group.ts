@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { valueClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { accountId, accountName } from '../definitions/parameter-schemas';
 
@@ -11,6 +12,7 @@ export const group = defineRuleType({
     name: accountName.describe('Group name.'),
     gid: accountId.optional().describe('GID. Default: any.'),
   }),
+  manages: ({ name, gid }) => valueClaims(`group ${name}`, { GID: gid }),
   async inspect({ name, gid }, machine) {
     const { groups } = await machine.accounts();
     const found = groups.find((each) => each.name === name);

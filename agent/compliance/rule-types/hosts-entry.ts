@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { column, path, present } from '../definitions/parameter-schemas';
 import { canonicalAddress } from '../inspection/formats/ip-address';
@@ -16,6 +17,10 @@ export const hostsEntry = defineRuleType({
     file: path.default('/etc/hosts').describe('Hosts file path.'),
     present,
   }),
+  manages: ({ address, names, file, present }) =>
+    pathClaims(file, {
+      content: (text) => withEntry(text, { address: canonicalAddress(address), names }, present),
+    }),
   inspect: ({ address, names, file, present }, machine) =>
     textFinding({ file }, machine, (text) =>
       withEntry(text, { address: canonicalAddress(address), names }, present),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -25,6 +26,8 @@ export const kernelModule = defineRuleType({
       .describe('Module name.'),
     loaded: yesOrNo.default(true).describe('Set to false to block it.'),
   }),
+  manages: ({ module: name, loaded }) =>
+    valueClaims(`kernel module ${name.replaceAll('-', '_')}`, { status: loaded }),
   async inspect({ module: name, loaded }, machine) {
     const id = name.replaceAll('-', '_');
     const facts = await moduleFacts(name, machine);

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import { defineRuleType, joinFindings } from '../definitions/define-rule-type';
 import { MULTILINE } from '../definitions/parameter-schemas';
 import { textFinding } from '../inspection/text-finding';
@@ -11,6 +12,12 @@ export const loginBanner = defineRuleType({
   parameters: z.strictObject({
     text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.').meta(MULTILINE),
   }),
+  manages: ({ text }) =>
+    pathClaims('/etc/issue.net', {
+      type: 'file',
+      content: `${text.trimEnd()}\n`,
+      permissions: 0o644,
+    }),
   async inspect({ text }, machine) {
     const content = `${text.trimEnd()}\n`;
     // getty expands backslash escapes, such as the kernel version.

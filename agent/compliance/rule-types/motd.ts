@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { MULTILINE } from '../definitions/parameter-schemas';
 import { textFinding } from '../inspection/text-finding';
@@ -10,6 +11,8 @@ export const motd = defineRuleType({
   parameters: z.strictObject({
     text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.').meta(MULTILINE),
   }),
+  manages: ({ text }) =>
+    pathClaims('/etc/motd', { type: 'file', content: `${text.trimEnd()}\n`, permissions: 0o644 }),
   inspect: ({ text }, machine) =>
     textFinding({ file: '/etc/motd', permissions: 0o644 }, machine, () => `${text.trimEnd()}\n`),
 });

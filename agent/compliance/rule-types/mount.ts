@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pathObject, valueClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { column, mountPoint, present } from '../definitions/parameter-schemas';
 import { mountFinding } from '../inspection/mount-finding';
@@ -20,6 +21,13 @@ export const mount = defineRuleType({
       ({ device, type, present }) => !present || (device !== undefined && type !== undefined),
       { error: 'expected a device and a type' },
     ),
+  manages: ({ mount_point: point, device, present }) =>
+    valueClaims(`mount ${pathObject(point)}`, {
+      existence: present,
+      // A path, a UUID and a label may name the same device.
+      [`device ${/^\w+(?==)|^\/dev\/[^/]+\/(?:by-\w+)?/.exec(device ?? '')?.[0] ?? 'name'}`]:
+        present ? device : undefined,
+    }),
   inspect({ mount_point: point, device = '', type = '', options, present }, machine) {
     return mountFinding(
       { point, source: present ? { device, type, options } : undefined },

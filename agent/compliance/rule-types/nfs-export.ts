@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Difference } from '@/common/compliance/compliance';
+import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -40,6 +41,14 @@ export const nfsExport = defineRuleType({
     })
     .refine(({ clients, present }) => !present || clients.length > 0, {
       error: 'expected clients',
+    }),
+  manages: ({ directory, clients, present }) =>
+    valueClaims(`export ${canonicalPath(unescapeOctal(directory))}`, {
+      clients: present
+        ? canonicalClients(
+            parseExports(`/ ${clients.join(' ')}\n`).flatMap((entry) => entry.clients),
+          )
+        : 'none',
     }),
   async inspect({ directory: path, clients, present }, machine) {
     const directory = canonicalPath(unescapeOctal(path));

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pathObject, valueClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { column, mountPoint, present } from '../definitions/parameter-schemas';
 import { mountFinding } from '../inspection/mount-finding';
@@ -25,6 +26,11 @@ export const nfsMount = defineRuleType({
         !present || (server !== undefined && directory !== undefined),
       { error: 'expected a server and a directory' },
     ),
+  manages: ({ mount_point: point, server, directory = '', present }) =>
+    valueClaims(`mount ${pathObject(point)}`, {
+      existence: present,
+      'device name': present ? `${server}:${pathObject(directory)}` : undefined,
+    }),
   inspect({ mount_point: point, server = '', directory = '', options, present }, machine) {
     const device = `${server.includes(':') ? `[${server}]` : server}:${directory}`;
     return mountFinding(

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import { Missing } from '@/common/expression/values';
+import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -63,6 +64,15 @@ export const packageInstalled = defineRuleType({
         error: 'version cannot be combined with at_least or installed: false',
       },
     ),
+  manages: ({ packages, installed, version, at_least }) =>
+    packages.flatMap((name) => [
+      ...valueClaims(`package ${name}`, { installation: installed }),
+      {
+        object: `package ${name}`,
+        property: 'version',
+        edit: (found: string) => versionAfter(found, version, at_least),
+      },
+    ]),
   async inspect({ packages, ...wanted }, machine) {
     const manager = await findPackageManager(machine.files);
     const wrong: Drift[] = [];
@@ -195,4 +205,12 @@ function findingOf(
     changes.push(command);
   }
   return { differences, changes };
+}
+
+/** The version that remediation leaves. A version without a revision matches each revision. */
+function versionAfter(found: string, exact?: string, atLeast?: string): string {
+  if (found === '') return exact ?? atLeast ?? '';
+  const wanted = exact ?? atLeast ?? found;
+  const isSame = compareVersions(found, wanted) === 0 || compareVersions(wanted, found) === 0;
+  return isSame || (exact === undefined && compareVersions(found, wanted) > 0) ? found : wanted;
 }

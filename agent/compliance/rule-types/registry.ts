@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { valueClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { yesOrNo } from '../definitions/parameter-schemas';
 import { registryFinding } from '../inspection/registry-finding';
@@ -45,6 +46,10 @@ export const registry = defineRuleType({
         [string, dword].filter((data) => data !== undefined).length === Number(present),
       'expected exactly one of string, dword and present: false',
     ),
+  manages: ({ key, value_name: name, string, dword }) =>
+    valueClaims(`registry value ${key.replace(HIVE, '')}\\${name}`.toLowerCase(), {
+      data: JSON.stringify([string, dword]),
+    }),
   inspect({ key, value_name: name, string, dword, present }, machine) {
     const wanted =
       string === undefined

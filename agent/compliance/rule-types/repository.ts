@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { valueClaims } from '../definitions/claims';
 import { defineRuleType, joinFindings } from '../definitions/define-rule-type';
 import { column, entryName, MULTILINE, oneLine } from '../definitions/parameter-schemas';
 import { aptObjection } from '../inspection/packages/apt-sources';
@@ -31,6 +32,7 @@ export const repository = defineRuleType({
       .describe('Public signing key, from gpg --armor --export.')
       .meta(MULTILINE),
   }),
+  manages: ({ name, url }) => valueClaims(`repository ${name}`, { URL: url.replace(/\/+$/, '') }),
   async inspect(wanted, machine) {
     const manager = await findPackageManager(machine.files);
     if (manager?.sources === undefined) {

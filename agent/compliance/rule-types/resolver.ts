@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { column } from '../definitions/parameter-schemas';
 import { canonicalAddress } from '../inspection/formats/ip-address';
@@ -22,16 +23,24 @@ export const resolver = defineRuleType({
     search: words.describe('Search domains. Default: unchanged.'),
     options: words.describe('In resolv.conf(5) format, such as timeout:2. Default: unchanged.'),
   }),
-  inspect: ({ servers, search, options }, machine) =>
-    textFinding({ file: FILE }, machine, (text) => {
-      const wanted = {
-        ...(search === undefined ? {} : { search: lineOf('search', search), domain: [] }),
-        ...(options === undefined ? {} : { options: lineOf('options', options) }),
-        nameserver: servers.map((server) => `nameserver ${server}`),
-      };
-      return withWords(text, wanted);
-    }),
+  manages: (wanted) => pathClaims(FILE, { content: (text) => withSettings(text, wanted) }),
+  inspect: (wanted, machine) =>
+    textFinding({ file: FILE }, machine, (text) => withSettings(text, wanted)),
 });
+
+interface Settings {
+  readonly servers: readonly string[];
+  readonly search?: readonly string[] | undefined;
+  readonly options?: readonly string[] | undefined;
+}
+
+function withSettings(text: string, { servers, search, options }: Settings): string {
+  return withWords(text, {
+    ...(search === undefined ? {} : { search: lineOf('search', search), domain: [] }),
+    ...(options === undefined ? {} : { options: lineOf('options', options) }),
+    nameserver: servers.map((server) => `nameserver ${server}`),
+  });
+}
 
 function lineOf(word: string, values: readonly string[]): readonly string[] {
   return values.length === 0 ? [] : [`${word} ${values.join(' ')}`];

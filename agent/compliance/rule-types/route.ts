@@ -1,5 +1,6 @@
 import { BlockList, isIPv6 } from 'node:net';
 import { z } from 'zod';
+import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -34,6 +35,16 @@ export const route = defineRuleType({
     .refine(({ via, device, present }) => !present || via !== undefined || device !== undefined, {
       error: 'expected via or a device',
     }),
+  manages({ to, via, device, present }) {
+    const [start = '', length = ''] = to.split('/');
+    const gateway = via && shortAddress(via);
+    return valueClaims(`route to ${shortAddress(start)}/${length}`, {
+      [gateway === undefined && device === undefined
+        ? 'existence'
+        : `next hop ${gateway ?? device}`]: present,
+      ...(present && { existence: true, gateway, device }),
+    });
+  },
   async inspect({ to, via, device, present }, { files }) {
     const [start = '', length = ''] = to.split('/');
     const found = (await readRoutes(files)).filter((each) => isSameNetwork(each.to, start, length));

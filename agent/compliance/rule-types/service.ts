@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Difference } from '@/common/compliance/compliance';
+import { valueClaims } from '../definitions/claims';
 import {
   defineRuleType,
   type Finding,
@@ -30,6 +31,11 @@ export const service = defineRuleType({
     running: yesOrNo.optional().describe('Whether it should run now.'),
     enabled: yesOrNo.optional().describe('Whether it should start at boot.'),
   }),
+  manages: ({ service: name, running, enabled }) =>
+    valueClaims(`service ${name.replace(/\.service$/, '')}`, {
+      status: running,
+      'startup mode': enabled,
+    }),
   async inspect({ service: name, running, enabled }, machine) {
     const facts = await machine.service(name);
     if (facts?.isThere !== true) {

@@ -8,6 +8,7 @@ import {
   type SshdSetting,
 } from '@/agent/collectors/service/sshd-config';
 import type { Difference } from '@/common/compliance/compliance';
+import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -54,6 +55,10 @@ export const sshd = defineRuleType({
       .default({})
       .describe('What to set while a forbidden value is found: {PermitRootLogin: "no"}.'),
   }),
+  manages: ({ settings }) =>
+    Object.entries(settings).flatMap(([name, value]) =>
+      valueClaims('sshd', { [`setting ${name.toLowerCase()}`]: comparableValue(value) }),
+    ),
   async inspect({ settings: wanted, refused, instead }, machine) {
     const main = await readLinked(SSHD_CONFIG, machine.files);
     const found = await readSshdSettings(machine.files);
@@ -191,4 +196,11 @@ function withSetting(text: string, line: string): string {
     )
     .map(({ source }) => source);
   return joinLines(others.toSpliced(indexOf('match', 'include', optionOf(wanted)), 0, line));
+}
+
+/** `undefined` for a value that has other spellings, such as a time, an address or a relative list. */
+function comparableValue(value: string): string | undefined {
+  const text = value.toLowerCase().replace('without-password', 'prohibit-password');
+  if (/^[+^-]|\d[a-z]\b|\d[:.]|["']|^(?:true|false|delayed)$/.test(text)) return undefined;
+  return text.split(/\s+/).filter(Boolean).sort().join(' ');
 }

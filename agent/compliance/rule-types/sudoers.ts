@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
+import { pathClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -8,6 +9,7 @@ import {
   manualFinding,
 } from '../definitions/define-rule-type';
 import { entryName, MULTILINE, present } from '../definitions/parameter-schemas';
+import { textWithoutAccess } from '../definitions/removed-access';
 import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
 import { absentFinding, textFinding } from '../inspection/text-finding';
@@ -33,6 +35,18 @@ export const sudoers = defineRuleType({
     .refine(({ entry, present }) => !present || entry !== undefined, {
       error: 'expected an entry',
     }),
+  manages({ name, entry = '', present }) {
+    const content = (text: string): string =>
+      canonicalSudoers(text) === canonicalSudoers(entry) ? text : `${entry.trimEnd()}\n`;
+    const managed = { type: 'file', content, permissions: 0o440 } as const;
+    return pathClaims(`/etc/sudoers.d/${name}`, present ? managed : { type: 'nothing' });
+  },
+  withoutAccess(wanted, removed) {
+    const { name, entry = '', present } = wanted;
+    const left = present ? textWithoutAccess(`/etc/sudoers.d/${name}`, entry, removed) : entry;
+    if (left === entry) return wanted;
+    return left.trim() === '' ? undefined : { ...wanted, entry: left };
+  },
   async inspect({ name, entry = '', present }, machine) {
     const file = `/etc/sudoers.d/${name}`;
     if (!present) return absentFinding(file, machine);

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { pathClaims, pathObject, valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -30,6 +31,16 @@ export const symlink = defineRuleType({
       error: 'expected a target, or present: false',
     }),
   reserves: ({ link, present }) => (present === false ? undefined : link),
+  manages: ({ link, target, present = true }) =>
+    present
+      ? [...pathClaims(link, { type: 'link' }), ...valueClaims(pathObject(link), { target })]
+      : [
+          {
+            object: pathObject(link),
+            property: 'existence',
+            edit: (type) => (type === 'link' ? 'nothing' : type),
+          },
+        ],
   async inspect({ link, target = '', present = true }, { files }) {
     if (!present) return absentLinkFinding(link, files);
     const facts = await files.facts(link);

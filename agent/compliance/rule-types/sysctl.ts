@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
+import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -62,6 +63,8 @@ export const sysctl = defineRuleType({
     .refine(({ key, interfaces }) => !interfaces || isAllInterfacesKey(key), {
       error: 'interfaces requires a key such as net.ipv4.conf.all.rp_filter',
     }),
+  manages: ({ key, value }) =>
+    valueClaims(`kernel parameter ${sysctlPath(key)}`, { value: canonicalSysctlValue(value) }),
   async inspect({ key, value, kept: isKept, persist_changes, interfaces }, machine) {
     const running = await machine.files.text(`/proc/sys/${sysctlPath(key)}`);
     if (running === undefined) {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -7,6 +8,7 @@ import {
   manualFinding,
 } from '../definitions/define-rule-type';
 import { accountName, entryName, oneLine, present } from '../definitions/parameter-schemas';
+import { isDeleted } from '../definitions/removed-access';
 import { missingUserFinding } from '../inspection/job-account';
 import { type DesiredTimer, loadedTimer } from '../inspection/loaded-timer';
 import type { MachineView } from '../inspection/machine-view';
@@ -41,6 +43,13 @@ export const systemdTimer = defineRuleType({
         !present || (on_calendar !== undefined && command !== undefined),
       { error: 'expected on_calendar and a command' },
     ),
+  manages: ({ name, on_calendar, command, user, present }) =>
+    valueClaims(`timer ${name}`, {
+      existence: present,
+      ...(present && { schedule: on_calendar, command, user }),
+    }),
+  withoutAccess: (wanted, removed) =>
+    wanted.present && isDeleted(wanted.user, removed) ? undefined : wanted,
   async inspect({ name, on_calendar, command, user, present }, machine) {
     const [timer, own] = [`${name}.timer`, `${name}.service`];
     const at = (unit: string) => `/etc/systemd/system/${unit}`;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { accountClaims, type Claim, valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -69,6 +70,34 @@ export const user = defineRuleType({
   originalName: 'system-user',
   summary: 'Creates, changes, locks or removes a local user. Omitted attributes are unchanged.',
   parameters,
+  manages({ name, uid, gid, display_name, home_dir, shell, locked, present = true, ...wanted }) {
+    const object = `user ${name}`;
+    if (!present) return valueClaims(object, { existence: false });
+    const attributes = {
+      UID: uid,
+      'display name': display_name,
+      home: home_dir,
+      shell,
+      lock: locked,
+    };
+    return [
+      ...valueClaims(object, {
+        existence: wanted.create === false ? undefined : true,
+        ...attributes,
+      }),
+      ...accountClaims(object, { 'primary group': gid }),
+      ...groupClaims({ ...wanted, name, gid }),
+    ];
+  },
+  removes({ name: account, locked, present = true }) {
+    if (!present) return { is: 'deleted', account };
+    return locked ? { is: 'locked', account } : undefined;
+  },
+  withoutAccess(wanted, removed) {
+    if (removed.account !== wanted.name || wanted.present === false) return wanted;
+    if (removed.is === 'deleted') return undefined;
+    return removed.is === 'locked' && !wanted.locked ? { ...wanted, locked: true } : wanted;
+  },
   async inspect(wanted, machine) {
     const { name, locked, present = true, remove_home = false } = wanted;
     if (!present) return absentUserFinding(name, remove_home, machine);
@@ -164,4 +193,13 @@ function attributesFinding(name: string, wrong: readonly Attribute[]): Finding {
     })),
     changes: [userCommand(name, ['usermod', ...optionsOf(wrong), '--', name])],
   };
+}
+
+/** Membership of the primary group is implicit, and a number may be any listed name. */
+function groupClaims({ name, gid, groups, append }: DesiredUser): Claim[] {
+  if (groups === undefined || groups.some((group) => /^\d+$/.test(group))) return [];
+  const own = groups.filter((group) => group !== (gid ?? name));
+  const edit = (list: string): string =>
+    [...new Set([...(append ? list.split(',') : []), ...own])].filter(Boolean).sort().join();
+  return [{ object: `user ${name}`, property: 'groups', edit }];
 }

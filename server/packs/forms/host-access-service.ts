@@ -27,11 +27,12 @@ import {
   removalRules,
   rulesIdOf,
 } from './access-removal-files';
+import { findOverrides, type RemovalOverrides } from './overridden-rules';
 
 export interface HostAccessDeps {
   readonly database: Sql;
   readonly clock: Clock;
-  readonly revisions: Pick<RevisionService, 'files'>;
+  readonly revisions: Pick<RevisionService, 'files' | 'askNodes'>;
   readonly writeForm: WriteForm;
 }
 
@@ -56,7 +57,7 @@ export interface RemovalRow extends Omit<RemovalStatus, 'nodes'> {
 
 export interface HostAccessService {
   inventory(): Promise<FleetAccess>;
-  draft(removal: AccessRemoval): Promise<RemovalDraft>;
+  draft(removal: AccessRemoval): Promise<RemovalDraft & RemovalOverrides>;
   remove(
     removal: ConfirmedRemoval,
     by: Actor,
@@ -75,7 +76,11 @@ export function createHostAccessService(deps: HostAccessDeps): HostAccessService
   return {
     inventory: () => findFleetAccess(database, clock.wallMs()),
 
-    draft: (removal) => draftRemoval(deps, removal),
+    async draft(removal) {
+      const drafted = await draftRemoval(deps, removal);
+      const ids = removalRules(removal).map(({ path }) => rulesIdOf(path));
+      return { ...drafted, ...(await findOverrides(deps, drafted.draft, ids)) };
+    },
 
     async remove({ reason, acceptLockout, ...removal }, by) {
       const { blockers, lockedOut } = await draftRemoval(deps, removal);

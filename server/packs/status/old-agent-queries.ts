@@ -42,18 +42,28 @@ export async function findOldAgentWarnings(sql: Sql, draft: PackDraft): Promise<
   return warnings;
 }
 
-async function warningsFor(
+/** The nodes of a scope whose agent has some capabilities and lacks another. */
+export async function findNodesLacking(
   sql: Sql,
-  { scope, changes }: PackDraft,
-  { has, lacks, isUnknown }: Generation,
-): Promise<string[]> {
-  const { rows } = await sql.query<{ name: string }>(
-    `SELECT name FROM "Node"
+  scope: string,
+  { has, lacks }: Pick<Generation, 'has' | 'lacks'>,
+): Promise<readonly { id: string; name: string }[]> {
+  const { rows } = await sql.query<{ id: string; name: string }>(
+    `SELECT id, name FROM "Node"
      WHERE admission = 'active' AND ${HAS_AGENT} AND ($1 = $2 OR $1 = $3 || ${ZONE_OF_NODE})
        AND COALESCE(NOT capabilities ? $4, "lastReportAt" IS NOT NULL)
        AND COALESCE(capabilities, '[]') ?& $5::text[] ORDER BY name`,
     [scope, GLOBAL_SCOPE, scopeOfZone(''), lacks, has],
   );
+  return rows;
+}
+
+async function warningsFor(
+  sql: Sql,
+  { scope, changes }: PackDraft,
+  { isUnknown, ...generation }: Generation,
+): Promise<string[]> {
+  const rows = await findNodesLacking(sql, scope, generation);
   if (rows.length === 0) return [];
   const names = rows
     .slice(0, NAMES_MAX)

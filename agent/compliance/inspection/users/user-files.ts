@@ -64,14 +64,19 @@ export async function atJobsFinding(uid: number, files: FileReader): Promise<Fin
   );
 }
 
+/** @param text a crontab with a user column */
+export function withoutJobsOf(name: string, text: string): string {
+  return text.replace(CRON_USER, (line, user) =>
+    user === name || isZoneJobOf(name, line) ? '' : line,
+  );
+}
+
 /** Debian's cron ignores a whole file if one of its lines names an unknown user. */
 export async function systemJobsFinding(name: string, files: FileReader): Promise<Finding> {
   const findings: Finding[] = [];
   for (const file of [{ path: '/etc/crontab' }, ...(await filesIn(['/etc/cron.d'], files))]) {
     const { path, text } = await readLinked(file.path, files);
-    const content = text.replace(CRON_USER, (line, user) =>
-      user === name || isZoneJobOf(name, line) ? '' : line,
-    );
+    const content = withoutJobsOf(name, text);
     if (content === text) continue;
     findings.push({
       differences: [{ what: path, expected: `no job of ${name}`, found: 'a job' }],

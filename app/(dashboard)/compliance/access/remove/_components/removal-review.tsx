@@ -19,11 +19,12 @@ import type {
   RemovalImpact,
 } from '@/common/compliance/access/access-removal';
 import type { RemovalDraft } from '@/server/packs/forms/host-access-service';
+import type { RemovalOverrides } from '@/server/packs/forms/overridden-rules';
 import { NameList } from '../../_components/name-list';
 
 interface RemovalReviewProps {
   readonly removal: AccessRemoval;
-  readonly drafted: RemovalDraft;
+  readonly drafted: RemovalDraft & RemovalOverrides;
   readonly reason: string;
   readonly onReason: (reason: string) => void;
   /** The impact may have changed since it was drafted. */
@@ -61,6 +62,7 @@ export function RemovalReview({
     <Card title="Review">
       <form onSubmit={submit} className="flex flex-col gap-4">
         <Impact {...drafted} />
+        <Overrides {...drafted} />
         {lockedOut.length > 0 && (
           <div role="alert" className="flex flex-col gap-2 rounded-md border border-critical p-3">
             <p className="font-medium text-critical">
@@ -151,6 +153,40 @@ function Impact({ affected, asService, unknown }: RemovalImpact) {
         <p className="text-warning">
           The accounts of {formatPlural(unknown.length, 'node')} are not fully known, so an
           administrator may be lost there without a warning: <Names nodes={unknown} />
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Overrides({ overridden, silent, outdated }: RemovalOverrides) {
+  if (overridden.length + silent.length + outdated.length === 0) return null;
+  return (
+    <div className="flex flex-col gap-1">
+      {overridden.length > 0 && (
+        <>
+          <p className="text-warning">
+            These rules declare the account or a key. The removal overrides them, so remove it from
+            their packs too:
+          </p>
+          <ul className="list-disc pl-5">
+            {overridden.map(({ rules, rule, nodes }) => (
+              <li key={`${rules}: ${rule}`}>
+                {rules}: {rule}, on <Names nodes={nodes} />
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
+      {silent.length > 0 && (
+        <p className="text-ink-2">
+          These nodes did not report whether a rule declares it: <Names nodes={silent} />
+        </p>
+      )}
+      {outdated.length > 0 && (
+        <p className="text-warning">
+          A rule that declares it will restore the access on these nodes, until their agent is
+          upgraded: <Names nodes={outdated} />
         </p>
       )}
     </div>
