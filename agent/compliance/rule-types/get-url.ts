@@ -36,9 +36,7 @@ export const getUrl = defineRuleType({
       error: 'expected a sha256 for a download without TLS',
     }),
   manages({ url, file, dest_directory = '/', sha256, sha1, md5, ...rights }) {
-    const target =
-      file ??
-      posix.join(dest_directory, posix.basename(URL.canParse(url) ? new URL(url).pathname : ''));
+    const target = file ?? posix.join(dest_directory, posix.basename(url.replace(/[?#].*/, '')));
     const hashes = {
       'SHA-256 hash': sha256?.toLowerCase(),
       'SHA-1 hash': sha1?.toLowerCase(),

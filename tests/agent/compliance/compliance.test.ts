@@ -120,9 +120,11 @@ test("a pause blocks the next change and survives a restart; the owner's file ta
   expect(rig.machine.text('/etc/motd')).toBeUndefined();
 });
 
-test('two rules that conflict over a file are named and stopped', async () => {
+test('two rules that the plan cannot compare are named and stopped once they loop', async () => {
   rig = new ComplianceRig();
-  rig.load({ a: motd('enforce'), b: motd('enforce').replace('Welcome', 'Go away') });
+  // This condition might end during a pass.
+  const other = `if: file_exists('/')\n${motd('enforce').replace('Welcome', 'Go away')}`;
+  rig.load({ a: motd('enforce'), b: other });
   for (let turn = 0; turn < 3; turn++) {
     await rig.run('a');
     await rig.run('b');
