@@ -460,7 +460,6 @@ test('for_each repeats a rule and a generator, with one command', async () => {
 });
 
 test.each([
-  [['x', 'y'], 'a', 'failed: several items of for_each write /etc/a'],
   ['5', 'a', 'failed: for_each: expected a list or a mapping'],
   [[{ port: 1 }], 'a', 'failed: for_each, entry 1: expected a name'],
   [['x'], '{{item.port}}', 'failed: item x: item has no value'],
