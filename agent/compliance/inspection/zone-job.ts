@@ -19,6 +19,8 @@ import type { MachineView } from './machine-view';
 
 /** Not in cron's PATH. */
 const COMMAND = '/usr/local/bin/opsbro';
+/** Where the .deb and .rpm install it. */
+const PACKAGED_COMMAND = '/usr/bin/opsbro';
 /** An election or the agent's start must not count as drift. */
 const PATIENCE_MS = 5_000;
 const RETRY_MS = 500;
@@ -32,8 +34,8 @@ let outageSinceMs: number | undefined;
 export type Job = Readonly<Record<'name' | 'schedule' | 'user' | 'command', string>>;
 
 /** The command for a job that runs once per zone. Only root may use the agent's socket. */
-export function zoneJobCommand({ name, schedule, user, command }: Job): string {
-  const lock = [COMMAND, 'lock', `cron/${name}`, '--once-per', schedule, '--data', dataDirectory()];
+export function zoneJobCommand({ name, schedule, user, command }: Job, agent = COMMAND): string {
+  const lock = [agent, 'lock', `cron/${name}`, '--once-per', schedule, '--data', dataDirectory()];
   const line = (...words: string[]): string => [...lock, '--', ...words].map(shellQuote).join(' ');
   if (user === 'root') return line('/bin/sh', '-c', command);
   // A host where the user is missing or locked must leave the job to the others. su may let root
@@ -48,12 +50,19 @@ function userGuard(user: string): string {
 
 /** Whether a crontab line is a zone job that root starts for this user. */
 export function isZoneJobOf(user: string, line: string): boolean {
-  return line.includes(` root ${userGuard(user)}`) && line.includes(` ${COMMAND} lock cron/`);
+  return line.includes(` root ${userGuard(user)}`) && line.includes('/bin/opsbro lock cron/');
+}
+
+/** The path of the installed `opsbro` command. */
+export async function agentCommand({ files }: MachineView): Promise<string | undefined> {
+  for (const path of [COMMAND, PACKAGED_COMMAND])
+    if ((await files.facts(path)) !== undefined) return path;
+  return undefined;
 }
 
 /** Whether the job can claim a period now, and its last run was neither missed nor lost. */
-export async function zoneJobFinding(name: string, { files }: MachineView): Promise<Finding> {
-  if (((await files.link(COMMAND)) ?? (await files.facts(COMMAND))) === undefined)
+export async function zoneJobFinding(name: string, machine: MachineView): Promise<Finding> {
+  if ((await agentCommand(machine)) === undefined)
     return manualFinding(
       [{ what: COMMAND, expected: 'present', found: 'missing' }],
       'once_per_zone needs an installed agent',

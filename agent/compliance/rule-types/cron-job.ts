@@ -22,7 +22,7 @@ import { isDeleted } from '../definitions/removed-access';
 import { expiredUserFinding, missingUserFinding } from '../inspection/job-account';
 import type { MachineView } from '../inspection/machine-view';
 import { absentFinding, textFinding } from '../inspection/text-finding';
-import { type Job, zoneJobCommand, zoneJobFinding } from '../inspection/zone-job';
+import { agentCommand, type Job, zoneJobCommand, zoneJobFinding } from '../inspection/zone-job';
 
 /** Such a schedule loads even if it never runs, so that the file's other rules still apply. */
 const FIVE_FIELDS = /^[0-9A-Za-z*,/-]+(?: [0-9A-Za-z*,/-]+){4}$/;
@@ -124,8 +124,9 @@ export const cronJob = defineRuleType({
 
 async function filesFinding(job: Job, isZoneJob: boolean, machine: MachineView): Promise<Finding> {
   const { name, schedule, user, command } = job;
+  const agent = isZoneJob ? await agentCommand(machine) : undefined;
   const lineOf = (text: string): string =>
-    escapePercent(isZoneJob ? zoneJobCommand({ ...job, command: text }) : text);
+    escapePercent(isZoneJob ? zoneJobCommand({ ...job, command: text }, agent) : text);
   // The zone wrapper must not make a command too long, so such a command gets its own file.
   const hasScript = isZoneJob && (await isTooLong(lineOf(command), machine));
   const script = scriptOf(name);

@@ -1,6 +1,7 @@
 // @module-tag linux
 import { linkSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { agentCommand, isZoneJobOf, zoneJobCommand } from '@/agent/compliance/inspection/zone-job';
 import { cronJob } from '@/agent/compliance/rule-types/cron-job';
 import { SmallMachine } from '../small-machine';
 
@@ -108,4 +109,11 @@ describe('jobs that the cron of Debian 12 and 13 does not run', { tags: ['root']
     linkSync(machine.at('/etc/cron.d/backup'), machine.at('/etc/copy'));
     expect(await found({})).toEqual(['2']);
   });
+});
+
+test.each(['/usr/bin/opsbro', '/usr/local/bin/opsbro'])('a zone job calls %s', async (path) => {
+  machine.put(path, '');
+  const command = zoneJobCommand({ ...wanted, user: 'news' }, await agentCommand(machine.view));
+  expect(command).toContain(` ${path} lock `);
+  expect(isZoneJobOf('news', `@daily root ${command}`)).toBe(true);
 });
