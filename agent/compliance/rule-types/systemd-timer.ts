@@ -18,6 +18,12 @@ import { service } from './service';
 
 const COMMAND_MS = 30_000;
 
+/** Fails only if systemd cannot load the unit, because a later rule may install its program. */
+const VERIFY = `copy=$(mktemp -d) || exit 1
+trap 'rm -rf "$copy"' EXIT
+cat "$1" >"$copy/$2"
+! systemd-analyze verify --man=no "$copy/$2" 2>&1 | grep -F -B 3 "$2 has a bad unit file setting"`;
+
 export const systemdTimer = defineRuleType({
   name: 'systemd-timer',
   summary: 'Manages a systemd timer. Missed runs are caught up.',
@@ -66,8 +72,9 @@ export const systemdTimer = defineRuleType({
     }
     const rights = { owner: '0', group: '0', permissions: 0o644 };
     const check = ['systemd-analyze', 'calendar', '--', on_calendar ?? ''];
+    const verify = ['sh', '-c', VERIFY, 'sh', '{file}', own];
     const files = joinFindings([
-      await textFinding({ file: at(own), ...rights }, machine, () =>
+      await textFinding({ file: at(own), ...rights, check: verify }, machine, () =>
         serviceText(name, user, command),
       ),
       await textFinding({ file: at(timer), ...rights, check }, machine, () =>

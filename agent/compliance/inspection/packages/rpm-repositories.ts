@@ -67,7 +67,11 @@ export async function rpmObjection(
   const settings = await readConfiguration(list.configuration, machine.files);
   const cache = inputsOf([...definitions, ...settings]);
   const exit = await machine.ask(list.words, { ...cache, isPrivileged: true });
-  const failure = `${manager} cannot list its repositories: ${failureOf(exit)}`;
+  // zypper reports its errors as XML.
+  const message =
+    exit.is === 'ended' &&
+    /<message type="error">([^<]+)/.exec(exit.stdout)?.[1]?.trim().replaceAll('\n', ' ');
+  const failure = `${manager} cannot list its repositories: ${message || failureOf(exit)}`;
   if (exit.is === 'failed') throw new AppError('INVALID', failure);
   if (![0, ZYPPER_NO_REPOSITORIES].includes(exit.code)) throw new RejectedConfiguration(failure);
   if (linesOf(exit.stdout).some((line) => list.id.exec(line)?.[1] === name)) return undefined;
