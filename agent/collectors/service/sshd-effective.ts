@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { posix } from 'node:path';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { expandKeyPath } from './authorized-key';
@@ -50,6 +51,7 @@ const HOST_PROBLEM = /privilege separation|no hostkeys available|Permission deni
 /** Before OpenSSH 8.1, Match blocks need a complete connection. */
 const PARTIAL_CONNECTION = /not in connection test specification|are all required/;
 const WITH_RUN_DIRECTORY = 'mount -n -t tmpfs none /run && mkdir -m 755 /run/sshd && exec "$@"';
+const WITH_HOST_KEY = 'printf %s "$0" | "$@" -h /dev/stdin';
 const REASON_LENGTH_MAX = 300;
 
 /** One server for each distinct listener. Without a listener, the one that the service would start. */
@@ -134,14 +136,33 @@ async function dump(
   // Since OpenSSH 9.3, -G needs neither host keys nor the directory.
   const printed = await run([program, '-G']);
   if (printed.is === 'settings') return printed;
+  const withKey = ['sh', '-c', WITH_HOST_KEY, throwawayKey()];
+  const keyed = NO_RUN_DIRECTORY.test(tested.reason)
+    ? tested
+    : await run([...withKey, program, '-T']);
+  if (keyed.is !== 'unavailable') return keyed;
   const needsRun = config.settings.some(({ path }) => /^(?:\/var)?\/run\//.test(path));
-  if (!NO_RUN_DIRECTORY.test(tested.reason) || needsRun) return tested;
+  if (!NO_RUN_DIRECTORY.test(keyed.reason) || needsRun) return tested;
   // Debian creates the directory only while the service runs. This one is invisible to the host.
+  const isolation = ['unshare', '-m', 'sh', '-c', WITH_RUN_DIRECTORY, 'sh'];
   const isolated = await run(
-    ['unshare', '-m', 'sh', '-c', WITH_RUN_DIRECTORY, 'sh', program, '-T'],
+    [...isolation, ...(keyed === tested ? [] : withKey), program, '-T'],
     true,
   );
   return isolated.is === 'settings' ? isolated : tested;
+}
+
+let hostKey: string | undefined;
+
+/** Lets sshd -T run where the host keys are missing or unreadable. It protects nothing. */
+function throwawayKey(): string {
+  hostKey ??= String(
+    generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({
+      type: 'sec1',
+      format: 'pem',
+    }),
+  );
+  return hostKey;
 }
 
 function answerOf(exit: PluginExit): SshdAnswer {

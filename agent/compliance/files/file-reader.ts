@@ -2,10 +2,12 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, lstat, open, readdir, readlink } from 'node:fs/promises';
-import { decodeLossless } from '@/agent/platform/lossless-text';
+import { posix } from 'node:path';
+import { decodeLossless, hasEscapedBytes } from '@/agent/platform/lossless-text';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
+import { systemClock } from '@/common/node/system-clock';
 import type { FileHash } from '../planning/change';
 import { openParent, type PathHandle } from './directory-handle';
 import { failureReason } from './failure-reason';
@@ -34,12 +36,19 @@ export interface FileReader {
   names(path: string): Promise<readonly string[]>;
   /** A symlink's target; `undefined` if it is not a symlink. */
   link(path: string): Promise<string | undefined>;
+  /**
+   * A text that changes with a regular file, from one system call that follows links to directories.
+   * `undefined` if unknown, or if the file is so new that its next change could keep its timestamp.
+   */
+  version(path: string): Promise<string | 'missing' | undefined>;
 }
 
 /** Non-blocking, in case the path is a FIFO. */
 const OPEN_FILE = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 const TEXT_BYTES_MAX = 4 * 1_024 * 1_024;
 const SHORT_BYTES = 2_048;
+/** The coarsest timestamps of common file systems. */
+const TIMESTAMP_STEP_MS = 2_000;
 
 /**
  * @param root the file system root; a temporary directory in tests
@@ -78,7 +87,20 @@ export function createFileReader(
           throw error;
         }),
       ),
+    version: (path) => versionOf(root, path),
   };
+}
+
+async function versionOf(root: string, path: string): Promise<string | undefined> {
+  if (hasEscapedBytes(path)) return undefined;
+  try {
+    const stats = await lstat(posix.join(root, path));
+    const isSettled = stats.isFile() && systemClock.wallMs() - stats.ctimeMs > TIMESTAMP_STEP_MS;
+    return isSettled ? `${stats.dev} ${stats.ino} ${stats.size} ${stats.ctimeMs}` : undefined;
+  } catch (error) {
+    // Under another root, the kernel resolves absolute symlinks to the wrong place.
+    return root === '/' && hasErrno(error, 'ENOENT', 'ENOTDIR') ? 'missing' : undefined;
+  }
 }
 
 /** The current hash of the file that a change replaces; null if absent. */

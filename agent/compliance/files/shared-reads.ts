@@ -4,8 +4,8 @@ import type { FileReader } from './file-reader';
 const KEPT_LENGTH_MAX = 8_192;
 
 /** Reads each path once. Use it only for rules that are inspected together, and then discard it. */
-export function sharingReads({ facts, text, hash, names, link }: FileReader): FileReader {
-  return { facts: once(facts), text: once(text), names: once(names), link: once(link), hash };
+export function sharingReads({ facts, text, names, link, ...rest }: FileReader): FileReader {
+  return { ...rest, facts: once(facts), text: once(text), names: once(names), link: once(link) };
 }
 
 function once<Found>(read: (path: string) => Promise<Found>): (path: string) => Promise<Found> {

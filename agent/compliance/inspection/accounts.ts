@@ -29,6 +29,10 @@ export async function readAccounts(files: FileReader): Promise<Accounts> {
     files.text('/etc/passwd'),
     files.text('/etc/group'),
   ]);
+  return parseAccounts(users, groups);
+}
+
+export function parseAccounts(users: string, groups: string): Accounts {
   return {
     users: parseAccountFile(users, 'user').map(userOf),
     groups: parseAccountFile(groups, 'group').map(groupOf),

@@ -102,7 +102,10 @@ export class RunView implements MachineView, AsyncDisposable {
 }
 
 /** Records the path of every read. */
-function noted({ facts, text, hash, names, link }: FileReader, looked: Set<string>): FileReader {
+function noted(
+  { facts, text, hash, names, link, version }: FileReader,
+  looked: Set<string>,
+): FileReader {
   const note =
     <Rest extends readonly unknown[], Found>(read: (path: string, ...rest: Rest) => Found) =>
     (path: string, ...rest: Rest): Found => {
@@ -118,5 +121,6 @@ function noted({ facts, text, hash, names, link }: FileReader, looked: Set<strin
       return names(path);
     }),
     link: note(link),
+    version: note(version),
   };
 }

@@ -1,22 +1,35 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
 import {
-  expandKeyPath,
   fingerprintOf,
   isKeyLine,
   parseAuthorizedKey,
 } from '@/agent/collectors/service/authorized-key';
+import { expandKeyFiles } from '@/agent/collectors/service/sshd-effective';
 import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import { keyFingerprint } from '@/common/fleet/host-account';
-import { defineRuleType, joinFindings, manualFinding } from '../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  defineRuleType,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import { accountName, oneLine, yesOrNo } from '../definitions/parameter-schemas';
 import { isRevokedKey } from '../definitions/removed-access';
 import type { UserAccount } from '../inspection/accounts';
-import { keyFilePatterns } from '../inspection/formats/authorized-key-files';
 import type { MachineView } from '../inspection/machine-view';
 import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
+import { directoryAccounts } from '../inspection/users/directory-accounts';
 import { homeFinding } from '../inspection/users/home-directory';
+import { ignoredKeysFinding } from '../inspection/users/ignored-keys';
+import { keyLinesAt } from '../inspection/users/key-files';
+import {
+  type KeySources,
+  keysCommandFinding,
+  readKeySources,
+} from '../inspection/users/key-sources';
 import { revocationFinding } from '../inspection/users/revoke-keys';
 import { directory } from './directory';
 
@@ -33,6 +46,8 @@ const EVERY_USER = '*';
 export const authorizedKeys = defineRuleType({
   name: 'authorized-keys',
   summary: "Manages a user's authorised SSH keys.",
+  proof:
+    'The keys are in a file that sshd -T lists for the user, and no key setting or StrictModes makes sshd ignore them. For a removal or exclusive, every key file of every listener was read, and no AuthorizedKeysCommand could supply the key.',
   parameters: z
     .strictObject({
       user: z
@@ -102,18 +117,18 @@ export const authorizedKeys = defineRuleType({
       };
       return manualFinding([difference], 'correct the rule: sshd would ignore this line');
     }
-    const { users } = await machine.accounts();
-    const account = users.find(({ name }) => name === user);
     if (!present) {
       const revoked = [...fingerprints, ...keys.map((line) => fingerprintOf(blobOf(line) ?? ''))];
-      const selected = users.filter((each) => user === EVERY_USER || each === account);
-      return revocationFinding(selected, new Set(revoked), machine);
+      return removalFinding(user, new Set(revoked), machine);
     }
+    const account = (await machine.accounts()).users.find(({ name }) => name === user);
     if (account === undefined)
       throw new AppError('NOT_FOUND', `user ${user} does not exist on this host`);
     const owned = { owner: String(account.uid), group: String(account.gid) };
     const folder = posix.join(account.home, '.ssh');
     const file = posix.join(folder, 'authorized_keys');
+    const sources = await readKeySources(machine, account);
+    const parsed = keys.flatMap((line) => parseAuthorizedKey(line) ?? []);
     // sshd ignores a file that other users can write.
     return joinFindings([
       await homeFinding(account, machine.files),
@@ -121,9 +136,9 @@ export const authorizedKeys = defineRuleType({
       await textFinding({ file, ...owned, permissions: 0o600 }, machine, (text) =>
         withKeys(text, keys, exclusive),
       ),
-      manualFinding(
-        await otherFileDifferences(account, file, exclusive ? keys : undefined, machine),
-      ),
+      await unreadFileFinding(account, file, sources),
+      await ignoredKeysFinding({ account, keys: parsed }, sources.main, machine),
+      exclusive ? await otherKeysFinding({ account, file, keys }, sources, machine) : COMPLIANT,
     ]);
   },
 });
@@ -135,30 +150,55 @@ function keysOfText(value: unknown): unknown {
   return lines.every((line) => line.match(/\sAAAA/g)?.length === 1) ? lines : value;
 }
 
-/** Checks that sshd reads `file` and, if `allowed` is given, finds no other key in its other files. */
-async function otherFileDifferences(
+async function removalFinding(
+  user: string,
+  fingerprints: ReadonlySet<string>,
+  machine: MachineView,
+): Promise<Finding> {
+  const { users } = await machine.accounts();
+  if (user === EVERY_USER)
+    return revocationFinding(
+      { accounts: users, sources: await readKeySources(machine) },
+      fingerprints,
+      machine,
+    );
+  const account =
+    users.find(({ name }) => name === user) ??
+    (await directoryAccounts('passwd', user, machine)).users[0];
+  if (account === undefined) return COMPLIANT;
+  const sources = await readKeySources(machine, account);
+  return revocationFinding({ accounts: [account], sources }, fingerprints, machine);
+}
+
+async function unreadFileFinding(
   account: UserAccount,
   file: string,
-  allowed: readonly string[] | undefined,
-  machine: MachineView,
-): Promise<Difference[]> {
-  const { files } = machine;
-  const patterns = await keyFilePatterns(account, machine);
-  const paths = new Set(patterns.map((pattern) => expandKeyPath(pattern, account)));
-  if (!paths.has(file)) {
-    return [{ what: 'AuthorizedKeysFile of sshd', expected: file, found: patterns.join(' ') }];
-  }
-  if (allowed === undefined) return [];
-  const grants = new Set(allowed.map(grantOf));
+  { main, host }: KeySources,
+): Promise<Finding> {
+  if ((await expandKeyFiles(main.patterns, account, host)).includes(file)) return COMPLIANT;
+  return manualFinding([
+    { what: 'AuthorizedKeysFile of sshd', expected: file, found: main.patterns.join(' ') },
+  ]);
+}
+
+/** Checks that sshd finds only the listed keys outside `file`. */
+async function otherKeysFinding(
+  { account, file, keys }: { account: UserAccount; file: string; keys: readonly string[] },
+  sources: KeySources,
+  { files }: MachineView,
+): Promise<Finding> {
+  const grants = new Set(keys.map(grantOf));
   const differences: Difference[] = [];
-  for (const path of paths) {
-    if (path === file) continue;
-    const lines = linesOf((await files.text(path)) ?? '').filter(isKeyLine);
-    if (lines.some((line) => !grants.has(grantOf(line)))) {
+  for (const path of await sources.pathsOf(account)) {
+    const lines = path === file ? [] : (await keyLinesAt(path, files)).filter(isKeyLine);
+    if (lines.some((line) => !grants.has(grantOf(line))))
       differences.push({ what: path, expected: 'only listed keys', found: 'other keys' });
-    }
   }
-  return differences;
+  const remedy = 'disable it for this user in a Match block, or remove exclusive';
+  return joinFindings([
+    manualFinding(differences),
+    await keysCommandFinding(sources.policies, sources.host, remedy),
+  ]);
 }
 
 /** A key may have several lines with different options. sshd uses the first that matches. */

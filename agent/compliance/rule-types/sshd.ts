@@ -1,12 +1,6 @@
 import { z } from 'zod';
-import {
-  CUMULATIVE,
-  optionOf,
-  parseSshdLine,
-  SSHD_CONFIG,
-  type SshdDirective,
-  type SshdSetting,
-} from '@/agent/collectors/service/sshd-config';
+import { optionOf, parseSshdLine, SSHD_CONFIG } from '@/agent/collectors/service/sshd-config';
+import { COMMAND_LINE } from '@/agent/collectors/service/sshd-effective';
 import type { Difference } from '@/common/compliance/compliance';
 import { valueClaims } from '../definitions/claims';
 import {
@@ -14,6 +8,7 @@ import {
   defineRuleType,
   type Finding,
   joinFindings,
+  manualFinding,
   OVERRIDDEN,
 } from '../definitions/define-rule-type';
 import { linePattern } from '../definitions/line-pattern';
@@ -21,11 +16,17 @@ import { oneLine } from '../definitions/parameter-schemas';
 import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
 import {
-  canonicalValue,
-  readSshdSettings,
-  SSHD_DEFAULTS,
-  spellingsOf,
+  directiveOf,
+  isInEffect,
+  isPlaceholder,
+  linesOfOption,
+  possibleValues,
+  readSshdState,
+  type SshdState,
 } from '../inspection/formats/sshd-settings';
+import type { MachineView } from '../inspection/machine-view';
+import { readSshdServers } from '../inspection/sshd-servers';
+import { socketFinding } from '../inspection/sshd-socket';
 import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
 
 /** Read before the rest of the main file, if that file includes the directory first. */
@@ -39,6 +40,8 @@ const keyword = z
 export const sshd = defineRuleType({
   name: 'sshd',
   summary: 'Manages sshd settings, validated by sshd. Add a reload to post_commands.',
+  proof:
+    "sshd -T, run with the listener's arguments, prints each setting, and no listener or Match block has a refused value. With socket activation, only the configured addresses are open; other reloads are not observed.",
   parameters: z.strictObject({
     settings: z
       .record(keyword, settingValue)
@@ -60,37 +63,96 @@ export const sshd = defineRuleType({
       valueClaims('sshd', { [`setting ${name.toLowerCase()}`]: comparableValue(value) }),
     ),
   async inspect({ settings: wanted, refused, instead }, machine) {
-    const main = await readLinked(SSHD_CONFIG, machine.files);
-    const found = await readSshdSettings(machine.files);
-    // Without this file, sshd is either not installed or configured elsewhere.
-    const hasConfig = (await machine.files.facts(main.path)) !== undefined;
-    const config = { found, hasConfig };
-    const ofRefused = refusedFinding(refused, config);
-    const replacements = Object.entries(instead).filter(([name]) => isFound(name, refused, config));
-    const settings = { ...Object.fromEntries(replacements), ...wanted };
-    if (Object.keys(settings).length === 0) return ofRefused;
-
-    const drifted = Object.entries(settings).flatMap(([name, value]) => {
-      const difference = differenceOf(name, value, config);
-      return difference === undefined ? [] : [{ name, line: `${name} ${value}`, difference }];
-    });
-    const file = includesFirst(main.text) ? FIRST : SSHD_CONFIG;
-    if (drifted.length === 0 && !found.some(({ path }) => path === FIRST)) return ofRefused;
-    const check = await validatorOf(machine.files);
-    const permissions = file === FIRST ? { permissions: 0o600 } : {};
-    const edit = await textFinding({ file, ...permissions, check }, machine, (text) =>
-      drifted.map(({ line }) => line).reduce(withSetting, text),
+    const { host, main, others } = await readSshdServers(machine);
+    const state = await readSshdState(main, host);
+    const ofOthers = await Promise.all(others.map((server) => readSshdState(server, host)));
+    const forbidden = await refusedValues(refused, state);
+    const replacements = Object.entries(instead).filter(([name]) =>
+      forbidden.some(
+        (each) => !each.isConditional && each.name.toLowerCase() === name.toLowerCase(),
+      ),
     );
-    if (drifted.length === 0) return joinFindings([edit, ofRefused]);
-    const differences = drifted
+    const drifted = await driftOf({ ...Object.fromEntries(replacements), ...wanted }, state);
+    const editable = drifted.filter(({ isEditable }) => isEditable);
+    const isManaged = drifted.length > 0 || Object.keys(wanted).length > 0;
+    const edit = isManaged ? await editFinding(editable, state, machine) : COMPLIANT;
+    const reported = drifted
       .filter(({ name }) => name in wanted)
       .map(({ difference }) => difference);
-    const remark = edit.changes.length === 0 ? { remark: OVERRIDDEN } : {};
-    const isReplaced = drifted.some(({ name }) => name in instead);
-    const rest = isReplaced ? { differences: ofRefused.differences, changes: [] } : ofRefused;
-    return joinFindings([{ ...edit, differences, ...remark }, rest]);
+    const keywords = Object.keys(wanted).map((name) => name.toLowerCase());
+    const isEdited =
+      edit.changes.length > 0 &&
+      editable.some(({ name }) => /^(?:port|listenaddress)$/i.test(name));
+    const elsewhere = await Promise.all(
+      ofOthers.map((other) => otherListenerFinding(main.pid ? {} : wanted, refused, other)),
+    );
+    return joinFindings([
+      drifted.length === 0
+        ? edit
+        : { differences: reported, changes: edit.changes, ...remarkOf(drifted, edit) },
+      refusedFinding(
+        forbidden,
+        drifted.some(({ name }) => name in instead),
+      ),
+      await socketFinding({ keywords, isEdited }, state, machine),
+      ...elsewhere,
+    ]);
   },
 });
+
+type Settings = Readonly<Record<string, string>>;
+
+interface Drift {
+  readonly name: string;
+  readonly line: string;
+  readonly difference: Difference;
+  /** False if the arguments of sshd override the files that this rule edits. */
+  readonly isEditable: boolean;
+}
+
+interface RefusedValue {
+  readonly name: string;
+  readonly isConditional: boolean;
+  readonly difference: Difference;
+}
+
+const BY_ARGUMENTS =
+  'the arguments of sshd take precedence; change -o, -p or -f in its service and restart it';
+
+function remarkOf(drifted: readonly Drift[], edit: Finding): Pick<Finding, 'remark'> {
+  if (drifted.some(({ isEditable }) => !isEditable)) return { remark: BY_ARGUMENTS };
+  return edit.changes.length === 0 ? { remark: OVERRIDDEN } : {};
+}
+
+async function editFinding(
+  drifted: readonly Drift[],
+  { server }: SshdState,
+  machine: MachineView,
+): Promise<Finding> {
+  if (drifted.length === 0 && !server.config.settings.some(({ path }) => path === FIRST))
+    return COMPLIANT;
+  const main = await readLinked(SSHD_CONFIG, machine.files);
+  const target = includesFirst(main.text)
+    ? { file: FIRST, permissions: 0o600 }
+    : { file: SSHD_CONFIG };
+  const check = await validatorOf(machine.files);
+  return textFinding({ ...target, check }, machine, (text) =>
+    drifted.map(({ line }) => line).reduce(withSetting, text),
+  );
+}
+
+/** A second server has its own settings, unless it runs instead of the main one. */
+async function otherListenerFinding(
+  wanted: Settings,
+  refused: Settings,
+  state: SshdState,
+): Promise<Finding> {
+  const found = [...(await driftOf(wanted, state)), ...(await refusedValues(refused, state))];
+  return manualFinding(
+    found.map(({ difference }) => difference),
+    `another sshd runs as PID ${state.server.pid}; change it manually`,
+  );
+}
 
 /** Debian's sshd needs /run/sshd, which is absent while it is stopped or awaits socket activation. */
 async function validatorOf(files: FileReader): Promise<string[]> {
@@ -99,76 +161,48 @@ async function validatorOf(files: FileReader): Promise<string[]> {
   return ['sh', '-c', 'mkdir -p -m 755 /run/sshd && exec "$0" "$@"', ...words];
 }
 
-interface Config {
-  readonly found: readonly SshdSetting[];
-  readonly hasConfig: boolean;
-}
-
-function directiveOf(line: string): SshdDirective {
-  return parseSshdLine(line) ?? { name: '', keyword: '', values: [] };
-}
-
-/** Compares a setting with the value for connections that no conditional Match block selects. */
-function differenceOf(
-  name: string,
-  expected: string,
-  { found, hasConfig }: Config,
-): Difference | undefined {
-  const wanted = directiveOf(`${name} ${expected}`);
-  const value = canonicalValue(wanted);
-  const lines = found.filter(
-    (each) => each.scope !== 'conditional' && optionOf(each) === optionOf(wanted),
-  );
-  const unset = { what: `${name} in ${SSHD_CONFIG}`, expected, found: 'not set' };
-  const [first] = lines;
-  if (first === undefined)
-    return hasConfig && SSHD_DEFAULTS.get(wanted.keyword) === value ? undefined : unset;
-  const values = CUMULATIVE.test(wanted.keyword)
-    ? lines.flatMap((each) => each.values)
-    : first.values;
-  if (canonicalValue({ ...wanted, values }) !== value) {
-    const { path } = lines.find((each) => canonicalValue(each) !== value) ?? first;
+/** Compares settings with the values for connections that no conditional Match block selects. */
+async function driftOf(settings: Settings, state: SshdState): Promise<Drift[]> {
+  const { configPath } = state.server;
+  const drifted: Drift[] = [];
+  for (const [name, expected] of Object.entries(settings)) {
+    const line = `${name} ${expected}`;
+    if (await isInEffect(line, state)) continue;
+    const wanted = directiveOf(line);
+    const lines = linesOfOption(wanted, state);
+    const { path } =
+      lines.find(({ values }) => values.join() !== wanted.values.join()) ?? lines[0] ?? {};
     // The file may be private, so its value is not reported.
-    return { what: `${name} in ${path}`, expected, found: 'another value' };
+    const found = path === undefined ? 'not set' : 'another value';
+    const difference = { what: `${name} in ${path ?? configPath}`, expected, found };
+    drifted.push({
+      name,
+      line,
+      difference,
+      isEditable: configPath === SSHD_CONFIG && path !== COMMAND_LINE,
+    });
   }
-  // Before OpenSSH 8.7, KbdInteractiveAuthentication did not disable this option.
-  const needsOwnLine = wanted.name === 'challengeresponseauthentication';
-  return needsOwnLine && !lines.some((each) => each.name === wanted.name) ? unset : undefined;
+  return drifted;
 }
 
-/** Whether the option has a forbidden value outside conditional Match blocks. */
-function isFound(name: string, refused: Readonly<Record<string, string>>, config: Config): boolean {
-  const own = Object.entries(refused).filter(([key]) => key.toLowerCase() === name.toLowerCase());
-  const found = config.found.filter(({ scope }) => scope !== 'conditional');
-  return refusedFinding(Object.fromEntries(own), { ...config, found }).differences.length > 0;
-}
-
-function refusedFinding(refused: Readonly<Record<string, string>>, config: Config): Finding {
-  const differences = Object.entries(refused).flatMap(([name, pattern]) => {
+async function refusedValues(refused: Settings, state: SshdState): Promise<RefusedValue[]> {
+  const values: RefusedValue[] = [];
+  for (const [name, pattern] of Object.entries(refused)) {
     const isRefused = linePattern(pattern, name, true);
-    const { keyword } = directiveOf(`${name}=`);
-    return possibleValues(keyword, config)
-      .filter(({ values }) => spellingsOf({ keyword, values }).some(isRefused))
-      .map(({ path, values }) => ({
-        what: `${name} in ${path}`,
-        expected: 'another value',
-        found: values.join(' '),
-      }));
-  });
-  if (differences.length === 0) return COMPLIANT;
-  return { differences, changes: [], remark: 'set a value in settings to remediate this' };
+    for (const value of await possibleValues(name, state)) {
+      const found = value.spellings.find(isRefused);
+      if (found === undefined || (isPlaceholder(value) && isRefused('/any/path'))) continue;
+      const difference = { what: `${name} in ${value.path}`, expected: 'another value', found };
+      values.push({ name, isConditional: value.isConditional, difference });
+    }
+  }
+  return values;
 }
 
-/** Every value that some connection gets, including the default. */
-function possibleValues(
-  keyword: string,
-  { found, hasConfig }: Config,
-): readonly Pick<SshdSetting, 'path' | 'values'>[] {
-  const lines = found.filter((each) => each.keyword === keyword);
-  if (!hasConfig || lines.some(({ scope }) => scope !== 'conditional')) return lines;
-  // This default varies, but every build allows root to log in with a key.
-  const value = keyword === 'permitrootlogin' ? 'prohibit-password' : SSHD_DEFAULTS.get(keyword);
-  return value === undefined ? lines : [...lines, { path: 'the sshd defaults', values: [value] }];
+function refusedFinding(values: readonly RefusedValue[], isReplaced: boolean): Finding {
+  const differences = values.map(({ difference }) => difference);
+  if (isReplaced) return { differences, changes: [] };
+  return manualFinding(differences, 'set a value in settings to remediate this');
 }
 
 /** Whether the drop-in directory is read before everything else. */

@@ -23,7 +23,12 @@ const { uid, gid } = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 
 /** A host file system in its own folder, with real files and links. */
 export class SmallMachine {
   readonly root = realpathSync(mkdtempSync(join(tmpdir(), 'opsbro-machine-')));
-  readonly view = createMachineView({ root: this.root, run: runProgram });
+  /** Starts the programs that rules ask, such as in a namespace with this machine's files. */
+  askPrefix: readonly string[] = [];
+  readonly view = createMachineView({
+    root: this.root,
+    run: (words, timeoutMs) => runProgram([...this.askPrefix, ...words], timeoutMs),
+  });
   readonly writer = new FileWriter({ root: this.root, run: runProgram });
 
   constructor() {

@@ -36,3 +36,17 @@ export function withoutSudoUser(
   });
   return { text: edited, isInAlias };
 }
+
+/** The spellings of a user's name in a policy. sudo ignores case, unless the word is an alias. */
+export function caseVariants(name: string, policy: string): string[] {
+  if (/^[ \t]*Defaults\b.*![ \t]*case_insensitive_user/m.test(policy)) return [];
+  const definitions =
+    policy
+      .replace(/\\[ \t]*\n/g, ' ')
+      .match(/^[ \t]*User_Alias\b.*/gm)
+      ?.join() ?? '';
+  const aliases = new Set(definitions.match(/\w+(?=[ \t]*=)/g));
+  return [...new Set(policy.match(/[\w.@$-]+/g))].filter(
+    (word) => word.toLowerCase() === name.toLowerCase() && word !== 'ALL' && !aliases.has(word),
+  );
+}

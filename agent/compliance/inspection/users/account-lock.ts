@@ -1,6 +1,6 @@
 import { DAY_MS } from '@/common/base/duration';
 import { systemClock } from '@/common/node/system-clock';
-import { COMPLIANT, type Finding } from '../../definitions/define-rule-type';
+import { COMPLIANT, type Finding, manualFinding } from '../../definitions/define-rule-type';
 import type { FileReader } from '../../files/file-reader';
 import { linesOf } from '../text-finding';
 import { userCommand } from './user-command';
@@ -25,7 +25,8 @@ export async function lockFinding(
   if (locked) {
     // Some programs read an expiry date of 0 as "never".
     const isLocked = isExpired && Number(expiry) > 0 && /^[!*]/.test(password);
-    return isLocked ? COMPLIANT : finding('locked', 'not locked', ['--lock', ...EXPIRE]);
+    if (!isLocked) return finding('locked', 'not locked', ['--lock', ...EXPIRE]);
+    return shadowedFinding(name, files);
   }
   // "!" without a hash is an account that has no password.
   const options = [
@@ -33,4 +34,15 @@ export async function lockFinding(
     ...(isExpired ? ['--expiredate', '-1'] : []),
   ];
   return options.length === 0 ? COMPLIANT : finding('not locked', 'locked', options);
+}
+
+/** PAM reads /etc/shadow only for an account whose password in /etc/passwd is `x`. */
+async function shadowedFinding(name: string, files: FileReader): Promise<Finding> {
+  const lines = linesOf((await files.text('/etc/passwd')) ?? '');
+  const line = lines.find((each) => each.trimStart().startsWith(`${name}:`));
+  if (line?.split(':')[1] === 'x') return COMPLIANT;
+  return manualFinding(
+    [{ what: `password of user ${name} in /etc/passwd`, expected: 'x', found: 'another value' }],
+    'the lock in /etc/shadow has no effect; run pwconv',
+  );
 }

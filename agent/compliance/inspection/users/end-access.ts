@@ -12,6 +12,7 @@ import { columnsOf } from '../formats/fstab';
 import type { MachineView } from '../machine-view';
 import { absentPathFinding, linesOf } from '../text-finding';
 import { lockFinding } from './account-lock';
+import { directoryAccounts, directoryFinding } from './directory-accounts';
 import { userCommand } from './user-command';
 import {
   atJobsFinding,
@@ -46,12 +47,19 @@ export async function absentUserFinding(
   const { files } = machine;
   const account = (await machine.accounts()).users.find((each) => each.name === name);
   const entries = async (...aliases: string[]): Promise<Finding[]> => [
-    await sudoFinding([name, ...aliases], files),
+    await sudoFinding([name, ...aliases], machine),
     await crontabFinding(name, files),
     await systemJobsFinding(name, files),
   ];
-  if (account === undefined)
-    return joinFindings([await lingerFinding(name, files), ...(await entries())]);
+  if (account === undefined) {
+    const { users } = await directoryAccounts('passwd', name, machine);
+    const found = users.map(() => ({ what: `user ${name}`, expected: 'nothing', found: 'a user' }));
+    return joinFindings([
+      directoryFinding(found),
+      await lingerFinding(name, files),
+      ...(await entries()),
+    ]);
+  }
   const processes = await userProcesses(account.uid, files);
   const logout = await logoutFinding(account, processes, machine);
   const differences = [{ what: `user ${name}`, expected: 'nothing', found: 'a user' }];

@@ -1,9 +1,4 @@
-import { posix } from 'node:path';
-import {
-  expandKeyPath,
-  fingerprintOf,
-  parseAuthorizedKey,
-} from '@/agent/collectors/service/authorized-key';
+import { fingerprintOf, parseAuthorizedKey } from '@/agent/collectors/service/authorized-key';
 import { AppError } from '@/common/base/errors';
 import {
   COMPLIANT,
@@ -11,17 +6,26 @@ import {
   joinFindings,
   manualFinding,
 } from '../../definitions/define-rule-type';
-import type { FileReader } from '../../files/file-reader';
+import { resolveLinks } from '../../files/read-linked';
 import type { UserAccount } from '../accounts';
-import { keyFilePatterns } from '../formats/authorized-key-files';
 import type { MachineView } from '../machine-view';
 import { joinLines, linesOf, textFinding } from '../text-finding';
+import { listedKeys } from './ignored-keys';
+import { keyFingerprintsAt } from './key-files';
+import { type KeyPolicy, type KeySources, keysCommandFinding } from './key-sources';
 
-const LINKS_MAX = 40;
+/** Accounts whose files are read at the same time. */
+const CONCURRENCY = 16;
 
-/** Removes keys, whatever their options and comments, from every file that sshd reads. */
+/**
+ * Removes keys, whatever their options and comments, from every file that sshd reads. It follows
+ * symlinks, which is safe because only lines with a revoked key are ever removed.
+ */
 export async function revocationFinding(
-  accounts: readonly UserAccount[],
+  {
+    accounts,
+    sources,
+  }: { readonly accounts: readonly UserAccount[]; readonly sources: KeySources },
   fingerprints: ReadonlySet<string>,
   machine: MachineView,
 ): Promise<Finding> {
@@ -33,47 +37,50 @@ export async function revocationFinding(
     joinLines(linesOf(text).filter((line) => !isRevoked(line)));
   const seen = new Set<string>();
   const findingAt = async (path: string): Promise<Finding> => {
-    const file = await regularFileAt(path, machine.files);
-    if (file === undefined || seen.has(file)) return COMPLIANT;
+    const found = await keyFingerprintsAt(path, machine);
+    if (!found.some((each) => fingerprints.has(each))) return COMPLIANT;
+    const { path: file } = await resolveLinks(path, machine.files);
+    if (seen.has(file)) return COMPLIANT;
     seen.add(file);
-    const hasKey = linesOf((await machine.files.text(file)) ?? '').some(isRevoked);
-    return hasKey ? textFinding({ file }, machine, edit, isRevoked) : COMPLIANT;
+    return textFinding({ file }, machine, edit, isRevoked);
+  };
+  const findingOf = async (account: UserAccount): Promise<Finding> => {
+    const findings: Finding[] = [];
+    try {
+      for (const path of await sources.pathsOf(account))
+        findings.push(await findingAt(path).catch((error: unknown) => unreadable(path, error)));
+    } catch (error) {
+      findings.push(unreadable(`key files of ${account.name}`, error));
+    }
+    return joinFindings(findings);
   };
   const findings: Finding[] = [];
-  for (const account of accounts) {
-    for (const pattern of await keyFilePatterns(account, machine)) {
-      const path = expandKeyPath(pattern, account);
-      findings.push(await findingAt(path).catch((error: unknown) => unreadable(path, error)));
-    }
-  }
-  return joinFindings(findings);
+  for (let at = 0; at < accounts.length; at += CONCURRENCY)
+    findings.push(...(await Promise.all(accounts.slice(at, at + CONCURRENCY).map(findingOf))));
+  const open: KeyPolicy[] = [];
+  for (const policy of sources.policies)
+    if (!(await refusesAll(fingerprints, policy, sources))) open.push(policy);
+  const remedy = 'remove the key there, and list it in the RevokedKeys file of sshd';
+  return joinFindings([...findings, await keysCommandFinding(open, sources.host, remedy)]);
+}
+
+/** Whether RevokedKeys lists the keys for every connection, so that no source can allow them. */
+async function refusesAll(
+  fingerprints: ReadonlySet<string>,
+  policy: KeyPolicy,
+  { host }: KeySources,
+): Promise<boolean> {
+  const path = policy.setting('revokedkeys') ?? '';
+  if (!path.startsWith('/') || policy.possible('revokedkeys').some(([each]) => each !== path))
+    return false;
+  const { text = '' } = await host.read(path).catch(() => ({ text: '' }));
+  const listed = new Set([...listedKeys(text)].map(fingerprintOf));
+  return [...fingerprints].every((each) => listed.has(each));
 }
 
 /** One user's broken file must not keep the key valid for the other accounts. */
-function unreadable(path: string, error: unknown): Finding {
+function unreadable(what: string, error: unknown): Finding {
   if (!AppError.is(error)) throw error;
-  const difference = { what: path, expected: 'a readable key file', found: 'an unreadable file' };
+  const difference = { what, expected: 'a readable key file', found: 'an unreadable file' };
   return manualFinding([difference], error.message);
-}
-
-/**
- * Follows symlinks, as sshd does. That is safe for a path that a user controls, because only lines
- * with a revoked key are ever removed.
- */
-async function regularFileAt(written: string, files: FileReader): Promise<string | undefined> {
-  const names = written.split('/');
-  let [path, kind]: [string, string | undefined] = ['/', 'directory'];
-  for (let links = 0; names.length > 0 && kind === 'directory' && links < LINKS_MAX; ) {
-    const next = posix.join(path, names.shift() ?? '');
-    const found = next === '/' ? 'directory' : (await files.facts(next))?.kind;
-    if (found !== 'link') {
-      [path, kind] = [next, found];
-      continue;
-    }
-    const target = (await files.link(next)) ?? '';
-    links += 1;
-    names.unshift(...target.split('/'));
-    if (target.startsWith('/')) path = '/';
-  }
-  return names.length === 0 && kind === 'file' ? path : undefined;
 }

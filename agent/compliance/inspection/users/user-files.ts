@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { expandKeyPath } from '@/agent/collectors/service/authorized-key';
+import { expandKeyFiles } from '@/agent/collectors/service/sshd-effective';
 import { hasEscapedBytes } from '@/agent/platform/lossless-text';
 import {
   COMPLIANT,
@@ -10,11 +11,11 @@ import {
 import type { FileReader } from '../../files/file-reader';
 import { readLinked } from '../../files/read-linked';
 import type { UserAccount } from '../accounts';
-import { keyFilePatterns } from '../formats/authorized-key-files';
-import { withoutSudoUser } from '../formats/sudoers-users';
+import { caseVariants, withoutSudoUser } from '../formats/sudoers-users';
 import type { MachineView } from '../machine-view';
 import { absentPathFinding } from '../text-finding';
 import { isZoneJobOf } from '../zone-job';
+import { readKeySources } from './key-sources';
 
 /** Debian, Red Hat, SUSE and Alpine. */
 const CRONTABS = [
@@ -90,24 +91,34 @@ export async function systemJobsFinding(name: string, files: FileReader): Promis
 export async function keysFinding(account: UserAccount, machine: MachineView): Promise<Finding> {
   const { files } = machine;
   const others = (await machine.accounts()).users.filter(({ name }) => name !== account.name);
-  const paths = (await keyFilePatterns(account, machine)).flatMap((pattern) => {
-    if (pattern === 'none') return [];
+  const { patterns } = await readKeySources(machine, account);
+  const own = patterns.filter((pattern) => {
     const path = expandKeyPath(pattern, account);
-    return others.some((other) => expandKeyPath(pattern, other) === path) ? [] : [path];
+    return !others.some((other) => expandKeyPath(pattern, other) === path);
   });
+  // A wildcard below a user's symlink must not select another account's files.
+  const names: FileReader['names'] = (path) => files.names(path).catch(() => []);
+  const paths = await expandKeyFiles(own, account, { names });
   // The user controls these paths, and a symlink among them must not prevent the removal.
   const findings = await Promise.all(
-    [...new Set(paths)].map((path) => absentPathFinding(path, files).catch(() => COMPLIANT)),
+    paths.map((path) => absentPathFinding(path, files).catch(() => COMPLIANT)),
   );
   return joinFindings(findings.filter(({ changes }) => changes.length > 0));
 }
 
 /** @param names the user's name, and `#UID` */
-export async function sudoFinding(names: readonly string[], files: FileReader): Promise<Finding> {
+export async function sudoFinding(
+  names: readonly string[],
+  machine: MachineView,
+): Promise<Finding> {
   const findings: Finding[] = [];
-  const { texts, required } = await readSudoers(files);
+  const { texts, required } = await readSudoers(machine.files);
+  const accounts = (await machine.accounts()).users.map(({ name }) => name);
+  const variants = caseVariants(names[0] ?? '', [...texts.values()].join('\n')).filter(
+    (name) => !accounts.includes(name),
+  );
   for (const [path, was] of texts) {
-    const { text: content, isInAlias } = withoutSudoUser(was, names);
+    const { text: content, isInAlias } = withoutSudoUser(was, [...names, ...variants]);
     const difference = { what: path, expected: `no entry for ${names[0]}`, found: 'an entry' };
     if (isInAlias) {
       const remark = `${names[0]} is the only member of a User_Alias; remove it with visudo`;
@@ -128,7 +139,7 @@ export async function sudoFinding(names: readonly string[], files: FileReader): 
 }
 
 /** @returns `required`: the files that sudo opens by name, which must continue to exist */
-async function readSudoers(
+export async function readSudoers(
   files: FileReader,
 ): Promise<{ texts: Map<string, string>; required: Set<string> }> {
   const dropIns = async (directory: string): Promise<string[]> =>

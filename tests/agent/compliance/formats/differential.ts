@@ -21,6 +21,13 @@ export function testMachine(): SmallMachine {
   return machine;
 }
 
+/** Makes real programs look installed, and runs them with the machine's /etc and an empty /run. */
+export function installPrograms(machine: SmallMachine, ...paths: readonly string[]): void {
+  for (const path of paths) machine.put(path, '', 0o755);
+  const script = 'mount -n --bind "$0/etc" /etc && mount -n -t tmpfs none /run && exec "$@"';
+  machine.askPrefix = ['unshare', '--mount', '--net', 'sh', '-c', script, machine.root];
+}
+
 /** Runs a script in the machine's root, with its /etc, in private mount and network namespaces. */
 export function runInside(machine: SmallMachine, script: string): string {
   return execFileSync(

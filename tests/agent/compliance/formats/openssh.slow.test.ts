@@ -1,11 +1,20 @@
+import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { RejectedConfiguration } from '@/agent/compliance/definitions/define-rule-type';
 import { authorizedKeys } from '@/agent/compliance/rule-types/authorized-keys';
 import { sshd } from '@/agent/compliance/rule-types/sshd';
 import { accessOf } from '@/packs/sshd/access';
 import { readServerConfig } from '@/packs/sshd/server-config';
 import { hostWith } from '@/tests/support/recorded-host';
-import { canCompareWith, expectAgreement, filesOf, runInside, testMachine } from './differential';
+import {
+  canCompareWith,
+  expectAgreement,
+  filesOf,
+  installPrograms,
+  runInside,
+  testMachine,
+} from './differential';
 
 const MAIN = '/etc/ssh/sshd_config';
 const KEYS = '/home/me/.ssh/authorized_keys';
@@ -17,6 +26,7 @@ const withOpenSsh = test.runIf(canCompareWith('/usr/sbin/sshd'));
 
 function sshServer() {
   const machine = testMachine();
+  installPrograms(machine, '/usr/sbin/sshd');
   machine.put('/etc/passwd', 'root:x:0:0::/:/bin/sh\nsshd:x:99:99::/:/bin/false\n');
   for (const [path, text] of Object.entries(INCLUDED)) machine.put(path, text);
   runInside(machine, 'mkdir -p -m 755 run/sshd; ssh-keygen -q -t ed25519 -N "" -f key');
@@ -48,6 +58,8 @@ withOpenSsh.each([
     '90',
     ['LoginGraceTime 1m30s', 'LoginGraceTime 90S', 'Match all\nLoginGraceTime 90m'],
   ],
+  ['Ciphers', 'aes256-ctr', ['Ciphers aes256-ctr', 'Ciphers +aes256-ctr', '']],
+  ['MaxStartups', '10:30:100', ['', 'MaxStartups 10', 'MaxStartups 10:30:100']],
   ['AllowUsers', 'a b', ['AllowUsers b a # c', 'AllowUsers a\nAllowUsers "b"', 'AllowUsers c']],
   [
     'KbdInteractiveAuthentication',
@@ -73,6 +85,7 @@ withOpenSsh.each([
   ['PermitRootLogin', '^yes$', ROOT_LOGIN],
   ['Ciphers', '3des', ['Ciphers -3des-cbc', 'Ciphers +3des-cbc', 'Ciphers aes256-ctr # no 3des']],
   ['MACs', '(^|,)hmac-md5', ['MACs -hmac-md5*', 'MACs ^hmac-md5', '']],
+  ['MACs', 'sha1', ['', 'MACs -*sha1*', 'MACs hmac-sha2-256']],
   ['UsePAM', '^no$', ['', 'UsePAM yes', 'UsePAM no']],
   ['AllowUsers', '^root$', ['AllowUsers a', 'AllowUsers b root', 'AllowUsers c\nAllowUsers root']],
 ])('a refused %s agrees with sshd -T', async (keyword, pattern, fragments) => {
@@ -198,4 +211,78 @@ withOpenSsh('key files in Match blocks agree with sshd -T', async () => {
     isInEffect: () =>
       !['192.0.2.1', '192.0.2.2'].some((address) => filesFrom(address).includes('/etc/keys')),
   });
+});
+
+const UNIT = '/etc/systemd/system/ssh.service';
+
+withOpenSsh.each([
+  ['-o PermitRootLogin=yes', { settings: { PermitRootLogin: 'no' } }],
+  [
+    '-o "PermitRootLogin yes"',
+    { refused: { PermitRootLogin: '^yes$' }, instead: { PermitRootLogin: 'no' } },
+  ],
+  ['-p 2222', { settings: { Port: 22 } }],
+  ['-f /etc/ssh/extra/1.conf', { settings: { PermitRootLogin: 'no' } }],
+])('the arguments %s override the file, which is left alone', async (words, wanted) => {
+  const { machine } = sshServer();
+  machine.put(MAIN, 'PermitRootLogin no\nPort 22\n');
+  expect((await machine.inspect(sshd, wanted)).differences).toEqual([]);
+  machine.put(UNIT, `ExecStart=/usr/sbin/sshd -D ${words}\n`);
+  expect(await machine.inspect(sshd, wanted)).toMatchObject({
+    differences: [{}],
+    changes: [],
+    remark: expect.stringContaining('arguments of sshd'),
+  });
+});
+
+withOpenSsh.each([
+  ['LoginGraceTime 90', { settings: { LoginGraceTime: '1m30s' } }, 0],
+  ['', { settings: { PermitRootLogin: 'prohibit-password', LogLevel: 'info' } }, 0],
+  ['Port 2222\nListenAddress 127.0.0.1', { settings: { ListenAddress: '127.0.0.1' } }, 0],
+  ['Port 2222\nListenAddress 127.0.0.1:22', { settings: { Port: 2222 } }, 1],
+  [
+    'Subsystem sftp internal-sftp\nSubsystem a /b',
+    { settings: { Subsystem: 'sftp internal-sftp' } },
+    0,
+  ],
+  ['Protocol 2', { settings: { Protocol: 2 } }, 0],
+  ['', { refused: { ForceCommand: '.+' } }, 0],
+  ['', { refused: { Banner: '^none$' } }, 1],
+  ['Match User a\nAllowTcpForwarding all', { refused: { AllowTcpForwarding: '^yes$' } }, 2],
+])('%j and %j give %i differences', async (text, wanted, count) => {
+  const { machine } = sshServer();
+  machine.put(MAIN, `${text}\n`);
+  expect((await machine.inspect(sshd, wanted)).differences).toHaveLength(count);
+});
+
+withOpenSsh('a configuration that sshd rejects is never compliant', async () => {
+  const { machine } = sshServer();
+  machine.put(MAIN, 'PermitRootLogin no\nNonsense yes\n');
+  await expect(machine.inspect(sshd, { settings: { PermitRootLogin: 'no' } })).rejects.toThrow(
+    RejectedConfiguration,
+  );
+});
+
+withOpenSsh.each([
+  ['', 0],
+  ['PubkeyAuthentication no', 1],
+  ['PubkeyAuthentication no\nMatch Address 10.0.0.0/8\nPubkeyAuthentication yes', 0],
+  ['PubkeyAcceptedAlgorithms -rsa*,ssh-rsa', 1],
+  ['RequiredRSASize 2048', 1],
+  ['RevokedKeys /etc/ssh/missing', 1],
+  ['RevokedKeys /etc/ssh/user.pub', 1],
+  ['RevokedKeys /etc/ssh/listed.krl', 1],
+  ['RevokedKeys /etc/ssh/empty.krl', 0],
+])('a deployed key with %j gives %i differences', async (text, count) => {
+  const { machine } = sshServer();
+  machine.put('/etc/passwd', `${machine.text('/etc/passwd')}me:x:0:0::/home/me:/bin/sh\n`);
+  machine.put(MAIN, `${text}\n`);
+  const script = `ssh-keygen -q -t rsa -b 1024 -N '' -f user
+    ssh-keygen -q -k -f listed.krl user.pub; ssh-keygen -q -k -f empty.krl`;
+  execFileSync('sh', ['-ec', script], { cwd: machine.at('/etc/ssh') });
+  machine.put('/home/me/.profile', '');
+  const keys = [machine.text('/etc/ssh/user.pub')?.trim()];
+  expect((await machine.mend(authorizedKeys, { user: 'me', keys })).differences).toHaveLength(
+    count,
+  );
 });

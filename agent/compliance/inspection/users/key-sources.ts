@@ -1,0 +1,132 @@
+import { DEFAULT_KEY_FILES } from '@/agent/collectors/service/authorized-key';
+import {
+  askSshd,
+  type EffectiveSettings,
+  expandKeyFiles,
+  keyFilePatternsOf,
+  type SshdHost,
+  type SshdServer,
+} from '@/agent/collectors/service/sshd-effective';
+import { valuesForLogin } from '@/agent/collectors/service/sshd-match';
+import { COMPLIANT, type Finding, manualFinding } from '../../definitions/define-rule-type';
+import type { UserAccount } from '../accounts';
+import type { MachineView } from '../machine-view';
+import { readSshdServers } from '../sshd-servers';
+
+/** What one server applies to an account, or to all accounts. */
+export interface KeyPolicy {
+  /** The value outside Match blocks that depend on the connection; `undefined` if unknown. */
+  setting(keyword: string): string | undefined;
+  /** The value of AuthorizedKeysFile there. */
+  readonly patterns: readonly string[];
+  /** Every value that some connection can get. */
+  possible(keyword: string): (readonly string[])[];
+}
+
+/** Where the host's SSH servers look for keys. */
+export interface KeySources {
+  readonly host: SshdHost;
+  readonly main: KeyPolicy;
+  readonly policies: readonly KeyPolicy[];
+  /** Every value of AuthorizedKeysFile that can apply. */
+  readonly patterns: readonly string[];
+  /** The files that they select, which need not exist. */
+  pathsOf(account: UserAccount): Promise<string[]>;
+}
+
+/** systemd configures this command by default. It prints keys only from user records. */
+const USERDB_COMMAND = /^\/usr\/bin\/userdbctl ssh-authorized-keys %u$/;
+const USERDB_RECORDS = [
+  '/etc/userdb',
+  '/run/userdb',
+  '/run/host/userdb',
+  '/usr/lib/userdb',
+  '/var/lib/systemd/home',
+];
+
+/**
+ * Asks each server. One that cannot answer is judged by its files and arguments.
+ * @param account omit it for the sources of any account
+ */
+export async function readKeySources(
+  machine: MachineView,
+  account?: UserAccount,
+): Promise<KeySources> {
+  const { host, main, others } = await readSshdServers(machine);
+  const groups = (await machine.accounts()).groups
+    .filter(
+      ({ gid, members }) => account && (gid === account.gid || members.includes(account.name)),
+    )
+    .map(({ name }) => name);
+  // The answer for an account also depends on its groups.
+  const run: SshdHost['run'] = (words, options) =>
+    host.run(words, {
+      ...options,
+      inputs: options.inputs + (words.includes('-C') ? groups.join() : ''),
+    });
+  const policyOf = async (server: SshdServer): Promise<KeyPolicy> => {
+    const answer = await askSshd(server, { ...host, run }, account && { user: account.name });
+    const effective = answer.is === 'settings' ? answer.settings : undefined;
+    return keyPolicy(server, effective, account && { user: account.name, groups });
+  };
+  const ofMain = await policyOf(main);
+  const policies = [ofMain, ...(await Promise.all(others.map(policyOf)))];
+  const patterns = [
+    ...new Set(
+      policies.flatMap((each) => [...each.patterns, ...each.possible('authorizedkeysfile').flat()]),
+    ),
+  ];
+  return {
+    host,
+    main: ofMain,
+    policies,
+    patterns,
+    pathsOf: (each) => expandKeyFiles(patterns, each, host),
+  };
+}
+
+function keyPolicy(
+  { config: { settings } }: SshdServer,
+  effective: EffectiveSettings | undefined,
+  login: Parameters<typeof valuesForLogin>[1] | undefined,
+): KeyPolicy {
+  const possible = (keyword: string): (readonly string[])[] => {
+    const lines = settings.filter((each) => each.keyword === keyword);
+    const standard = keyword === 'authorizedkeysfile' && !effective ? DEFAULT_KEY_FILES : [];
+    if (login !== undefined) return valuesForLogin(lines, login, standard);
+    const isSet = lines.some(({ scope }) => scope !== 'conditional');
+    return [...lines.map(({ values }) => values), ...(isSet ? [] : [standard])];
+  };
+  const written = (keyword: string): readonly string[] => possible(keyword).at(-1) ?? [];
+  return {
+    possible,
+    patterns: effective ? keyFilePatternsOf(effective, settings) : written('authorizedkeysfile'),
+    setting: (keyword) => effective?.get(keyword)?.[0] ?? (written(keyword).join(' ') || undefined),
+  };
+}
+
+/** The keys that an AuthorizedKeysCommand prints cannot be read. */
+export async function keysCommandFinding(
+  policies: readonly KeyPolicy[],
+  host: SshdHost,
+  remedy: string,
+): Promise<Finding> {
+  const keyword = 'authorizedkeyscommand';
+  const commands = policies
+    .flatMap((each) => [each.setting(keyword) ?? '', ...each.possible(keyword).flat()])
+    .filter((command) => !/^(?:none)?$/i.test(command));
+  const unread = commands.find((command) => !USERDB_COMMAND.test(command));
+  if (unread === undefined && (commands.length === 0 || !(await hasUserRecords(host))))
+    return COMPLIANT;
+  // Its arguments may hold a credential.
+  const [found = ''] = (unread ?? commands[0] ?? '').split(' ');
+  return manualFinding(
+    [{ what: 'AuthorizedKeysCommand of sshd', expected: 'none', found }],
+    `sshd also accepts the keys that ${found} prints, which cannot be verified; ${remedy}`,
+  );
+}
+
+async function hasUserRecords(host: SshdHost): Promise<boolean> {
+  const names = await Promise.all(USERDB_RECORDS.map((directory) => host.names(directory)));
+  return names.flat().some((name) => /\.(?:user|identity)$/.test(name));
+}
