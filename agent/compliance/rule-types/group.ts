@@ -2,12 +2,14 @@ import { z } from 'zod';
 import { valueClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { accountId, accountName } from '../definitions/parameter-schemas';
+import { directoryAccounts, directoryFinding } from '../inspection/users/directory-accounts';
 
 const COMMAND_MS = 30_000;
 
 export const group = defineRuleType({
   name: 'group',
   summary: 'Manages a user group.',
+  proof: '/etc/group has the group with that GID, or getent finds it in a directory service.',
   parameters: z.strictObject({
     name: accountName.describe('Group name.'),
     gid: accountId.optional().describe('GID. Default: any.'),
@@ -15,7 +17,8 @@ export const group = defineRuleType({
   manages: ({ name, gid }) => valueClaims(`group ${name}`, { GID: gid }),
   async inspect({ name, gid }, machine) {
     const { groups } = await machine.accounts();
-    const found = groups.find((each) => each.name === name);
+    const local = groups.find((each) => each.name === name);
+    const found = local ?? (await directoryAccounts('group', name, machine)).groups[0];
     if (found !== undefined && (gid === undefined || gid === found.gid)) return COMPLIANT;
     const number = gid === undefined ? [] : ['--gid', String(gid)];
     const words = [found === undefined ? 'groupadd' : 'groupmod', ...number, '--', name];
@@ -24,6 +27,7 @@ export const group = defineRuleType({
         ? { what: `group ${name}`, expected: 'a group', found: 'nothing' }
         : { what: `gid of group ${name}`, expected: String(gid), found: String(found.gid) },
     ];
+    if (found !== local) return directoryFinding(differences);
     const object = `group ${name}`;
     return { differences, changes: [{ is: 'command', object, words, timeoutMs: COMMAND_MS }] };
   },

@@ -12,6 +12,7 @@ import { entryName, MULTILINE, present } from '../definitions/parameter-schemas'
 import { textWithoutAccess } from '../definitions/removed-access';
 import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
+import { grantsFinding, readSudoPolicy } from '../inspection/sudo-policy';
 import { absentFinding, textFinding } from '../inspection/text-finding';
 
 /** sudo-rs prefers the second. Either program may be the one in use. */
@@ -20,6 +21,8 @@ const MAIN_FILES = ['/etc/sudoers', '/etc/sudoers-rs'];
 export const sudoers = defineRuleType({
   name: 'sudoers',
   summary: 'Manages a sudoers entry, validated by visudo.',
+  proof:
+    'The file has the entry, and visudo -c accepts the whole policy and lists the file. For a plain grant to a local user, sudo -l does not deny its first command.',
   parameters: z
     .strictObject({
       name: entryName.describe('File name in /etc/sudoers.d.'),
@@ -49,16 +52,35 @@ export const sudoers = defineRuleType({
   },
   async inspect({ name, entry = '', present }, machine) {
     const file = `/etc/sudoers.d/${name}`;
-    if (!present) return absentFinding(file, machine);
+    if (!present) {
+      const removal = await absentFinding(file, machine);
+      // Another file may include this one by name.
+      if (removal.differences.length === 0) await readSudoPolicy({ file, text: '' }, machine);
+      return removal;
+    }
     const check = ['visudo', '-c', '-q', '-f', '{file}'];
     // Older sudo versions ignore a last line without a newline.
     const wanted = `${entry.trimEnd()}\n`;
     const edit = (text: string) =>
       text.endsWith('\n') && canonicalSudoers(text) === canonicalSudoers(wanted) ? text : wanted;
-    return joinFindings([
-      await textFinding({ file, owner: '0', group: '0', permissions: 0o440, check }, machine, edit),
-      ...(await Promise.all(MAIN_FILES.map((main) => includeFinding(main, file, machine.files)))),
+    const own = await textFinding(
+      { file, owner: '0', group: '0', permissions: 0o440, check },
+      machine,
+      edit,
+    );
+    const policy =
+      own.differences.length > 0
+        ? undefined
+        : await readSudoPolicy({ file, text: wanted }, machine);
+    const unverified = MAIN_FILES.slice(policy?.parsed.includes(file) ? 1 : 0);
+    const included = joinFindings([
+      own,
+      ...(await Promise.all(unverified.map((main) => includeFinding(main, file, machine.files)))),
     ]);
+    if (policy === undefined || included.differences.length > 0) return included;
+    if (policy.parsed.includes(file)) return grantsFinding(wanted, policy, machine);
+    const difference = { what: file, expected: 'read by sudo', found: 'skipped' };
+    return manualFinding([difference], 'run "visudo -c" to see why');
   },
 });
 

@@ -7,13 +7,17 @@ import {
   joinFindings,
 } from '../definitions/define-rule-type';
 import { accountId, accountName, path, yesOrNo } from '../definitions/parameter-schemas';
+import { readLinked } from '../files/read-linked';
 import type { GroupAccount, UserAccount } from '../inspection/accounts';
 import { listOrText } from '../inspection/formats/list-parameter';
 import type { MachineView } from '../inspection/machine-view';
 import { EXPIRE, lockFinding } from '../inspection/users/account-lock';
+import { directoryAccounts, directoryFinding } from '../inspection/users/directory-accounts';
 import { absentUserFinding, lockedUserFinding } from '../inspection/users/end-access';
 import { homeFinding, isHomeReserved } from '../inspection/users/home-directory';
 import { userCommand } from '../inspection/users/user-command';
+
+const FIRST_REGULAR_GID = 1_000;
 
 const parameters = z
   .strictObject({
@@ -69,6 +73,8 @@ export const user = defineRuleType({
   name: 'user',
   originalName: 'system-user',
   summary: 'Creates, changes, locks or removes a local user. Omitted attributes are unchanged.',
+  proof:
+    'The account files have the attributes; a locked user is expired and has no session. A user who is missing from them is also looked up with getent.',
   parameters,
   manages({ name, uid, gid, display_name, home_dir, shell, locked, present = true, ...wanted }) {
     const object = `user ${name}`;
@@ -102,25 +108,32 @@ export const user = defineRuleType({
     const { name, locked, present = true, remove_home = false } = wanted;
     if (!present) return absentUserFinding(name, remove_home, machine);
     const { users, groups } = await machine.accounts();
-    const found = users.find((each) => each.name === name);
+    const local = users.find((each) => each.name === name);
+    const found = local ?? (await directoryAccounts('passwd', name, machine)).users[0];
     if (found === undefined && wanted.create === false) return COMPLIANT;
     const gid = groups.find((group) => group.name === wanted.gid)?.gid ?? wanted.gid;
     const wrong = wrongAttributes({ ...wanted, gid }, found, groups);
     if (found === undefined) return creationFinding(wanted, wrong, machine);
-    const changed = {
-      ...found,
-      uid: wanted.uid ?? found.uid,
-      gid: typeof gid === 'number' ? gid : found.gid,
-      home: wanted.home_dir ?? found.home,
-    };
+    if (local === undefined) return directoryUserFinding(wanted, wrong);
     return joinFindings([
       locked ? await lockedUserFinding(found, machine) : COMPLIANT,
       attributesFinding(name, wrong),
-      wanted.create_home ? await homeFinding(changed, machine.files) : COMPLIANT,
+      wanted.create_home
+        ? await homeFinding(changedUser(found, { ...wanted, gid }), machine.files)
+        : COMPLIANT,
       locked === false ? await lockFinding(name, false, machine.files) : COMPLIANT,
     ]);
   },
 });
+
+function changedUser(found: UserAccount, { uid, gid, home_dir }: DesiredUser): UserAccount {
+  return {
+    ...found,
+    uid: uid ?? found.uid,
+    gid: typeof gid === 'number' ? gid : found.gid,
+    home: home_dir ?? found.home,
+  };
+}
 
 type Attribute = readonly [option: string, what: string, expected: unknown, found: unknown];
 
@@ -164,15 +177,17 @@ function optionsOf(attributes: readonly Attribute[]): string[] {
 }
 
 async function creationFinding(
-  { name, locked, home_dir, create_home }: DesiredUser,
+  wanted: DesiredUser,
   attributes: readonly Attribute[],
   machine: MachineView,
 ): Promise<Finding> {
+  const { name, locked, home_dir, create_home } = wanted;
   // Elsewhere, the home is usually a service's directory, which a package or another rule creates.
   const isUsual = home_dir?.startsWith('/home/') ?? true;
   const createsHome = create_home ?? (isUsual && !(await isHomeReserved(name, home_dir, machine)));
   const options = [
     ...optionsOf(attributes),
+    ...(await ownGroupOptions(wanted, machine)),
     ...(createsHome ? ['--create-home'] : []),
     ...(create_home === false ? ['--no-create-home'] : []),
     ...(locked ? EXPIRE : []),
@@ -181,6 +196,35 @@ async function creationFinding(
     differences: [{ what: `user ${name}`, expected: 'a user', found: 'nothing' }],
     changes: [userCommand(name, ['useradd', ...options, '--', name])],
   };
+}
+
+/** useradd fails if it would create the user's own group, and a group has that name. */
+async function ownGroupOptions(
+  { name, uid, gid, groups }: DesiredUser,
+  machine: MachineView,
+): Promise<string[]> {
+  if (gid !== undefined) return [];
+  const existing =
+    (await machine.accounts()).groups.find((each) => each.name === name) ??
+    (await directoryAccounts('group', name, machine)).groups[0];
+  if (existing === undefined) return [];
+  const { text } = await readLinked('/etc/login.defs', machine.files);
+  if (/^[ \t]*USERGROUPS_ENAB[ \t]+no\b/im.test(text)) return [];
+  // A system group such as admin or docker grants privileges that the rule does not ask for.
+  const isOwn = existing.gid >= FIRST_REGULAR_GID || existing.gid === uid || groups?.includes(name);
+  return isOwn ? ['--gid', name] : ['--no-user-group'];
+}
+
+function directoryUserFinding({ name, locked }: DesiredUser, wrong: readonly Attribute[]): Finding {
+  const lock = {
+    what: `account of user ${name}`,
+    expected: 'locked',
+    found: 'not a local account',
+  };
+  return directoryFinding([
+    ...(locked ? [lock] : []),
+    ...attributesFinding(name, wrong).differences,
+  ]);
 }
 
 function attributesFinding(name: string, wrong: readonly Attribute[]): Finding {

@@ -151,3 +151,45 @@ test('create: false locks an existing user and leaves a missing one absent', asy
   expect(await plan({ locked: true, create: false })).toEqual([LOCK]);
   expect(await plan({ name: 'bob', locked: true, create: false })).toEqual([]);
 });
+
+test.each([
+  ['Bob ALL=ALL\n', ['remove /etc/sudoers.d/a']],
+  ['BOB ALL=ALL\n', ['remove /etc/sudoers.d/a']],
+  ['User_Alias BOB = eve\nBOB ALL=ALL\n', []],
+  ['Defaults !case_insensitive_user\nBob ALL=ALL\n', []],
+])('a removal of bob with the entries %j plans %j', async (text, expected) => {
+  machine.put('/etc/sudoers.d/a', text);
+  expect(await plan({ name: 'bob', present: false })).toEqual(expected);
+});
+
+test.each([
+  ['app:x:1500:', {}, '', '--gid app '],
+  ['app:x:900:', { uid: 900 }, '', '--uid 900 --gid app '],
+  ['app:x:900:', { groups: 'app' }, '', '--gid app '],
+  ['app:x:900:', {}, '', '--no-user-group '],
+  ['app:x:1500:', {}, 'USERGROUPS_ENAB no', ''],
+])('a new user with the group %s, %j and %j', async (line, wanted, defaults, options) => {
+  machine.put('/etc/group', `${line}\n`);
+  machine.put('/etc/login.defs', defaults);
+  expect(await plan({ name: 'app', ...wanted })).toEqual([
+    `run useradd ${options}--create-home -- app`,
+  ]);
+});
+
+test.each([
+  [{ present: false }, 1],
+  [{ locked: true, create: false }, 1],
+  [{ shell: '/bin/bash' }, 1],
+  [{ shell: '/bin/sh' }, 0],
+])('%j gives %i differences for a user of a directory service', async (wanted, count) => {
+  machine.put('/etc/nsswitch.conf', 'passwd: files ldap\n');
+  machine.askPrefix = ['sh', '-c', 'echo bob:*:7000:7000::/home/bob:/bin/sh'];
+  const { differences, changes } = await machine.inspect(user, { name: 'bob', ...wanted });
+  expect([differences.length, changes]).toEqual([count, []]);
+});
+
+test('a lock that PAM would not read is reported', async () => {
+  machine.put('/etc/passwd', PASSWD.replace('ada:x:', 'ada:$y$x:'));
+  machine.put('/etc/shadow', 'ada:!:1:::::1:\n');
+  expect((await machine.inspect(user, { name: 'ada', locked: true })).remark).toContain('pwconv');
+});

@@ -1,6 +1,15 @@
+import { chmodSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { RejectedConfiguration } from '@/agent/compliance/definitions/define-rule-type';
 import { sudoers } from '@/agent/compliance/rule-types/sudoers';
-import { canCompareWith, expectAgreement, filesOf, runInside, testMachine } from './differential';
+import {
+  canCompareWith,
+  expectAgreement,
+  filesOf,
+  installPrograms,
+  runInside,
+  testMachine,
+} from './differential';
 
 const FILE = '/etc/sudoers.d/deploy';
 const entry = 'deploy ALL=(root) NOPASSWD: /bin/ls a=b, /bin/id';
@@ -29,6 +38,7 @@ test.runIf(canCompareWith('/usr/sbin/visudo', '/usr/bin/cvtsudoers')).each([
   ],
 ])('%s agrees with visudo and cvtsudoers', async (path, texts) => {
   const machine = testMachine();
+  installPrograms(machine, '/usr/sbin/visudo');
   machine.put('/etc/sudoers', '@includedir /etc/sudoers.d\n', 0o440);
   machine.put(FILE, `${entry}\n`, 0o440);
   const policy = () =>
@@ -43,4 +53,51 @@ test.runIf(canCompareWith('/usr/sbin/visudo', '/usr/bin/cvtsudoers')).each([
     texts,
     isInEffect: () => policy() === expected,
   });
+});
+
+const withSudo = test.runIf(canCompareWith('/usr/sbin/visudo', '/usr/bin/sudo'));
+
+function sudoHost(own: string) {
+  const machine = testMachine();
+  installPrograms(machine, '/usr/sbin/visudo');
+  machine.put('/etc/passwd', 'root:x:0:0::/:/bin/sh\ndeploy:x:900:900::/:/bin/sh\n');
+  machine.put('/etc/pam.d/sudo', 'account required pam_permit.so\n');
+  machine.put('/etc/sudoers', 'root ALL=(ALL) ALL\n@includedir /etc/sudoers.d\n', 0o440);
+  machine.put(FILE, `${own}\n`, 0o440);
+  return { machine, inspect: () => machine.inspect(sudoers, { name: 'deploy', entry: own }) };
+}
+
+withSudo.each([
+  ['other ALL=ALL', []],
+  ['deploy ALL=!/usr/bin/id', [{ found: 'denied' }]],
+  ['Deploy ALL=(ALL) !ALL', [{ found: 'denied' }]],
+])('a later entry %j gives %j', async (later, differences) => {
+  const { machine, inspect } = sudoHost('deploy ALL=(root) NOPASSWD: /usr/bin/id');
+  machine.put('/etc/sudoers.d/later', `${later}\n`);
+  expect(await inspect()).toMatchObject({ differences });
+});
+
+withSudo('a directory that sudo skips is reported', async () => {
+  const { machine, inspect } = sudoHost(entry);
+  chmodSync(machine.at('/etc/sudoers.d'), 0o777);
+  expect(await inspect()).toMatchObject({ differences: [{ found: 'skipped' }] });
+});
+
+withSudo.each([
+  ['Cmnd_Alias A = /bin/id', true],
+  ['nonsense (', false],
+])('the error %j in another file is attributed to the entry: %s', async (later, isOwn) => {
+  const { machine, inspect } = sudoHost('Cmnd_Alias A = /bin/ls');
+  machine.put('/etc/sudoers.d/later', `${later}\n`);
+  const error = await inspect().catch((thrown) => thrown);
+  expect(error.message).toContain('visudo rejects the policy');
+  expect(error instanceof RejectedConfiguration).toBe(isOwn);
+});
+
+withSudo('removing a file that is included by name is rejected', async () => {
+  const { machine } = sudoHost(entry);
+  machine.put('/etc/sudoers', `@include ${FILE}\n`, 0o440);
+  await expect(machine.mend(sudoers, { name: 'deploy', present: false })).rejects.toThrow(
+    RejectedConfiguration,
+  );
 });
