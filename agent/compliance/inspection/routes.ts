@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net';
 import type { FileReader } from '../files/file-reader';
+import type { MachineView } from './machine-view';
 import { linesOf } from './text-finding';
 
 /** A routing table entry. */
@@ -27,6 +28,25 @@ export async function readRoutes(files: FileReader): Promise<readonly Route[]> {
     .map((line) => line.trim().split(/\s+/));
   const v6 = linesOf(young).map((line) => line.trim().split(/\s+/));
   return [...v4.flatMap(routeOfV4), ...v6.flatMap(routeOfV6)];
+}
+
+/**
+ * Omits the IPv6 routes of other tables, such as a VPN's, which /proc lists as well.
+ * @param routes routes to one destination
+ */
+export async function inMainTable(
+  routes: readonly Route[],
+  { ask }: MachineView,
+): Promise<readonly Route[]> {
+  const to = routes[0]?.to;
+  if (!to?.includes(':')) return routes;
+  const exit = await ask(['ip', '-6', 'route', 'show', 'table', 'main', 'exact', to]);
+  if (exit.is === 'failed' || exit.code !== 0) return routes;
+  const lines = linesOf(exit.stdout);
+  const field = (line: string, name: string) => new RegExp(`\\b${name} (\\S+)`).exec(line)?.[1];
+  return routes.filter(({ via, device }) =>
+    lines.some((line) => field(line, 'dev') === device && field(line, 'via') === via),
+  );
 }
 
 /**

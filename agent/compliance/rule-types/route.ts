@@ -8,7 +8,7 @@ import {
   manualFinding,
 } from '../definitions/define-rule-type';
 import { present } from '../definitions/parameter-schemas';
-import { type Route, readRoutes, shortAddress } from '../inspection/routes';
+import { inMainTable, type Route, readRoutes, shortAddress } from '../inspection/routes';
 import type { Change } from '../planning/change';
 
 const COMMAND_MS = 10_000;
@@ -18,7 +18,7 @@ export const route = defineRuleType({
   name: 'route',
   summary: 'Manages an IP route. Reapplied on the first run after a reboot.',
   proof:
-    'The kernel has the route and none to the same destination with a lower metric, or lacks it with present: false. More specific routes, policy routing and the reachability of the gateway are not examined.',
+    'The main routing table has the route and none to the same destination with a lower metric, or lacks it with present: false. More specific routes, policy routing and the reachability of the gateway are not examined.',
   parameters: z
     .strictObject({
       to: z
@@ -45,9 +45,13 @@ export const route = defineRuleType({
       ...(present && { existence: true, gateway, device }),
     });
   },
-  async inspect({ to, via, device, present }, { files }) {
+  async inspect({ to, via, device, present }, machine) {
     const [start = '', length = ''] = to.split('/');
-    const found = (await readRoutes(files)).filter((each) => isSameNetwork(each.to, start, length));
+    const routes = await readRoutes(machine.files);
+    const found = await inMainTable(
+      routes.filter((each) => isSameNetwork(each.to, start, length)),
+      machine,
+    );
     const isRight = (each: Route) =>
       (via === undefined || each.via === shortAddress(via)) &&
       (device === undefined || each.device === device);

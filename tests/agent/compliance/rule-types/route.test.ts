@@ -18,6 +18,18 @@ const V6 = `fd000000000000000000000000000000 08 00000000000000000000000000000000
 beforeEach(() => {
   machine.put('/proc/1/net/route', V4);
   machine.put('/proc/1/net/ipv6_route', V6);
+  setMainTable('fd00::/8 via fe80::1 dev eth0 metric 1024 pref medium\n');
+});
+
+/** The answer of `ip -6 route show`. */
+function setMainTable(stdout: string): void {
+  machine.view.ask = async () => ({ is: 'ended', code: 0, stdout, stderr: '' });
+}
+
+test('an IPv6 route in another table does not count', async () => {
+  setMainTable('');
+  const { differences } = await machine.inspect(route, { to: 'fd00::/8', via: 'fe80::1' });
+  expect(differences).toMatchObject([{ found: 'none' }]);
 });
 
 test.each([
