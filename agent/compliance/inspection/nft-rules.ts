@@ -1,5 +1,5 @@
 import type { MachineView } from './machine-view';
-import { failureOf } from './program-answers';
+import { type AskOptions, failureOf } from './program-answers';
 import { linesOf } from './text-finding';
 
 export interface ListedRule {
@@ -32,6 +32,7 @@ printf '%s\n' "$table" |
 const LEADING_MATCH =
   /^(?:(?:ip6?|tcp|udp|th|icmp|icmpv6|ct|meta|ether) [\w-]+|[io]ifname) (?:!= )?(?:\{[^}]*\}|"[^"]*"|[^\s{.]\S*) /;
 const LOG = /^log(?: (?:prefix "[^"]*"|(?:level|group|snaplen|queue-threshold|flags) \S+))* /;
+const MAY_RETURN = /\b(?:return|goto|vmap)\b/;
 const FINAL = /^(?:accept|drop|return|goto \S+|reject(?: with (\S+) .*)?)$/;
 
 /**
@@ -85,8 +86,36 @@ export function effectOf(rule: string): string {
   return `${matches.sort().join('')}${rest}`;
 }
 
-/** Whether a rule ends the chain for every packet that a later rule is meant for. */
-export function hides({ effect }: ListedRule, laterEffect: string, family: string): boolean {
+/**
+ * The first rule that ends the chain for every packet that a later rule is meant for.
+ * @param place the family, table and chain of `rules`
+ */
+export async function finalRule(
+  rules: readonly ListedRule[],
+  laterEffect: string,
+  [family = '', table = '']: readonly string[],
+  { ask }: MachineView,
+): Promise<ListedRule | undefined> {
+  const neverReturns = async (chain: string, options: AskOptions): Promise<boolean> => {
+    const list = ['nft', '--stateless', '--handle', 'list', 'chain', family, table, chain];
+    const exit = await ask(list, { ...options, isPrivileged: true });
+    const end = rulesOf(exit.is === 'ended' ? exit.stdout : '').find(
+      (each) => MAY_RETURN.test(each.effect) || hides(each, laterEffect, family),
+    );
+    return end !== undefined && !MAY_RETURN.test(end.effect);
+  };
+  const cached = { inputs: rules.map(({ text }) => text).join('\n') };
+  for (const rule of rules) {
+    if (hides(rule, laterEffect, family)) return rule;
+    const chain = /^jump ([\w.-]+)$/.exec(rule.effect.replace(LOG, ''))?.[1];
+    // Drift is confirmed without the cache, so that it ends as soon as the other chain changes.
+    if (chain && (await neverReturns(chain, cached)) && (await neverReturns(chain, {})))
+      return rule;
+  }
+  return undefined;
+}
+
+function hides({ effect }: ListedRule, laterEffect: string, family: string): boolean {
   const verdict = FINAL.exec(effect.replace(LOG, ''));
   if (verdict === null) return false;
   // nft does not list the protocol match that a kind of reject implies.

@@ -9,9 +9,10 @@ import {
   manualFinding,
 } from '../definitions/define-rule-type';
 import { present, yesOrNo } from '../definitions/parameter-schemas';
+import type { MachineView } from '../inspection/machine-view';
 import {
   effectOf,
-  hides,
+  finalRule,
   type ListedRule,
   type NormalForm,
   normalFormOf,
@@ -27,7 +28,7 @@ export const firewallRule = defineRuleType({
   name: 'firewall-rule',
   summary: 'Manages an nftables rule. Reapplied on the first run after a reboot.',
   proof:
-    'The running chain of an active table has a rule with the same nft normal form before any unconditional verdict, or has none with present: false; comments and counters are ignored. This does not prove that a port is open or closed, because broader rules, jumps and other chains also decide.',
+    'The running chain of an active table has a rule with the same nft normal form before any unconditional verdict, or has none with present: false; comments and counters are ignored. This does not prove that a port is open or closed, because broader rules and other chains also decide.',
   parameters: z.strictObject({
     family: z
       .enum(['inet', 'ip', 'ip6', 'arp', 'bridge', 'netdev'])
@@ -66,7 +67,7 @@ export const firewallRule = defineRuleType({
     const effect = normal.is === 'known' ? normal.effect : effectOf(rule);
     const mark = `opsbro-${createHash('sha256').update(rule).digest('hex').slice(0, MARK_LENGTH)}`;
     const comparison = { rule, place, what, normal, effect, mark, rules: rulesOf(text) };
-    return present ? presentFinding(comparison, first) : absentFinding(comparison);
+    return present ? presentFinding(comparison, first, machine) : absentFinding(comparison);
   },
 });
 
@@ -82,7 +83,11 @@ interface Comparison {
   readonly rules: readonly ListedRule[];
 }
 
-function presentFinding(comparison: Comparison, first: boolean): Finding {
+async function presentFinding(
+  comparison: Comparison,
+  first: boolean,
+  machine: MachineView,
+): Promise<Finding> {
   const { rule, place, what, normal, effect, mark, rules } = comparison;
   const differing = (found: string) => [{ what, expected: rule, found }];
   if (normal.is === 'known' && normal.isTableDormant)
@@ -90,19 +95,20 @@ function presentFinding(comparison: Comparison, first: boolean): Finding {
   const marked = rules.find(({ text }) => text.includes(`"${mark}"`));
   const isWanted = (each: ListedRule): boolean =>
     each.effect === effect || (normal.is === 'unknown' && each === marked);
-  const reached = rules.find((each) => isWanted(each) || hides(each, effect, place[0] ?? ''));
-  if (reached !== undefined && isWanted(reached)) return COMPLIANT;
+  const at = rules.findIndex(isWanted);
+  const final = await finalRule(at === -1 ? rules : rules.slice(0, at), effect, place, machine);
+  if (at !== -1 && final === undefined) return COMPLIANT;
   if (marked !== undefined && !isWanted(marked))
     return manualFinding(
       differing(marked.text),
       `the rule that OpsBro added was edited; delete handle ${marked.handle}`,
     );
-  const differences = differing(rules.some(isWanted) ? 'an unreachable rule' : 'no such rule');
+  const differences = differing(at === -1 ? 'no such rule' : 'an unreachable rule');
   // Inserting it earlier could open a port that has been closed so far.
-  if (reached !== undefined && !first)
+  if (final !== undefined && !first)
     return manualFinding(
       differences,
-      `a rule after "${reached.effect}" never matches; set first: true to insert it at the start of the chain`,
+      `a rule after "${final.effect}" never matches; set first: true to insert it at the start of the chain`,
     );
   const add = command(first ? 'insert' : 'add', place, `${rule} comment "${mark}"`);
   return { differences, changes: [add] };

@@ -13,6 +13,8 @@ async function hostWith(...rules: string[]) {
       set links { type iface_index; elements = { lan0 }; }
       counter web {}
       chain other {}
+      chain deny { log; counter drop; }
+      chain guard { ip saddr 192.0.2.1 return; drop; }
       chain input { type filter hook input priority filter; policy drop;
         ${rules.join('\n')}
       }
@@ -73,6 +75,7 @@ describe.runIf(canCompareWith('/usr/sbin/nft'))('firewall rules and the real nft
     'log prefix "in: " flags all counter drop comment "last"',
     'reject with icmp type host-prohibited',
     'goto other',
+    'counter jump deny',
   ])('a rule after %s is not compliant, and moves only with first', async (last) => {
     const rule = 'tcp dport 8080 accept';
     for (const host of [await hostWith(last), await hostWith(last, rule)]) {
@@ -87,7 +90,7 @@ describe.runIf(canCompareWith('/usr/sbin/nft'))('firewall rules and the real nft
 
   test('a conditional verdict hides nothing, and a dormant table everything', async () => {
     const rule = 'tcp dport 22 accept';
-    const host = await hostWith('limit rate over 5/second drop', 'log', 'jump other', rule);
+    const host = await hostWith('limit rate over 5/second drop', 'log', 'jump guard', rule);
     await host.sh('nft add table inet filter "{ flags dormant; }"');
     expect((await host.inspect(firewallRule, { rule })).remark).toContain('dormant');
     await host.sh('nft add table inet filter');
