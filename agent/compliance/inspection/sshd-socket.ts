@@ -1,4 +1,5 @@
 import { endianness } from 'node:os';
+import { askSshd } from '@/agent/collectors/service/sshd-effective';
 import { AppError } from '@/common/base/errors';
 import { COMPLIANT, type Finding, manualFinding } from '../definitions/define-rule-type';
 import type { Change } from '../planning/change';
@@ -13,10 +14,13 @@ const LISTENING = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
 /**
  * With socket activation, systemd opens the addresses and sshd ignores Port and ListenAddress.
  * @param keywords the rule's settings, in lower case
- * @param isEdited whether the rule is about to change one of the two
+ * @param written the lines that the rule is about to write
  */
 export async function socketFinding(
-  { keywords, isEdited }: { readonly keywords: readonly string[]; readonly isEdited: boolean },
+  {
+    keywords,
+    written,
+  }: { readonly keywords: readonly string[]; readonly written: readonly string[] },
   state: SshdState,
   machine: MachineView,
 ): Promise<Finding> {
@@ -26,12 +30,12 @@ export async function socketFinding(
   const socket = await activeSocket(machine);
   if (socket === undefined) return COMPLIANT;
   const { all, ofListener } = await openAddresses(state, machine);
-  const textOf = (addresses: readonly string[]): string =>
-    [...new Set(addresses.map((each) => comparable(each, hasAddress)))].sort().join(', ');
+  const textOf = (addresses: readonly string[]): string => comparable(addresses, hasAddress);
   const expected = textOf(configured);
   // After daemon-reload, the unit lists addresses that it has not opened yet.
   const found = textOf([...socket.addresses.filter((each) => all.includes(each)), ...ofListener]);
   const isSame = found === expected && textOf(socket.addresses) === expected;
+  const isEdited = written.some((line) => /^(?:port|listenaddress) /i.test(line));
   const what = `${hasAddress ? 'addresses' : 'ports'} of ${socket.unit}`;
   const differences = isSame || isEdited ? [] : [{ what, expected, found: found || 'none' }];
   if (!(await state.host.exists(GENERATOR)))
@@ -39,21 +43,37 @@ export async function socketFinding(
       differences,
       `set ListenStream with "systemctl edit ${socket.unit}", then restart it`,
     );
-  const changes = [['daemon-reload'], ['restart', socket.unit]].map(
-    (words): Change => ({
-      is: 'command',
-      object: `service ${socket.unit}`,
-      words: ['systemctl', ...words],
-      timeoutMs: COMMAND_MS,
-      interrupts: words[0] === 'restart',
-    }),
-  );
-  return isSame && !isEdited ? COMPLIANT : { differences, changes };
+  await requireAccepted(written, state);
+  return isSame && !isEdited ? COMPLIANT : { differences, changes: restartOf(socket.unit) };
+}
+
+function restartOf(unit: string): Change[] {
+  const command = { is: 'command', object: `service ${unit}`, timeoutMs: COMMAND_MS } as const;
+  return [
+    { ...command, words: ['systemctl', 'daemon-reload'] },
+    { ...command, words: ['systemctl', 'restart', unit], interrupts: true },
+  ];
 }
 
 /** One IPv6 wildcard socket may also serve IPv4. */
-function comparable(address: string, hasAddress: boolean): string {
-  return hasAddress ? address.replace(/^(?:0\.0\.0\.0|\[::\]):/, '*:') : address.replace(/.*:/, '');
+function comparable(addresses: readonly string[], hasAddress: boolean): string {
+  const isCovered = (each: string): boolean =>
+    each.startsWith('0.0.0.0:') && addresses.includes(each.replace('0.0.0.0', '[::]'));
+  const texts = addresses
+    .filter((each) => !isCovered(each))
+    .map((each) => (hasAddress ? each : each.replace(/.*:/, '')));
+  return [...new Set(texts)].sort().join(', ');
+}
+
+/** A restart cannot be undone by restoring files, so sshd must accept the lines beforehand. */
+async function requireAccepted(
+  lines: readonly string[],
+  { server, host }: SshdState,
+): Promise<void> {
+  const options = [...server.options, ...lines.map((line) => ['-o', line] as const)];
+  const answer = await askSshd({ ...server, options }, host);
+  if (answer.is !== 'settings')
+    throw new AppError('INVALID', `sshd does not accept the new settings: ${answer.reason}`);
 }
 
 async function activeSocket({

@@ -80,9 +80,7 @@ export const sshd = defineRuleType({
       .filter(({ name }) => name in wanted)
       .map(({ difference }) => difference);
     const keywords = Object.keys(wanted).map((name) => name.toLowerCase());
-    const isEdited =
-      edit.changes.length > 0 &&
-      editable.some(({ name }) => /^(?:port|listenaddress)$/i.test(name));
+    const written = edit.changes.length > 0 ? editable.map(({ line }) => line) : [];
     const elsewhere = await Promise.all(
       ofOthers.map((other) => otherListenerFinding(main.pid ? {} : wanted, refused, other)),
     );
@@ -94,7 +92,7 @@ export const sshd = defineRuleType({
         forbidden,
         drifted.some(({ name }) => name in instead),
       ),
-      await socketFinding({ keywords, isEdited }, state, machine),
+      await socketFinding({ keywords, written }, state, machine),
       ...elsewhere,
     ]);
   },

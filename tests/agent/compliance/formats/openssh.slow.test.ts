@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { RejectedConfiguration } from '@/agent/compliance/definitions/define-rule-type';
+import { changeText } from '@/agent/compliance/planning/change';
 import { authorizedKeys } from '@/agent/compliance/rule-types/authorized-keys';
 import { sshd } from '@/agent/compliance/rule-types/sshd';
 import { accessOf } from '@/packs/sshd/access';
@@ -284,5 +285,47 @@ withOpenSsh.each([
   const keys = [machine.text('/etc/ssh/user.pub')?.trim()];
   expect((await machine.mend(authorizedKeys, { user: 'me', keys })).differences).toHaveLength(
     count,
+  );
+});
+
+/** ssh.socket lists `listed`, and port 22 or 2222 is open on all IPv6 addresses. */
+function socketHost(text: string, listed: number, open: '0016' | '08AE') {
+  const { machine } = sshServer();
+  machine.put(MAIN, `${text}\n`);
+  machine.put('/run/systemd/system/.keep', '');
+  machine.put('/proc/1/net/tcp6', ` 0: ${'0'.repeat(32)}:${open} 0:0000 0A 0:0 00:0 0 0 0 77 1\n`);
+  const unit = `Id=ssh.socket\nActiveState=active\nListen=[::]:${listed} (Stream)`;
+  const script = 'case " $* " in *" systemctl show "*) echo "$0" ;; *) exec "$@" ;; esac';
+  machine.askPrefix = ['sh', '-c', script, unit, ...machine.askPrefix];
+  return machine;
+}
+
+withOpenSsh.each([
+  [{ Port: 2222 }, 2222, '08AE', 0],
+  [{ Port: 2222 }, 22, '0016', 1],
+  [{ Port: 2222 }, 2222, '0016', 1],
+  [{ ListenAddress: '0.0.0.0' }, 2222, '08AE', 1],
+] as const)(
+  '%j with a socket for %i and the open port %s',
+  async (settings, listed, open, count) => {
+    const text = 'Port' in settings ? 'Port 2222' : 'Port 2222\nListenAddress 0.0.0.0';
+    const { differences, changes } = await socketHost(text, listed, open).inspect(sshd, {
+      settings,
+    });
+    expect([differences.length, changes]).toEqual([count, []]);
+  },
+);
+
+withOpenSsh('a generated socket is restarted, unless sshd would reject the result', async () => {
+  const machine = socketHost('AddressFamily inet', 22, '0016');
+  machine.put('/usr/lib/systemd/system-generators/sshd-socket-generator', '');
+  const { changes } = await machine.inspect(sshd, { settings: { Port: 2222 } });
+  expect(changes.map(changeText)).toEqual([
+    `write ${MAIN}`,
+    'run systemctl daemon-reload',
+    'run systemctl restart ssh.socket',
+  ]);
+  await expect(machine.inspect(sshd, { settings: { ListenAddress: '::1' } })).rejects.toThrow(
+    'does not accept',
   );
 });
