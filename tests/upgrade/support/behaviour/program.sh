@@ -20,7 +20,7 @@ case "$name $*" in
     [ -e "/run/$unit.enable" ] && enabled=enabled || enabled=disabled
     printf 'LoadState=loaded\nActiveState=%s\nUnitFileState=%s\n' $active $enabled
     exit ;;
-  'apt-get '*--simulate* | 'apt-get '*' -s '* | 'apt-cache '* | 'nft '*list* | 'ip '*show* | 'sshd '*-T*)
+  'apt-get '*--simulate* | 'apt-get '*' -s '* | 'apt-cache '* | 'nft '*list* | 'ip '*show* | 'sshd '*-T* | 'visudo -c -f /etc/sudoers' | 'visudo -V')
     exit ;;
 esac
 
