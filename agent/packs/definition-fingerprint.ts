@@ -8,7 +8,7 @@ export function definitionFingerprints(
 ): FingerprintOf {
   const values = new Map(
     packs.map(({ name, parameters }) => {
-      return [name, parameters.map((each) => [each.name, each.value])] as const;
+      return [name, parameters.map((each) => [each.name, each.spellings ?? each.value])] as const;
     }),
   );
   return ({ pack, document }) => JSON.stringify([document, values.get(pack)]);

@@ -1,4 +1,5 @@
 import { outranks } from '@/common/base/pack';
+import { valueAt } from '@/common/base/yaml-as-typed';
 import type { NodeSecret } from '@/common/packs/parameters/node-settings';
 import {
   overrideRefusal,
@@ -32,7 +33,11 @@ export function readOverrides(
   const faults: string[] = [];
   const overrides = overridesOf(yaml.value).map(({ scope, keys, values }) => {
     const at: YamlText['at'] = (below) => yaml.at([...keys, ...below]);
-    const read = readParameters({ ...yaml, value: values, at }, { ...around, isOriginal: false });
+    const spellings = valueAt(yaml.spellings, keys);
+    const read = readParameters(
+      { ...yaml, value: values, spellings, at },
+      { ...around, isOriginal: false },
+    );
     faults.push(...read.faults);
     const entries = read.entries.filter(({ name, definition, place }) => {
       const refusal =

@@ -61,6 +61,8 @@ export interface PackFile {
   readonly root: string | undefined;
   /** The content below `root`, without `enabled`. */
   readonly document: unknown;
+  /** The document with numbers such as `8.10` as their typed text. */
+  readonly spellings?: unknown;
   /** `false` in the file switches it off. */
   readonly enabled: boolean;
   /** The location of `keys` in `document`, such as `/…/memory.yaml:3:7`. */
@@ -81,7 +83,7 @@ export interface DeclaredService extends PackService {
 /** The parts of a file needed to compile a definition. */
 export type DefinitionFile = Pick<
   PackFile,
-  'name' | 'pack' | 'path' | 'level' | 'root' | 'document' | 'at'
+  'name' | 'pack' | 'path' | 'level' | 'root' | 'document' | 'spellings' | 'at'
 > &
   Partial<Pick<PackFile, 'hides' | 'overridden' | 'service'>>;
 
@@ -114,6 +116,8 @@ export interface PackParameter {
   readonly name: string;
   readonly definition: ParameterDefinition;
   readonly value: ParameterValue;
+  /** A mapping's value with numbers such as `8.10` as their typed text. */
+  readonly spellings?: unknown;
   /** The level that sets the value. */
   readonly level: PackLevel;
   /** Its location: `/…/parameters.yaml:3:7`. */

@@ -1,5 +1,6 @@
 import type { Json } from '@/common/base/json';
 import { fromJson } from '@/common/expression/json';
+import { withNumerals } from '@/common/expression/numerals';
 import type { Path } from '@/common/expression/path';
 import { type RootScope, treeScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
@@ -19,7 +20,8 @@ export function parameterScope({
   const values: Json = Object.fromEntries(
     open.map((each): [string, Json] => [each.name, each.value as Json]),
   );
-  const tree = treeScope(fromJson(values), (path) => {
+  const spellings = Object.fromEntries(open.map((each) => [each.name, each.spellings]));
+  const tree = treeScope(withNumerals(fromJson(values), spellings), (path) => {
     const parameter = open.find((each) => each.name === path.segments[0]);
     if (parameter === undefined) return undefined;
     const { level, place, definition } = parameter;

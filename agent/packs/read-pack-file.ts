@@ -94,7 +94,7 @@ function pushedFault(version: PackFileVersion, { kind, isPushed }: PackFileConte
 
 function versionOf(
   { path }: PackEntry,
-  { value, at }: YamlText,
+  { value, at, spellings }: YamlText,
   { kind, pack, name, level, isOriginal }: PackFileContext,
 ): PackFileVersion | string {
   const roots = ROOT_KEYS[kind];
@@ -111,7 +111,11 @@ function versionOf(
   }
   const isSwitch = 'enabled' in whole && Object.keys(document).length === 0;
   const place = (keys: readonly PropertyKey[]) => at([...above, ...keys]);
-  return { kind, pack, name, path, level, root, document, enabled, at: place, isSwitch };
+  // Only the items of rules and generators print their numbers.
+  const hasItems =
+    spellings !== undefined && root === undefined && ['compliance', 'generators'].includes(kind);
+  const version = { kind, pack, name, path, level, root, document, enabled, at: place, isSwitch };
+  return hasItems ? { ...version, spellings } : version;
 }
 
 function rootOf(value: unknown, roots: readonly string[]): string | undefined {

@@ -10,6 +10,7 @@ import {
   parameterDefinition,
   parameterMismatch,
 } from '@/common/base/parameter';
+import { valueAt } from '@/common/base/yaml-as-typed';
 import { schemaError, shown } from './schema-error';
 import type { YamlText } from './yaml-text';
 
@@ -18,6 +19,8 @@ export interface ParameterEntry {
   readonly name: string;
   readonly definition: ParameterDefinition;
   readonly value: ParameterValue;
+  /** Of a mapping's numbers; see `YamlText`. */
+  readonly spellings?: unknown;
   readonly place: string;
 }
 
@@ -87,7 +90,7 @@ function readParameter(
   const misfit = parameterMismatch(definition, value);
   if (misfit !== undefined)
     return `${place}: ${name}: expected ${misfit}, found ${foundIn(definition, raw)}.`;
-  return { name, definition, value: value as ParameterValue, place };
+  return { name, definition, value: value as ParameterValue, place, ...spellingsAt(yaml, [name]) };
 }
 
 function readDefinition(name: string, raw: object, yaml: YamlText): ParameterEntry | string {
@@ -98,9 +101,20 @@ function readDefinition(name: string, raw: object, yaml: YamlText): ParameterEnt
     return `${yaml.at([name, 'secret'])}: ${name}: a mapping cannot be secret; define a string for each secret.`;
   const misfit = parameterMismatch(definition, definition.default);
   if (misfit === undefined) {
-    return { name, definition, value: definition.default, place: yaml.at([name, 'default']) };
+    return {
+      name,
+      definition,
+      value: definition.default,
+      place: yaml.at([name, 'default']),
+      ...spellingsAt(yaml, [name, 'default']),
+    };
   }
   return `${yaml.at([name, 'default'])}: ${name}.default: expected ${misfit}, found ${foundIn(definition, raw)}.`;
+}
+
+function spellingsAt(yaml: YamlText, keys: readonly string[]): Pick<ParameterEntry, 'spellings'> {
+  const spellings = valueAt(yaml.spellings, keys);
+  return isMapping(spellings) ? { spellings } : {};
 }
 
 function inferred(name: string, raw: unknown, yaml: YamlText, { isOriginal }: ParametersContext) {

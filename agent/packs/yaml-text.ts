@@ -1,11 +1,13 @@
 import { type Document, isMap, isScalar, isSeq, LineCounter } from 'yaml';
 import { messageOf } from '@/common/base/errors';
 import { parseYaml } from '@/common/base/parse-yaml';
-import { droppedTextWarnings } from '@/common/base/yaml-as-typed';
+import { droppedTextWarnings, spellingsOf } from '@/common/base/yaml-as-typed';
 
 /** A parsed YAML file. */
 export interface YamlText {
   readonly value: unknown;
+  /** The value with numbers such as `8.10` as their typed text; absent without such numbers. */
+  readonly spellings?: unknown;
   /** Each starts with its location. */
   readonly warnings: readonly string[];
   /** The location of a key or its nearest ancestor, such as `/…/pack.yaml:3:1`. */
@@ -35,6 +37,7 @@ export function readYaml(path: string, text: string, version: YamlVersion = '1.2
   const tree = () => held.deref() ?? readTree(path, text, version);
   return {
     value,
+    spellings: version === '1.1' ? undefined : spellingsOf(read.document),
     warnings: warningsOf(read, text),
     at: (keys) => {
       const { document, placeOf } = tree();

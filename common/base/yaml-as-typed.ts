@@ -6,7 +6,7 @@ import {
   isScalar,
   type ParseOptions,
   parseDocument,
-  type Scalar,
+  Scalar,
   type ScalarTag,
   type SchemaOptions,
   visit,
@@ -50,10 +50,22 @@ const AS_TYPED: ScalarTag = {
       : stringifyString(node, { ...context, actualString: true }, ...callbacks),
 };
 
+/** Prints a number as it was typed, unless it has been edited. */
+const NUMBER_AS_TYPED: ScalarTag = {
+  tag: 'tag:yaml.org,2002:float',
+  format: 'NUMBER_AS_TYPED',
+  default: true,
+  // The library only selects among the number tags that have a test. This one never matches.
+  test: /^(?!)/,
+  identify: (value) => typeof value === 'number',
+  resolve: (text) => Number(text),
+  stringify: ({ value, source }) => (Number(source) === value ? String(source) : String(value)),
+};
+
 /** Restores text that YAML changed by reading it as a number, such as `007`, `1.10` and `0x1F`. */
 export function restoreText(document: Document): void {
   const isOriginal = document.directives?.yaml.version === '1.1';
-  document.schema.tags = [...document.schema.tags, AS_TYPED];
+  document.schema.tags = [...document.schema.tags, AS_TYPED, NUMBER_AS_TYPED];
   const aliases = new Set<string>();
   visit(document, { Alias: (_, { source }) => void aliases.add(source) });
   visit(document, {
@@ -65,8 +77,58 @@ export function restoreText(document: Document): void {
       // The original format derives a parameter's type from its value.
       if (position === 'value' && isOriginal && keys.length === 1) return;
       if (isText(position, keys, ancestors.at(-2))) restoreSource(node, position);
+      else keepSpelling(node);
     },
   });
+}
+
+/**
+ * The document's value with each number as its typed text, if that differs from the usual one.
+ * @returns `undefined` if none does
+ */
+export function spellingsOf(document: Document): unknown {
+  const altered: [Scalar, unknown][] = [];
+  visit(document, {
+    Scalar(_, node) {
+      if (isAltered(node)) altered.push([node, node.value]);
+    },
+  });
+  if (altered.length === 0) return undefined;
+  for (const [node] of altered) node.value = node.source;
+  try {
+    return document.toJS();
+  } finally {
+    for (const [node, value] of altered) node.value = value;
+  }
+}
+
+/** The part of a value or of its spellings below these keys. */
+export function valueAt(value: unknown, keys: readonly PropertyKey[]): unknown {
+  return keys.reduce<unknown>((inner, key) => Object(inner)[key], value);
+}
+
+/** A value for writing into a `typedDocument`, which then prints its numbers as they were typed. */
+export function spelledValue(text: string, options?: Options): unknown {
+  const document = typedDocument(text, options);
+  if (document.errors[0] !== undefined) throw document.errors[0];
+  return withScalars(document.toJS(), spellingsOf(document));
+}
+
+function withScalars(value: unknown, spelling: unknown): unknown {
+  if (typeof value === 'number' && typeof spelling === 'string' && Number(spelling) === value)
+    return Object.assign(new Scalar(value), { source: spelling, format: 'NUMBER_AS_TYPED' });
+  if (spelling === undefined || value === null || typeof value !== 'object') return value;
+  const inner = (each: unknown, key: PropertyKey): unknown =>
+    withScalars(each, valueAt(spelling, [key]));
+  if (Array.isArray(value)) return value.map(inner);
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, inner(each, key)]));
+}
+
+/** YAML for a value that may come from `spelledValue`. */
+export function spelledText(value: unknown): string {
+  const document = typedDocument('');
+  document.contents = document.createNode(value);
+  return document.toString({ lineWidth: 0 });
 }
 
 export interface YamlWarning {
@@ -107,6 +169,10 @@ function keysOf(ancestors: readonly unknown[]): unknown[] {
 function restoreSource(node: Scalar, position: unknown): void {
   node.value = node.source;
   if (position === 'value') node.format = 'AS_TYPED';
+}
+
+function keepSpelling(node: Scalar): void {
+  if (Number(node.source) === node.value) node.format = 'NUMBER_AS_TYPED';
 }
 
 function isAltered({ value, source, tag }: Scalar): boolean {

@@ -2,7 +2,7 @@ import { OperationError } from './errors';
 import { setOf } from './hash-key';
 import type { Meter } from './limits';
 import { int } from './numbers';
-import { kindOf, type Value, ValueSet } from './values';
+import { kindOf, plainOf, type Value, ValueSet } from './values';
 
 export type BitOperator = '&' | '|' | '^';
 
@@ -27,7 +27,8 @@ export function subtractSets(left: ValueSet, right: ValueSet, meter: Meter): Val
   return new ValueSet(new Map([...left.items].filter(([key]) => !right.items.has(key))));
 }
 
-function wholeOf(operator: string, value: Value): bigint {
+function wholeOf(operator: string, given: Value): bigint {
+  const value = plainOf(given);
   if (typeof value === 'bigint' || typeof value === 'boolean') return BigInt(value);
   if (typeof value === 'number' && Number.isSafeInteger(value)) return BigInt(value);
   throw new OperationError(`${operator} requires integers or sets, found ${kindOf(value)}.`);

@@ -1,6 +1,6 @@
 import { OperationError } from './errors';
 import { LIMITS } from './limits';
-import { type Value, WholeFloat } from './values';
+import { Numeral, type Value, WholeFloat } from './values';
 
 /** An int or float. */
 export type Numeric = number | bigint | WholeFloat;
@@ -9,6 +9,7 @@ export type Numeric = number | bigint | WholeFloat;
 export function numericOf(value: Value): Numeric | undefined {
   if (typeof value === 'number' || typeof value === 'bigint') return value;
   if (typeof value === 'boolean') return value ? 1 : 0;
+  if (value instanceof Numeral) return value.number;
   return value instanceof WholeFloat ? value : undefined;
 }
 

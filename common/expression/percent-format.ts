@@ -5,7 +5,7 @@ import type { Meter } from './limits';
 import { alternateForm, integerText, numberText, padded } from './number-format';
 import { isInt, numericOf } from './numbers';
 import { reprOf, textOf } from './show';
-import { Dict, kindOf, Tuple, type Value } from './values';
+import { Dict, kindOf, plainOf, Tuple, type Value } from './values';
 
 /** `%(key)-05.2f`: key, flags, width, precision, length (ignored), type. */
 const CONVERSION = /%(?:\(([^)]*)\))?([-+ #0]*)(\*|\d*)(?:\.(\*|\d*))?[hlL]?(.|$)/gsu;
@@ -123,7 +123,7 @@ function precisionOf(text: string | undefined, takes: PercentValues): number | u
 }
 
 function starOf(takes: PercentValues): number {
-  const value = takes.next();
+  const value = plainOf(takes.next());
   if (typeof value === 'number' && Number.isInteger(value)) return value;
   throw new OperationError(`* in a format requires an integer, found ${kindOf(value)}.`);
 }

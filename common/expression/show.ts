@@ -6,6 +6,7 @@ import {
   isList,
   type List,
   Missing,
+  Numeral,
   Tuple,
   type Value,
   ValueSet,
@@ -39,6 +40,7 @@ function writeScalar(value: Value): string | undefined {
       return String(value);
     default:
       if (value === null) return 'None';
+      if (value instanceof Numeral) return value.text;
       return value instanceof WholeFloat ? floatText(value.number) : undefined;
   }
 }

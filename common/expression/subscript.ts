@@ -3,7 +3,7 @@ import { OperationError } from './errors';
 import { hashKey } from './hash-key';
 import type { Meter } from './limits';
 import { quoted, reprOf } from './show';
-import { Dict, isList, itemsOf, kindOf, Tuple, type Value, ValueSet } from './values';
+import { Dict, isList, itemsOf, kindOf, plainOf, Tuple, type Value, ValueSet } from './values';
 
 /** `container[index]`. @throws {OperationError} when there is no such item */
 export function itemAt(container: Value, index: Value, meter: Meter): Value {
@@ -31,7 +31,7 @@ function shown(value: Value, meter: Meter): string {
 }
 
 function placeOf(index: Value, length: number): number {
-  const place = typeof index === 'boolean' ? Number(index) : index;
+  const place = typeof index === 'boolean' ? Number(index) : plainOf(index);
   if (typeof place !== 'number' || !Number.isInteger(place)) {
     throw new OperationError(`an index must be an integer, found ${kindOf(index)}.`);
   }
@@ -84,7 +84,8 @@ function pick(
   return picked;
 }
 
-function boundOf(value: Value): number | undefined {
+function boundOf(given: Value): number | undefined {
+  const value = plainOf(given);
   if (value === null) return undefined;
   if (typeof value === 'number' && Number.isInteger(value)) return value;
   throw new OperationError(`slice bounds must be integers, found ${kindOf(value)}.`);

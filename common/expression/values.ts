@@ -27,6 +27,21 @@ export class WholeFloat {
   }
 }
 
+/** A number from a file that prints as it was typed, such as `8.10` or `0o640`. It may be an int. */
+export class Numeral extends WholeFloat {
+  readonly text: string;
+
+  constructor(number: number, text: string) {
+    super(number);
+    this.text = text;
+  }
+}
+
+/** The value itself, or the number of a numeral. */
+export function plainOf(value: Value): Value {
+  return value instanceof Numeral ? value.number : value;
+}
+
 export class Tuple {
   readonly items: List;
 

@@ -1,6 +1,6 @@
 import type { Language } from '@/common/expression/parser';
 import { findIn, type RootScope } from '@/common/expression/scope';
-import { Dict, itemsOf, kindOf, Missing, type Value } from '@/common/expression/values';
+import { Dict, itemsOf, kindOf, Missing, Numeral, type Value } from '@/common/expression/values';
 import { ITEM_LIMITS } from './check';
 
 /** One entry in the value of `for_each`. */
@@ -37,7 +37,7 @@ export function listedItems(list: Value): readonly ListedItem[] | Missing {
     return new Missing(`for_each: expected a list or a mapping, found ${kindOf(list)}`);
   const items: ListedItem[] = [];
   for (const [key, value] of pairs) {
-    const name = (value instanceof Dict ? value.entries.get('sname')?.[1] : undefined) ?? key;
+    const name = nameOf(key, value);
     if (name === '' || (typeof name !== 'string' && typeof name !== 'number')) {
       return new Missing(
         `for_each, entry ${items.length + 1}: expected a name, or a mapping with the key name`,
@@ -46,6 +46,11 @@ export function listedItems(list: Value): readonly ListedItem[] | Missing {
     items.push({ name: boundedName(String(name)), value });
   }
   return items;
+}
+
+function nameOf(key: Value, value: Value): Value {
+  const name = (value instanceof Dict ? value.entries.get('sname')?.[1] : undefined) ?? key;
+  return name instanceof Numeral ? name.text : name;
 }
 
 /** The item that this one is a finding of, from its field `parent_item`. */

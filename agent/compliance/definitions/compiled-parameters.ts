@@ -5,7 +5,14 @@ import type { Language } from '@/common/expression/parser';
 import type { Program } from '@/common/expression/program';
 import { textOf } from '@/common/expression/show';
 import { createTemplate } from '@/common/expression/template';
-import { Dict, isList, Missing } from '@/common/expression/values';
+import {
+  Dict,
+  type HashKey,
+  isList,
+  Missing,
+  Numeral,
+  type Value,
+} from '@/common/expression/values';
 
 /** A rule's parameters. Any string may contain `{{…}}`. */
 export interface CompiledParameters {
@@ -32,7 +39,7 @@ export function compileParameters(
       programs: template.programs,
       fill(around) {
         const found = whole?.evaluate(around) ?? null;
-        if (found instanceof Dict) return toJson(found, new Meter());
+        if (found instanceof Dict) return toJson(withTypedText(found), new Meter());
         return isList(found)
           ? found.map((each) => textOf(each, new Meter()))
           : template.fill(around);
@@ -55,4 +62,13 @@ export function compileParameters(
       return Array.isArray(value) ? filled.map(([, each]) => each) : Object.fromEntries(filled);
     },
   };
+}
+
+/** A rule type reads `8.10` as a number where it expects one, but cannot restore it from 8.1. */
+function withTypedText({ entries }: Dict): Dict {
+  const typed = [...entries].map(([hash, [key, value]]): [HashKey, [Value, Value]] => [
+    hash,
+    [key, value instanceof Numeral ? value.text : value],
+  ]);
+  return new Dict(new Map(typed));
 }

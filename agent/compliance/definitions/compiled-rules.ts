@@ -15,7 +15,7 @@ import type { Language } from '@/common/expression/parser';
 import { createProgram, type Program } from '@/common/expression/program';
 import { type CompiledParameters, compileParameters } from './compiled-parameters';
 import type { RuleType } from './define-rule-type';
-import { withItemRoot } from './for-each';
+import { asTyped, withItemRoot } from './for-each';
 import { findRuleType, RULE_TYPE_NAMES } from './rule-types';
 
 /** A rule file with compiled expressions. */
@@ -106,6 +106,7 @@ function compileRule(
     const place = [...keys, 'variables', name];
     return [name, withLocation(file, place, () => createProgram(text, language))] as const;
   });
+  const list = compileCondition(file, [...keys, 'for_each'], forEach, plain);
   return {
     definition,
     type,
@@ -114,7 +115,7 @@ function compileRule(
       .digest('hex')
       .slice(0, VERSION_LENGTH),
     condition: compileCondition(file, [...keys, 'if'], definition.condition, language),
-    forEach: compileCondition(file, [...keys, 'for_each'], forEach, plain) ?? undefined,
+    forEach: list === null ? undefined : asTyped(list, file, keys),
     variables,
     environments: definition.environments.map((each, at) => {
       const place = [...keys, 'environments', at];

@@ -1,5 +1,9 @@
+import type { DefinitionFile } from '@/agent/packs/pack-tree';
 import { AppError } from '@/common/base/errors';
+import { valueAt } from '@/common/base/yaml-as-typed';
+import { withNumerals } from '@/common/expression/numerals';
 import type { Language } from '@/common/expression/parser';
+import type { Program } from '@/common/expression/program';
 import { type RootScope, treeScope } from '@/common/expression/scope';
 import { Dict, type HashKey, Missing, type Value } from '@/common/expression/values';
 import { ITEM_LIMITS } from '@/common/monitoring/check';
@@ -8,6 +12,20 @@ import { listedItems } from '@/common/monitoring/listed-items';
 /** The language of a definition with `for_each`, which can refer to `item`. */
 export function withItemRoot(language: Language): Language {
   return { ...language, roots: new Set([...language.roots, 'item']) };
+}
+
+/** Lets the numbers of a list that is written in the file print as they were typed. */
+export function asTyped(
+  list: Program,
+  file: DefinitionFile,
+  keys: readonly PropertyKey[],
+): Program {
+  const written = valueAt(file.spellings, [...keys, 'for_each']);
+  const spellings = Array.isArray(written) ? written : undefined;
+  return {
+    ...list,
+    resolve: async (around) => withNumerals(await list.resolve(around), spellings),
+  };
 }
 
 /**

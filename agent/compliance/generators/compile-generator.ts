@@ -12,7 +12,7 @@ import { createProgram, type Program } from '@/common/expression/program';
 import { Missing } from '@/common/expression/values';
 import { type CompiledParameters, compileParameters } from '../definitions/compiled-parameters';
 import type { CompiledRules } from '../definitions/compiled-rules';
-import { withItemRoot } from '../definitions/for-each';
+import { asTyped, withItemRoot } from '../definitions/for-each';
 import { linePattern } from '../definitions/line-pattern';
 import { generatorLanguage, generatorScope, type KnownNodes } from './cluster-values';
 import { generatedFile } from './generated-file';
@@ -114,7 +114,11 @@ function compileItems(
 ): { forEach?: Program; path: CompiledParameters } {
   if (list === undefined) return { path: { programs: [], fill: () => path } };
   return {
-    forEach: withLocation(file, ['for_each'], () => createProgram(list, language)),
+    forEach: asTyped(
+      withLocation(file, ['for_each'], () => createProgram(list, language)),
+      file,
+      [],
+    ),
     path: withLocation(file, ['path'], () => compileParameters(path, withItemRoot(language))),
   };
 }

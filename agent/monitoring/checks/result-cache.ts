@@ -1,4 +1,4 @@
-import { Dict, isList, type Value, WholeFloat } from '@/common/expression/values';
+import { Dict, isList, Numeral, type Value, WholeFloat } from '@/common/expression/values';
 import type { CheckResult } from '@/common/monitoring/check';
 import type { ItemMemory, ListedItem } from '@/common/monitoring/listed-items';
 import { type CollectorMark, type Inputs, isNever, watchInputs } from '../expression/inputs';
@@ -50,6 +50,7 @@ export class ResultCache {
 /** Stricter than `==`, because types and order show in outputs. Rare types count as changed. */
 function isSame(left: Value, right: Value | undefined): boolean {
   if (Object.is(left, right)) return true;
+  if (left instanceof Numeral) return right instanceof Numeral && left.text === right.text;
   if (left instanceof WholeFloat)
     return right instanceof WholeFloat && Object.is(left.number, right.number);
   if (left instanceof Dict)

@@ -67,7 +67,7 @@ export const TESTS: ReadonlyMap<string, ExpressionFunction> = new Map([
   test('odd', (each) => remainder(each) === 1),
   test('even', (each) => remainder(each) === 0),
   test('boolean', (each) => typeof each === 'boolean'),
-  test('integer', (each) => typeof each === 'bigint' || (typeof each === 'number' && isInt(each))),
+  test('integer', (each) => typeof each !== 'boolean' && isInt(numericOf(each) ?? Number.NaN)),
   test('float', (each) => !isInt(numericOf(each) ?? 0)),
   ...comparison('eq equalto ==', (a, b, { meter }) => equals(a, b, meter)),
   ...comparison('ne !=', (a, b, { meter }) => !equals(a, b, meter)),

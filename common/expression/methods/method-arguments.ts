@@ -1,6 +1,6 @@
 import { OperationError } from '../errors';
 import type { Meter } from '../limits';
-import { isTrue, kindOf, type Value } from '../values';
+import { isTrue, kindOf, plainOf, type Value } from '../values';
 
 /** Positional access to a method's arguments. */
 export class MethodArguments {
@@ -39,7 +39,7 @@ export class MethodArguments {
   }
 
   integer(at: number, otherwise: number): number {
-    const value = this.value(at);
+    const value = plainOf(this.value(at));
     if (value === null) return otherwise;
     if (typeof value === 'number' && Number.isInteger(value)) return value;
     throw new OperationError(`argument ${at + 1} must be an integer, found ${kindOf(value)}.`);

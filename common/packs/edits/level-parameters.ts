@@ -1,7 +1,7 @@
 import { isMap, stringify, visit } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import { isDefinition, parameterDefinition } from '@/common/base/parameter';
-import { typedDocument, typedValue } from '@/common/base/yaml-as-typed';
+import { spelledValue, typedDocument, typedValue } from '@/common/base/yaml-as-typed';
 import { SECRET_PLACEHOLDER } from '../parameters/pack-secret';
 
 export const PARAMETERS_FILE = 'parameters.yaml';
@@ -13,7 +13,7 @@ export const PARAMETERS_FILE = 'parameters.yaml';
  */
 export function withParameters(text: string, values: string): string {
   const document = typedDocument(text);
-  const given: unknown = typedValue(values) ?? {};
+  const given: unknown = spelledValue(values) ?? {};
   if (document.errors.length > 0 || typeof given !== 'object' || given === null) {
     throw new AppError('CONFLICT', `${PARAMETERS_FILE} is invalid: fix it first.`);
   }

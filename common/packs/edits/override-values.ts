@@ -12,7 +12,7 @@ import {
 } from '../parameters/parameter-overrides';
 import { matchingScopes, type ScopedNode } from '../parameters/parameter-scope';
 import type { EditedFile, PackEdit, PackTexts } from './pack-edit';
-import { type ParameterField, parameterFields } from './parameter-fields';
+import { ownTextOf, type ParameterField, parameterFields } from './parameter-fields';
 import { parseAssignments, unknownParameter } from './set-values';
 
 /** A node, or a group given as a nameless node that is only in that group. */
@@ -24,6 +24,7 @@ export interface OverrideTarget {
 export function overrideFields(pack: string, { node, levels }: OverrideTarget): ParameterField[] {
   const layers = new LayeredParameters(pack, levels);
   const own = ownOverride(layers, node);
+  const text = withLineFeeds(levels[1].get(overridesPath(pack, levels[1])) ?? '');
   const inherited = layers.valuesWith(
     matchingScopes(layers.overrides, node).filter((one) => one !== own),
   );
@@ -35,6 +36,7 @@ export function overrideFields(pack: string, { node, levels }: OverrideTarget): 
         ...field,
         isSet,
         own: isSet ? (layers.valuesOn(node)(field.name) as ParameterValue) : null,
+        ...(own && field.type === 'mapping' && ownTextOf(text, [...own.keys, field.name])),
         inherited: inherited(field.name) as ParameterValue,
       };
     },
@@ -59,9 +61,7 @@ export function setOverrides(
     const refusal = overrideRefusal(name, definition);
     if (refusal !== undefined) throw new AppError('INVALID', `${refusal}.`);
   }
-  const path =
-    [...global.keys()].findLast((each) => each.startsWith(`${pack}/`) && isOverridesPath(each)) ??
-    `${pack}/${OVERRIDES_FILE}`;
+  const path = overridesPath(pack, global);
   const before = global.get(path) ?? null;
   const keys =
     ownOverride(layers, node)?.keys ??
@@ -72,6 +72,13 @@ export function setOverrides(
     for (const name of without) entry.delete(name);
   });
   return text === before ? [] : [{ path, text }];
+}
+
+function overridesPath(pack: string, global: PackTexts): string {
+  return (
+    [...global.keys()].findLast((each) => each.startsWith(`${pack}/`) && isOverridesPath(each)) ??
+    `${pack}/${OVERRIDES_FILE}`
+  );
 }
 
 /** Creates the entry, and removes what is empty afterwards. @returns null for an empty file */

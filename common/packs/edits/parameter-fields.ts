@@ -1,10 +1,11 @@
 import {
   coerceParameter,
+  isDefinition,
   type ParameterDefinition,
   type ParameterValue,
   parameterDefinition,
 } from '@/common/base/parameter';
-import { typedValue } from '@/common/base/yaml-as-typed';
+import { spelledText, spelledValue, typedValue, valueAt } from '@/common/base/yaml-as-typed';
 import { PARAMETERS_FILE } from './level-parameters';
 import type { PackLevels, PackTexts } from './pack-edit';
 
@@ -27,6 +28,8 @@ export interface ParameterField
   readonly isSet: boolean;
   /** The value at that level; null if unset or secret. */
   readonly own: ParameterValue | null;
+  /** A mapping's value as YAML, if JSON would change one of its numbers, such as `8.10`. */
+  readonly ownText?: string | undefined;
   /** The inherited value; null for a secret. */
   readonly inherited: ParameterValue | null;
 }
@@ -50,9 +53,20 @@ export function parameterFields(pack: string, { present, below }: Levels): Param
         isSet: own.has(name),
         ...boundsOf(definition),
         own: isSecret ? null : declaredValue(coerceParameter(definition, own.get(name))),
+        ...(type === 'mapping' &&
+          ownTextOf(present.get(`${pack}/${PARAMETERS_FILE}`) ?? '', [name])),
         inherited: isSecret ? null : declaredValue(coerceParameter(definition, inherited)),
       };
     });
+}
+
+/** @param keys of the mapping or its definition in the file */
+export function ownTextOf(text: string, keys: readonly string[]): Pick<ParameterField, 'ownText'> {
+  const declared = valueAt(spelledValue(text, { merge: true, uniqueKeys: false }), keys);
+  const value = isDefinition(declared) ? valueAt(declared, ['default']) : declared;
+  if (value === undefined) return {};
+  const ownText = spelledText(value);
+  return ownText === spelledText(JSON.parse(JSON.stringify(value))) ? {} : { ownText };
 }
 
 function boundsOf({ unit, min, max, choices, multiline }: ParameterDefinition): ParameterBounds {

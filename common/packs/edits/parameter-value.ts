@@ -6,7 +6,7 @@ import {
 } from '@/common/base/parameter';
 import { redactCredentials } from '@/common/base/redact';
 import { splitTarget, unknownOption } from '@/common/base/target-line';
-import { typedValue } from '@/common/base/yaml-as-typed';
+import { spelledValue, typedValue } from '@/common/base/yaml-as-typed';
 
 /**
  * Parses a command-line value for a parameter.
@@ -43,7 +43,7 @@ function readValue(text: string, { type }: ParameterDefinition): unknown {
     return text.split(',').flatMap((word) => (word.trim() === '' ? [] : [word.trim()]));
   }
   try {
-    return typedValue(text);
+    return type === 'mapping' ? spelledValue(text) : typedValue(text);
   } catch {
     return undefined;
   }

@@ -1,4 +1,4 @@
-import { isMap, stringify } from 'yaml';
+import { isMap } from 'yaml';
 import { AppError } from '@/common/base/errors';
 import { nearest } from '@/common/base/nearest';
 import {
@@ -7,7 +7,7 @@ import {
   type ParameterValue,
   parameterDefinition,
 } from '@/common/base/parameter';
-import { typedDocument, typedValue } from '@/common/base/yaml-as-typed';
+import { spelledText, typedDocument, typedValue } from '@/common/base/yaml-as-typed';
 import { withParameters } from './level-parameters';
 import { parameterValueOf } from './parameter-value';
 
@@ -25,7 +25,7 @@ export function withValues(
   words: readonly string[],
 ): string {
   const values = parseAssignments(new Map(texts.flatMap(definitionsIn)), words);
-  return withParameters(present, stringify(values));
+  return withParameters(present, spelledText(values));
 }
 
 /** Parses `name=value` words, with the errors of `withValues`. */

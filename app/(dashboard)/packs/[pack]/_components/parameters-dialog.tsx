@@ -37,10 +37,9 @@ export function ParametersDialog({
   // Validated here, so that an error leaves the typed values in place.
   const validation = useMutation(packs.edit.mutationOptions());
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
-  const textOf = (field: ParameterField) => texts[field.name] ?? textOfParameter(field.own);
-  const changed = (fields.data ?? []).filter(
-    (field) => textOf(field) !== textOfParameter(field.own),
-  );
+  const storedText = (field: ParameterField) => field.ownText ?? textOfParameter(field.own);
+  const textOf = (field: ParameterField) => texts[field.name] ?? storedText(field);
+  const changed = (fields.data ?? []).filter((field) => textOf(field) !== storedText(field));
 
   const isStored = ({ isSecret, type }: ParameterField) => isSecret && type === 'string';
   const secrets = changed
