@@ -3,7 +3,7 @@ import { defineFunction } from '../../define-function';
 import { OperationError } from '../../errors';
 import type { Meter } from '../../limits';
 import { textOf } from '../../show';
-import { Dict, itemsOf, type Value } from '../../values';
+import { Dict, itemsOf, plainOf, type Value } from '../../values';
 
 interface JsonStyle {
   readonly indent: number | null;
@@ -40,7 +40,7 @@ function dumps(value: Value, style: JsonStyle, meter: Meter): string {
     );
   }
   const items = itemsOf(value);
-  return items === undefined ? textOf(value, meter) : enclosed('[', items.map(write), ']');
+  return items === undefined ? textOf(plainOf(value), meter) : enclosed('[', items.map(write), ']');
 }
 
 function jsonFilter(name: string, summary: string, style: JsonStyle) {
