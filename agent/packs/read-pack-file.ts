@@ -3,6 +3,7 @@ import { coerceBoolean } from '@/common/base/typed-values';
 import { readCheck } from '@/common/monitoring/read-check';
 import { isWatch, watch } from '@/common/monitoring/watch';
 import { watchWarnings } from '@/common/monitoring/watch-warnings';
+import { commandWarnings } from './command-warnings';
 import type { LastGoodCache } from './last-good-cache';
 import { unknownOriginalKeys, withoutInvalidKeys } from './original-keys';
 import type { PackEntry } from './pack-source';
@@ -61,6 +62,7 @@ export function readPackFile(
     ignored ??= [
       ...yaml.warnings,
       ...patternWarnings(version),
+      ...commandWarnings(version),
       ...unknownOriginalKeys(version),
       ...(reduced ? [reduced.warning] : []),
     ];

@@ -9,7 +9,7 @@ import {
   summary,
 } from '@/common/base/definition-schema';
 import { coerceBoolean } from '@/common/base/typed-values';
-import { splitArguments } from '@/common/monitoring/plugin-arguments';
+import { isOwnReference, splitCommand } from './command-references';
 import type { ComplianceMode } from './compliance';
 import { translateSpecification } from './specification-form';
 
@@ -73,7 +73,7 @@ const SHELL_TEXT = /[*?[~$#\n]/;
 export function command(isOriginal: boolean) {
   return z.union([z.array(z.string().min(1)).min(1).max(256), line]).transform((value, context) => {
     if (typeof value !== 'string') return value;
-    const words = splitArguments(value);
+    const words = splitCommand(value, isOwnReference);
     const needsShell = typeof words === 'string' || SHELL_TEXT.test(value);
     if (isOriginal && needsShell) return ['/bin/sh', '-c', value];
     if (typeof words !== 'string') return words;

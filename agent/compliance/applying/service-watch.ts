@@ -25,7 +25,7 @@ export function watchServices(
 export async function inspectWatched(step: Step, deps: PassDeps): Promise<void> {
   const { watched } = deps.states.of(step.key);
   if (watched === undefined || step.resolved === undefined) return;
-  const names = step.commands.flatMap(activatedServices);
+  const names = step.resolved.postCommands.flatMap(activatedServices);
   const current = watched.filter(({ name }) => names.includes(name));
   const left = (await Promise.all(current.map((service) => observe(service, deps)))).flat();
   deps.states.update(step.key, { watched: left.length > 0 ? left : undefined });

@@ -13,6 +13,7 @@ import {
   Numeral,
   type Value,
 } from '@/common/expression/values';
+import { compileCommandParameter } from './compiled-command';
 
 /** A rule's parameters. Any string may contain `{{…}}`. */
 export interface CompiledParameters {
@@ -21,6 +22,26 @@ export interface CompiledParameters {
   readonly isFixed?: boolean;
   /** @returns a missing value if any reference is missing; a promise if the host is queried */
   fill(around: EvaluationContext): unknown;
+}
+
+/** The parameters of rule types that are commands. */
+const COMMAND_KEYS = ['run', 'check'];
+
+/**
+ * A rule's parameters. In a command, the arguments are separated before references are filled.
+ * @throws {ExpressionError} for an invalid reference
+ */
+export function compileRuleParameters(
+  parameters: Readonly<Record<string, unknown>>,
+  language: Language,
+  keepsLists: boolean,
+): CompiledParameters {
+  return compileFields(parameters, (key, value) => {
+    const command = COMMAND_KEYS.includes(key)
+      ? compileCommandParameter(value, language)
+      : undefined;
+    return command ?? compileParameters(value, language, keepsLists);
+  });
 }
 
 /**
@@ -48,9 +69,14 @@ export function compileParameters(
   }
   if (value === null || typeof value !== 'object')
     return { programs: [], isFixed: true, fill: () => value };
-  const inner = Object.entries(value).map(
-    ([key, each]) => [key, compileParameters(each, language, keepsLists)] as const,
-  );
+  return compileFields(value, (_, each) => compileParameters(each, language, keepsLists));
+}
+
+function compileFields(
+  value: object,
+  compileField: (key: string, value: unknown) => CompiledParameters,
+): CompiledParameters {
+  const inner = Object.entries(value).map(([key, each]) => [key, compileField(key, each)] as const);
   const isFixed = inner.every(([, each]) => each.isFixed);
   if (isFixed) return { programs: [], isFixed, fill: () => value };
   return {

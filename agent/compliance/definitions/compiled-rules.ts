@@ -13,7 +13,8 @@ import {
 } from '@/common/compliance/read-compliance';
 import type { Language } from '@/common/expression/parser';
 import { createProgram, type Program } from '@/common/expression/program';
-import { type CompiledParameters, compileParameters } from './compiled-parameters';
+import { type CompiledCommand, compileCommands } from './compiled-command';
+import { type CompiledParameters, compileRuleParameters } from './compiled-parameters';
 import type { RuleType } from './define-rule-type';
 import { asTyped, withItemRoot } from './for-each';
 import { findRuleType, RULE_TYPE_NAMES } from './rule-types';
@@ -53,6 +54,8 @@ export interface CompiledRule {
 export interface CompiledEnvironment extends Pick<RuleEnvironment, 'name' | 'postCommands'> {
   readonly condition: Program | null;
   readonly parameters: CompiledParameters;
+  /** Its `postCommands`, if any of them has a reference. */
+  readonly commands?: readonly CompiledCommand[] | undefined;
   /** Constant parameters, parsed by the rule type. */
   readonly wanted?: unknown;
 }
@@ -120,13 +123,15 @@ function compileRule(
     environments: definition.environments.map((each, at) => {
       const place = [...keys, 'environments', at];
       const parameters = withLocation(file, [...keys, 'parameters'], () =>
-        compileParameters(each.parameters, language, forEach !== null),
+        compileRuleParameters(each.parameters, language, forEach !== null),
       );
       // Templated values are validated when the rule runs.
       if (parameters.programs.length === 0) requireForm(file, keys, type, each.parameters);
       const condition = compileCondition(file, [...place, 'if'], each.condition, language);
       const wanted = parameters.isFixed ? type.parameters.parse(each.parameters) : undefined;
-      return { name: each.name, postCommands: each.postCommands, condition, parameters, wanted };
+      const { name, postCommands } = each;
+      const commands = compileCommands(postCommands, language);
+      return { name, postCommands, commands, condition, parameters, wanted };
     }),
   };
 }
@@ -164,6 +169,10 @@ function programsOf({
     condition,
     forEach ?? null,
     ...variables.map(([, program]) => program),
-    ...environments.flatMap((each) => [each.condition, ...each.parameters.programs]),
+    ...environments.flatMap((each) => [
+      each.condition,
+      ...each.parameters.programs,
+      ...(each.commands ?? []).flatMap(({ programs }) => programs),
+    ]),
   ];
 }

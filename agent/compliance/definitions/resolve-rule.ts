@@ -26,6 +26,8 @@ export interface ResolvedRule {
   readonly names?: readonly string[] | undefined;
   readonly override?: Override;
   readonly postCommands: readonly (readonly string[])[];
+  /** If a command has references: the commands that a change of each item needs. */
+  readonly itemCommands?: readonly (readonly (readonly string[])[])[] | undefined;
   /** The first item that could not be resolved. The others are still applied. */
   readonly skipped?: Unresolved | undefined;
 }
@@ -74,12 +76,14 @@ async function resolveItems(
   if (resolved.length === 0)
     return skipped ?? notApplicable(false, 'no item of for_each applies here');
   const items = resolved.flatMap((one) => one.items);
-  const postCommands = [...new Set(resolved.flatMap((one) => one.postCommands))];
+  const lists = resolved.map((one) => one.postCommands);
+  const itemCommands = rule.environments.some(({ commands }) => commands) ? lists : undefined;
+  const postCommands = itemCommands ? mergeCommands(lists) : [...new Set(lists.flat())];
   const names = scopes.flatMap(([name], at) => ('items' in (all[at] ?? {}) ? [name] : []));
   // Items with a command are one change.
   return skipped !== undefined && postCommands.length > 0
     ? skipped
-    : { items, names, postCommands, skipped };
+    : { items, names, postCommands, itemCommands, skipped };
 }
 
 /** A field that an item lacks is an error, because waiting does not supply it. */
@@ -117,14 +121,29 @@ async function resolveItem(
   }
   const filled = await secrets.fill(rule.type.name, environment.parameters, around);
   if (filled instanceof Missing) return lacking(filled);
-  const { postCommands, wanted = wantedOf(rule.type, filled, secrets.needed.size > 0) } =
-    environment;
-  return { postCommands, items: [wanted] };
+  const { wanted = wantedOf(rule.type, filled, secrets.needed.size > 0) } = environment;
+  const commands = environment.commands?.map((each) => each.fill(around));
+  const missing = commands?.find((each) => each instanceof Missing);
+  if (missing !== undefined) return lacking(missing);
+  const postCommands = commands?.flatMap((each) => (each instanceof Missing ? [] : [each]));
+  return { postCommands: postCommands ?? environment.postCommands, items: [wanted] };
+}
+
+/** Each distinct command once: the first of every list, then the second, and so on. */
+export function mergeCommands<Command>(lists: readonly (readonly Command[])[]): Command[] {
+  const length = Math.max(0, ...lists.map((list) => list.length));
+  const all = Array.from({ length }, (_, at) => lists.flatMap((list) => list.slice(at, at + 1)));
+  return [...new Map(all.flat().map((words) => [JSON.stringify(words), words])).values()];
 }
 
 /** Most rules have a constant desired state and need no expression evaluation. */
 function fixedOf({ condition, environments: [first] }: CompiledRule): ResolvedRule | undefined {
-  if (condition !== null || first?.condition !== null || first.wanted === undefined)
+  if (
+    condition !== null ||
+    first?.condition !== null ||
+    first.wanted === undefined ||
+    first.commands
+  )
     return undefined;
   return { postCommands: first.postCommands, items: [first.wanted] };
 }

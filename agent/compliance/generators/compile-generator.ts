@@ -10,6 +10,11 @@ import { createTextTemplate, type Rendered } from '@/common/expression/jinja/tex
 import type { Language } from '@/common/expression/parser';
 import { createProgram, type Program } from '@/common/expression/program';
 import { Missing } from '@/common/expression/values';
+import {
+  type CompiledCommand,
+  compileCommand,
+  compileCommands,
+} from '../definitions/compiled-command';
 import { type CompiledParameters, compileParameters } from '../definitions/compiled-parameters';
 import type { CompiledRules } from '../definitions/compiled-rules';
 import { asTyped, withItemRoot } from '../definitions/for-each';
@@ -41,14 +46,16 @@ export function compileGenerator(
   const text = source.text();
   const services = new Set<string>();
   const language = generatorLanguage(expressions, nodes, services);
+  const inCommands = forEach === undefined ? expressions : withItemRoot(expressions);
   const parameters = compileContent(
     read,
-    path,
+    { path, check: read.check && compileCommand(read.check, inCommands) },
     compileTemplate(text, read.template, language, nodes),
   );
   const { mode, interval: intervalMs, command, summary = file.name } = read;
   const name = file.name;
-  const environment = { name: '', condition: null, parameters };
+  const postCommands = command === undefined ? [] : [command];
+  const commands = compileCommands(postCommands, inCommands);
   return {
     id: `${file.pack}.${name}`,
     file,
@@ -76,7 +83,7 @@ export function compileGenerator(
         condition: null,
         forEach,
         variables: [],
-        environments: [{ ...environment, postCommands: command === undefined ? [] : [command] }],
+        environments: [{ name: '', condition: null, parameters, postCommands, commands }],
       },
     ],
   };
@@ -129,16 +136,15 @@ function compileItems(
  */
 function compileContent(
   { partial_start, partial_end, if_partial_missing, ...read }: GeneratorDefinition,
-  path: CompiledParameters,
+  { path, check }: { path: CompiledParameters; check: CompiledCommand | undefined },
   write: (around: EvaluationContext) => Promise<Rendered>,
 ): CompiledParameters {
-  const { owner, group, permissions, check, match } = read;
+  const { owner, group, permissions, match } = read;
   const others = Object.entries({
     owner,
     group,
     // In configuration syntax, because resolved parameters are parsed again.
     permissions: permissions?.toString(8).padStart(3, '0'),
-    check,
     match,
     start: partial_start,
     end: partial_end,
@@ -151,7 +157,9 @@ function compileContent(
       const { text, missing } = await write(around);
       if (missing.length > 0) return new Missing(`${read.template}: ${missing[0]}`);
       const file = path.fill(around);
-      return file instanceof Missing ? file : { file, content: text, append, ...given };
+      const words = check?.fill(around);
+      const lacking = [file, words].find((each) => each instanceof Missing);
+      return lacking ?? { file, content: text, append, ...given, ...(words && { check: words }) };
     },
   };
 }

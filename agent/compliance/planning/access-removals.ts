@@ -48,13 +48,17 @@ export function withoutRemoved(
     }, item),
   );
   const items = all.filter((item) => item !== undefined);
-  const names = resolved.names?.filter((_, at) => all[at] !== undefined);
+  const isLeft = (_: unknown, at: number): boolean => all[at] !== undefined;
+  const [names, itemCommands] = [
+    resolved.names?.filter(isLeft),
+    resolved.itemCommands?.filter(isLeft),
+  ];
   if (overriddenBy.size === 0) return undefined;
   const reason = `the removal of access in ${[...overriddenBy].join(', ')} overrides`;
   const advice = 'remove that account or key from this rule';
   if (items.length > 0 || resolved.skipped !== undefined) {
     const override = { by: [...overriddenBy], reason: `${reason} part of this rule; ${advice}` };
-    return { ...resolved, items, names, override };
+    return { ...resolved, items, names, itemCommands, override };
   }
   const override = { by: [...overriddenBy], reason: `${reason} this rule; ${advice}` };
   return { result: outcome('not-eligible', override.reason), override };

@@ -5,7 +5,12 @@ import type { Failure } from '../applying/stored-steps';
 import type { CompiledRule } from '../definitions/compiled-rules';
 import { type Finding, joinFindings, manualFinding } from '../definitions/define-rule-type';
 import type { LoadedRules } from '../definitions/loaded-rules';
-import type { Override, ResolvedRule, Unresolved } from '../definitions/resolve-rule';
+import {
+  mergeCommands,
+  type Override,
+  type ResolvedRule,
+  type Unresolved,
+} from '../definitions/resolve-rule';
 import { RuleSecrets } from '../definitions/rule-secrets';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeAuthor } from '../safeguards/remediation-loops';
@@ -63,6 +68,8 @@ export class Step {
   /** What this pass changed for it, and the IDs of those changes and its commands. */
   readonly applied: Change[] = [];
   readonly changeIds: string[] = [];
+  /** The IDs of the changes that wrote files. */
+  readonly writeIds: string[] = [];
   readonly #deps: PassDeps;
   readonly #journalName: string;
   #state: StepState = 'new';
@@ -70,6 +77,9 @@ export class Step {
   #progress: Progress = { result: outcome('pending'), planned: [] };
   /** Why an item may not be applied, by its position. */
   #conflicts: ReadonlyMap<number, string> = new Map();
+  /** The command lists of the items that have drifted, as JSON. */
+  readonly #affected = new Set<string>();
+  #commands: Commands | undefined;
   #author: ChangeAuthor | undefined;
   #consumers: readonly string[] | undefined;
 
@@ -136,8 +146,35 @@ export class Step {
     return this.#author;
   }
 
+  /** Those of the items that this change affects; of all items until one has drifted. */
   get commands(): Commands {
-    return this.resolved?.postCommands ?? [];
+    this.#commands ??= this.#selectCommands();
+    return this.#commands;
+  }
+
+  #selectCommands(): Commands {
+    const { postCommands = [], itemCommands = [] } = this.resolved ?? {};
+    const affected = itemCommands.filter((list) => this.#affected.has(JSON.stringify(list)));
+    return affected.length === 0 ? postCommands : mergeCommands(affected);
+  }
+
+  /** An item of an earlier pass is affected if a command is pending that not every item has. */
+  #adoptPending({ itemCommands = [] }: ResolvedRule): void {
+    if (itemCommands.length === 0) return;
+    const { attempted = [] } = this.#deps.states.of(this.key);
+    const lists = itemCommands.map((list) => list.map((words) => JSON.stringify(words)));
+    const pending = [...attempted, ...this.owed]
+      .map((words) => JSON.stringify(words))
+      .filter((words) => !lists.every((list) => list.includes(words)));
+    for (const [at, list] of lists.entries())
+      if (list.some((words) => pending.includes(words))) this.#markAffected(at);
+  }
+
+  #markAffected(item: number): void {
+    const list = this.resolved?.itemCommands?.[item];
+    if (list === undefined) return;
+    this.#affected.add(JSON.stringify(list));
+    this.#commands = undefined;
   }
 
   /** Its commands that still have to run. */
@@ -208,10 +245,16 @@ export class Step {
   /** Whether the same command or service reads the changes of both. */
   sharesCommand(other: Step): boolean {
     if (this.isIndependent || other.isIndependent) return false;
-    this.#consumers ??= ruleConsumers(this.rule);
-    other.#consumers ??= ruleConsumers(other.rule);
+    this.#consumers ??= this.#findConsumers();
+    other.#consumers ??= other.#findConsumers();
     const isShared = this.#consumers.some((each) => other.#consumers?.includes(each));
     return other !== this && other.isEnforced && isShared;
+  }
+
+  /** As written, and with the values of references. */
+  #findConsumers(): readonly string[] {
+    const filled = (this.resolved?.postCommands ?? []).flatMap(consumersOf);
+    return [...new Set([...ruleConsumers(this.rule), ...filled])];
   }
 
   hasCommand(words: readonly string[]): boolean {
@@ -222,6 +265,9 @@ export class Step {
     this.#author = undefined;
     this.#resolution = found;
     this.#conflicts = new Map();
+    this.#commands = undefined;
+    this.#consumers = undefined;
+    if ('items' in found) this.#adoptPending(found);
     if ('result' in found) this.#enter('inspect', this.#inspected(found.result, []));
   }
 
@@ -268,9 +314,10 @@ export class Step {
     const { followUps } = this.stores;
     const found = await this.rule.type.inspect(this.resolved?.items[item], machine);
     // Items with a command are one change.
-    const [first] = this.commands.length > 0 ? this.#conflicts.values() : [];
+    const [first] = this.resolved?.postCommands.length ? this.#conflicts.values() : [];
     const conflict = this.#conflicts.get(item) ?? first;
     if (conflict !== undefined) return manualFinding(found.differences, conflict);
+    if (found.changes.length > 0) this.#markAffected(item);
     const isPending = item === 0 && followUps.has(this.#journalName);
     return isPending ? followUps.addedTo(found, this.author) : found;
   }

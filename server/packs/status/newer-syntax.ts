@@ -1,5 +1,6 @@
 import { parameterDefinition } from '@/common/base/parameter';
 import { parseYamlValue } from '@/common/base/parse-yaml';
+import { referencesIn } from '@/common/compliance/command-references';
 import { readCompliance } from '@/common/compliance/read-compliance';
 import { roleOf } from '@/common/packs/pack-file-role';
 import type { PackFileText } from '@/common/packs/pack-revision';
@@ -15,6 +16,8 @@ import {
 import { ifValid } from './unsupported-setting-queries';
 
 type Mapping = Readonly<Record<string, unknown>>;
+
+export const COMMAND_REFERENCES = 'references in commands';
 
 const ADDED_KEYS: Readonly<Record<string, readonly string[]>> = {
   manifest: ['service', 'discovered_services'],
@@ -62,7 +65,13 @@ function inParameter(written: unknown): string[] {
 
 /** Every version ignores additional top-level keys in the original's form. */
 function inGenerator(content: Mapping): string[] {
-  return 'generator' in content ? [] : keysBeyond(GENERATOR_KEYS, content);
+  const { command, check } = Object(content.generator ?? content);
+  const keys = 'generator' in content ? [] : keysBeyond(GENERATOR_KEYS, content);
+  return [...keys, ...inCommands([command, check].flat().map(String))];
+}
+
+function inCommands(words: readonly string[]): string[] {
+  return referencesIn(words).length > 0 ? [COMMAND_REFERENCES] : [];
 }
 
 function inRuleFile(content: Mapping): string[] {
@@ -79,6 +88,7 @@ function inRuleFile(content: Mapping): string[] {
       ...environments
         .flatMap(({ parameters }) => keysBeyond(known, parameters))
         .map((key) => `${type}.${key}`),
+      ...inCommands(environments.flatMap(({ postCommands }) => postCommands.flat())),
     ];
   });
   return [...(root ? [] : keysBeyond(RULE_FILE_KEYS, document)), ...inRules];

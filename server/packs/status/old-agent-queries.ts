@@ -13,7 +13,7 @@ import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 import { textsOf } from '../pack-editor';
 import { shippedPacks } from '../shipped-packs';
-import { newerSyntax } from './newer-syntax';
+import { COMMAND_REFERENCES, newerSyntax } from './newer-syntax';
 
 const NAMES_MAX = 5;
 
@@ -32,6 +32,11 @@ const GENERATIONS: readonly Generation[] = [
     isUnknown: (syntax) => Object.hasOwn(changeKeys, syntax),
   },
   { has: ['ordered-rules'], lacks: 'service-probes', isUnknown: (syntax) => syntax === 'probe' },
+  {
+    has: ['ordered-rules'],
+    lacks: 'declared-rules',
+    isUnknown: (syntax) => syntax === COMMAND_REFERENCES,
+  },
 ];
 
 /** Warnings for each file of a changed pack that is too new for an agent of the scope. */
