@@ -5,6 +5,7 @@ import type { Plan } from '../planning/plan';
 import type { Hold } from '../planning/rule-outcome';
 import type { Step } from '../planning/step';
 import { requireRunning } from './agent-stopping';
+import { restoreIfRejected } from './restore/rejected-change';
 
 /** Per file. Further writes are restored together with the last one. */
 const OPEN_WRITES_MAX = 10;
@@ -38,22 +39,41 @@ function skippedItem({ resolved }: Step): Hold[] {
 /** @throws {AppError} if a change fails or does not remediate the item */
 async function applyItem(step: Step, item: number, plan: Plan): Promise<Hold | undefined> {
   requireRunning(plan.deps);
-  const { followUps } = step.stores;
   const view = plan.viewOf(step);
   // Changes must be based on the host's current state, not on reads cached by other rules.
   await view.forget();
   const { differences, changes, remark = '' } = await step.finding(item, view);
   if (differences.length === 0) return undefined;
   if (changes.length === 0) return { code: 'manual', reason: remark };
+  // This item may have drifted since the plan was made, and have commands of its own.
+  if (step.isOpen && step.resolved?.itemCommands) step.owed = step.commands;
+  const earlier = step.writeIds.length;
+  try {
+    return await remediate(step, item, changes, plan);
+  } catch (error) {
+    throw await restoreIfRejected(error, { step, item, earlier }, plan);
+  }
+}
+
+async function remediate(
+  step: Step,
+  item: number,
+  changes: readonly Change[],
+  plan: Plan,
+): Promise<Hold | undefined> {
+  const { followUps } = step.stores;
   followUps.keep(step.author, changes);
   for (const [at, change] of changes.entries()) {
     const hold = await applyChange(step, change, plan);
     if (hold !== undefined) return hold;
     followUps.keep(step.author, changes.slice(at + 1));
   }
-  const left = await step.finding(item, view);
-  if (left.differences.length > 0) throw new AppError('CONFLICT', stillDiffers(left));
-  return undefined;
+  const left = await step.finding(item, plan.viewOf(step));
+  if (left.differences.length === 0) return undefined;
+  // The rest needs an operator or a later rule, as the next pass would also find.
+  if (left.changes.length === 0 && left.remark && !step.isOpen)
+    return { code: 'manual', reason: left.remark };
+  throw new AppError('CONFLICT', stillDiffers(left));
 }
 
 async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold | undefined> {
@@ -71,6 +91,7 @@ async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold
   if (made.is === 'refused') return made;
   limitWrites(step, made.id, plan);
   step.applied.push(change);
+  if (writesFile(change)) step.writeIds.push(made.id);
   step.changeIds.push(made.id);
   if (step.isChanged) states.markDeployed(step.pack, clock.wallMs());
   return undefined;

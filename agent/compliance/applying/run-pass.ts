@@ -53,6 +53,15 @@ export class Pass {
     if (!this.#plan.deps.isStopped()) {
       await this.#retryServices();
       await this.#activation.finish();
+      await this.#confirmManual();
+    }
+  }
+
+  /** A later rule may have removed what a step could not remediate, such as a service's socket. */
+  async #confirmManual(): Promise<void> {
+    for (const step of this.#plan.steps) {
+      const isLeft = step.result.hold === 'manual' && !step.isOpen && step.owed.length === 0;
+      if (isLeft && this.#plan.isStale(step)) await this.#plan.confirm(step);
     }
   }
 

@@ -95,6 +95,11 @@ export class Plan implements AsyncDisposable {
     return this.#inspectStep(step, this.viewOf(step), true);
   }
 
+  /** Inspects a held step again. It keeps its state unless it now complies. */
+  confirm(step: Step): Promise<void> {
+    return step.inspect(this.viewOf(step), 'compliant');
+  }
+
   reach(step: Step): void {
     this.#reached.add(step);
   }
@@ -144,7 +149,7 @@ export class Plan implements AsyncDisposable {
   /** Only a step that would change the host is compared with the other rules. */
   async #inspectStep(step: Step, machine: MachineView, isRecheck = false): Promise<void> {
     this.#current.add(step);
-    await step.inspect(machine, isRecheck);
+    await step.inspect(machine, isRecheck ? 'due' : undefined);
     if ((step.isCompliant && !this.#isPreview) || (isRecheck && !step.isDue)) return;
     const overridden = await this.#declarations.overrideOf(step);
     if (overridden !== undefined) step.setResolution(overridden);

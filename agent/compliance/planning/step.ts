@@ -278,11 +278,12 @@ export class Step {
     return !isSame;
   }
 
-  /** @param isRecheck the step keeps its state unless it has become due */
-  async inspect(machine: MachineView, isRecheck = false): Promise<void> {
+  /** @param onlyTo the step keeps its state unless the inspection leads to this one */
+  async inspect(machine: MachineView, onlyTo?: StepState): Promise<void> {
     if (this.resolved === undefined) return;
     const progress = await this.#inspectItems(this.resolved, machine);
-    if (!isRecheck || stateOf(progress.result) === 'due') this.#enter('inspect', progress);
+    if (onlyTo === undefined || stateOf(progress.result) === onlyTo)
+      this.#enter('inspect', progress);
   }
 
   async #inspectItems({ items, skipped }: ResolvedRule, machine: MachineView): Promise<Progress> {
