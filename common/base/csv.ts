@@ -11,3 +11,13 @@ export function csvCell(cell: Cell): string {
   const text = /^[=+\-@\t\r]/.test(cell) ? `'${cell}` : cell;
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
+
+export const BYTE_ORDER_MARK = '\ufeff';
+
+/**
+ * Excel reads a file without a byte order mark in a legacy encoding. ASCII needs none, so scripts
+ * that read it see only their columns.
+ */
+export function forSpreadsheet(csv: string): string {
+  return /\P{ASCII}/u.test(csv) ? BYTE_ORDER_MARK + csv : csv;
+}

@@ -1,4 +1,4 @@
-import { asCsv } from '@/common/base/csv';
+import { asCsv, forSpreadsheet } from '@/common/base/csv';
 import { ruleNote } from '../compliance';
 import type { ComplianceExport } from './export-compliance';
 
@@ -11,8 +11,7 @@ export function complianceCsv({ host, reports }: ComplianceExport): string {
       return [host, id, rule.name, rule.type, mode, rule.state, since, ruleNote(rule), title];
     }),
   );
-  return asCsv([
-    ['node', 'rules', 'rule', 'type', 'mode', 'state', 'since', 'found', 'title'],
-    ...rows,
-  ]);
+  return forSpreadsheet(
+    asCsv([['node', 'rules', 'rule', 'type', 'mode', 'state', 'since', 'found', 'title'], ...rows]),
+  );
 }

@@ -1,4 +1,4 @@
-import { asCsv, type Cell } from '@/common/base/csv';
+import { asCsv, type Cell, forSpreadsheet } from '@/common/base/csv';
 import { grouped } from '@/common/base/grouped';
 import { type EvidenceReport, evidenceNote, MISSING_TEXTS } from './evidence-report';
 
@@ -23,5 +23,5 @@ export function evidenceCsv({ asOf, nodes, results, waivers }: EvidenceReport): 
       return [...start, ruleFile, rule, title, result, since, note, owner, reason, expires];
     });
   });
-  return asCsv([HEADER, ...rows]);
+  return forSpreadsheet(asCsv([HEADER, ...rows]));
 }

@@ -161,6 +161,13 @@ test('text from users and nodes stays text, and rule versions are left out', asy
   expect(`${csv}${html}${json}`).not.toContain('0123456789ab');
 });
 
+test('a CSV file with accents starts with a byte order mark, and an ASCII one does not', async () => {
+  const found = await evidence();
+  const renamed = JSON.parse(JSON.stringify(found).replaceAll('"silent"', '"hôte"'));
+  expect(evidenceText(renamed, 'csv')).toMatch(/^\ufeffas_of,/);
+  expect(evidenceText(found, 'csv')).toMatch(/^as_of,/);
+});
+
 test('a fleet of several pages is exported completely', async () => {
   const ids = Array.from({ length: 194 }, (_, at) => `many-${at}`);
   await addNodes(
