@@ -1,6 +1,8 @@
+import { decodeLossless } from '@/agent/platform/lossless-text';
 import { outranks } from '@/common/base/pack';
 import { valueAt } from '@/common/base/yaml-as-typed';
 import type { NodeSecret } from '@/common/packs/parameters/node-settings';
+import { BINARY_MARK } from '@/common/packs/parameters/pack-secret';
 import {
   overrideRefusal,
   overridesFile,
@@ -102,10 +104,15 @@ function withSecret(parameter: PackParameter, secret: NodeSecret, withheld: stri
 
 /** A secret that is bound only to files is kept from collectors, which could send it anywhere. */
 function forRules({ pack, name, value, destinations }: NodeSecret): Partial<PackParameter> {
+  const bytes = value?.startsWith(BINARY_MARK) ? Buffer.from(value.slice(1), 'base64') : undefined;
   const stored = {
     files: destinations.flatMap(({ files = [] }) => files),
-    reveal: () => value ?? '',
+    reveal: () => (bytes === undefined ? (value ?? '') : decodeLossless(bytes)),
   };
+  if (bytes !== undefined) {
+    const withheld = `The secret ${pack}.${name} is binary, so it can only be written to a file.`;
+    return { stored, withheld, value: '' };
+  }
   if (!value || !isForFilesOnly(destinations)) return { stored };
   const withheld = `The secret ${pack}.${name} was entered for files. To use it elsewhere too, add bound_to to its definition and enter it again.`;
   return { stored, withheld, value: '' };

@@ -9,7 +9,7 @@ export const CAPABILITIES = {
   'probe-definitions': 'TLS monitors, authentication and other monitor options',
   'extended-probes': 'JSONPath, HTTP server names and timeouts over 10 s',
   'service-probes': 'probes of services',
-  'declared-rules': 'removals of access that override other rules, and references in commands',
+  'declared-rules': 'overriding removals of access, references in commands and binary secrets',
   exec: 'remote commands and logs',
   patching: 'patch runs',
   'patch-restart': 'finding and restarting services that use replaced files',

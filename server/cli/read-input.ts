@@ -4,17 +4,14 @@ import { decodeInput } from '@/common/base/decode-text';
 import { AppError, messageOf } from '@/common/base/errors';
 
 /**
- * Reads a text file, or standard input for `-`.
+ * Reads a file, or standard input for `-`.
  * @throws {AppError} INVALID for an unreadable file, or a terminal, which would echo a secret
  */
-async function readInput(file: string): Promise<string> {
-  if (file !== '-') {
-    const bytes = await readFile(file).catch((error: unknown) => {
-      throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}.`);
-    });
-    return decodeInput(bytes, file);
-  }
-  return decodeInput(await readStandardInput(), 'The input');
+export function readBytes(file: string): Promise<Buffer> {
+  if (file === '-') return readStandardInput();
+  return readFile(file).catch((error: unknown) => {
+    throw new AppError('INVALID', `Cannot read ${file}: ${messageOf(error)}.`);
+  });
 }
 
 export function readStandardInput(): Promise<Buffer> {
@@ -23,9 +20,13 @@ export function readStandardInput(): Promise<Buffer> {
   return buffer(process.stdin);
 }
 
-/** Drops the byte order mark and the final blank lines that editors add. Other spaces are kept. */
 export async function readSecret(file = '-'): Promise<string> {
-  return (await readInput(file)).replace(/^\uFEFF|[\r\n]\s*$/g, '');
+  return secretText(await readBytes(file), file);
+}
+
+/** Drops the byte order mark and the final blank lines that editors add. Other spaces are kept. */
+export function secretText(bytes: Buffer, file: string): string {
+  return decodeInput(bytes, file === '-' ? 'The input' : file).replace(/^\uFEFF|[\r\n]\s*$/g, '');
 }
 
 /** A stored secret cannot be read back, so a stray space would be hard to find. */

@@ -13,13 +13,15 @@ export interface PackNode extends ScopedNode {
   readonly zone: string;
   /** Whether its agent supports stored secrets and values for groups and nodes. */
   readonly isSupported: boolean;
+  readonly writesBinarySecrets: boolean;
 }
 
 /** One node, or by default all active nodes. */
 export async function findPackNodes(sql: Sql, nodeId?: string): Promise<readonly PackNode[]> {
   const { rows } = await sql.query<PackNode>(
     `SELECT id, name, ${ZONE_OF_NODE} AS zone, "memberOf" AS groups,
-       (capabilities ? 'node-parameters') IS TRUE AS "isSupported"
+       (capabilities ? 'node-parameters') IS TRUE AS "isSupported",
+       (capabilities ? 'declared-rules') IS TRUE AS "writesBinarySecrets"
      FROM "Node" WHERE ${nodeId === undefined ? 'admission::text' : 'id'} = $1 AND ${HAS_AGENT}
      ORDER BY name`,
     [nodeId ?? 'active'],
@@ -38,6 +40,7 @@ export async function nodeOfScope(sql: Sql, scope: string): Promise<PackNode> {
       id: '',
       name: '',
       isSupported: true,
+      writesBinarySecrets: true,
       zone: kind === 'zone' ? name : '',
       groups: kind === 'group' ? [name] : [],
     };

@@ -3,6 +3,9 @@ import { PACK_NAME_FORM } from '@/common/base/pack';
 import { PARAMETER_NAME_FORM, SECRET_LENGTH_MAX } from '@/common/base/parameter';
 import { parameterScope } from './parameter-scope';
 
+/** Precedes the Base64 text of a stored binary secret. It is a noncharacter, so no text has it. */
+export const BINARY_MARK = '\ufdd0';
+
 export const packSecretKey = z.strictObject({
   pack: z.string().regex(PACK_NAME_FORM, 'expected a pack name'),
   name: z.string().regex(PARAMETER_NAME_FORM, 'expected a parameter name'),
@@ -14,6 +17,8 @@ export type PackSecretKey = z.infer<typeof packSecretKey>;
 export const packSecret = packSecretKey.extend({
   /** Empty for nodes that must not use the secret of a wider scope. */
   value: z.string().max(SECRET_LENGTH_MAX, `a secret can have ${SECRET_LENGTH_MAX} characters`),
+  /** With `base64`, the value encodes bytes, which rules write to files unchanged. */
+  encoding: z.literal('base64').optional(),
 });
 
 export type PackSecret = z.infer<typeof packSecret>;

@@ -5,7 +5,7 @@ import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
 import type { LocationOptions } from '../cli-locations';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
 import { flag, parameterScopeOption, SERVER_OPTIONS, text } from '../options';
-import { readSecret, secretWarnings } from '../read-input';
+import { readPackSecret } from '../pack-secret-input';
 
 const OPTIONS = { ...SERVER_OPTIONS, scope: parameterScopeOption };
 const ARGUMENTS = {
@@ -21,18 +21,21 @@ export const SECRET_COMMANDS = [
     options: {
       ...OPTIONS,
       file: text('file', 'File that contains the value. Default: standard input.').optional(),
+      binary: flag(
+        'Store the bytes unchanged, including a final newline, for a rule that writes them to a file.',
+      ),
       allowEmpty: flag(
         "Accept an empty value, for nodes that must not use a wider scope's secret.",
       ),
     },
     arguments: ARGUMENTS,
     async run({ options, arguments: { pack, name }, client, out }) {
-      const { scope, file, allowEmpty } = options;
-      const value = await readSecret(file);
-      if (value === '' && !allowEmpty)
+      const { scope, file = '-', binary, allowEmpty } = options;
+      const { secret, notes } = await readPackSecret(file, binary);
+      if (secret.value === '' && !allowEmpty)
         throw new AppError('INVALID', 'The value is empty. To store it anyway, add --allow-empty.');
       const { packs } = client(options).api;
-      const saved = await packs.setSecret.mutate({ pack, name, scope, value });
+      const saved = await packs.setSecret.mutate({ pack, name, scope, ...secret });
       if (options.json) return out.json(saved);
       out.line(
         `Stored ${pack}.${name} for ${scopeLabel(scope)}. Destination: ${saved.destinations.join('; ')}`,
@@ -41,8 +44,7 @@ export const SECRET_COMMANDS = [
       const own = rows.find((row) => row.scope === saved.scope);
       if (own?.nodes.length === 0 && own.withheld.length === 0)
         out.line('No node needs it yet. Each receives it when a rule or collector there asks.');
-      for (const warning of [...secretWarnings(value), ...rows.flatMap(warningsOf)])
-        out.line(warning);
+      for (const warning of [...notes, ...rows.flatMap(warningsOf)]) out.line(warning);
     },
   }),
   defineCommand({

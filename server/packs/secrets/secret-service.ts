@@ -3,10 +3,11 @@ import { AppError } from '@/common/base/errors';
 import { type ParameterDefinition, parameterMismatch } from '@/common/base/parameter';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
-import type {
-  PackSecret,
-  PackSecretKey,
-  PackSecretRow,
+import {
+  BINARY_MARK,
+  type PackSecret,
+  type PackSecretKey,
+  type PackSecretRow,
 } from '@/common/packs/parameters/pack-secret';
 import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
 import {
@@ -110,9 +111,10 @@ export function createPackSecretService(deps: PackSecretDeps): PackSecretService
 export async function saveSecret(
   sql: Sql,
   { clock, secrets, audit }: Pick<PackSecretDeps, 'clock' | 'secrets' | 'audit'>,
-  { pack, name, scope: typed, value }: PackSecret,
+  { pack, name, scope: typed, ...given }: PackSecret,
   by: Actor,
 ): Promise<SavedSecret> {
+  const value = storedValue(`${pack}.${name}`, given);
   await lockRevisions(sql);
   if (typed.startsWith('zone:')) await checkZone(sql, typed);
   const node = await nodeOfScope(sql, typed);
@@ -124,6 +126,10 @@ export async function saveSecret(
     const values = layers.valuesOn(node);
     const definition = secretDefinition(layers, pack, name);
     const files = secretFilesOf(name, await findRuleTexts(sql, pack, zone), values);
+    if (given.encoding !== undefined && files.length === 0) {
+      const message = `${pack}.${name}: a binary secret can only be written to a file, and no deployed rule or generator writes this one. Deploy the rule first, or store text.`;
+      throw new AppError('INVALID', message);
+    }
     validateValue(`${pack}.${name}`, { multiline: files.length > 0, ...definition }, value);
     bound.push(destinationOf(name, layers.definitions, values, files));
   }
@@ -141,6 +147,15 @@ export async function saveSecret(
   const after = { scope, destinations: [...new Set(bound.map(destinationText))] };
   await audit.record(sql, { by, action: 'packs.set-secret', ...auditTarget(pack, name), after });
   return after;
+}
+
+function storedValue(
+  label: string,
+  { value, encoding }: Pick<PackSecret, 'value' | 'encoding'>,
+): string {
+  if (encoding === undefined || value === '') return value;
+  if (Buffer.from(value, 'base64').toString('base64') === value) return BINARY_MARK + value;
+  throw new AppError('INVALID', `${label}: expected Base64 with padding, on one line.`);
 }
 
 /** A secret that rules write changes hosts, like the rules' other parameters. */

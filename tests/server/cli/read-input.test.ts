@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { afterEach, expect, test, vi } from 'vitest';
 import { MONITOR_COMMANDS } from '@/server/cli/commands/monitors';
@@ -53,3 +54,25 @@ test('only a space at the edge of a secret causes a warning', () => {
   const values = ['a ', ' a', 'A=1\t\r\nB=2', 'a b', 'A=1\r\n\r\nB=2'];
   expect(values.map((value) => secretWarnings(value).length)).toEqual([1, 1, 1, 0, 0]);
 });
+
+test('random keys are stored byte for byte, or almost never as text with a warning', async () => {
+  const keys = Array.from({ length: 300 }, (_, seed) =>
+    createHash('sha256').update(String(seed)).digest().subarray(0, 16),
+  );
+  const altered = [];
+  for (const key of keys) {
+    const stored = await sent('packs secrets set', key, {}).catch(() => undefined);
+    if (stored?.encoding === 'base64') expect(stored.value).toBe(key.toString('base64'));
+    else if (stored !== undefined) altered.push(key);
+  }
+  // These are also valid Western text.
+  expect(altered.length / keys.length).toBeLessThan(0.01);
+});
+
+test.each(['pässwörd', 'äöü1', '50 € für’s Café', '±x'])(
+  '%s in Windows-1252 is text',
+  async (text) => {
+    const bytes = Buffer.from(text.replace('€', '\x80').replace('’', '\x92'), 'latin1');
+    expect(await sent('packs secrets set', bytes, {})).toEqual({ value: text });
+  },
+);
