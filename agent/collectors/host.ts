@@ -58,6 +58,8 @@ export interface Host {
   sizeBytes(path: string): number | undefined;
   /** Type and permission bits; `undefined` if the file is missing. */
   mode?(path: string): number | undefined;
+  /** The owner and mode, after following links; `undefined` if missing. Absent on recorded hosts. */
+  permissions?(path: string): FilePermissions | undefined;
   /** The paths of the setuid-root programs directly in a directory. Absent on recorded hosts. */
   setuidRootFiles?(directory: string): string[];
 
@@ -87,6 +89,13 @@ export interface Host {
 export interface RunLimits extends Pick<PluginCall, 'timeoutMs' | 'signal' | 'outputBytesMax'> {
   /** Runs outside the service's sandbox. Only for read-only commands that no parameter can alter. */
   readonly isPrivileged?: boolean;
+}
+
+export interface FilePermissions {
+  readonly uid: number;
+  readonly gid: number;
+  /** Type and permission bits. */
+  readonly mode: number;
 }
 
 export interface FileSystemSpace {

@@ -75,6 +75,11 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
     modifiedMs: (path) => orElse(undefined, () => statSync(path).mtimeMs),
     changedMs: (path) => orElse(undefined, () => statSync(path).ctimeMs),
     mode: (path) => orElse(undefined, () => statSync(path).mode),
+    permissions: (path) =>
+      orElse(undefined, () => {
+        const { uid, gid, mode } = statSync(path);
+        return { uid, gid, mode };
+      }),
     setuidRootFiles: (directory) => orElse([], () => setuidRootFiles(directory)),
     sizeBytes: (path) => orElse(undefined, () => statSync(path).size),
     space: (path) => spaces.read(path),

@@ -69,6 +69,7 @@ export function createReporter(deps: CreateReporterDeps): Reporter {
       'account-summary': () => ({
         count: inventory?.accounts.length ?? null,
         gaps: [...(inventory?.gaps ?? [])],
+        causes: [...(inventory?.causes ?? [])],
       }),
       groups: () => ({ memberships: [...detection.memberships()] }),
       membership: () => membershipDocument(membership()),

@@ -8,9 +8,14 @@ export const ACCOUNT_LIMITS = {
   keys: 200,
   sudo: 50,
   groups: 100,
+  cause: 240,
+  causes: 20,
 } as const;
 
-/** Why a host's accounts may not show everyone who can log in. */
+/**
+ * Why a host's accounts may not show everyone who can log in. Older servers and clients know only
+ * these codes, so `unreadable` also stands for a setting that was not understood.
+ */
 export const ACCESS_GAPS = [
   'directory',
   'sudo-directory',
@@ -34,8 +39,10 @@ const accountKey = z.strictObject({
   fingerprint: keyFingerprint,
   type: machineText(64, 1),
   comment: machineText(80),
-  /** It has a forced command, or a limit on its source or time, or it only signs certificates. */
+  /** It has an option that may limit logins, such as `command`, `from` or `cert-authority`. */
   isRestricted: z.boolean(),
+  /** Whether it certainly opens a shell. Absent from agents before protocol 15. */
+  isUsable: z.boolean().optional(),
 });
 export type AccountKey = z.infer<typeof accountKey>;
 
@@ -49,6 +56,12 @@ export type SudoRight = z.infer<typeof sudoRight>;
 
 const verdict = z.enum(['yes', 'no', 'unknown']);
 export type Verdict = z.infer<typeof verdict>;
+
+/** What was not understood, after its file and line if it has one. */
+const cause = machineText(ACCOUNT_LIMITS.cause, 1);
+
+const gapCause = z.strictObject({ gap: z.enum(ACCESS_GAPS), text: cause });
+export type GapCause = z.infer<typeof gapCause>;
 
 /** A local account that has a login shell, a password, a key or sudo rights. */
 export const hostAccount = z.strictObject({
@@ -69,6 +82,11 @@ export const hostAccount = z.strictObject({
   admin: verdict,
   /** What is unknown about this account. */
   gaps: z.array(z.enum(ACCESS_GAPS)),
+  /** Why each unknown verdict is unknown. */
+  causes: z
+    .strictObject({ keyLogin: cause, passwordLogin: cause, admin: cause })
+    .partial()
+    .optional(),
 });
 export type HostAccount = z.infer<typeof hostAccount>;
 
@@ -77,9 +95,12 @@ export const accountSummary = z.strictObject({
   count: z.number().int().min(0).nullable(),
   /** Includes those of the accounts. */
   gaps: z.array(z.enum(ACCESS_GAPS)),
+  /** Absent from agents before protocol 15, which ask neither sshd nor sudo. */
+  causes: z.array(gapCause).max(ACCOUNT_LIMITS.causes).optional(),
 });
 
 export interface AccountInventory {
   readonly accounts: readonly HostAccount[];
   readonly gaps: readonly AccessGap[];
+  readonly causes: readonly GapCause[];
 }

@@ -97,7 +97,7 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
   }
   if (protocol >= SERVICE_PROBES_PROTOCOL) return document;
-  const unprobed = withoutFields(document, { role: ['probes'] });
+  const unprobed = withoutFields(withoutKeyUsability(document), PROTOCOL_15_FIELDS);
   if (protocol >= SERVICES_PROTOCOL) return unprobed;
   const older = withoutFields(withoutRuleModes(unprobed), SERVICE_FIELDS);
   return protocol >= AUTOMATION_PROTOCOL ? older : withoutAutomationFields(protocol, older);
@@ -128,6 +128,19 @@ function withoutRuleModes(document: NodeDocument): NodeDocument {
   const rules = content.rules.map(({ mode: _mode, ...rule }) => rule);
   return { ...document, json: JSON.stringify({ ...content, rules }) };
 }
+
+function withoutKeyUsability(document: NodeDocument): NodeDocument {
+  const content = document.kind === 'account' ? readDocument('account', document.json) : undefined;
+  if (content === undefined) return document;
+  const keys = content.keys.map(({ isUsable: _isUsable, ...key }) => key);
+  return { ...document, json: JSON.stringify({ ...content, keys }) };
+}
+
+const PROTOCOL_15_FIELDS: Partial<Record<DocumentKind, readonly string[]>> = {
+  role: ['probes'],
+  account: ['causes'],
+  'account-summary': ['causes'],
+};
 
 const SERVICE_FIELDS: Partial<Record<DocumentKind, readonly string[]>> = {
   check: ['traits'],

@@ -1,8 +1,10 @@
-import type { RemovalNode } from '@/common/compliance/access/access-removal';
+import { grouped } from '@/common/base/grouped';
+import type { RemovalNode, Removed } from '@/common/compliance/access/access-removal';
 import type { AccessNode, FleetAccess } from '@/common/compliance/access/fleet-access';
 import { ruleNote } from '@/common/compliance/compliance';
 import { RESULTS_VALID_MS, RULE_STATUSES } from '@/common/compliance/compliance-view';
 import type { ReportedRule } from '@/common/compliance/reported-rules';
+import type { GapCause, HostAccount } from '@/common/fleet/host-account';
 import { ALL_KEYS, readDocument } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
 import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
@@ -11,6 +13,11 @@ import { timesOf } from './score-store';
 
 /** A quarantined host still has its accounts, and confirms no removal. */
 const IN_FLEET = `admission IN ('active', 'quarantined') AND ${HAS_AGENT}`;
+
+const OLD_AGENT: GapCause = {
+  gap: 'unreadable',
+  text: 'this agent version does not ask sshd and sudo; upgrade it',
+};
 
 /** The last reported accounts of all nodes. Only admins may see them. */
 export async function findFleetAccess(sql: Sql, nowMs: number): Promise<FleetAccess> {
@@ -27,7 +34,7 @@ export async function findFleetAccess(sql: Sql, nowMs: number): Promise<FleetAcc
   return { accounts, nodes: await findAccessNodes(sql, nowMs) };
 }
 
-interface StoredNode extends Omit<AccessNode, 'gaps'> {
+interface StoredNode extends Omit<AccessNode, 'gaps' | 'causes'> {
   /** Null unless the collector works. */
   readonly summary: string | null;
   readonly count: number;
@@ -47,8 +54,31 @@ export async function findAccessNodes(sql: Sql, nowMs: number): Promise<AccessNo
   );
   return rows.map(({ summary, count, ...node }) => {
     const read = readDocument('account-summary', summary ?? '');
-    return { ...node, gaps: read?.count === count ? read.gaps : ['not-reported'] };
+    if (read?.count !== count) return { ...node, gaps: ['not-reported'], causes: [] };
+    if (read.causes !== undefined) return { ...node, gaps: read.gaps, causes: read.causes };
+    return { ...node, gaps: [...new Set([...read.gaps, OLD_AGENT.gap])], causes: [OLD_AGENT] };
   });
+}
+
+/** By node ID, the accounts that have one of these names or keys. */
+export async function findRemovedAccounts(
+  sql: Sql,
+  { accounts, fingerprints }: Removed,
+): Promise<ReadonlyMap<string, readonly HostAccount[]>> {
+  const { rows } = await sql.query<{ nodeId: string; json: string }>(
+    `SELECT "nodeId", json::text AS json FROM "NodeDocument"
+     WHERE kind = 'account' AND key <> '${ALL_KEYS}' AND (key = ANY($1::text[]) OR EXISTS (
+       SELECT FROM unnest($2::text[]) fingerprint
+       WHERE json -> 'keys' @> jsonb_build_array(jsonb_build_object('fingerprint', fingerprint))))
+     ORDER BY key`,
+    [accounts, fingerprints],
+  );
+  return new Map(
+    Array.from(
+      grouped(rows, ({ nodeId }) => nodeId),
+      ([nodeId, own]) => [nodeId, own.flatMap(({ json }) => readDocument('account', json) ?? [])],
+    ),
+  );
 }
 
 export type RemovalResult = Pick<RemovalNode, 'status' | 'evidence'>;

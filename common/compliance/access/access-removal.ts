@@ -2,13 +2,15 @@ import { z } from 'zod';
 import { grouped } from '@/common/base/grouped';
 import { type HostAccount, keyFingerprint } from '@/common/fleet/host-account';
 import type { RuleStatusName } from '../compliance-view';
-import type { AccessNode, FleetAccess } from './fleet-access';
+import { type AccessNode, type FleetAccess, gapTexts } from './fleet-access';
 
 /** The pack that holds one rule file for each removed account and key. */
 export const REMOVAL_PACK = 'offboarding';
 
 /** The default of UID_MIN in login.defs(5). */
 const FIRST_USER_UID = 1_000;
+
+const KEY_GAPS = ['keys-command', 'certificates', 'network-home'];
 
 const accountName = z
   .string()
@@ -56,6 +58,8 @@ export interface RemovalNode extends NamedNode {
   readonly evidence: string;
   /** Whether the node may have other sources of access than the local files that the rule changes. */
   readonly hasOtherSources: boolean;
+  /** Those sources, with the files and lines that were not understood. */
+  readonly otherSources: readonly string[];
 }
 
 export function isConfirmed({ status }: Pick<RemovalNode, 'status'>): boolean {
@@ -86,7 +90,9 @@ export function removalImpact(
     byNode.get(id)?.some(({ account }) => test(account)) === true;
   const named = (found: readonly AccessNode[]) => found.map(({ id, name }) => ({ id, name }));
   const losesAdmin = (account: HostAccount): boolean =>
-    account.admin !== 'no' && !account.isExpired && isTouched(account, removed);
+    account.admin !== 'no' &&
+    !(account.isExpired && !mayLogIn(account)) &&
+    isTouched(account, removed);
   return {
     affected: named(nodes.filter((node) => has(node, (each) => isTouched(each, removed)))),
     lockedOut: named(
@@ -101,6 +107,36 @@ export function removalImpact(
   };
 }
 
+/**
+ * Why a node may still grant access after its rule has confirmed a removal.
+ * @param accounts the node's accounts; those that the removal does not concern may be omitted
+ */
+export function otherSourcesOf(
+  { gaps, causes }: AccessNode,
+  accounts: readonly HostAccount[],
+  removed: Removed,
+): string[] {
+  const isOfKeys = removed.fingerprints.length > 0;
+  // The rule reads the keys of unlisted accounts too, and a locked account is denied any key.
+  const irrelevant = ['sudo-directory', ...(isOfKeys ? ['too-many'] : KEY_GAPS)];
+  const remaining = accounts.flatMap((account) => {
+    const { name, keys, causes: why } = account;
+    if (keys.some(({ fingerprint }) => removed.fingerprints.includes(fingerprint)))
+      return `The last inventory still lists the key for ${name}.`;
+    if (!removed.accounts.includes(name) || !mayLogIn(account)) return [];
+    const cause = why?.keyLogin ?? why?.passwordLogin;
+    return `In the last inventory, ${name} may still log in${cause ? ` (${cause})` : ''}.`;
+  });
+  return [
+    ...gapTexts({ gaps: gaps.filter((gap) => !irrelevant.includes(gap)), causes }),
+    ...remaining,
+  ];
+}
+
+function mayLogIn({ keyLogin, passwordLogin }: HostAccount): boolean {
+  return keyLogin !== 'no' || passwordLogin !== 'no';
+}
+
 function isTouched({ name, keys }: HostAccount, { accounts, fingerprints }: Removed): boolean {
   return accounts.includes(name) || keys.some((key) => fingerprints.includes(key.fingerprint));
 }
@@ -108,7 +144,8 @@ function isTouched({ name, keys }: HostAccount, { accounts, fingerprints }: Remo
 function staysAdmin(account: HostAccount, { accounts, fingerprints }: Removed): boolean {
   if (account.admin !== 'yes' || accounts.includes(account.name)) return false;
   const keepsKey = account.keys.some(
-    ({ fingerprint, isRestricted }) => !isRestricted && !fingerprints.includes(fingerprint),
+    ({ fingerprint, isRestricted, isUsable = !isRestricted }) =>
+      isUsable && !fingerprints.includes(fingerprint),
   );
   return account.passwordLogin === 'yes' || (account.keyLogin === 'yes' && keepsKey);
 }

@@ -1,67 +1,182 @@
 import { clipped } from '@/common/base/text';
-import type { SudoRight, Verdict } from '@/common/fleet/host-account';
-import { Accounts } from '../privileges/accounts';
-import { granteesOf, mayApply } from '../privileges/sudo-grants';
-import { sudoersLines } from '../privileges/sudoers-lines';
-import { type SudoCommand, sudoRules } from '../privileges/sudoers-rules';
-import type { TrackedFiles } from '../privileges/tracked-files';
+import type { GapCause, SudoRight } from '@/common/fleet/host-account';
+import { type SudoersLine, sudoersLines } from '../privileges/sudoers-lines';
+import { sudoRules } from '../privileges/sudoers-rules';
+import type { AccessSources } from './access-sources';
+import { allOf, anyOf, certain, type Finding, not, type Unknown, unknown } from './finding';
 import type { LocalUser } from './local-users';
+import { askSudo } from './sudo-answers';
+import type { ListedCommand, SudoListing } from './sudo-listing';
+import { doubtfulDefaults, isLocalHostList, policyDoubt, sourceOf } from './sudoers-doubts';
 
 export interface UserSudo {
   readonly sudo: readonly SudoRight[];
-  readonly admin: Verdict;
+  readonly admin: Finding;
 }
 
-/** Settings with which a rule may need another user's password, or may not apply at this time. */
-const CONDITIONAL = /^Defaults.*[\s,](?:root|target|runas)pw\b|\bNOT(?:BEFORE|AFTER)\s*=/;
+export interface SudoRights {
+  of(user: LocalUser): UserSudo;
+  readonly gaps: readonly GapCause[];
+  /** Whether sudo has yet to be asked about some accounts. */
+  readonly isPartial: boolean;
+}
 
-/** Reads sudoers once, and returns what `sudo -l -U` lists for a user. */
-export function readSudoRights(
-  files: TrackedFiles,
-  hostname: string,
-): (user: LocalUser) => UserSudo {
-  const accounts = new Accounts(files);
-  const lines = sudoersLines(files, hostname);
-  const isConditional = lines.some(({ text }) => CONDITIONAL.test(text));
-  const rules = sudoRules(lines)
-    .filter(({ hosts }) => mayApply(hosts, hostname))
-    .map(({ users, hosts, commands }) => ({
-      commands,
-      grantees: granteesOf(users, accounts),
-      excluded: granteesOf(
-        users.filter((each) => each.startsWith('!')).map((each) => each.slice(1)),
-        accounts,
-      ),
-      // Addresses, patterns and netgroups are not resolved.
-      isCertain: !isConditional && hosts.every((host) => /^!?(?![\d.]+$)[\w.-]+$/.test(host)),
-    }));
-  return ({ name, uid, password }) => {
-    if (uid === 0) return { sudo: [], admin: 'yes' };
-    const own = rules
-      .filter(
-        ({ grantees, excluded }) =>
-          grantees.has(name) || (grantees.has('ALL') && !excluded.has(name)),
-      )
-      .flatMap(({ commands, isCertain }) => commands.map((each) => ({ ...each, isCertain })));
-    const last = own.findLast(({ command, runAs }) => /^!?ALL$/.test(command) && isAsRoot(runAs));
-    const sudo = own.map(rightOf);
-    if (last?.command !== 'ALL') return { sudo, admin: 'no' };
-    // With a locked password, sudo may still work through PAM or `!authenticate`.
-    const isUsable = last.isCertain && (!last.needsPassword || password === 'set');
-    return { sudo, admin: isUsable ? 'yes' : 'unknown' };
+const PROGRAMS = ['/usr/local/bin/sudo', '/usr/bin/sudo', '/bin/sudo', '/usr/bin/sudo-rs'];
+const SETUID = 0o4000;
+/** Entry options that do not limit a command. */
+const HARMLESS_OPTION =
+  /^(?:!?(?:authenticate|setenv|log_input|log_output|mail_all_cmnds|sudoedit_follow)|!noexec|!intercept)$/;
+
+const ROOT: UserSudo = { sudo: [], admin: 'yes' };
+
+/** What `sudo -l -U` lists for each account, and whether that makes it an administrator. */
+export async function readSudoRights(sources: AccessSources): Promise<SudoRights> {
+  const { host, files, services, signal } = sources;
+  const program = PROGRAMS.find((path) => files.permissions(path) !== undefined);
+  if (program === undefined)
+    return {
+      of: ({ uid }) => (uid === 0 ? ROOT : { sudo: [], admin: 'no' }),
+      gaps: [],
+      isPartial: false,
+    };
+  const lines = sudoersLines(files, host.hostname);
+  const users = sources.users.filter(({ uid }) => uid !== 0);
+  const { answerOf, isPartial } = await askSudo(host, files, { program, lines, users, signal });
+  const doubt = policyDoubt(files, lines, services) ?? hostDoubt(lines, host.hostname);
+  const adminOf = adminJudge(sources, lines, program);
+  const failure = users.map(answerOf).find((answer) => 'cause' in answer);
+  return {
+    isPartial,
+    gaps: [
+      ...(doubt ? [{ gap: 'sudo-directory', text: doubt.cause } as const] : []),
+      ...(failure ? [{ gap: 'sudo-directory', text: failure.cause } as const] : []),
+    ],
+    of(user) {
+      if (user.uid === 0) return ROOT;
+      const answer = answerOf(user);
+      if ('cause' in answer) return { sudo: [], admin: answer };
+      const sudo = answer.commands.map((listed) => {
+        const users = listed.users.map((name) => (name === answer.asked ? user.name : name));
+        return rightOf({ ...listed, users }, answer);
+      });
+      return { sudo, admin: doubt ?? services.accounts ?? user.doubt ?? adminOf(user, answer) };
+    },
   };
 }
 
-function isAsRoot(runAs: readonly string[]): boolean {
-  return runAs.findLast((target) => /^!?(?:ALL|root|#0)$/.test(target))?.startsWith('!') === false;
+/** sudo is asked without a network, so it may miss a rule for this host's address or DNS name. */
+function hostDoubt(lines: readonly SudoersLine[], hostname: string): Unknown | undefined {
+  const bound = (text: string): string[] => /^Defaults@(\S+)/.exec(text)?.[1]?.split(',') ?? [];
+  const line =
+    sudoRules(lines).find(({ hosts }) => !isLocalHostList(hosts, hostname)) ??
+    lines.find(({ text }) => !isLocalHostList(bound(text), hostname));
+  return line && unknown(sourceOf(line), 'hosts given by address or domain are not evaluated');
 }
 
-function rightOf({ command, runAs, needsPassword }: SudoCommand): SudoRight {
-  const [program = '', ...rest] = command.replace(/^(!?)(?:sha\d+:\S+ )+/, '$1').split(' ');
-  const users = runAs.filter((target) => !target.startsWith(':'));
+function adminJudge(
+  { files, users, pam }: AccessSources,
+  lines: readonly SudoersLine[],
+  program: string,
+): (user: LocalUser, listing: SudoListing) => Finding {
+  const roots = users.filter(({ uid }) => uid === 0);
+  const doubtful = doubtfulDefaults(lines);
+  const { mode = 0, uid } = files.permissions(program) ?? {};
+  const canStart =
+    uid === 0 && mode & SETUID && mode & 0o001 ? 'yes' : unknown(program, 'unusual owner or mode');
+  const notEvaluated = (word: string): Unknown => {
+    const line = lines.find(({ text }) => text.toLowerCase().includes(word.toLowerCase()));
+    return unknown(line ? sourceOf(line) : 'sudo -l', `${word} is not evaluated`);
+  };
+
+  function decide(user: LocalUser, listing: SudoListing, root: LocalUser): Finding {
+    const asRoot = listing.commands
+      .map((listed) => ({ ...listed, applies: isTarget(listed.users, root, notEvaluated) }))
+      .filter(({ applies }) => applies !== 'no');
+    const at = asRoot.findLastIndex(({ command }) => /^!?ALL$/.test(command));
+    const last = asRoot[at];
+    const isAllowed = last?.command === 'ALL';
+    // A later pattern may allow or deny everything, or make it need a password.
+    const changes = (listed: ListedCommand): boolean =>
+      listed.command.startsWith('!') === isAllowed ||
+      (isAllowed && listed.options.join() !== last.options.join());
+    const pattern = asRoot
+      .slice(at + 1)
+      .find((listed) => changes(listed) && /[*?[^]|\/$/.test(programOf(listed.command)));
+    if (pattern !== undefined) return notEvaluated(programOf(pattern.command).replace(/^!/, ''));
+    if (last === undefined) return 'no';
+    const limit = last.options.find((option) => !HARMLESS_OPTION.test(option));
+    if (limit !== undefined) return notEvaluated(limit);
+    if (last.applies !== 'yes') return last.applies;
+    return isAllowed ? usability(user, listing, last) : 'no';
+  }
+
+  /** The right exists, so an obstacle such as a locked password makes it unknown, never absent. */
+  function usability(user: LocalUser, listing: SudoListing, listed: ListedCommand): Finding {
+    const applying = `${listing.defaults} ${listing.boundDefaults}`;
+    const isFree = !needsPassword(listed, listing);
+    const setting = doubtful.find(
+      ({ name }) => listing.defaults.length === 0 || applying.includes(name),
+    );
+    const admitted = allOf([
+      canStart,
+      isFree ? 'yes' : pam.admits(user, 'sudo', 'auth'),
+      pam.admits(user, 'sudo', 'account'),
+      pam.admits(user, 'sudo', 'session'),
+    ]);
+    if (admitted !== 'no') return setting ?? admitted;
+    return unknown(
+      '/etc/pam.d/sudo',
+      'sudoers allows it, but the password is locked or PAM denies the account',
+    );
+  }
+
+  return (user, listing) => anyOf(roots.map((root) => decide(user, listing, root)));
+}
+
+/** Whether a run-as list includes an account. The last match decides. */
+function isTarget(
+  list: readonly string[],
+  { name, uid, groups, gids }: LocalUser,
+  notEvaluated: (word: string) => Unknown,
+): Finding {
+  const names = [
+    'ALL',
+    name,
+    `#${uid}`,
+    ...groups.map((each) => `%${each}`),
+    ...gids.map((gid) => `%#${gid}`),
+  ];
+  for (const entry of list.toReversed()) {
+    const target = entry.replace(/^!/, '');
+    const isMatch = certain(names.includes(target));
+    if (isMatch === 'yes') return entry === target ? isMatch : not(isMatch);
+    const isPlain = /^%?(?:[\w.-]+|#[1-9]\d*)$/.test(target);
+    if (!isPlain || names.includes(target.toLowerCase())) return notEvaluated(target);
+  }
+  return 'no';
+}
+
+function needsPassword({ options }: ListedCommand, { defaults }: SudoListing): boolean {
+  return (
+    [...defaults, ...options].findLast((each) => /^!?authenticate$/.test(each)) !== '!authenticate'
+  );
+}
+
+function wordsOf(command: string): string[] {
+  return command.replace(/^(!?)(?:sha\d+:\S+ )+/, '$1').split(' ');
+}
+
+function programOf(command: string): string {
+  return wordsOf(command)[0] ?? '';
+}
+
+function rightOf(listed: ListedCommand, listing: SudoListing): SudoRight {
+  const [program = '', ...rest] = wordsOf(listed.command);
+  const targets =
+    listed.users.length > 0 ? listed.users : listed.groups.map((group) => `:${group}`);
   return {
     command: clipped(`${program}${rest.length > 0 ? ' …' : ''}`, 120) || '…',
-    runAs: clipped((users.length > 0 ? users : runAs).join(', '), 60),
-    needsPassword,
+    runAs: clipped(targets.join(', '), 60),
+    needsPassword: needsPassword(listed, listing),
   };
 }

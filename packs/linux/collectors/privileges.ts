@@ -41,11 +41,11 @@ export default defineCollector({
       'The item grants, and below it each change that added grants: name, text.',
     ),
   },
-  async collect({ host, memory, agent }) {
+  async collect({ host, memory, agent, signal }) {
     if (host.platform !== 'linux' || !host.exists('/etc/passwd'))
       return notEligible('/etc/passwd not found');
     if (host.user.uid !== 0) return notEligible('only root can read sudoers');
-    agent.reportAccounts(await accountInventory(host));
+    agent.reportAccounts(await accountInventory(host, signal));
     const state = cache(host);
     if (!state.files?.isCurrent || host.nowMs() - state.readMs >= SETUID_INTERVAL_MS) {
       const files = new TrackedFiles(host);

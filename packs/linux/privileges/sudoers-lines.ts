@@ -4,6 +4,8 @@ import type { TrackedFiles } from './tracked-files';
 /** A line of sudoers(5) without its comment and continuations. */
 export interface SudoersLine {
   readonly path: string;
+  /** The number of its first line. */
+  readonly line: number;
   readonly text: string;
 }
 
@@ -12,6 +14,8 @@ const MAIN_FILES = ['/etc/sudoers', '/etc/sudoers-rs', '/usr/etc/sudoers'];
 const INCLUDE = /^[@#]include(dir)?[ \t]+(?:"((?:\\.|[^"\\])*)"|((?:\\.|\S)+))/;
 /** `#1000` is an ID. A backslash does not continue a comment. */
 const COMMENT_OR_KEPT = /^#include(?:dir)?[ \t]|"(?:\\.|[^"\\\n])*"|\\[ \t]*\n|\\.|#(?!-?\d).*/gm;
+/** Marks a continuation until the lines are counted. */
+const CONTINUED = '\0';
 
 /** The lines of the main files and of everything that they include, in order. */
 export function sudoersLines(files: TrackedFiles, hostname: string): SudoersLine[] {
@@ -28,22 +32,27 @@ export function sudoersLines(files: TrackedFiles, hostname: string): SudoersLine
   const read = (path: string): SudoersLine[] => {
     if (seen.has(path)) return [];
     seen.add(path);
-    return logicalLines(files.text(path)).flatMap((text) => {
+    return logicalLines(files.text(path)).flatMap(({ line, text }) => {
       const include = INCLUDE.exec(text);
-      return include === null ? { path, text } : included(path, include).flatMap(read);
+      return include === null ? { path, line, text } : included(path, include).flatMap(read);
     });
   };
   return MAIN_FILES.flatMap(read);
 }
 
-function logicalLines(text: string): string[] {
+function logicalLines(text: string): Omit<SudoersLine, 'path'>[] {
+  let next = 1;
   return text
     .replaceAll('\r\n', '\n')
     .replace(COMMENT_OR_KEPT, (part) => {
-      if (part.endsWith('\n')) return ' ';
+      if (part.endsWith('\n')) return CONTINUED;
       return /^#(?!include(?:dir)?[ \t]$)/.test(part) ? '' : part;
     })
     .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '');
+    .map((joined) => {
+      const [line, parts] = [next, joined.split(CONTINUED)];
+      next += parts.length;
+      return { line, text: parts.join(' ').trim() };
+    })
+    .filter((each) => each.text !== '');
 }

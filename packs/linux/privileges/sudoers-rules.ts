@@ -3,6 +3,7 @@ import type { SudoersLine } from './sudoers-lines';
 /** The commands that one line allows its users on some hosts. Negated entries start with `!`. */
 export interface SudoRule {
   readonly path: string;
+  readonly line: number;
   readonly users: readonly string[];
   readonly hosts: readonly string[];
   readonly commands: readonly SudoCommand[];
@@ -43,11 +44,12 @@ const COMMAND = new RegExp(
 /** The user specifications of sudoers(5), with their aliases expanded. */
 export function sudoRules(lines: readonly SudoersLine[]): SudoRule[] {
   const aliases = aliasesOf(lines);
-  return lines.flatMap(({ path, text }) => {
+  return lines.flatMap(({ path, line, text }) => {
     const [, users, privileges = ''] = RULE.exec(text) ?? [];
     if (users === undefined || ALIAS.test(text) || /^Defaults(?:[\s:@!>]|$)/.test(text)) return [];
     return [...privileges.matchAll(PRIVILEGE)].map(([, hosts = '', commands = '']) => ({
       path,
+      line,
       users: expanded(aliases, 'User', entriesOf(users)),
       hosts: expanded(aliases, 'Host', entriesOf(hosts)),
       commands: commandsOf(aliases, commands),

@@ -1,18 +1,22 @@
-import type { Host } from '@/agent/collectors/host';
+import { isDeepStrictEqual } from 'node:util';
+import type { FilePermissions, Host } from '@/agent/collectors/host';
 
 /** Reads files, and knows whether any of them has changed since. */
 export class TrackedFiles {
   readonly #host: Host;
   readonly #changedMs = new Map<string, number | undefined>();
+  readonly #permissions = new Map<string, FilePermissions | undefined>();
 
   constructor(host: Host) {
     this.#host = host;
   }
 
   get isCurrent(): boolean {
-    const { changedMs } = this.#host;
+    const { changedMs, permissions } = this.#host;
     return (
-      changedMs !== undefined && [...this.#changedMs].every(([at, ms]) => changedMs(at) === ms)
+      changedMs !== undefined &&
+      [...this.#changedMs].every(([at, ms]) => changedMs(at) === ms) &&
+      [...this.#permissions].every(([at, was]) => isDeepStrictEqual(permissions?.(at), was))
     );
   }
 
@@ -34,6 +38,12 @@ export class TrackedFiles {
       .list(directory)
       .map((name) => `${directory}/${name}`)
       .sort();
+  }
+
+  /** Tracks only the owner and mode, so that new files in a directory are no change. */
+  permissions(path: string): FilePermissions | undefined {
+    if (!this.#permissions.has(path)) this.#permissions.set(path, this.#host.permissions?.(path));
+    return this.#permissions.get(path);
   }
 
   track(path: string): void {

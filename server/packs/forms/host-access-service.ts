@@ -3,6 +3,7 @@ import { AppError } from '@/common/base/errors';
 import {
   type AccessRemoval,
   isConfirmed,
+  otherSourcesOf,
   type RemovalImpact,
   type RemovalStatus,
   removalImpact,
@@ -14,6 +15,7 @@ import {
   findAccessNodes,
   findFleetAccess,
   findRemovalResults,
+  findRemovedAccounts,
 } from '@/server/compliance/host-access-queries';
 import type { Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -156,22 +158,25 @@ async function draftRemoval(deps: HostAccessDeps, removal: AccessRemoval): Promi
 
 async function statusOf(
   { database, clock }: HostAccessDeps,
-  { rules, summary, accounts }: RemovalFile,
+  file: RemovalFile,
   nodes: readonly AccessNode[],
 ): Promise<RemovalStatus> {
+  const { rules, summary } = file;
   const results = await findRemovalResults(database, rules, clock.wallMs());
-  const sources =
-    accounts.length > 0 ? ['directory'] : ['directory', 'keys-command', 'certificates'];
+  const accounts = await findRemovedAccounts(database, file);
   return {
     rules,
     summary,
-    nodes: nodes.map(({ id, name, isReporting, gaps }) => ({
-      ...{
-        id,
-        name,
-        hasOtherSources: gaps.some((gap) => gap === 'not-reported' || sources.includes(gap)),
-      },
-      ...(results.get(id) ?? { status: isReporting ? 'pending' : 'no-report', evidence: '' }),
-    })),
+    nodes: nodes.map((node) => {
+      const { id, name, isReporting } = node;
+      const result = results.get(id) ?? {
+        status: isReporting ? 'pending' : 'no-report',
+        evidence: '',
+      };
+      // Until the rule has removed the access, the inventory is expected to show it.
+      const remaining = isConfirmed(result) ? (accounts.get(id) ?? []) : [];
+      const otherSources = otherSourcesOf(node, remaining, file);
+      return { id, name, hasOtherSources: otherSources.length > 0, otherSources, ...result };
+    }),
   };
 }

@@ -11,6 +11,7 @@ const clock = new FakeClock(Date.now());
 const enforcer: User = { ...admin, grants: ['enforce'] };
 const [KEY_A, KEY_B] = [`SHA256:${'a'.repeat(43)}`, `SHA256:${'b'.repeat(43)}`];
 const LOCK = { account: { name: 'ada', action: 'lock' }, reason: 'Left' } as const;
+const LDAP = { gap: 'directory', text: '/etc/nsswitch.conf:7: passwd also uses ldap' };
 let server: TestServer;
 
 function account(name: string, fingerprint: string, more: Partial<HostAccount> = {}): HostAccount {
@@ -22,8 +23,10 @@ function account(name: string, fingerprint: string, more: Partial<HostAccount> =
   };
 }
 
+const POSTGRES = account('postgres', KEY_B, { uid: 105, admin: 'no' });
+
 async function reportAccounts(nodeId: string, accounts: HostAccount[], summary: object = {}) {
-  const json = JSON.stringify({ count: accounts.length, gaps: [], ...summary });
+  const json = JSON.stringify({ count: accounts.length, gaps: [], causes: [], ...summary });
   await report(server, nodeId, [
     ...accounts.map(
       (one) => ({ kind: 'account', key: one.name, json: JSON.stringify(one) }) as const,
@@ -31,8 +34,9 @@ async function reportAccounts(nodeId: string, accounts: HostAccount[], summary: 
     { kind: 'account-summary', key: '', json },
   ]);
   const state = nodeId === 'broken' ? 'error' : 'ok';
-  await server.database.prisma.nodeCollector.create({
+  await server.database.prisma.nodeCollector.createMany({
     data: { nodeId, collector: 'privileges', status: {}, state, statusAt: new Date(0) },
+    skipDuplicates: true,
   });
 }
 
@@ -49,9 +53,9 @@ beforeAll(async () => {
   await server.database.prisma.node.updateMany({ data: { capabilities: ['ordered-rules'] } });
   const [ada, bob] = [account('ada', KEY_A), account('bob', KEY_B)];
   await reportAccounts('alone', [ada, { ...bob, admin: 'unknown' }]);
-  await reportAccounts('both', [ada, bob, account('postgres', KEY_B, { uid: 105, admin: 'no' })]);
+  await reportAccounts('both', [ada, bob, POSTGRES]);
   await reportAccounts('shared', [ada, account('root', KEY_A, { uid: 0 })]);
-  await reportAccounts('ldap', [], { gaps: ['directory'] });
+  await reportAccounts('ldap', [], { gaps: ['directory'], causes: [LDAP] });
   await reportAccounts('partial', [], { count: 3 });
   await reportAccounts('broken', []);
 });
@@ -114,11 +118,21 @@ test('only a reporting node whose rule passes has confirmed', async () => {
   for (const id of ['both', 'ldap', 'off'])
     await report(server, id, [rulesDocument(rules, { locked: 'compliant' })]);
   await report(server, 'alone', [rulesDocument(rules, { locked: 'drifted' })]);
+  expect((await hostAccess.removal({ rules })).nodes[1]).toMatchObject({
+    ...{ id: 'both', hasOtherSources: true },
+    otherSources: ['In the last inventory, ada may still log in.'],
+  });
+  const locked = account('ada', KEY_A, { isExpired: true, keyLogin: 'no' });
+  await reportAccounts('both', [locked, account('bob', KEY_B), POSTGRES]);
   const { nodes } = await hostAccess.removal({ rules });
   expect(Object.fromEntries(nodes.map((node) => [node.id, node]))).toMatchObject({
     alone: { status: 'drifted', evidence: 'mode: expected 644, found 666' },
     both: { status: 'compliant', hasOtherSources: false },
-    ldap: { status: 'compliant', hasOtherSources: true },
+    ldap: {
+      status: 'compliant',
+      hasOtherSources: true,
+      otherSources: [expect.stringContaining(LDAP.text)],
+    },
     off: { status: 'no-report' },
     shared: { status: 'pending' },
   });
@@ -159,6 +173,36 @@ test.each(['J.Doe', 'no', '0123', 'pc$'])(
     );
   },
 );
+
+test('a key that sshd refuses keeps no administrator', async () => {
+  const [usable] = account('eve', KEY_A).keys;
+  const keys = [
+    { ...usable, isUsable: true },
+    { ...usable, fingerprint: KEY_B, isUsable: false },
+  ];
+  await reportAccounts('broken', [{ ...account('eve', KEY_A), keys } as HostAccount]);
+  expect(await lockedOut({ fingerprints: [KEY_A] })).toContain('broken');
+});
+
+test('a revocation is fully confirmed only by a current inventory without the key', async () => {
+  const { hostAccess } = server.as(enforcer);
+  const acceptLockout = ['alone', 'both', 'broken', 'shared'];
+  const [rules = ''] = (
+    await hostAccess.remove({ fingerprints: [KEY_A], reason: 'Lost', acceptLockout })
+  ).rules;
+  await reportAccounts('partial', [], { causes: undefined });
+  await reportAccounts('ldap', [], { gaps: ['sudo-directory'] });
+  for (const id of ['shared', 'partial', 'ldap'])
+    await report(server, id, [rulesDocument(rules, { revoked: 'compliant' })]);
+  const { nodes } = await hostAccess.removal({ rules });
+  expect(Object.fromEntries(nodes.map(({ id, otherSources }) => [id, otherSources]))).toMatchObject(
+    {
+      shared: ['ada', 'root'].map((name) => `The last inventory still lists the key for ${name}.`),
+      partial: [expect.stringContaining('does not ask sshd and sudo')],
+      ldap: [],
+    },
+  );
+});
 
 test('an agent that would reject the rules blocks the removal', async () => {
   await server.database.prisma.node.update({ where: { id: 'off' }, data: { capabilities: [] } });

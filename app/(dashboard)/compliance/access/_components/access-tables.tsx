@@ -10,6 +10,7 @@ import {
   accountRows,
   keyRows,
   type Login,
+  loginCauses,
   loginText,
   sudoText,
 } from './prepare-access';
@@ -52,7 +53,9 @@ function AccountRow({ account, nodes, isFirst }: AccountVariant & { readonly isF
       <Td label="Nodes">
         <NameList names={nodes} />
       </Td>
-      <Td label="SSH login">{loginText(account)}</Td>
+      <Td label="SSH login" className="sm:max-w-xs">
+        <Explained text={loginText(account)} causes={loginCauses(account)} />
+      </Td>
       <Td label="Keys">
         {keys.length === 0 ? (
           'None'
@@ -61,12 +64,31 @@ function AccountRow({ account, nodes, isFirst }: AccountVariant & { readonly isF
         )}
       </Td>
       <Td label="Sudo" className="[overflow-wrap:anywhere] sm:max-w-sm">
-        {sudoText(account)}
+        <Explained text={sudoText(account)} causes={[account.causes?.admin ?? []].flat()} />
       </Td>
       <Td className="text-right">
         {isFirst && account.uid !== 0 && <RemoveLink of={name} query={{ account: name }} />}
       </Td>
     </tr>
+  );
+}
+
+function Explained({
+  text,
+  causes,
+}: {
+  readonly text: string;
+  readonly causes: readonly string[];
+}) {
+  return (
+    <div>
+      {text}
+      {causes.map((cause) => (
+        <span key={cause} className="block text-small text-ink-3 [overflow-wrap:anywhere]">
+          {cause}
+        </span>
+      ))}
+    </div>
   );
 }
 

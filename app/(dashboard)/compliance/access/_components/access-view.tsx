@@ -20,7 +20,7 @@ import type { FleetAccess } from '@/common/compliance/access/fleet-access';
 import { ComplianceTabs } from '../../_components/compliance-tabs';
 import { AccountTable, KeyTable } from './access-tables';
 import { NameList } from './name-list';
-import { accessCsvRows, filterLogins, gapTexts, loginsOf } from './prepare-access';
+import { accessCsvRows, filterLogins, loginsOf, unknownTexts } from './prepare-access';
 import { RemovalTable } from './removal-table';
 
 const VIEWS = [
@@ -109,7 +109,9 @@ function Inventory({ access, isKeys, q }: InventoryProps) {
 }
 
 function Gaps({ nodes }: Pick<FleetAccess, 'nodes'>) {
-  const all = nodes.flatMap((node) => gapTexts(node).map((text) => ({ text, name: node.name })));
+  const all = nodes.flatMap((node) =>
+    unknownTexts(node).map((text) => ({ text, name: node.name })),
+  );
   if (all.length === 0) return null;
   return (
     <Card title="Unknown" note="others may have access to these nodes">
@@ -117,7 +119,7 @@ function Gaps({ nodes }: Pick<FleetAccess, 'nodes'>) {
         {Array.from(
           grouped(all, ({ text }) => text),
           ([text, found]) => (
-            <li key={text}>
+            <li key={text} className="[overflow-wrap:anywhere]">
               {text}
               <span className="block text-small text-ink-2">
                 <NameList names={found.map(({ name }) => name)} />

@@ -3,7 +3,7 @@ import { grouped } from '@/common/base/grouped';
 import {
   type AccessNode,
   type FleetAccess,
-  GAP_TEXTS,
+  gapTexts,
 } from '@/common/compliance/access/fleet-access';
 import type { AccountKey, HostAccount } from '@/common/fleet/host-account';
 
@@ -46,6 +46,7 @@ export function accountRows(
     [
       loginText(account),
       sudoText(account),
+      ...causeTexts(account),
       ...account.keys.map((key) => key.fingerprint).sort(),
     ].join('\n');
   return [...grouped(logins, ({ account }) => account.name)].map(([name, own]) => ({
@@ -82,34 +83,44 @@ function nodeNames(logins: readonly Login[]): string[] {
 
 /** How it can open a shell over SSH. */
 export function loginText({ isExpired, keyLogin, passwordLogin }: HostAccount): string {
-  if (isExpired) return 'No: account expired';
   const ways = Object.entries({ Key: keyLogin, Password: passwordLogin })
     .filter(([, verdict]) => verdict !== 'no')
     .map(([way, verdict]) => (verdict === 'yes' ? way : `${way}: unknown`));
-  return ways.join(', ') || 'No';
+  return ways.join(', ') || (isExpired ? 'No: account expired' : 'No');
 }
 
-export function sudoText({ uid, sudo }: HostAccount): string {
+/** Why its logins are unknown. */
+export function loginCauses({ causes }: HostAccount): string[] {
+  return [...new Set([causes?.keyLogin ?? [], causes?.passwordLogin ?? []].flat())];
+}
+
+function causeTexts(account: HostAccount): string[] {
+  return [...new Set([...loginCauses(account), account.causes?.admin ?? []].flat())];
+}
+
+export function sudoText({ uid, sudo, admin }: HostAccount): string {
   if (uid === 0) return 'Root (UID 0)';
   const rights = sudo.map(({ command, runAs, needsPassword }) => {
     const what = command.replace(/^(!?)ALL$/, '$1any command');
     if (what.startsWith('!')) return `not ${what.slice(1)} as ${runAs}`;
     return `${what} as ${runAs === 'ALL' ? 'any user' : runAs}${needsPassword ? '' : ', no password'}`;
   });
-  return rights.filter((text, at) => rights.lastIndexOf(text) === at).join('; ') || 'None';
+  const listed = rights.filter((text, at) => rights.lastIndexOf(text) === at).join('; ');
+  if (admin !== 'unknown') return listed || 'None';
+  return listed === '' ? 'Unknown' : `${listed}; root access: unknown`;
 }
 
 /** What is not known about a node. */
-export function gapTexts({ gaps, isReporting }: AccessNode): string[] {
+export function unknownTexts(node: AccessNode): string[] {
   const stale = 'No report for 15 minutes. The last known accounts are shown.';
-  return [...(isReporting ? [] : [stale]), ...gaps.map((gap) => GAP_TEXTS[gap])];
+  return [...(node.isReporting ? [] : [stale]), ...gapTexts(node)];
 }
 
 /** A row for each account on each node, and one for each node without known accounts. */
 export function accessCsvRows(access: FleetAccess): Cell[][] {
   const byNode = grouped(loginsOf(access), ({ node }) => node);
   const rows = access.nodes.flatMap((node): Cell[][] => {
-    const start = [node.name, gapTexts(node).join(' ')];
+    const start = [node.name, unknownTexts(node).join(' ')];
     const own = byNode
       .get(node)
       ?.map(({ account }) => [
@@ -118,8 +129,9 @@ export function accessCsvRows(access: FleetAccess): Cell[][] {
         account.keys
           .map(({ fingerprint, comment }) => `${fingerprint} ${comment}`.trim())
           .join('\n'),
+        causeTexts(account).join('\n'),
       ]);
-    return own ?? [[...start, ...Array<string>(8).fill('')]];
+    return own ?? [[...start, ...Array<string>(9).fill('')]];
   });
   return [
     [
@@ -133,6 +145,7 @@ export function accessCsvRows(access: FleetAccess): Cell[][] {
       'ssh_login',
       'sudo',
       'keys',
+      'account_unknown',
     ],
     ...rows,
   ];

@@ -75,7 +75,7 @@ export function RemovalCard({ rules }: { readonly rules: string }): ReactElement
 }
 
 function Row({ rules, node }: { readonly rules: string; readonly node: RemovalNode }) {
-  const { id, name, status, evidence, hasOtherSources } = node;
+  const { id, name, status, evidence, hasOtherSources, otherSources } = node;
   const confirmed = hasOtherSources ? (
     <Status kind="warning" word="Confirmed for local files" />
   ) : (
@@ -93,12 +93,9 @@ function Row({ rules, node }: { readonly rules: string; readonly node: RemovalNo
       </Td>
       <Td className="text-ink-2 [overflow-wrap:anywhere] sm:w-2/3">
         {!isConfirmed(node) && <p>{NOTES[status] ?? evidence}</p>}
-        {hasOtherSources && (
-          <p>
-            This node may also accept logins from a directory, a key command or certificates. Remove
-            the access there too.
-          </p>
-        )}
+        {otherSources.map((text) => (
+          <p key={text}>{text}</p>
+        ))}
         {status === 'drifted' && <AllowCommand key={evidence} nodeId={id} rules={rules} />}
       </Td>
     </tr>

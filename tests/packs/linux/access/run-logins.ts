@@ -1,0 +1,70 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import type { LoginHost } from './login-host';
+import type { LoginResult } from './try-logins';
+
+export const LOGIN_PROGRAMS = [
+  '/usr/sbin/sshd',
+  '/usr/bin/ssh',
+  '/usr/bin/sudo',
+  '/usr/bin/setpriv',
+  '/etc/pam.d/common-auth',
+];
+
+export async function bundleLogins(outfile: string): Promise<void> {
+  await build({
+    entryPoints: [fileURLToPath(new URL('./try-logins.ts', import.meta.url))],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    banner: {
+      js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
+    },
+  });
+}
+
+/** Takes each host's inventory, and tries its certain claims with the real sshd and sudo. */
+export async function runLogins(hosts: readonly LoginHost[]): Promise<LoginResult[]> {
+  const directory = mkdtempSync(join(tmpdir(), 'logins-'));
+  try {
+    const program = join(directory, 'try-logins.mjs');
+    await bundleLogins(program);
+    const namespaces = [
+      '--mount',
+      '--net',
+      '--uts',
+      '--pid',
+      '--fork',
+      '--kill-child',
+      '--mount-proc',
+    ];
+    const script = 'hostname web-1 && exec "$@"';
+    const child = spawn(
+      'unshare',
+      [...namespaces, 'sh', '-c', script, 'sh', process.execPath, program],
+      {
+        env: { NODE_ENV: 'test', PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C' },
+      },
+    );
+    child.stdin.end(JSON.stringify(hosts));
+    const [output, errors, [code]] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, 'exit'),
+    ]);
+    if (code !== 0) throw new Error(`The logins could not be tried: ${errors}`);
+    return output
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
