@@ -1,3 +1,4 @@
+import { referencesIn } from '@/common/compliance/command-references';
 import type { ExpressionFunction } from '@/common/expression/define-function';
 import { ExpressionError } from '@/common/expression/errors';
 import type { GroupSet } from '@/common/expression/group-set/group-set';
@@ -37,17 +38,25 @@ const NODE_SETTINGS: readonly Input[] = [...groupInputs(ANY), any('name'), any('
 const DRAINING = groupInputs(DRAINING_GROUP);
 
 const EXPRESSION_KEY = /^(?:.*_)?if$|^for_each$|^variables$/;
-/** Their text is only displayed, or run as it is. */
-const PLAIN_KEY = /^(?:summary|title|why|post_commands|.*_output)$/;
+/** Their text is only displayed. */
+const PLAIN_KEY = /^(?:summary|title|why|.*_output)$/;
 
 /** What the expressions and references anywhere in a definition read. */
 export function documentInputs(value: unknown, pack: string, key = ''): Input[] {
   if (PLAIN_KEY.test(key)) return [];
+  if (key === 'post_commands') return commandInputs(value, pack);
   if (typeof value === 'string') return textInputs(value, pack, key);
   if (value === null || typeof value !== 'object') return [];
-  return Object.entries(value).flatMap(([name, inner]) =>
-    documentInputs(inner, pack, key === 'variables' ? key : name),
-  );
+  return Object.entries(value).flatMap(([name, inner]) => [
+    ...documentInputs(inner, pack, key === 'variables' ? key : name),
+    ...(name === 'command' || name === 'check' ? commandInputs(inner, pack) : []),
+  ]);
+}
+
+/** A command may also have another program's braces, which are not expressions. */
+function commandInputs(commands: unknown, pack: string): Input[] {
+  const words = [commands].flat(2).filter((word) => typeof word === 'string');
+  return referencesIn(words).flatMap((text) => textInputs(text, pack, ''));
 }
 
 function textInputs(text: string, pack: string, key: string): Input[] {

@@ -164,6 +164,8 @@ const GUARDED: readonly (readonly [string, Edit | Files, Edit | Files, string])[
   ['a group of a rule that a rollout removes', all(WEB, push({ 'shop/compliance/app.yaml': null }, 'global', ROLLOUT)), add('web'), APP],
   ['a name with an override', { ...PORT, ...overrides('shop', { nodes: { special: { port: 1 } } }) }, rename('Special'), 'the node name special'],
   ['giving up a name with an override', { ...PORT, ...overrides('shop', { nodes: { 'db-1': { port: 1 } } }) }, rename('db-2'), APP],
+  ['a name in a post-command', rule({}, { post_commands: ['x {{.Id}} {{configuration.name}}'], ...content('x') }), rename('main'), APP],
+  ['an override in the command of a generator', { ...generator('x', { command: 'x {{.Id}} {{parameters.port}}' }), ...overrides('shop', { groups: { web: { port: 1 } } }) }, add('web'), 'the parameter shop.port'],
   ['a name in a condition', when("{{configuration.name}} == 'main'"), rename('main'), APP],
   ['a name in a command', rule({}, { 'cron-job': { name: 'a', schedule: '@daily', command: 'a {{configuration.name}}' } }), rename('main'), 'node names'],
   ['a name that a template lists', generator('{% for n in ok_nodes() %}{{ n.display_name }}{% endfor %}'), rename('main'), SITE],
