@@ -50,7 +50,13 @@ const NO_RUN_DIRECTORY = /Missing privilege separation directory: \/run\/sshd/;
 const HOST_PROBLEM = /privilege separation|no hostkeys available|Permission denied/i;
 /** Before OpenSSH 8.1, Match blocks need a complete connection. */
 const PARTIAL_CONNECTION = /not in connection test specification|are all required/;
-const WITH_RUN_DIRECTORY = 'mount -n -t tmpfs none /run && mkdir -m 755 /run/sshd && exec "$@"';
+/** The capability keeps root's files readable. */
+const AS_NOBODY = [
+  'setpriv',
+  '--reuid=65534',
+  '--inh-caps=+dac_override',
+  '--ambient-caps=+dac_override',
+];
 const WITH_HOST_KEY = 'printf %s "$0" | "$@" -h /dev/stdin';
 const REASON_LENGTH_MAX = 300;
 
@@ -124,7 +130,7 @@ export function askSshdAbout(
 }
 
 async function dump(
-  { program, inputs, config }: SshdServer,
+  { program, inputs }: SshdServer,
   words: readonly string[],
   host: SshdHost,
 ): Promise<SshdAnswer> {
@@ -141,15 +147,13 @@ async function dump(
     ? tested
     : await run([...withKey, program, '-T']);
   if (keyed.is !== 'unavailable') return keyed;
-  const needsRun = config.settings.some(({ path }) => /^(?:\/var)?\/run\//.test(path));
-  if (!NO_RUN_DIRECTORY.test(keyed.reason) || needsRun) return tested;
-  // Debian creates the directory only while the service runs. This one is invisible to the host.
-  const isolation = ['unshare', '-m', 'sh', '-c', WITH_RUN_DIRECTORY, 'sh'];
-  const isolated = await run(
-    [...isolation, ...(keyed === tested ? [] : withKey), program, '-T'],
+  if (!NO_RUN_DIRECTORY.test(keyed.reason)) return tested;
+  // Debian creates the directory only while the service runs, and only root's sshd needs it.
+  const asNobody = await run(
+    [...AS_NOBODY, ...(keyed === tested ? [] : withKey), program, '-T'],
     true,
   );
-  return isolated.is === 'settings' ? isolated : tested;
+  return asNobody.is === 'settings' ? asNobody : tested;
 }
 
 let hostKey: string | undefined;
