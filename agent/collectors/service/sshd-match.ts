@@ -41,7 +41,7 @@ function evaluate(
 }
 
 /** See PATTERNS in ssh_config(5): a negated match overrides all others. */
-export function matchesList(names: readonly string[], list: string): boolean {
+function matchesList(names: readonly string[], list: string): boolean {
   const matching = list.split(',').filter((pattern) => {
     const source = pattern.replace(/^!/, '').replace(/\*+|\W/g, (part) => {
       if (part.startsWith('*')) return '.*';
