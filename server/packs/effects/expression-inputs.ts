@@ -47,14 +47,13 @@ export function documentInputs(value: unknown, pack: string, key = ''): Input[] 
   if (key === 'post_commands') return commandInputs(value, pack);
   if (typeof value === 'string') return textInputs(value, pack, key);
   if (value === null || typeof value !== 'object') return [];
-  return Object.entries(value).flatMap(([name, inner]) => [
-    ...documentInputs(inner, pack, key === 'variables' ? key : name),
-    ...(name === 'command' || name === 'check' ? commandInputs(inner, pack) : []),
-  ]);
+  return Object.entries(value).flatMap(([name, inner]) =>
+    documentInputs(inner, pack, key === 'variables' ? key : name),
+  );
 }
 
 /** A command may also have another program's braces, which are not expressions. */
-function commandInputs(commands: unknown, pack: string): Input[] {
+export function commandInputs(commands: unknown, pack: string): Input[] {
   const words = [commands].flat(2).filter((word) => typeof word === 'string');
   return referencesIn(words).flatMap((text) => textInputs(text, pack, ''));
 }

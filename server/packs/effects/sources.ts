@@ -10,7 +10,7 @@ import { isWatch } from '@/common/monitoring/watch';
 import { overridesOf } from '@/common/packs/parameters/parameter-overrides';
 import { splitScope } from '@/common/packs/parameters/parameter-scope';
 import { shippedCollectors } from '../shipped-packs';
-import { documentInputs, groupSetInputs, templateInputs } from './expression-inputs';
+import { commandInputs, documentInputs, groupSetInputs, templateInputs } from './expression-inputs';
 import { ANY, canBeSame, groupInputs, type Input } from './input';
 import { type Definition, highest, type PackStack } from './pack-stack';
 
@@ -79,8 +79,8 @@ export function generatorSource(generator: Definition, stack: PackStack): Source
   const inputs = [
     ...texts.flatMap((text) => templateInputs(text, pack)),
     ...afterInputs(generator),
+    ...commandInputs([document.command, document.check], pack),
   ];
-  // Its commands are run as they are written.
   const { command: _command, check: _check, ...rest } = document;
   const source = definitionSource('generator', { ...generator, document: rest }, inputs);
   return { ...source, version: [source.version, texts] };
