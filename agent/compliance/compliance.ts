@@ -367,7 +367,10 @@ export class Compliance {
     const results = compiled.rules.map((rule, at) => {
       const step = steps.find((each) => each.rule === rule);
       const kept = known.get(rule.definition.name) ?? outcome('pending');
-      return this.#result(compiled, at, step ? outcomeOf(step) : { ...kept, changes: [] }, known);
+      const found = step ? outcomeOf(step) : { ...kept, changes: [] };
+      // A step without proof is unknown too, but does not wait for data.
+      const earlier = step?.isCompliant && kept.state !== found.state ? new Map() : known;
+      return this.#result(compiled, at, found, earlier);
     });
     const sinceMs = worstOf(results) === before.state ? before.sinceMs : undefined;
     entry.report = this.#report(entry, results, sinceMs);
@@ -461,7 +464,7 @@ function markOf(file: LoadedRules): string {
 }
 
 function outcomeOf({
-  result: { hold, ...result },
+  reported: { hold, ...result },
   isEnforced,
   changeIds,
   secrets,

@@ -15,6 +15,8 @@ export interface Finding {
   readonly changes: readonly Change[];
   /** Why there is no change for a difference. */
   readonly remark?: string;
+  /** Why compliance cannot be proved although nothing differs. The rule is reported as unknown. */
+  readonly doubt?: string;
 }
 
 export interface RuleType<Parameters = unknown> {
@@ -90,12 +92,19 @@ export function manualFinding(differences: readonly Difference[], remark = OVERR
   return differences.length === 0 ? COMPLIANT : { differences, changes: [], remark };
 }
 
+/** Nothing is left to remediate, but the host could still differ. It blocks no other rule. */
+export function doubtfulFinding(doubt: string): Finding {
+  return { ...COMPLIANT, doubt };
+}
+
 /** Combines the differences and changes of several findings. */
 export function joinFindings(findings: readonly Finding[]): Finding {
   const remark = findings.find((each) => each.remark !== undefined)?.remark;
+  const doubt = findings.find((each) => each.doubt !== undefined)?.doubt;
   return {
     differences: findings.flatMap(({ differences }) => differences),
     changes: findings.flatMap(({ changes }) => changes),
     ...(remark === undefined ? {} : { remark }),
+    ...(doubt === undefined ? {} : { doubt }),
   };
 }

@@ -47,7 +47,7 @@ export async function describePlan(
 }
 
 async function describeStep(step: Step, commands: Commands, plan: Plan): Promise<PlannedRule> {
-  const { file, rule, result } = step;
+  const { file, rule, reported: result } = step;
   const { name, title } = rule.definition;
   const planned: PlannedChange[] = [];
   for (const change of step.planned)

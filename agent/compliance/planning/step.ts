@@ -79,6 +79,8 @@ export class Step {
   #conflicts: ReadonlyMap<number, string> = new Map();
   /** The command lists of the items that have drifted, as JSON. */
   readonly #affected = new Set<string>();
+  /** Why an item's last inspection did not prove compliance, by its position. */
+  readonly #doubts = new Map<number, string>();
   #commands: Commands | undefined;
   #author: ChangeAuthor | undefined;
   #consumers: readonly string[] | undefined;
@@ -107,6 +109,13 @@ export class Step {
 
   get result(): RuleOutcome {
     return this.#progress.result;
+  }
+
+  /** Its result for operators: a step with nothing left to do may still lack proof. */
+  get reported(): RuleOutcome {
+    const [doubt] = this.#doubts.values();
+    if (doubt === undefined || !this.isCompliant) return this.result;
+    return { ...this.result, state: 'unknown', reason: doubt, differences: [] };
   }
 
   get planned(): readonly Change[] {
@@ -203,8 +212,12 @@ export class Step {
     return [...new Set([...unrestored, ...open])];
   }
 
+  /** A failed command must not bring back access that the rule has removed. */
   get keepsOnFailure(): boolean {
-    return this.rule.definition.keepOnFailure === true;
+    const { definition, type } = this.rule;
+    const items = this.resolved?.items ?? [];
+    const isRemoval = items.length > 0 && items.every((item) => type.removes?.(item) !== undefined);
+    return definition.keepOnFailure === true || isRemoval;
   }
 
   /** Files that a rule's own program has acted on cannot be restored alone. */
@@ -265,6 +278,7 @@ export class Step {
     this.#author = undefined;
     this.#resolution = found;
     this.#conflicts = new Map();
+    this.#doubts.clear();
     this.#commands = undefined;
     this.#consumers = undefined;
     if ('items' in found) this.#adoptPending(found);
@@ -314,6 +328,8 @@ export class Step {
   async finding(item: number, machine: MachineView): Promise<Finding> {
     const { followUps } = this.stores;
     const found = await this.rule.type.inspect(this.resolved?.items[item], machine);
+    if (found.doubt === undefined) this.#doubts.delete(item);
+    else this.#doubts.set(item, found.doubt);
     // Items with a command are one change.
     const [first] = this.resolved?.postCommands.length ? this.#conflicts.values() : [];
     const conflict = this.#conflicts.get(item) ?? first;

@@ -25,7 +25,8 @@ export async function restoreIfRejected(
   const written = step.writeIds.slice(earlier);
   // The files of a change with commands are restored together.
   const isShared = step.isOpen && !step.keepsFiles;
-  if (!AppError.is(error) || written.length === 0 || step.keepsOnFailure || isShared) return error;
+  if (!AppError.is(error) || written.length === 0 || step.rule.definition.keepOnFailure || isShared)
+    return error;
   const rejection =
     error instanceof RejectedConfiguration ? error : await rejectionOf(step, item, plan);
   if (rejection === undefined) return error;

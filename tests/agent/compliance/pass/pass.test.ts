@@ -391,6 +391,7 @@ test('a stopped service is started outside the slot, with the file that corrects
   rig.open.machine.service = async () => ({
     isThere: true,
     isRunning: rig.machine.text('/loaded') !== undefined,
+    runs: rig.machine.text('/loaded') === undefined ? 'inactive' : 'active',
     manager: { commands: (verb) => [[rig.systemctl, verb, 'web']] },
   });
   rig.deploy({

@@ -89,3 +89,29 @@ test('a rule whose remaining drift a later rule removes converges in one pass', 
   await rig.run('web');
   expect([rig.outstanding(), ...rig.files('a', 'b')]).toEqual([{}, 'new', 'new']);
 });
+
+test('a rule without proof is unknown, but runs its command and blocks nothing', async () => {
+  vi.spyOn(fileContent, 'inspect').mockImplementation(async (wanted, machine) => ({
+    ...(await inspect(wanted, machine)),
+    ...(wanted.file === '/etc/a' && { doubt: 'the program did not answer' }),
+  }));
+  const rules = [
+    write('a', 'new', { post_commands: [rig.reload] }),
+    write('b', 'new', { after: 'a' }),
+  ];
+  rig.deploy({ rules: { web: rules } });
+  const doubtful = { state: 'unknown', reason: 'the program did not answer' };
+  expect(await rig.run('web')).toMatchObject([doubtful, { state: 'fixed' }]);
+  expect([rig.outstanding(), ...rig.calls()]).toEqual([{}, 'reload new new']);
+  expect(await rig.open.compliance.plan()).toMatchObject([doubtful, { state: 'compliant' }]);
+});
+
+test('a failed command does not restore a revoked key', async () => {
+  const blob = Buffer.concat([Buffer.from('\0\0\0\x0bssh-ed25519\0\0\0 '), Buffer.alloc(32, 7)]);
+  const key = `ssh-ed25519 ${blob.toString('base64')}`;
+  rig.machine.put('/home/me/.ssh/authorized_keys', `${key}\n`, 0o600);
+  const revocation = { user: 'me', keys: [key], present: false };
+  rig.deploy({ rules: { web: [{ 'authorized-keys': revocation, post_commands: ['false'] }] } });
+  expect(await rig.run('web')).toMatchObject([{ state: 'error' }]);
+  expect(rig.machine.text('/home/me/.ssh/authorized_keys')).toBe('');
+});
