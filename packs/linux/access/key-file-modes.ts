@@ -70,12 +70,10 @@ function isStrict({ files, users }: AccessSources, user: LocalUser, path: string
   if ((uid !== 0 && uid !== user.uid) || mode & 0o002) return 'no';
   if ((mode & 0o020) === 0) return 'yes';
   // Debian's sshd accepts a group whose only member is the user.
-  if (users.some((each) => each.uid !== user.uid && each.uid !== uid && each.gids.includes(gid)))
-    return 'no';
-  const isPrivate =
-    uid === user.uid &&
-    user.gids[0] === gid &&
-    new RegExp(`^[^:\\n]+:[^:\\n]*:${gid}:$`, 'm').test(files.text('/etc/group'));
-  const isDebian = files.permissions('/etc/debian_version') !== undefined;
-  return isPrivate && isDebian ? 'yes' : unknown(path, 'it is writable by its group');
+  const isPrivate = uid === user.uid && gid === user.gids[0] && user.hasPrivateGroup;
+  if (isPrivate && files.permissions('/etc/debian_version') !== undefined) return 'yes';
+  const isShared =
+    !isPrivate &&
+    users.some((each) => each.uid !== user.uid && each.uid !== uid && each.gids.includes(gid));
+  return isShared ? 'no' : unknown(path, 'it is writable by its group');
 }

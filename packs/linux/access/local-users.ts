@@ -7,7 +7,10 @@ import { certain, type Finding, type Unknown, unknown } from './finding';
 export interface LocalUser
   extends Pick<HostAccount, 'name' | 'uid' | 'shell' | 'groups' | 'password' | 'isExpired'> {
   readonly home: string;
+  /** The primary group first. */
   readonly gids: readonly number[];
+  /** Its primary group has no other member. */
+  readonly hasPrivateGroup: boolean;
   /** Its line in /etc/passwd. */
   readonly source: string;
   /** Its password starts with `!`. Without PAM, sshd then denies keys as well. */
@@ -46,6 +49,7 @@ export function localUsers(files: TrackedFiles, wallMs: number): LocalUser[] {
   const shadow = grouped(rowsOf(files, '/etc/shadow'), nameOf);
   const passwd = rowsOf(files, '/etc/passwd').filter(({ fields }) => ID.test(fields[2] ?? ''));
   const byUid = grouped(passwd, ({ fields }) => Number(fields[2]));
+  const byPrimaryGid = grouped(passwd, ({ fields }) => Number(fields[3]));
   // The first line of a name applies.
   const rows = [...grouped(passwd, nameOf).values()].flatMap((same) => same.slice(0, 1));
   return rows.map((row) => {
@@ -62,6 +66,9 @@ export function localUsers(files: TrackedFiles, wallMs: number): LocalUser[] {
     const groupDoubt = ambiguous && unknown(ambiguous.source, 'two groups share this name or ID');
     return {
       ...{ name, uid: Number(uid), gids, home, shell: shell || '/bin/sh', source: row.source },
+      hasPrivateGroup:
+        byPrimaryGid.get(Number(gid))?.length === 1 &&
+        byGid.get(Number(gid))?.[0]?.fields[3] === '',
       groups: [...new Set(own.map(nameOf))],
       ...passwordOf(row, shadow.get(name)?.[0], Math.floor(wallMs / DAY_MS)),
       doubt: identityDoubt(row, byUid.get(Number(uid))?.[0]) ?? groupDoubt,

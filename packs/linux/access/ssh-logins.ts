@@ -94,9 +94,14 @@ async function loginOf(
   const unlisted = gaps
     .filter(({ gap }) => gap !== 'directory')
     .map(({ text }) => ({ cause: text }));
+  // Without an answer, sshd may use other key files than those that were read.
+  const elsewhere = sshd.failure ?? 'no';
   return {
     keys: keys.map(({ key, works }) => accountKey(key, works)),
-    keyLogin: allOf([allowsKeys, anyOf([...keys.map(({ works }) => works), ...unlisted])]),
+    keyLogin: allOf([
+      allowsKeys,
+      anyOf([...keys.map(({ works }) => works), ...unlisted, elsewhere]),
+    ]),
     passwordLogin: allowsPassword,
     gaps,
   };

@@ -15,6 +15,8 @@ import { accountCriteria, mayMatch } from './sshd-patterns';
 
 /** The effective settings of one sshd for one account. */
 export interface SshdSettings {
+  /** Why sshd gave no answer. */
+  readonly failure: Unknown | undefined;
   /** What sshd prints for a keyword, unless the connection can change it. */
   valuesOf(keyword: string): readonly string[] | Unknown;
   /** Tests a keyword's value, which is empty if this version of sshd lacks the keyword. */
@@ -61,6 +63,7 @@ export function serverSettings(sources: AccessSources, server: SshdServer): Serv
       linesOf(keyword).flatMap(({ setting }) => setting.values);
     const isSettled = answer.is === 'settings' && !('cause' in valuesOf('authorizedkeysfile'));
     return {
+      failure: answer.is === 'settings' ? undefined : { cause: answer.reason },
       valuesOf,
       writtenOf,
       isInMatch: (keyword) => linesOf(keyword).some(({ setting }) => setting.scope !== 'global'),

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
 import type { Host } from '@/agent/collectors/host';
 import { LISTING_BYTES_MAX } from '@/agent/collectors/service/program-output';
 import { grouped } from '@/common/base/grouped';
@@ -56,7 +57,11 @@ export async function askSudo(
 ): Promise<{ answerOf(user: LocalUser): SudoAnswer; readonly isPartial: boolean }> {
   const { program, lines, users } = query;
   const text = [...lines.map((line) => line.text), files.text('/etc/netgroup')].join('\n');
-  const paths = [program, '/etc/nsswitch.conf', '/etc/sudo.conf', ...lines.map(({ path }) => path)];
+  // sudo ignores a file or an included directory that others can write.
+  const included = lines
+    .flatMap(({ path }) => [path, posix.dirname(path)])
+    .filter((path) => path !== '/etc');
+  const paths = [program, '/etc/nsswitch.conf', '/etc/sudo.conf', ...included];
   const changes = [...new Set(paths)].map((path) => {
     files.track(path);
     return host.changedMs?.(path);

@@ -30,7 +30,8 @@ export function parseSudoListing(output: string): SudoListing | undefined {
   if (entries.length < 2 || entries.includes(undefined)) return undefined;
   return {
     commands: entries.flatMap((each) => each ?? []),
-    defaults: listOf(matching.replace(/^Matching Defaults .*$/m, '')),
+    // Warnings may precede the heading.
+    defaults: listOf(matching.split(/^Matching Defaults .*$/m)[1] ?? ''),
     boundDefaults,
   };
 }

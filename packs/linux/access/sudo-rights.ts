@@ -7,7 +7,13 @@ import { allOf, anyOf, certain, type Finding, not, type Unknown, unknown } from 
 import type { LocalUser } from './local-users';
 import { askSudo } from './sudo-answers';
 import type { ListedCommand, SudoListing } from './sudo-listing';
-import { doubtfulDefaults, isLocalHostList, policyDoubt, sourceOf } from './sudoers-doubts';
+import {
+  doubtfulDefaults,
+  isLocalHostList,
+  policyDoubt,
+  sourceOf,
+  sudoRsDoubt,
+} from './sudoers-doubts';
 
 export interface UserSudo {
   readonly sudo: readonly SudoRight[];
@@ -21,7 +27,13 @@ export interface SudoRights {
   readonly isPartial: boolean;
 }
 
-const PROGRAMS = ['/usr/local/bin/sudo', '/usr/bin/sudo', '/bin/sudo', '/usr/bin/sudo-rs'];
+const PROGRAMS = [
+  '/usr/local/bin/sudo',
+  '/usr/bin/sudo',
+  '/bin/sudo',
+  '/usr/bin/sudo-rs',
+  '/run/wrappers/bin/sudo',
+];
 const SETUID = 0o4000;
 /** Entry options that do not limit a command. */
 const HARMLESS_OPTION =
@@ -42,7 +54,11 @@ export async function readSudoRights(sources: AccessSources): Promise<SudoRights
   const lines = sudoersLines(files, host.hostname);
   const users = sources.users.filter(({ uid }) => uid !== 0);
   const { answerOf, isPartial } = await askSudo(host, files, { program, lines, users, signal });
-  const doubt = policyDoubt(files, lines, services) ?? hostDoubt(lines, host.hostname);
+  const isSudoRs = /cargo|-rs$/.test(sources.paths.resolve(program) ?? '');
+  const doubt =
+    policyDoubt(files, lines, services) ??
+    hostDoubt(lines, host.hostname) ??
+    (isSudoRs ? sudoRsDoubt(lines) : undefined);
   const adminOf = adminJudge(sources, lines, program);
   const failure = users.map(answerOf).find((answer) => 'cause' in answer);
   return {
@@ -150,7 +166,8 @@ function isTarget(
     const target = entry.replace(/^!/, '');
     const isMatch = certain(names.includes(target));
     if (isMatch === 'yes') return entry === target ? isMatch : not(isMatch);
-    const isPlain = /^%?(?:[\w.-]+|#[1-9]\d*)$/.test(target);
+    // sudo-rs does not expand aliases, which are in upper case.
+    const isPlain = /^(?![A-Z][A-Z\d_]*$)%?(?:[\w.-]+|#[1-9]\d*)$/.test(target);
     if (!isPlain || names.includes(target.toLowerCase())) return notEvaluated(target);
   }
   return 'no';

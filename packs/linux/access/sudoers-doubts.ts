@@ -54,6 +54,9 @@ export function policyDoubt(
   if (plugin !== undefined) return unknown(plugin.source, 'this setting is not evaluated');
   const external = lines.find(({ text }) => /^Defaults.*[\s,]group_plugin\b/.test(text));
   if (external !== undefined) return unknown(sourceOf(external), 'groups come from a plugin');
+  // pam_group adds groups to a session, where `sudo -l -U` does not see them.
+  const [granted] = configLines(files, '/etc/security/group.conf');
+  if (granted !== undefined) return unknown(granted.source, 'pam_group rules are not evaluated');
   const netgroup = lines.find(({ text }) => NETGROUP.test(text));
   // Only users in /etc/netgroup are matched without a network.
   const isLocal =
@@ -76,4 +79,14 @@ export function isLocalHostList(hosts: readonly string[], hostname: string): boo
     if (/^[\d.]+$|[/:]/.test(name)) return false;
     return !name.includes('.') || (/^[\w.-]+$/.test(name) && short(name) !== short(hostname));
   });
+}
+
+/** Rules that sudo-rs lists wrongly for another user. */
+export function sudoRsDoubt(lines: readonly SudoersLine[]): Unknown | undefined {
+  // It prints the name of whoever asks, root, for an empty list of target users.
+  const ownUser = lines.find(({ text }) => /[=,]\s*\(\s*[:)]/.test(text));
+  if (ownUser !== undefined) return unknown(sourceOf(ownUser), 'sudo-rs does not list this target');
+  // Before 0.2.6, it lists no rights for anyone unless root has some.
+  const hasRoot = lines.some(({ text }) => /^root\s+ALL\s*=/.test(text));
+  return hasRoot ? undefined : unknown('/etc/sudoers', 'sudo-rs needs a rule for root');
 }

@@ -38,8 +38,9 @@ forcecommand none
 authorizedkeysfile .ssh/authorized_keys
 pubkeyacceptedalgorithms ssh-ed25519,rsa-sha2-512
 `;
-/** As sudo-rs prints it: without Defaults, and without the file of an entry. */
-const SUDO_OUTPUT = `User ada may run the following commands on plain:
+/** As sudo-rs prints it: after a warning, without Defaults, and without the file of an entry. */
+const SUDO_OUTPUT = `/etc/sudoers:9:1: expected user name
+User ada may run the following commands on plain:
 
 Sudoers entry:
     RunAsUsers: ALL
@@ -151,6 +152,11 @@ test.each([
     '/etc/nsswitch.conf:2',
     { '/etc/nsswitch.conf': 'passwd: files # ldap\nsudoers: ldap\n' },
   ],
+  [
+    'sudo-directory',
+    '/etc/security/group.conf:1',
+    { '/etc/security/group.conf': '*;*;*;Al0000-2400;sudo\n' },
+  ],
   ['sudo-directory', '/etc/sudoers:1', { '/etc/sudoers': 'bob 10.0.0.0/8=ALL\n' }],
   ['sudo-directory', '/etc/sudo.conf:1', { '/etc/sudo.conf': 'Plugin other other.so\n' }],
   ['unreadable', `${SSHD}:2`, { [SSHD]: 'UsePAM yes\nFutureKeyword yes\n' }],
@@ -172,6 +178,19 @@ test('without answers from sshd and sudo, keys are listed and nothing is certain
     keys: [{ isUsable: false }],
     causes: { admin: 'sudo -l: timed out after 5s' },
   });
+  expect(accounts[0]).toMatchObject({ name: 'root', keys: [], keyLogin: 'unknown' });
+});
+
+test.each([
+  ['yes', 'root ALL=(ALL:ALL) ALL\nada ALL=(ALL:ALL) ALL\n'],
+  ['unknown', 'root ALL=(ALL:ALL) ALL\nada ALL=(:ops) ALL\n'],
+  ['unknown', 'ada ALL=(ALL:ALL) ALL\n'],
+])('the listing of sudo-rs gives %s for %j', async (admin, sudoers) => {
+  const host = answeringHost(
+    { '/etc/sudoers': sudoers, '/usr/lib/cargo/bin/sudo': 'ELF' },
+    { links: { '/usr/bin/sudo': '/usr/lib/cargo/bin/sudo' } },
+  );
+  expect((await accountInventory(host, signal)).accounts[1]).toMatchObject({ admin });
 });
 
 test('a configuration that the listener has not loaded is unknown', async () => {
