@@ -53,6 +53,8 @@ export interface ConfirmedRemoval extends AccessRemoval {
 
 export interface RemovalRow extends Omit<RemovalStatus, 'nodes'> {
   readonly confirmed: number;
+  /** Those of the confirmed nodes that may have other sources of access. */
+  readonly withOtherSources: number;
   /** The nodes to which it applies. */
   readonly total: number;
 }
@@ -105,7 +107,9 @@ export function createHostAccessService(deps: HostAccessDeps): HostAccessService
       for (const file of removalFiles(texts)) {
         const { nodes: results, ...head } = await statusOf(deps, file, all);
         const total = results.filter(({ status }) => status !== 'not-eligible').length;
-        rows.push({ ...head, total, confirmed: results.filter(isConfirmed).length });
+        const confirmed = results.filter(isConfirmed);
+        const withOtherSources = confirmed.filter((node) => node.hasOtherSources).length;
+        rows.push({ ...head, total, confirmed: confirmed.length, withOtherSources });
       }
       return rows;
     },

@@ -137,7 +137,7 @@ test('only a reporting node whose rule passes has confirmed', async () => {
     shared: { status: 'pending' },
   });
   expect(await hostAccess.removals()).toEqual([
-    { rules, summary: 'Lock the account ada', confirmed: 2, total: 7 },
+    { rules, summary: 'Lock the account ada', confirmed: 2, withOtherSources: 1, total: 7 },
   ]);
 });
 

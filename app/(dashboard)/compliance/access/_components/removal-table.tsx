@@ -9,7 +9,7 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
-import { formatCount, formatPlural } from '@/common/base/format';
+import { confirmedText } from './confirmed-text';
 
 /** The deployed removals, those that nodes have yet to confirm first. */
 export function RemovalTable(): ReactElement {
@@ -29,7 +29,7 @@ export function RemovalTable(): ReactElement {
       <Table caption="Removals" className="cards-on-phones">
         <TableHead columns={['Removal', 'Confirmed by']} />
         <tbody>
-          {rows.map(({ rules, summary, confirmed, total }) => (
+          {rows.map(({ rules, summary, confirmed, withOtherSources, total }) => (
             <tr key={rules}>
               <RowTh className="font-medium [overflow-wrap:anywhere]">
                 <Link
@@ -42,8 +42,8 @@ export function RemovalTable(): ReactElement {
               </RowTh>
               <Td label="Confirmed by">
                 <Status
-                  kind={total > 0 && confirmed === total ? 'ok' : 'warning'}
-                  word={`${formatCount(confirmed)} of ${formatPlural(total, 'node')}`}
+                  kind={total > 0 && confirmed - withOtherSources === total ? 'ok' : 'warning'}
+                  word={confirmedText({ confirmed, withOtherSources, total })}
                 />
               </Td>
             </tr>

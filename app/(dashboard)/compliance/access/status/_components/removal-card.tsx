@@ -15,9 +15,9 @@ import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
-import { formatCount, formatPlural } from '@/common/base/format';
 import { isConfirmed, type RemovalNode } from '@/common/compliance/access/access-removal';
 import { RULE_STATUSES, type RuleStatusName } from '@/common/compliance/compliance-view';
+import { confirmedText } from '../../_components/confirmed-text';
 import { usePage } from '../../_components/use-page';
 
 /** Each failing node on a page is asked for its plan. */
@@ -50,13 +50,14 @@ export function RemovalCard({ rules }: { readonly rules: string }): ReactElement
     return <ErrorCard title="Failed to load the removal">{error.message}</ErrorCard>;
   if (data === undefined) return <Skeleton className="h-40" />;
   const total = nodes.filter(({ status }) => status !== 'not-eligible').length;
+  const confirmed = nodes.filter(isConfirmed);
+  const withOtherSources = confirmed.filter(({ hasOtherSources }) => hasOtherSources).length;
   return (
     <div className="flex flex-col gap-4 [&_h2]:[overflow-wrap:anywhere]">
       <Card flush title={data.summary}>
         <div className="flex flex-wrap items-center justify-between gap-2 border-b border-line px-4 py-2">
           <p role="status">
-            Confirmed by {formatCount(nodes.filter(isConfirmed).length)} of{' '}
-            {formatPlural(total, 'node')}
+            Confirmed by {confirmedText({ confirmed: confirmed.length, withOtherSources, total })}
           </p>
           <EndButton rules={rules} />
         </div>
