@@ -81,6 +81,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
   const machine = createMachineView({
     root,
     run,
+    scratchDirectory: dataDirectory,
     runPrivileged: programRunner(clock, searchPath, runPrivileged),
   });
   const pause = new PauseSwitch({

@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { truncationOf } from '@/agent/collectors/service/program-output';
 import {
   createPackagesReader,
@@ -25,6 +26,8 @@ export interface MachineView {
   readonly root: string;
   /** Asks a program for its effective configuration. */
   readonly ask: AskProgram;
+  /** Where an inspection may stage files for a program. */
+  readonly scratchDirectory: string;
   /** Set only on Windows. */
   readonly windows?: WindowsMachine | undefined;
   /** In a pass: the paths that its rules create, and that must not be directories beforehand. */
@@ -49,6 +52,8 @@ export interface MachineViewDeps {
   /** The file system root; a temporary directory in tests. */
   readonly root: string;
   readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
+  /** Default: the system's temporary directory. */
+  readonly scratchDirectory?: string;
   /** For queries that the service's sandbox denies. Default: `run`. */
   readonly runPrivileged?: MachineViewDeps['run'];
 }
@@ -59,6 +64,7 @@ export function createMachineView({
   root,
   run,
   runPrivileged = run,
+  scratchDirectory = tmpdir(),
 }: MachineViewDeps): MachineView {
   const files = createFileReader(root);
   const packages = createPackagesReader((path) => (root === '/' ? path : `${root}${path}`), run);
@@ -72,6 +78,7 @@ export function createMachineView({
       () => systemClock.nowMs(),
     ),
     windows,
+    scratchDirectory,
     accounts: () => readAccounts(files),
     packages,
     provider: createProviderReader({ root, run }),

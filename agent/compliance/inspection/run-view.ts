@@ -29,6 +29,7 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly root: string;
   readonly ask: MachineView['ask'];
   readonly windows: MachineView['windows'];
+  readonly scratchDirectory: string;
   readonly provider: MachineView['provider'];
   readonly preview: MachineView['preview'];
   readonly service: MachineView['service'];
@@ -52,6 +53,7 @@ export class RunView implements MachineView, AsyncDisposable {
     this.root = root;
     this.ask = machine.ask;
     this.windows = machine.windows;
+    this.scratchDirectory = machine.scratchDirectory;
     this.provider = machine.provider;
     this.preview = machine.preview;
     this.service = machine.service;
@@ -77,6 +79,7 @@ export class RunView implements MachineView, AsyncDisposable {
       ...{ windows, provider, preview, service, firewallChain, reservedPaths },
       root: this.root,
       ask: this.ask,
+      scratchDirectory: this.scratchDirectory,
       files: sharingReads(this.files),
       accounts: () => this.accounts(),
       packages: () => this.packages(),

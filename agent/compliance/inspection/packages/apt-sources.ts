@@ -29,10 +29,10 @@ const LIST = [
   ...['--format', '$(SOURCESENTRY)\t$(REPO_URI)\t$(RELEASE)\t$(COMPONENT)', 'Created-By: Packages'],
 ];
 
-/** Runs a command on a copy of sources.list.d in which the file $1 has the content $2. */
-const STAGED = `copy=$(mktemp -d -t opsbro-apt.XXXXXXXX) || exit 1
-trap 'rm -rf "$copy"' EXIT
-for file in ${PARTS}/*; do [ ! -e "$file" ] || ln -s "$file" "$copy"; done
+/** Runs a command on a copy of sources.list.d in which the file $1 has the content $2. The copy is below $0. */
+const STAGED = `copy=$(mktemp -d -p "$0" opsbro-apt.XXXXXXXX) || exit 1
+trap 'rm -f "$copy"/*; rmdir "$copy"' EXIT
+for file in ${PARTS}/*; do [ ! -e "$file" ] || ln -sT "$file" "$copy/\${file##*/}"; done
 rm -f "$copy/$1" && printf %s "$2" >"$copy/$1" && shift 2 || exit 1
 "$@" -o Dir::Etc::sourceparts="$copy"`;
 
@@ -59,7 +59,15 @@ export async function aptObjection(
     machine.ask(
       content === undefined
         ? LIST
-        : ['sh', '-c', STAGED, 'sh', `${wanted.name}.sources`, content, ...LIST],
+        : [
+            'sh',
+            '-c',
+            STAGED,
+            machine.scratchDirectory,
+            `${wanted.name}.sources`,
+            content,
+            ...LIST,
+          ],
       cache,
     );
   const write = files.changes.find((change) => change.is === 'file' && change.path === path);
