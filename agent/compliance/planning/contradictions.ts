@@ -13,21 +13,25 @@ const ROUNDS = 3;
 /** Finds the claims that would keep reverting each other. */
 export class Contradictions<Owner> {
   readonly #claims: ReadonlyMap<string, readonly OwnedClaim<Owner>[]>;
-  /** By property: whether all of its claims can hold at once. */
-  readonly #agreements = new Map<string, boolean>();
+  /** By property. Every contradiction involves one of these, so others need no comparison. */
+  readonly #unmet = new Map<string, readonly OwnedClaim<Owner>[]>();
 
   constructor(claims: readonly OwnedClaim<Owner>[]) {
     this.#claims = grouped(claims, keyOf);
   }
 
   /** The first claim of a relevant owner that contradicts this one. */
-  find(claim: Claim, isRelevant: (owner: Owner) => boolean): OwnedClaim<Owner> | undefined {
+  find(
+    claim: OwnedClaim<Owner>,
+    isRelevant: (owner: Owner) => boolean,
+  ): OwnedClaim<Owner> | undefined {
     const key = keyOf(claim);
     const all = this.#claims.get(key) ?? [];
-    const isAgreed = this.#agreements.get(key) ?? (all.length < 2 || agree(all));
-    this.#agreements.set(key, isAgreed);
-    if (isAgreed) return undefined;
-    return all.find((other) => isRelevant(other.owner) && !agree([claim, other]));
+    const unmet = this.#unmet.get(key) ?? (all.length < 2 ? [] : unmetClaims(all));
+    this.#unmet.set(key, unmet);
+    return (unmet.includes(claim) ? all : unmet).find(
+      (other) => isRelevant(other.owner) && unmetClaims([claim, other]).length > 0,
+    );
   }
 }
 
@@ -35,14 +39,15 @@ function keyOf({ object, property }: Claim): string {
   return `${object}\0${property}`;
 }
 
-/** Whether remediating in turn reaches a value that all of them keep. */
-function agree(claims: readonly Claim[]): boolean {
-  let value = '';
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const claim of claims) value = edited(value, claim);
-    if (claims.every((claim) => edited(value, claim) === value)) return true;
+/** The claims that still want a change after all have been remediated in turn. */
+function unmetClaims<Each extends Claim>(claims: readonly Each[]): readonly Each[] {
+  let [value, unmet] = ['', claims];
+  for (let round = 0; round < ROUNDS && unmet.length > 0; round++) {
+    value = claims.reduce(edited, value);
+    const result = value;
+    unmet = claims.filter((claim) => edited(result, claim) !== result);
   }
-  return false;
+  return unmet;
 }
 
 /** An edit that fails changes nothing, and the rule's inspection reports why. */

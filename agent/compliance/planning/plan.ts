@@ -150,12 +150,15 @@ export class Plan implements AsyncDisposable {
   async #inspectStep(step: Step, machine: MachineView, isRecheck = false): Promise<void> {
     this.#current.add(step);
     await step.inspect(machine, isRecheck ? 'due' : undefined);
-    if ((step.isCompliant && !this.#isPreview) || (isRecheck && !step.isDue)) return;
+    const isSettled = isRecheck ? !step.isDue : step.isCompliant && !this.#isPreview;
+    if (isSettled || step.resolved === undefined) return;
     const overridden = await this.#declarations.overrideOf(step);
-    if (overridden !== undefined) step.setResolution(overridden);
-    const hasChanged =
-      step.resolved && step.setConflicts(await this.#declarations.conflictsOf(step));
-    if (overridden !== undefined || hasChanged) await step.inspect(machine);
+    if (overridden !== undefined) {
+      step.setResolution(overridden);
+      await step.inspect(machine);
+    }
+    if (step.planned.length > 0 && step.setConflicts(await this.#declarations.conflictsOf(step)))
+      await step.inspect(machine);
   }
 
   /** The enforced steps of the host that are not in this plan. */
