@@ -1,10 +1,16 @@
 import { endianness } from 'node:os';
 import { askSshd } from '@/agent/collectors/service/sshd-effective';
 import { AppError } from '@/common/base/errors';
-import { COMPLIANT, type Finding, manualFinding } from '../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  doubtfulFinding,
+  type Finding,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import type { Change } from '../planning/change';
 import type { SshdState } from './formats/sshd-settings';
 import type { MachineView } from './machine-view';
+import { failureOf } from './program-answers';
 
 /** Ubuntu derives the socket's addresses from sshd_config with this program. */
 const GENERATOR = '/usr/lib/systemd/system-generators/sshd-socket-generator';
@@ -28,7 +34,7 @@ export async function socketFinding(
   const configured = state.effective.get('listenaddress');
   if (configured === undefined || !(hasAddress || keywords.includes('port'))) return COMPLIANT;
   const socket = await activeSocket(machine);
-  if (socket === undefined) return COMPLIANT;
+  if (!('unit' in socket)) return socket;
   const { all, ofListener } = await openAddresses(state, machine);
   const textOf = (addresses: readonly string[]): string => comparable(addresses, hasAddress);
   const expected = textOf(configured);
@@ -76,11 +82,12 @@ async function requireAccepted(
     throw new AppError('INVALID', `sshd does not accept the new settings: ${answer.reason}`);
 }
 
+/** @returns the rule's finding if there is no socket to compare */
 async function activeSocket({
   files,
   ask,
-}: MachineView): Promise<{ readonly unit: string; readonly addresses: string[] } | undefined> {
-  if ((await files.facts('/run/systemd/system')) === undefined) return undefined;
+}: MachineView): Promise<{ readonly unit: string; readonly addresses: string[] } | Finding> {
+  if ((await files.facts('/run/systemd/system')) === undefined) return COMPLIANT;
   const exit = await ask([
     'systemctl',
     'show',
@@ -88,12 +95,10 @@ async function activeSocket({
     'ssh.socket',
     'sshd.socket',
   ]);
-  if (exit.is === 'failed' || exit.code !== 0) {
-    const reason = exit.is === 'failed' ? exit.reason : exit.stderr.trim();
-    throw new AppError('INVALID', `cannot read the status of ssh.socket: ${reason}`);
-  }
+  if (exit.is === 'failed' || exit.code !== 0)
+    return doubtfulFinding(`cannot read the status of ssh.socket: ${failureOf(exit)}`);
   const active = exit.stdout.split('\n\n').find((unit) => /^ActiveState=active$/m.test(unit));
-  if (active === undefined) return undefined;
+  if (active === undefined) return COMPLIANT;
   const addresses = [...active.matchAll(/^Listen=([[\d]\S*) \(Stream\)/gm)].map(
     ([, each = '']) => each,
   );

@@ -1,15 +1,18 @@
-import { AppError } from '@/common/base/errors';
+import type { PluginExit } from '@/agent/platform/plugin-process';
 import {
   COMPLIANT,
+  doubtfulFinding,
   type Finding,
   joinFindings,
   manualFinding,
   RejectedConfiguration,
 } from '../definitions/define-rule-type';
 import type { MachineView } from './machine-view';
+import { failureOf } from './program-answers';
 import { readSudoers } from './users/user-files';
 
 const MAIN = '/etc/sudoers';
+const PROGRAMS = ['/usr/sbin/visudo', '/usr/bin/visudo', '/usr/bin/sudo'];
 const GRANTS_MAX = 4;
 const REASON_LENGTH_MAX = 300;
 /** A grant to one user, on every host and as root, up to its first command without arguments. */
@@ -17,8 +20,10 @@ const PLAIN_GRANT =
   /^[ \t]*([a-z_][\w.-]*)[ \t]+ALL[ \t]*=[ \t]*(?:\((?:root|ALL)(?:[ \t]*:[ \t]*\w+)?\)[ \t]*)?(?:[A-Z_]+:[ \t]*)*(ALL|\/[\w./-]*\w(?:[ \t]+[\w@./-]+)*)[ \t]*(?:,|$)/gm;
 
 export interface SudoPolicy {
-  /** The files that visudo parsed. */
-  readonly parsed: readonly string[];
+  /** The files that visudo parsed; `undefined` if it does not list included files. */
+  readonly parsed: readonly string[] | undefined;
+  /** Why visudo did not accept the policy. */
+  readonly failure?: string;
   /** Everything that sudo's answers depend on. */
   readonly inputs: string;
 }
@@ -26,17 +31,15 @@ export interface SudoPolicy {
 /**
  * Has visudo parse the whole policy.
  * @param own the rule's file, and its content
- * @returns `undefined` if there is no visudo that lists included files
+ * @returns `undefined` if sudo is not installed
  * @throws {RejectedConfiguration} for an error that this file causes
- * @throws {AppError} INVALID for an error elsewhere, if this file has content
  */
 export async function readSudoPolicy(
   own: { readonly file: string; readonly text: string },
   { files, ask }: MachineView,
 ): Promise<SudoPolicy | undefined> {
-  const programs = ['/usr/sbin/visudo', '/usr/bin/visudo'];
-  const found = await Promise.all(programs.map((path) => files.facts(path).catch(() => undefined)));
-  if (!found.some(Boolean) || !(await files.facts(MAIN))) return undefined;
+  const found = await Promise.all(PROGRAMS.map((path) => files.facts(path).catch(() => undefined)));
+  if (!found.some(Boolean)) return undefined;
   const { texts } = await readSudoers(files);
   const others = ['/etc/passwd', '/etc/group', '/etc/nsswitch.conf', '/etc/sudo.conf'];
   const hashes = await Promise.all(
@@ -44,23 +47,23 @@ export async function readSudoPolicy(
   );
   const inputs = JSON.stringify([[...texts], hashes, await files.facts('/etc/sudoers.d')]);
   // With -f, visudo accepts modes such as 0644 in other files, as sudo does.
-  const exit = await ask(['visudo', '-c', '-f', MAIN], { inputs });
-  if (exit.is === 'failed') throw new AppError('INVALID', `visudo failed: ${exit.reason}`);
+  const main = (await files.facts(MAIN)) ? ['-f', MAIN] : [];
+  const exit = await ask(['visudo', '-c', ...main], { inputs });
+  if (exit.is === 'failed')
+    return { parsed: undefined, inputs, failure: `visudo failed: ${exit.reason}` };
   if (exit.code !== 0) {
     const output = `${exit.stderr}${exit.stdout}`.trim();
     const message = `visudo rejects the policy: ${output.split('\n')[0]?.slice(0, REASON_LENGTH_MAX)}`;
     if (isCausedBy(own, output)) throw new RejectedConfiguration(message);
-    if (own.text === '') return undefined;
-    throw new AppError('INVALID', message);
+    return { parsed: undefined, inputs, failure: message };
   }
   const parsed = [...exit.stdout.matchAll(/^(.+): parsed OK$/gm)].map(([, path = '']) =>
     path.replaceAll('//', '/'),
   );
   if (own.text === '' || parsed.includes(own.file)) return { parsed, inputs };
   const version = await ask(['visudo', '-V'], { inputs });
-  return version.is === 'ended' && version.stdout.includes('grammar')
-    ? { parsed, inputs }
-    : undefined;
+  const listsFiles = version.is === 'ended' && version.stdout.includes('grammar');
+  return { parsed: listsFiles ? parsed : undefined, inputs };
 }
 
 /** A duplicate alias is reported for the file that is read later. */
@@ -90,23 +93,23 @@ export async function grantsFinding(
     const command = granted === 'ALL' ? ['/bin/true'] : granted.split(/[ \t]+/);
     const words = ['sudo', '-n', '-l', '-U', user, '--', ...command];
     const exit = await machine.ask(words, { inputs, isPrivileged: true });
-    // sudo denies silently. It explains other failures, such as a command that is not installed yet.
-    const isDenied =
-      exit.is === 'ended' &&
-      exit.code === 1 &&
-      /^(?:.*unable to resolve host.*\n)*$/.test(exit.stderr);
-    if (!isDenied) continue;
-    const difference = {
-      what: `sudo ${command[0]} for ${user}`,
-      expected: 'allowed',
-      found: 'denied',
-    };
-    findings.push(
-      manualFinding(
-        [difference],
-        `another entry or policy takes precedence; see "sudo -l -U ${user}"`,
-      ),
-    );
+    findings.push(answerFinding(user, command, exit));
   }
   return joinFindings(findings);
+}
+
+function answerFinding(user: string, [program]: readonly string[], exit: PluginExit): Finding {
+  // A later rule may install the command.
+  if (exit.is === 'ended' && (exit.code === 0 || /command not found/.test(exit.stderr)))
+    return COMPLIANT;
+  // sudo denies silently, and explains other failures.
+  const isDenied =
+    exit.is === 'ended' &&
+    exit.code === 1 &&
+    /^(?:.*unable to resolve host.*\n)*$/.test(exit.stderr);
+  if (!isDenied) return doubtfulFinding(`sudo -l failed: ${failureOf(exit)}`);
+  return manualFinding(
+    [{ what: `sudo ${program} for ${user}`, expected: 'allowed', found: 'denied' }],
+    `another entry or policy takes precedence; see "sudo -l -U ${user}"`,
+  );
 }

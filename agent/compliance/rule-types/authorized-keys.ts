@@ -12,6 +12,7 @@ import { keyFingerprint } from '@/common/fleet/host-account';
 import {
   COMPLIANT,
   defineRuleType,
+  doubtfulFinding,
   type Finding,
   joinFindings,
   manualFinding,
@@ -21,15 +22,12 @@ import { isRevokedKey } from '../definitions/removed-access';
 import type { UserAccount } from '../inspection/accounts';
 import type { MachineView } from '../inspection/machine-view';
 import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
-import { directoryAccounts } from '../inspection/users/directory-accounts';
+import { directoryAccounts, userDirectoryOf } from '../inspection/users/directory-accounts';
 import { homeFinding } from '../inspection/users/home-directory';
 import { ignoredKeysFinding } from '../inspection/users/ignored-keys';
 import { keyLinesAt } from '../inspection/users/key-files';
-import {
-  type KeySources,
-  keysCommandFinding,
-  readKeySources,
-} from '../inspection/users/key-sources';
+import { type KeySources, readKeySources } from '../inspection/users/key-sources';
+import { otherKeySourceOf } from '../inspection/users/other-key-sources';
 import { revocationFinding } from '../inspection/users/revoke-keys';
 import { directory } from './directory';
 
@@ -47,7 +45,7 @@ export const authorizedKeys = defineRuleType({
   name: 'authorized-keys',
   summary: "Manages a user's authorised SSH keys.",
   proof:
-    'The keys are in a file that sshd -T lists for the user, and no key setting or StrictModes makes sshd ignore them. For a removal or exclusive, every key file of every listener was read, and no AuthorizedKeysCommand could supply the key.',
+    'The keys are in a file that sshd -T lists for the user, and no key setting or StrictModes makes sshd ignore them. For a removal or exclusive, every key file of every listener was read. Unknown if sshd does not answer, or if an AuthorizedKeysCommand, a certificate or a directory account could still admit a removed key that RevokedKeys does not list.',
   parameters: z
     .strictObject({
       user: z
@@ -136,6 +134,7 @@ export const authorizedKeys = defineRuleType({
       await textFinding({ file, ...owned, permissions: 0o600 }, machine, (text) =>
         withKeys(text, keys, exclusive),
       ),
+      sources.answers,
       await unreadFileFinding(account, file, sources),
       await ignoredKeysFinding({ account, keys: parsed }, sources.main, machine),
       exclusive ? await otherKeysFinding({ account, file, keys }, sources, machine) : COMPLIANT,
@@ -158,7 +157,11 @@ async function removalFinding(
   const { users } = await machine.accounts();
   if (user === EVERY_USER)
     return revocationFinding(
-      { accounts: users, sources: await readKeySources(machine) },
+      {
+        accounts: users,
+        sources: await readKeySources(machine),
+        directory: await userDirectoryOf(machine.files),
+      },
       fingerprints,
       machine,
     );
@@ -194,10 +197,11 @@ async function otherKeysFinding(
     if (lines.some((line) => !grants.has(grantOf(line))))
       differences.push({ what: path, expected: 'only listed keys', found: 'other keys' });
   }
-  const remedy = 'disable it for this user in a Match block, or remove exclusive';
+  const other = await otherKeySourceOf(sources.policies, sources.host);
+  const remedy = 'set it to none for this user in a Match block, or remove exclusive';
   return joinFindings([
     manualFinding(differences),
-    await keysCommandFinding(sources.policies, sources.host, remedy),
+    other ? doubtfulFinding(`${other}; ${remedy}`) : COMPLIANT,
   ]);
 }
 

@@ -6,6 +6,7 @@ import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
+  doubtfulFinding,
   type Finding,
   joinFindings,
   manualFinding,
@@ -32,6 +33,9 @@ import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
 /** Read before the rest of the main file, if that file includes the directory first. */
 const FIRST = '/etc/ssh/sshd_config.d/00-opsbro.conf';
 
+/** Two servers cannot share these. */
+const PER_LISTENER = /^(?:port|listenaddress|pidfile)$/i;
+
 const settingValue = z.union([oneLine, z.number().transform(String)]);
 const keyword = z
   .string()
@@ -41,12 +45,14 @@ export const sshd = defineRuleType({
   name: 'sshd',
   summary: 'Manages sshd settings, validated by sshd. Add a reload to post_commands.',
   proof:
-    "sshd -T, run with the listener's arguments, prints each setting, and no listener or Match block has a refused value. With socket activation, only the configured addresses are open; other reloads are not observed.",
+    "sshd -T, run with each listener's arguments, prints each setting as the global value. Only refused covers conditional Match blocks. With socket activation, only the configured addresses are open. Unknown if an installed sshd does not answer.",
   parameters: z.strictObject({
     settings: z
       .record(keyword, settingValue)
       .default({})
-      .describe('In sshd_config(5) format, such as {PermitRootLogin: "no", MaxAuthTries: 4}.'),
+      .describe(
+        'Global values, such as {PermitRootLogin: "no", MaxAuthTries: 4}. A Match block may override them; use refused to forbid that.',
+      ),
     refused: z
       .record(keyword, z.string().min(1).max(256))
       .default({})
@@ -82,7 +88,7 @@ export const sshd = defineRuleType({
     const keywords = Object.keys(wanted).map((name) => name.toLowerCase());
     const written = edit.changes.length > 0 ? editable.map(({ line }) => line) : [];
     const elsewhere = await Promise.all(
-      ofOthers.map((other) => otherListenerFinding(main.pid ? {} : wanted, refused, other)),
+      ofOthers.map((other) => otherListenerFinding(wanted, refused, other)),
     );
     return joinFindings([
       drifted.length === 0
@@ -94,6 +100,7 @@ export const sshd = defineRuleType({
       ),
       await socketFinding({ keywords, written }, state, machine),
       ...elsewhere,
+      ...[state, ...ofOthers].flatMap(({ failures }) => failures.map(doubtfulFinding)),
     ]);
   },
 });
@@ -139,17 +146,21 @@ async function editFinding(
   );
 }
 
-/** A second server has its own settings, unless it runs instead of the main one. */
+/** A second server may deliberately have other settings, but no refused values. */
 async function otherListenerFinding(
   wanted: Settings,
   refused: Settings,
   state: SshdState,
 ): Promise<Finding> {
-  const found = [...(await driftOf(wanted, state)), ...(await refusedValues(refused, state))];
-  return manualFinding(
-    found.map(({ difference }) => difference),
-    `another sshd runs as PID ${state.server.pid}; change it manually`,
-  );
+  const other = `another sshd runs as PID ${state.server.pid}`;
+  const [different] = (await driftOf(wanted, state)).filter(({ name }) => !PER_LISTENER.test(name));
+  return joinFindings([
+    manualFinding(
+      (await refusedValues(refused, state)).map(({ difference }) => difference),
+      `${other}; change it manually`,
+    ),
+    different ? doubtfulFinding(`${other}, with another ${different.difference.what}`) : COMPLIANT,
+  ]);
 }
 
 /** Debian's sshd needs /run/sshd, which is absent while it is stopped or awaits socket activation. */

@@ -4,6 +4,7 @@ import { pathClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
+  doubtfulFinding,
   type Finding,
   joinFindings,
   manualFinding,
@@ -22,7 +23,7 @@ export const sudoers = defineRuleType({
   name: 'sudoers',
   summary: 'Manages a sudoers entry, validated by visudo.',
   proof:
-    'The file has the entry, and visudo -c accepts the whole policy and lists the file. For a plain grant to a local user, sudo -l does not deny its first command.',
+    'The file has the entry, and visudo -c accepts the whole policy and lists the file. For a plain grant to a local user, sudo -l does not deny its first command. Unknown if an installed sudo does not answer, or another file is invalid.',
   parameters: z
     .strictObject({
       name: entryName.describe('File name in /etc/sudoers.d.'),
@@ -72,13 +73,14 @@ export const sudoers = defineRuleType({
       own.differences.length > 0
         ? undefined
         : await readSudoPolicy({ file, text: wanted }, machine);
-    const unverified = MAIN_FILES.slice(policy?.parsed.includes(file) ? 1 : 0);
+    const unverified = MAIN_FILES.slice(policy?.parsed?.includes(file) ? 1 : 0);
     const included = joinFindings([
       own,
       ...(await Promise.all(unverified.map((main) => includeFinding(main, file, machine.files)))),
     ]);
     if (policy === undefined || included.differences.length > 0) return included;
-    if (policy.parsed.includes(file)) return grantsFinding(wanted, policy, machine);
+    if (policy.failure !== undefined) return doubtfulFinding(policy.failure);
+    if (policy.parsed?.includes(file) ?? true) return grantsFinding(wanted, policy, machine);
     const difference = { what: file, expected: 'read by sudo', found: 'skipped' };
     return manualFinding([difference], 'run "visudo -c" to see why');
   },

@@ -8,6 +8,8 @@ rules:
     why: "The root user name is known, so an attacker only has to guess the password."
     sshd: {refused: {PermitRootLogin: "^yes$"}, instead: {PermitRootLogin: prohibit-password}}
     environments: &reload
+      # A reload ends a socket-activated sshd. During a restart, systemd keeps the port open.
+      - {name: socket, if: "file_exists('/etc/systemd/system/sockets.target.wants/ssh.socket')", post_commands: [systemctl try-restart ssh]}
       - {name: debian, if: "file_exists('/etc/debian_version')", post_commands: [systemctl try-reload-or-restart ssh]}
       - {name: other, post_commands: [systemctl try-reload-or-restart sshd]}
   - name: No empty passwords

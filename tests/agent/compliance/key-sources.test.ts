@@ -2,6 +2,7 @@
 import { chmodSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { fingerprintOf } from '@/agent/collectors/service/authorized-key';
+import { COMPLIANT } from '@/agent/compliance/definitions/define-rule-type';
 import { authorizedKeys } from '@/agent/compliance/rule-types/authorized-keys';
 import { systemClock } from '@/common/node/system-clock';
 import { ComplianceRig } from './compliance-rig';
@@ -79,24 +80,71 @@ test('a file that changes after it was cached is read again', async ({ onTestFin
   expect(await count(revocation)).toBe(1);
 });
 
+const doubtOf = async (wanted: object) => {
+  const { differences, doubt } = await machine.inspect(authorizedKeys, wanted);
+  expect(differences).toEqual([]);
+  return doubt?.match(/AuthorizedKeysCommand|TrustedUserCAKeys|cert-authority|from \w+ \(/)?.[0];
+};
+const [COMMAND, AUTHORITY] = ['AuthorizedKeysCommand', 'TrustedUserCAKeys'];
+
 test.each([
-  ['AuthorizedKeysCommand /bin/keys', 1, 1],
-  ['Match User me\nAuthorizedKeysCommand /bin/keys', 1, 1],
-  ['Match User news\nAuthorizedKeysCommand /bin/keys', 1, 0],
-  ['AuthorizedKeysCommand /bin/keys\nRevokedKeys /etc/revoked', 0, 1],
-  ['AuthorizedKeysCommand /usr/bin/userdbctl ssh-authorized-keys %u', 0, 0],
-])('%j leaves %i differences for a revocation, and %i for exclusive', async (text, ...counts) => {
+  [`${COMMAND} /bin/keys`, COMMAND, COMMAND],
+  [`Match User me\n${COMMAND} /bin/keys`, COMMAND, COMMAND],
+  [`Match User news\n${COMMAND} /bin/keys`, COMMAND, undefined],
+  [`${COMMAND} /bin/keys\nRevokedKeys /etc/revoked`, undefined, COMMAND],
+  [`${COMMAND} /usr/bin/userdbctl ssh-authorized-keys %u`, undefined, undefined],
+  [`${AUTHORITY} /etc/ca`, AUTHORITY, AUTHORITY],
+  [`Match Address 10.0.0.0/8\n${AUTHORITY} /etc/ca`, AUTHORITY, AUTHORITY],
+  [`${AUTHORITY} /etc/ca\nRevokedKeys /etc/revoked`, undefined, AUTHORITY],
+  [`${AUTHORITY} /etc/missing`, undefined, undefined],
+])('%j leaves a revocation in doubt of %s, and exclusive of %s', async (text, ...causes) => {
   machine.put(MAIN, text);
   machine.put('/etc/revoked', `${B}\n`);
-  expect([await count(revocation), await count(exclusive)]).toEqual(counts);
+  machine.put('/etc/ca', `${keyOf('C')}\n`);
+  expect([await doubtOf(revocation), await doubtOf(exclusive)]).toEqual(causes);
 });
+
+test('a cert-authority line leaves a revocation in doubt, unless it is the revoked line', async () => {
+  machine.put(KEYS, `cert-authority ${A}\n`);
+  expect(await doubtOf(revocation)).toBe('cert-authority');
+  expect(await machine.mend(authorizedKeys, { ...revocation, keys: [A] })).toEqual(COMPLIANT);
+});
+
+test.each([
+  ['files systemd', {}, undefined],
+  ['sss files [NOTFOUND=return] systemd', {}, undefined],
+  ['compat', {}, undefined],
+  ['files ldap', {}, 'from ldap ('],
+  ['sss files', { '/etc/sssd/conf.d/corp.conf': '' }, 'from sss ('],
+  ['files systemd', { '/etc/userdb/ada.user': '' }, 'from systemd ('],
+])('with the user sources %j and %j, "*" is in doubt of %s', async (sources, files, cause) => {
+  machine.put('/etc/nsswitch.conf', `passwd: ${sources}\n`);
+  for (const [path, text] of Object.entries(files)) machine.put(path, text);
+  expect(await doubtOf(revocation)).toBe(cause);
+  expect(await doubtOf({ ...revocation, user: 'me' })).toBeUndefined();
+});
+
+test.each([revocation, exclusive, { user: 'me', keys: [A] }])(
+  '%j is in doubt if sshd does not answer',
+  async (wanted) => {
+    machine.put('/usr/sbin/sshd', '');
+    machine.askPrefix = ['false'];
+    expect(await machine.inspect(authorizedKeys, wanted)).toMatchObject({
+      differences: [],
+      doubt: 'sshd -T failed: exit code 1',
+    });
+  },
+);
 
 test('a key stays removed although a command could still supply it', async () => {
   machine.put(MAIN, 'AuthorizedKeysCommand /bin/keys');
   machine.put(KEYS, `${B}\n`);
   const rule = `authorized-keys: ${JSON.stringify(revocation)}`;
   rig.load({ sample: `summary: Sample.\nmode: enforce\nrules:\n  - ${rule}\n` });
-  expect((await rig.run('sample'))[0]?.reason).toContain('/bin/keys');
+  expect((await rig.run('sample'))[0]).toMatchObject({
+    state: 'unknown',
+    reason: expect.stringContaining('/bin/keys'),
+  });
   expect(machine.text(KEYS)).toBe('');
 });
 

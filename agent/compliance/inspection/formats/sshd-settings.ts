@@ -13,7 +13,6 @@ import {
   type SshdHost,
   type SshdServer,
 } from '@/agent/collectors/service/sshd-effective';
-import { AppError } from '@/common/base/errors';
 import { RejectedConfiguration } from '../../definitions/define-rule-type';
 
 /** A server with what it states about its settings outside conditional Match blocks. */
@@ -22,8 +21,8 @@ export interface SshdState {
   readonly host: SshdHost;
   /** Empty if sshd is not installed or cannot be run. */
   readonly effective: EffectiveSettings;
-  /** Why an installed sshd cannot be run. */
-  readonly failure?: string;
+  /** Why an installed sshd did not answer a query. The written lines were compared instead. */
+  readonly failures: string[];
 }
 
 /** A value that some connection gets. */
@@ -43,10 +42,10 @@ const CONTEXT: Readonly<Record<string, readonly string[]>> = {
 /** @throws {RejectedConfiguration} */
 export async function readSshdState(server: SshdServer, host: SshdHost): Promise<SshdState> {
   const answer = await askSshd(server, host);
-  if (answer.is === 'settings') return { server, host, effective: answer.settings };
+  if (answer.is === 'settings') return { server, host, effective: answer.settings, failures: [] };
   if (answer.is === 'rejected') throw new RejectedConfiguration(answer.reason);
-  const failure = answer.is === 'unavailable' ? { failure: answer.reason } : {};
-  return { server, host, effective: new Map(), ...failure };
+  const failures = answer.is === 'unavailable' ? [answer.reason] : [];
+  return { server, host, effective: new Map(), failures };
 }
 
 export function directiveOf(line: string): SshdDirective {
@@ -75,7 +74,9 @@ export async function isInEffect(line: string, state: SshdState): Promise<boolea
   if (addresses?.every((each) => !printed.includes(each.replace(/.*:| .*/g, '')))) return false;
   if (/^(?:yes|no)$/i.test(value)) return printed.every((each) => each === value.toLowerCase());
   if (isSameSet(printed, CUMULATIVE.test(wanted.keyword) ? wanted.values : [value])) return true;
-  const expected = printedValues(wanted, await settingsOfLine(line, state));
+  const alone = await settingsOfLine(line, state);
+  if (alone === undefined) return isWritten(wanted, state);
+  const expected = printedValues(wanted, alone);
   return expected !== undefined && isSameSet(printed, expected);
 }
 
@@ -101,24 +102,22 @@ function isSameSet(left: readonly string[], right: readonly string[]): boolean {
   return left.every((each) => right.includes(each)) && right.every((each) => left.includes(each));
 }
 
-/** Empty if sshd rejects the line. */
+/** Empty if sshd rejects the line, and `undefined` if it does not answer. */
 async function settingsOfLine(
   line: string,
-  { server, host, effective }: SshdState,
-): Promise<EffectiveSettings> {
+  { server, host, effective, failures }: SshdState,
+): Promise<EffectiveSettings | undefined> {
   if (effective.size === 0) return effective;
   const context = (CONTEXT[directiveOf(line).keyword] ?? []).flatMap((keyword) =>
     (effective.get(keyword) ?? []).map((value) => `${keyword} ${value}`),
   );
   const answer = await askSshdAbout([...context, line], server, host);
-  if (answer.is === 'unavailable') throw new AppError('INVALID', answer.reason);
-  return answer.is === 'settings' ? answer.settings : new Map();
+  if (answer.is !== 'unavailable') return answer.is === 'settings' ? answer.settings : new Map();
+  failures.push(answer.reason);
+  return undefined;
 }
 
-/**
- * Every value that some connection gets, including the default.
- * @throws {AppError} INVALID if the default applies and sshd cannot be run
- */
+/** Every value that some connection gets, including the default if sshd answers. */
 export async function possibleValues(name: string, state: SshdState): Promise<SshdValue[]> {
   const { keyword } = directiveOf(`${name}=`);
   const all = state.server.config.settings.filter((each) => each.keyword === keyword);
@@ -126,8 +125,6 @@ export async function possibleValues(name: string, state: SshdState): Promise<Ss
     keyword === 'port'
       ? linesOfOption(directiveOf('port='), state)
       : all.filter(({ scope }) => scope !== 'conditional');
-  if (global.length === 0 && state.failure !== undefined)
-    throw new AppError('INVALID', `cannot determine the default of ${name}: ${state.failure}`);
   const printed = state.effective.get(keyword) ?? [];
   const values: SshdValue[] = global.map((line, index) => ({
     path: line.path,

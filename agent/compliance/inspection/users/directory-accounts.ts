@@ -1,10 +1,46 @@
 import { AppError } from '@/common/base/errors';
 import { type Finding, manualFinding } from '../../definitions/define-rule-type';
+import type { FileReader } from '../../files/file-reader';
 import { readLinked } from '../../files/read-linked';
 import { type Accounts, parseAccounts } from '../accounts';
 import type { MachineView } from '../machine-view';
 
 const NOT_FOUND = 2;
+const USERDB_RECORDS = [
+  '/etc/userdb',
+  '/run/userdb',
+  '/run/host/userdb',
+  '/usr/lib/userdb',
+  '/var/lib/systemd/home',
+];
+
+/** The sources that nsswitch.conf lists besides the local files. */
+async function otherSourcesOf(database: 'passwd' | 'group', files: FileReader): Promise<string[]> {
+  const { text } = await readLinked('/etc/nsswitch.conf', files);
+  const [, sources = ''] =
+    new RegExp(`^[ \\t]*${database}[ \\t]*:([^#\\n]*)`, 'm').exec(text) ?? [];
+  return sources.split(/\[.*?\]|\s/).filter((source) => !['', 'files'].includes(source));
+}
+
+/** A source of users besides /etc/passwd. Distributions list some that are not configured. */
+export async function userDirectoryOf(files: FileReader): Promise<string | undefined> {
+  const isConfigured: Readonly<Record<string, () => Promise<boolean>>> = {
+    systemd: () => hasUserRecords(files),
+    compat: async () => /^\+/m.test((await readLinked('/etc/passwd', files)).text),
+    sss: async () =>
+      [...(await files.names('/etc/sssd')), ...(await files.names('/etc/sssd/conf.d'))].some(
+        (name) => name.endsWith('.conf'),
+      ),
+  };
+  for (const source of await otherSourcesOf('passwd', files))
+    if ((await isConfigured[source]?.().catch(() => true)) ?? true) return source;
+  return undefined;
+}
+
+export async function hasUserRecords(files: Pick<FileReader, 'names'>): Promise<boolean> {
+  const names = await Promise.all(USERDB_RECORDS.map((directory) => files.names(directory)));
+  return names.flat().some((name) => /\.(?:user|identity)$/.test(name));
+}
 
 /**
  * Looks up a name that the local files lack, if nsswitch.conf lists another source, such as LDAP.
@@ -15,11 +51,9 @@ export async function directoryAccounts(
   name: string,
   { files, ask }: MachineView,
 ): Promise<Accounts> {
-  const { text } = await readLinked('/etc/nsswitch.conf', files);
-  const [, sources = ''] =
-    new RegExp(`^[ \\t]*${database}[ \\t]*:([^#\\n]*)`, 'm').exec(text) ?? [];
+  const sources = await otherSourcesOf(database, files);
   // getent would read digits as an ID.
-  if (/^(?:\s|files)*$/.test(sources) || /^\d+$/.test(name)) return parseAccounts('', '');
+  if (sources.length === 0 || /^\d+$/.test(name)) return parseAccounts('', '');
   const exit = await ask(['getent', database, '--', name]);
   if (exit.is === 'failed' || ![0, NOT_FOUND].includes(exit.code)) {
     const reason = exit.is === 'failed' ? exit.reason : `exit code ${exit.code}`;

@@ -1,7 +1,13 @@
 import { posix } from 'node:path';
 import { type AuthorizedKey, rsaBitsOf } from '@/agent/collectors/service/authorized-key';
 import type { Difference } from '@/common/compliance/compliance';
-import { COMPLIANT, type Finding, manualFinding } from '../../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  doubtfulFinding,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../../definitions/define-rule-type';
 import { resolveLinks } from '../../files/read-linked';
 import type { UserAccount } from '../accounts';
 import type { MachineView } from '../machine-view';
@@ -25,8 +31,6 @@ export async function ignoredKeysFinding(
     policy.setting('pubkeyauthentication'),
     ...policy.possible('pubkeyauthentication').slice(0, -1).flat(),
   ].some((value) => value?.toLowerCase() !== 'no');
-  if (!allowsKeys)
-    differences.push({ what: 'PubkeyAuthentication of sshd', expected: 'yes', found: 'no' });
   for (const [index, key] of keys.entries()) {
     const found = refusalOf(key, policy) ?? (await revocationOf(key, policy, machine));
     if (found !== undefined)
@@ -36,10 +40,10 @@ export async function ignoredKeysFinding(
         found,
       });
   }
-  return manualFinding(
-    differences,
-    `sshd would ignore keys of ${account.name}; correct this manually`,
-  );
+  return joinFindings([
+    manualFinding(differences, `sshd would ignore keys of ${account.name}; correct this manually`),
+    allowsKeys ? COMPLIANT : doubtfulFinding(`PubkeyAuthentication is no for ${account.name}`),
+  ]);
 }
 
 async function homeDifferences(

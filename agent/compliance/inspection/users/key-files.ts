@@ -9,8 +9,14 @@ const FILES_MAX = 20_000;
 /** Larger files are read each time, which bounds the cache. */
 const KEYS_CACHED_MAX = 8;
 
+export interface FileKey {
+  readonly fingerprint: string;
+  /** Whether the line trusts the key to sign certificates. */
+  readonly isAuthority: boolean;
+}
+
 /** By file version. A revocation inspects every account's files several times. */
-const known = new BoundedCache<string, readonly string[]>(FILES_MAX);
+const known = new BoundedCache<string, readonly FileKey[]>(FILES_MAX);
 
 /** The lines that sshd reads at a path. It follows symlinks, and skips all but regular files. */
 export async function keyLinesAt(path: string, files: FileReader): Promise<string[]> {
@@ -21,20 +27,21 @@ export async function keyLinesAt(path: string, files: FileReader): Promise<strin
   return linesOf(text ?? '');
 }
 
-export async function keyFingerprintsAt(
-  path: string,
-  { files }: MachineView,
-): Promise<readonly string[]> {
+export async function keysAt(path: string, { files }: MachineView): Promise<readonly FileKey[]> {
   const version = await files.version(path);
   if (version === 'missing') return [];
   const cached = version === undefined ? undefined : known.get(version);
   if (cached !== undefined) return cached;
-  const fingerprints = (await keyLinesAt(path, files)).flatMap((line) => {
+  const keys = (await keyLinesAt(path, files)).flatMap((line) => {
     const key = parseAuthorizedKey(line);
-    return key === undefined ? [] : [fingerprintOf(key.blob)];
+    if (key === undefined) return [];
+    return {
+      fingerprint: fingerprintOf(key.blob),
+      isAuthority: key.options.includes('cert-authority'),
+    };
   });
-  const isCacheable = version !== undefined && fingerprints.length <= KEYS_CACHED_MAX;
+  const isCacheable = version !== undefined && keys.length <= KEYS_CACHED_MAX;
   // A user could have exchanged the file while it was read.
-  if (isCacheable && (await files.version(path)) === version) known.put(version, fingerprints);
-  return fingerprints;
+  if (isCacheable && (await files.version(path)) === version) known.put(version, keys);
+  return keys;
 }

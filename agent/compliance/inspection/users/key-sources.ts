@@ -8,7 +8,7 @@ import {
   type SshdServer,
 } from '@/agent/collectors/service/sshd-effective';
 import { valuesForLogin } from '@/agent/collectors/service/sshd-match';
-import { COMPLIANT, type Finding, manualFinding } from '../../definitions/define-rule-type';
+import { doubtfulFinding, type Finding, joinFindings } from '../../definitions/define-rule-type';
 import type { UserAccount } from '../accounts';
 import type { MachineView } from '../machine-view';
 import { readSshdServers } from '../sshd-servers';
@@ -30,19 +30,11 @@ export interface KeySources {
   readonly policies: readonly KeyPolicy[];
   /** Every value of AuthorizedKeysFile that can apply. */
   readonly patterns: readonly string[];
+  /** Doubtful if an installed sshd did not answer. */
+  readonly answers: Finding;
   /** The files that they select, which need not exist. */
   pathsOf(account: UserAccount): Promise<string[]>;
 }
-
-/** systemd configures this command by default. It prints keys only from user records. */
-const USERDB_COMMAND = /^\/usr\/bin\/userdbctl ssh-authorized-keys %u$/;
-const USERDB_RECORDS = [
-  '/etc/userdb',
-  '/run/userdb',
-  '/run/host/userdb',
-  '/usr/lib/userdb',
-  '/var/lib/systemd/home',
-];
 
 /**
  * Asks each server. One that cannot answer is judged by its files and arguments.
@@ -64,8 +56,10 @@ export async function readKeySources(
       ...options,
       inputs: options.inputs + (words.includes('-C') ? groups.join() : ''),
     });
+  const failures: string[] = [];
   const policyOf = async (server: SshdServer): Promise<KeyPolicy> => {
     const answer = await askSshd(server, { ...host, run }, account && { user: account.name });
+    if (answer.is === 'rejected' || answer.is === 'unavailable') failures.push(answer.reason);
     const effective = answer.is === 'settings' ? answer.settings : undefined;
     return keyPolicy(server, effective, account && { user: account.name, groups });
   };
@@ -81,6 +75,7 @@ export async function readKeySources(
     main: ofMain,
     policies,
     patterns,
+    answers: joinFindings(failures.map(doubtfulFinding)),
     pathsOf: (each) => expandKeyFiles(patterns, each, host),
   };
 }
@@ -103,30 +98,4 @@ function keyPolicy(
     patterns: effective ? keyFilePatternsOf(effective, settings) : written('authorizedkeysfile'),
     setting: (keyword) => effective?.get(keyword)?.[0] ?? (written(keyword).join(' ') || undefined),
   };
-}
-
-/** The keys that an AuthorizedKeysCommand prints cannot be read. */
-export async function keysCommandFinding(
-  policies: readonly KeyPolicy[],
-  host: SshdHost,
-  remedy: string,
-): Promise<Finding> {
-  const keyword = 'authorizedkeyscommand';
-  const commands = policies
-    .flatMap((each) => [each.setting(keyword) ?? '', ...each.possible(keyword).flat()])
-    .filter((command) => !/^(?:none)?$/i.test(command));
-  const unread = commands.find((command) => !USERDB_COMMAND.test(command));
-  if (unread === undefined && (commands.length === 0 || !(await hasUserRecords(host))))
-    return COMPLIANT;
-  // Its arguments may hold a credential.
-  const [found = ''] = (unread ?? commands[0] ?? '').split(' ');
-  return manualFinding(
-    [{ what: 'AuthorizedKeysCommand of sshd', expected: 'none', found }],
-    `sshd also accepts the keys that ${found} prints, which cannot be verified; ${remedy}`,
-  );
-}
-
-async function hasUserRecords(host: SshdHost): Promise<boolean> {
-  const names = await Promise.all(USERDB_RECORDS.map((directory) => host.names(directory)));
-  return names.flat().some((name) => /\.(?:user|identity)$/.test(name));
 }

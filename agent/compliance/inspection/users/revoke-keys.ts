@@ -2,6 +2,7 @@ import { fingerprintOf, parseAuthorizedKey } from '@/agent/collectors/service/au
 import { AppError } from '@/common/base/errors';
 import {
   COMPLIANT,
+  doubtfulFinding,
   type Finding,
   joinFindings,
   manualFinding,
@@ -11,8 +12,16 @@ import type { UserAccount } from '../accounts';
 import type { MachineView } from '../machine-view';
 import { joinLines, linesOf, textFinding } from '../text-finding';
 import { listedKeys } from './ignored-keys';
-import { keyFingerprintsAt } from './key-files';
-import { type KeyPolicy, type KeySources, keysCommandFinding } from './key-sources';
+import { keysAt } from './key-files';
+import type { KeyPolicy, KeySources } from './key-sources';
+import { otherKeySourceOf } from './other-key-sources';
+
+interface RevocationScope {
+  readonly accounts: readonly UserAccount[];
+  readonly sources: KeySources;
+  /** The source of further accounts, whose key files are not read. */
+  readonly directory?: string | undefined;
+}
 
 /** Accounts whose files are read at the same time. */
 const CONCURRENCY = 16;
@@ -22,10 +31,7 @@ const CONCURRENCY = 16;
  * symlinks, which is safe because only lines with a revoked key are ever removed.
  */
 export async function revocationFinding(
-  {
-    accounts,
-    sources,
-  }: { readonly accounts: readonly UserAccount[]; readonly sources: KeySources },
+  { accounts, sources, directory }: RevocationScope,
   fingerprints: ReadonlySet<string>,
   machine: MachineView,
 ): Promise<Finding> {
@@ -36,9 +42,11 @@ export async function revocationFinding(
   const edit = (text: string): string =>
     joinLines(linesOf(text).filter((line) => !isRevoked(line)));
   const seen = new Set<string>();
+  const authorityFiles: string[] = [];
   const findingAt = async (path: string): Promise<Finding> => {
-    const found = await keyFingerprintsAt(path, machine);
-    if (!found.some((each) => fingerprints.has(each))) return COMPLIANT;
+    const found = await keysAt(path, machine);
+    if (found.some(({ isAuthority }) => isAuthority)) authorityFiles.push(path);
+    if (!found.some(({ fingerprint }) => fingerprints.has(fingerprint))) return COMPLIANT;
     const { path: file } = await resolveLinks(path, machine.files);
     if (seen.has(file)) return COMPLIANT;
     seen.add(file);
@@ -60,8 +68,19 @@ export async function revocationFinding(
   const open: KeyPolicy[] = [];
   for (const policy of sources.policies)
     if (!(await refusesAll(fingerprints, policy, sources))) open.push(policy);
-  const remedy = 'remove the key there, and list it in the RevokedKeys file of sshd';
-  return joinFindings([...findings, await keysCommandFinding(open, sources.host, remedy)]);
+  if (open.length === 0) return joinFindings([...findings, sources.answers]);
+  const [authorityFile] = authorityFiles.sort();
+  const gap = [
+    await otherKeySourceOf(open, sources.host),
+    authorityFile &&
+      `a cert-authority line in ${authorityFile} would accept a certificate for the key`,
+    directory && `the key files of accounts from ${directory} (nsswitch.conf) are not read`,
+  ].find(Boolean);
+  return joinFindings([
+    ...findings,
+    sources.answers,
+    gap ? doubtfulFinding(`${gap}; list the key in the RevokedKeys file of sshd`) : COMPLIANT,
+  ]);
 }
 
 /** Whether RevokedKeys lists the keys for every connection, so that no source can allow them. */

@@ -266,7 +266,7 @@ withOpenSsh('a configuration that sshd rejects is never compliant', async () => 
 
 withOpenSsh.each([
   ['', 0],
-  ['PubkeyAuthentication no', 1],
+  ['PubkeyAuthentication no', 0],
   ['PubkeyAuthentication no\nMatch Address 10.0.0.0/8\nPubkeyAuthentication yes', 0],
   ['PubkeyAcceptedAlgorithms -rsa*,ssh-rsa', 1],
   ['RequiredRSASize 2048', 1],

@@ -89,9 +89,19 @@ withSudo.each([
 ])('the error %j in another file is attributed to the entry: %s', async (later, isOwn) => {
   const { machine, inspect } = sudoHost('Cmnd_Alias A = /bin/ls');
   machine.put('/etc/sudoers.d/later', `${later}\n`);
-  const error = await inspect().catch((thrown) => thrown);
-  expect(error.message).toContain('visudo rejects the policy');
-  expect(error instanceof RejectedConfiguration).toBe(isOwn);
+  const result = await inspect().catch((thrown) => thrown);
+  expect(isOwn ? result.message : result.doubt).toContain('visudo rejects the policy');
+  expect(result instanceof RejectedConfiguration).toBe(isOwn);
+});
+
+withSudo.each(['visudo', 'sudo'])('an entry is in doubt if %s fails', async (program) => {
+  const { machine, inspect } = sudoHost(entry.replace(' a=b', ''));
+  const script = 'case " $* " in *" $0 "*) echo broken >&2; exit 1 ;; *) exec "$@" ;; esac';
+  machine.askPrefix = ['sh', '-c', script, program, ...machine.askPrefix];
+  expect(await inspect()).toMatchObject({
+    differences: [],
+    doubt: expect.stringMatching(/broken/),
+  });
 });
 
 withSudo('removing a file that is included by name is rejected', async () => {

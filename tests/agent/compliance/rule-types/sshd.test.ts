@@ -114,3 +114,17 @@ test.each([
   expect(changes.map(({ content }) => content)).toEqual(contents);
   expect(differences).toHaveLength(count);
 });
+
+test.each([{ settings: { PermitRootLogin: 'no' } }, { refused: { UsePAM: '^no$' } }])(
+  '%j is in doubt only if an installed sshd does not answer',
+  async (parameters) => {
+    machine.put(MAIN, 'PermitRootLogin no\n');
+    machine.askPrefix = ['false'];
+    expect(await machine.inspect(sshd, parameters)).toEqual({ differences: [], changes: [] });
+    machine.put('/usr/sbin/sshd', '');
+    expect(await machine.inspect(sshd, parameters)).toMatchObject({
+      differences: [],
+      doubt: 'sshd -T failed: exit code 1',
+    });
+  },
+);

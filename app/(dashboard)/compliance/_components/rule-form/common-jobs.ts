@@ -47,7 +47,7 @@ export const COMMON_JOBS: readonly RuleJob[] = [
     example: 'SSH password logins are off',
     type: 'sshd',
     parameters: { settings: '' },
-    commands: 'systemctl reload sshd',
+    commands: 'systemctl try-restart sshd',
   },
   {
     label: 'Create a user',
