@@ -10,6 +10,7 @@ import {
   readdirSync,
   readlinkSync,
   readSync,
+  type Stats,
   statSync,
 } from 'node:fs';
 import { type FileHandle, open, statfs } from 'node:fs/promises';
@@ -73,13 +74,12 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
     readLink: (path) => orElse(undefined, () => readlinkSync(path)),
     exists: existsSync,
     modifiedMs: (path) => orElse(undefined, () => statSync(path).mtimeMs),
-    changedMs: (path) => orElse(undefined, () => statSync(path).ctimeMs),
+    changedMs: (path) => statOf(path)?.ctimeMs,
     mode: (path) => orElse(undefined, () => statSync(path).mode),
-    permissions: (path) =>
-      orElse(undefined, () => {
-        const { uid, gid, mode } = statSync(path);
-        return { uid, gid, mode };
-      }),
+    permissions(path) {
+      const stats = statOf(path);
+      return stats && { uid: stats.uid, gid: stats.gid, mode: stats.mode };
+    },
     setuidRootFiles: (directory) => orElse([], () => setuidRootFiles(directory)),
     sizeBytes: (path) => orElse(undefined, () => statSync(path).size),
     space: (path) => spaces.read(path),
@@ -220,6 +220,11 @@ async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
   } finally {
     await file?.close();
   }
+}
+
+/** Many tracked files do not exist, and an exception costs more than the system call. */
+function statOf(path: string): Stats | undefined {
+  return orElse(undefined, () => statSync(path, { throwIfNoEntry: false }));
 }
 
 function orElse<Value>(otherwise: Value, read: () => Value): Value {
