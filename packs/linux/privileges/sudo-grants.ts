@@ -16,7 +16,7 @@ export function sudoGrants(files: TrackedFiles, accounts: Accounts, hostname: st
 }
 
 /** The last match decides. Addresses, patterns and netgroups are assumed to match. */
-export function mayApply(hosts: readonly string[], hostname: string): boolean {
+function mayApply(hosts: readonly string[], hostname: string): boolean {
   const short = (name: string): string => name.toLowerCase().split('.', 1).join();
   const last = hosts.findLast((entry) => {
     const name = entry.replace(/^!/, '');
@@ -27,7 +27,7 @@ export function mayApply(hosts: readonly string[], hostname: string): boolean {
 }
 
 /** The accounts of a rule's user list, by name. `ALL` is not expanded. */
-export function granteesOf(users: readonly string[], accounts: Accounts): Map<string, Grantee> {
+function granteesOf(users: readonly string[], accounts: Accounts): Map<string, Grantee> {
   const grantees = new Map<string, Grantee>();
   for (const user of users) {
     for (const grantee of accounts.resolve(user.replace(/^!/, ''))) {

@@ -17,7 +17,7 @@ export const LOGIN_PROGRAMS = [
   '/etc/pam.d/common-auth',
 ];
 
-export async function bundleLogins(outfile: string): Promise<void> {
+async function bundleLogins(outfile: string): Promise<void> {
   await build({
     entryPoints: [fileURLToPath(new URL('./try-logins.ts', import.meta.url))],
     outfile,
