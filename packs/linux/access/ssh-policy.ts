@@ -33,7 +33,7 @@ export function sshPolicy(sources: AccessSources, user: LocalUser, sshd: SshdSet
           sources.pam.admits(user, service, 'account'),
           sources.pam.admits(user, service, 'session'),
         ]),
-      disabled: () => withoutPam(sources, user),
+      disabled: () => withoutPam(sources, user, sshd),
     }),
     sshd.is('refuseconnection', UNSET),
     not(sshd.is('maxsessions', /^0$/)),
@@ -87,9 +87,16 @@ function withPam(sshd: SshdSettings, { enabled, disabled }: PamBranches): Findin
   return 'cause' in service ? service : enabled(service[0] ?? 'sshd');
 }
 
-function withoutPam({ files }: AccessSources, user: LocalUser): Finding {
+function withoutPam({ files }: AccessSources, user: LocalUser, sshd: SshdSettings): Finding {
   const blocked = user.uid === 0 ? undefined : nologinFile(files, ['/etc/nologin']);
-  return allOf([certain(!user.isMarkedLocked), user.isActive, blocked ?? 'yes']);
+  // sshd then tries an empty password first, and demands a change even after a key login.
+  const mustChange = allOf([sshd.is('permitemptypasswords', YES), not(user.isPasswordCurrent)]);
+  return allOf([
+    certain(!user.isMarkedLocked),
+    user.isActive,
+    blocked ?? 'yes',
+    unless(mustChange, unknown(user.source, 'the password has expired')),
+  ]);
 }
 
 function acceptsPassword({ pam }: AccessSources, user: LocalUser, sshd: SshdSettings): Finding {

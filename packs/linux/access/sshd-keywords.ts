@@ -4,7 +4,7 @@ const EVALUATED = `allowgroups allowusers authenticationmethods authorizedkeysco
   hostbasedauthentication kbdinteractiveauthentication kerberosauthentication maxauthtries
   maxsessions pamservicename passwordauthentication permitrootlogin pubkeyacceptedalgorithms
   pubkeyauthentication pubkeyauthoptions refuseconnection requiredrsasize revokedkeys rsaminsize
-  strictmodes trustedusercakeys usepam`;
+  permitemptypasswords strictmodes trustedusercakeys usepam`;
 
 /** Those that refine an evaluated keyword, or that do not decide who gets a shell. */
 const IRRELEVANT = `acceptenv addressfamily allowagentforwarding allowstreamlocalforwarding
@@ -17,7 +17,7 @@ const IRRELEVANT = `acceptenv addressfamily allowagentforwarding allowstreamloca
   hostcertificate hostkey hostkeyagent hostkeyalgorithms ignorerhosts ignoreuserknownhosts ipqos
   kerberosgetafstoken kerberosorlocalpasswd kerberosticketcleanup kerberosuniqueccache
   kerberosusekuserok kexalgorithms listenaddress logingracetime loglevel logverbose macs maxstartups
-  modulifile permitemptypasswords permitlisten permitopen permittty permittunnel
+  modulifile permitlisten permitopen permittty permittunnel
   permituserenvironment permituserrc persourcemaxstartups persourcenetblocksize persourcepenalties
   persourcepenaltyexemptlist pidfile port printlastlog printmotd rekeylimit securitykeyprovider
   setenv streamlocalbindmask streamlocalbindunlink subsystem syslogfacility tcpkeepalive

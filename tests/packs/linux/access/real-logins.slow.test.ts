@@ -143,6 +143,13 @@ const CASES: Readonly<Record<string, Case>> = {
     files: { '/etc/shadow': shadow(`${PASSWORD_HASH}:100:0:90:7:30::`) },
     ada: { keyLogin: 'no', password: 'set' },
   },
+  'PermitEmptyPasswords makes an expired password block keys': {
+    files: {
+      [SSHD]: 'PermitEmptyPasswords yes\n',
+      '/etc/shadow': shadow(`${PASSWORD_HASH}:100:0:90:7:::`),
+    },
+    ada: unknownAt('keyLogin', '/etc/shadow:4'),
+  },
   'a locked password leaves keys working': {
     files: { '/etc/shadow': shadow(`!${PASSWORD_HASH}:20000::::::`) },
     ada: { password: 'locked', keyLogin: 'yes', passwordLogin: 'no', admin: 'unknown' },
