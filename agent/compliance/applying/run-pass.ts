@@ -62,6 +62,8 @@ export class Pass {
     for (const step of this.#plan.steps) {
       const isLeft = step.result.hold === 'manual' && !step.isOpen && step.owed.length === 0;
       if (isLeft && this.#plan.isStale(step)) await this.#plan.confirm(step);
+      else if (step.isCompliant && this.#plan.isStale(step))
+        await step.confirmDeferred(this.#plan.viewOf(step));
     }
   }
 

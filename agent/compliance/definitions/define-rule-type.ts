@@ -17,6 +17,8 @@ export interface Finding {
   readonly remark?: string;
   /** Why compliance cannot be proved although nothing differs. The rule is reported as unknown. */
   readonly doubt?: string;
+  /** See `deferredFinding`. */
+  readonly isDeferred?: true;
 }
 
 export interface RuleType<Parameters = unknown> {
@@ -97,14 +99,34 @@ export function doubtfulFinding(doubt: string): Finding {
   return { ...COMPLIANT, doubt };
 }
 
+/** A doubt because the program that could verify something did not answer. */
+export function unverifiedFinding(what: string, reason: string): Finding {
+  return doubtfulFinding(`cannot verify ${what}: ${reason}`);
+}
+
+/**
+ * Like `manualFinding`, if the rule's own work is complete but has no effect, as with a stopped
+ * server. It blocks no other rule or command, because one of them may start that server.
+ */
+export function deferredFinding(differences: readonly Difference[], remark: string): Finding {
+  return differences.length === 0
+    ? COMPLIANT
+    : { differences, changes: [], remark, isDeferred: true };
+}
+
 /** Combines the differences and changes of several findings. */
 export function joinFindings(findings: readonly Finding[]): Finding {
-  const remark = findings.find((each) => each.remark !== undefined)?.remark;
+  const open = findings.filter((each) => each.differences.length + each.changes.length > 0);
+  const isDeferred = open.length > 0 && open.every((each) => each.isDeferred);
+  const remark = findings.find(
+    (each) => each.remark !== undefined && (each.isDeferred === true) === isDeferred,
+  )?.remark;
   const doubt = findings.find((each) => each.doubt !== undefined)?.doubt;
   return {
     differences: findings.flatMap(({ differences }) => differences),
     changes: findings.flatMap(({ changes }) => changes),
     ...(remark === undefined ? {} : { remark }),
     ...(doubt === undefined ? {} : { doubt }),
+    ...(isDeferred && { isDeferred }),
   };
 }

@@ -3,7 +3,12 @@ import { hashOfText } from '@/common/node/text-hash';
 import type { Commands } from '../applying/pending-commands';
 import type { Failure } from '../applying/stored-steps';
 import type { CompiledRule } from '../definitions/compiled-rules';
-import { type Finding, joinFindings, manualFinding } from '../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  type Finding,
+  joinFindings,
+  manualFinding,
+} from '../definitions/define-rule-type';
 import type { LoadedRules } from '../definitions/loaded-rules';
 import {
   mergeCommands,
@@ -81,6 +86,8 @@ export class Step {
   readonly #affected = new Set<string>();
   /** Why an item's last inspection did not prove compliance, by its position. */
   readonly #doubts = new Map<number, string>();
+  /** The deferred finding of an item's last inspection, by its position. */
+  readonly #deferred = new Map<number, Finding>();
   #commands: Commands | undefined;
   #author: ChangeAuthor | undefined;
   #consumers: readonly string[] | undefined;
@@ -111,8 +118,12 @@ export class Step {
     return this.#progress.result;
   }
 
-  /** Its result for operators: a step with nothing left to do may still lack proof. */
+  /** Its result for operators: a step with nothing left to do may still lack effect or proof. */
   get reported(): RuleOutcome {
+    if (this.isCompliant && this.#deferred.size > 0) {
+      const { differences, remark: reason = '' } = joinFindings([...this.#deferred.values()]);
+      return { ...this.result, state: 'drifted', hold: 'manual', reason, differences };
+    }
     const [doubt] = this.#doubts.values();
     if (doubt === undefined || !this.isCompliant) return this.result;
     return { ...this.result, state: 'unknown', reason: doubt, differences: [] };
@@ -279,6 +290,7 @@ export class Step {
     this.#resolution = found;
     this.#conflicts = new Map();
     this.#doubts.clear();
+    this.#deferred.clear();
     this.#commands = undefined;
     this.#consumers = undefined;
     if ('items' in found) this.#adoptPending(found);
@@ -327,9 +339,7 @@ export class Step {
    */
   async finding(item: number, machine: MachineView): Promise<Finding> {
     const { followUps } = this.stores;
-    const found = await this.rule.type.inspect(this.resolved?.items[item], machine);
-    if (found.doubt === undefined) this.#doubts.delete(item);
-    else this.#doubts.set(item, found.doubt);
+    const found = await this.#inspectItem(item, machine);
     // Items with a command are one change.
     const [first] = this.resolved?.postCommands.length ? this.#conflicts.values() : [];
     const conflict = this.#conflicts.get(item) ?? first;
@@ -337,6 +347,28 @@ export class Step {
     if (found.changes.length > 0) this.#markAffected(item);
     const isPending = item === 0 && followUps.has(this.#journalName);
     return isPending ? followUps.addedTo(found, this.author) : found;
+  }
+
+  /** Keeps doubts and deferred findings aside, because they do not steer the pass. */
+  async #inspectItem(item: number, machine: MachineView): Promise<Finding> {
+    const found = await this.rule.type.inspect(this.resolved?.items[item], machine);
+    if (found.doubt === undefined) this.#doubts.delete(item);
+    else this.#doubts.set(item, found.doubt);
+    if (found.isDeferred) this.#deferred.set(item, found);
+    else this.#deferred.delete(item);
+    return found.isDeferred ? COMPLIANT : found;
+  }
+
+  /** Inspects the items with deferred findings again, after later steps have changed the host. */
+  async confirmDeferred(machine: MachineView): Promise<void> {
+    for (const item of [...this.#deferred.keys()]) {
+      try {
+        const found = await this.#inspectItem(item, machine);
+        if (found.differences.length > 0) this.#deferred.set(item, found);
+      } catch (error) {
+        return this.hold({ code: 'failed', reason: failureText(error) });
+      }
+    }
   }
 
   hold({ code, reason }: Hold, state?: RuleOutcome['state']): void {
