@@ -19,6 +19,10 @@ export interface ServiceFacts {
   readonly startedBy?: string | undefined;
   /** The sockets, timers and paths that start it on demand. A masked unit has none. */
   readonly triggers?: readonly string[];
+  /** Its socket with Accept=yes, which starts an instance of its template for each connection. */
+  readonly instanceSocket?: string | undefined;
+  /** Its name on the system bus, unless it is masked, and the unit names that refer to it. */
+  readonly bus?: { readonly name: string; readonly units: readonly string[] } | undefined;
   /** systemd rejects its unit file. */
   readonly isInvalid?: boolean;
   /** The service manager's own term, such as `failed` or `masked`. */
@@ -47,16 +51,23 @@ export interface ServiceManager {
 
 const ENABLED = /^(?:enabled|static|alias)$/;
 const PROPERTIES =
-  '--property=Id,LoadState,ActiveState,SubState,NRestarts,MainPID,Result,UnitFileState,SourcePath,WantedBy,RequiredBy,TriggeredBy';
+  '--property=Id,LoadState,ActiveState,SubState,NRestarts,MainPID,Result,UnitFileState,SourcePath,WantedBy,RequiredBy,TriggeredBy,Accept,BusName,Names';
 
 const systemd: ServiceManager = {
   name: 'systemd',
   sign: '/run/systemd/system',
   async facts(name, { ask }) {
     const unit = /\.[a-z]+$/.test(name) ? name : `${name}.service`;
-    const text = await systemctl(['show', PROPERTIES], unit, ask);
+    // systemd does not list such a socket as a trigger. The service itself may not even exist.
+    const socket = /^([^@]+)\.service$/.exec(unit)?.[1]?.concat('.socket');
+    const shown = await systemctl(['show', PROPERTIES], socket ? [socket, unit] : [unit], ask);
+    const text = shown.trim().split('\n\n').at(-1) ?? '';
     const [, id = unit] = /^Id=(.+)$/m.exec(text) ?? [];
-    const facts = { ...unitFacts(text), realName: id === unit ? undefined : id };
+    const facts = {
+      ...unitFacts(text),
+      realName: id === unit ? undefined : id,
+      instanceSocket: /^Accept=yes$/m.test(shown) ? socket : undefined,
+    };
     return facts.starts === 'indirect' ? { ...facts, ...(await indirectFacts(id, ask)) } : facts;
   },
   commands: (verb, name) => [['systemctl', verb, '--', name]],
@@ -64,13 +75,13 @@ const systemd: ServiceManager = {
 
 async function systemctl(
   words: readonly string[],
-  unit: string,
+  units: readonly string[],
   ask: ServiceSight['ask'],
 ): Promise<string> {
-  const end = await ask(['systemctl', ...words, '--', unit]);
+  const end = await ask(['systemctl', ...words, '--', ...units]);
   if (end.is === 'ended' && end.code === 0) return end.stdout;
   const reason = end.is === 'failed' ? end.reason : end.stderr.trim();
-  throw new AppError('INVALID', `systemctl ${words[0]} ${unit} failed: ${reason}`);
+  throw new AppError('INVALID', `systemctl ${words[0]} ${units.at(-1)} failed: ${reason}`);
 }
 
 /** An indirect unit is enabled through the units in its `Also=`, such as its socket. */
@@ -85,7 +96,7 @@ async function indirectFacts(
     '%p': prefix,
     '%i': instance,
   };
-  const text = (await systemctl(['cat'], unit, ask))
+  const text = (await systemctl(['cat'], [unit], ask))
     .replaceAll('\\\n', ' ')
     .replace(/%./g, (token) => specifiers[token] ?? token);
   const others = [...text.matchAll(/^\s*Also\s*=(.*)/gm)].flatMap(
@@ -93,7 +104,7 @@ async function indirectFacts(
   );
   const states: (readonly [unit: string, state: string])[] = [];
   for (const other of others) {
-    const { starts } = unitFacts(await systemctl(['show', PROPERTIES], other, ask));
+    const { starts } = unitFacts(await systemctl(['show', PROPERTIES], [other], ask));
     if (/^(?:enabled|disabled)/.test(starts)) states.push([other, starts]);
   }
   if (states.length === 0) return {};
@@ -129,6 +140,10 @@ export function unitFacts(text: string): ServiceFacts {
     isPartlyEnabled: starts === 'enabled-runtime',
     startedBy: isFixed ? startedBy : undefined,
     triggers: of('LoadState') === 'masked' ? [] : (of('TriggeredBy').match(/\S+/g) ?? []),
+    bus:
+      of('BusName') === '' || of('LoadState') === 'masked'
+        ? undefined
+        : { name: of('BusName'), units: of('Names').split(' ') },
     isInvalid: ['bad-setting', 'error'].includes(of('LoadState')),
     runs: isRestarting ? 'restarting' : runs,
     starts,

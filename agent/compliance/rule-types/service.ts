@@ -2,12 +2,15 @@ import { z } from 'zod';
 import type { Difference } from '@/common/compliance/compliance';
 import { valueClaims } from '../definitions/claims';
 import {
+  COMPLIANT,
+  deferredFinding,
   defineRuleType,
   type Finding,
   joinFindings,
   manualFinding,
 } from '../definitions/define-rule-type';
 import { yesOrNo } from '../definitions/parameter-schemas';
+import { isBusActivated } from '../inspection/bus-activation';
 import type { MachineView } from '../inspection/machine-view';
 import type { ServiceFacts, ServiceVerb } from '../inspection/service-managers';
 import type { Change } from '../planning/change';
@@ -21,7 +24,7 @@ export const service = defineRuleType({
   name: 'service',
   summary: 'Manages a systemd, OpenRC, System V or Windows service.',
   proof:
-    'The service manager reports the given state; under systemd, no socket, timer or path unit can start a stopped or disabled service. This does not prove that a running service responds, or that D-Bus or a dependent unit cannot start a stopped one.',
+    'The service manager reports the given state. Under systemd, a stopped or disabled service cannot be started by a socket, timer or path unit, by an Accept=yes socket of the same name, or through its BusName. This does not prove that a running service responds, or that a dependent unit cannot start a stopped one.',
   supportsWindows: true,
   parameters: z.strictObject({
     service: z
@@ -38,21 +41,22 @@ export const service = defineRuleType({
     }),
   async inspect({ service: name, running, enabled }, machine) {
     const facts = await machine.service(name);
-    if (facts?.isThere !== true) {
+    const isWanted = running === true || enabled === true;
+    if (isWanted && facts?.isThere !== true) {
       const found = facts === undefined ? 'no supported service manager' : 'no such service';
-      // A missing service counts as stopped and disabled.
-      const isWanted = running === true || enabled === true;
-      const differences = isWanted
-        ? [{ what: `service ${name}`, expected: 'a service', found }]
-        : [];
-      return { differences, changes: [], remark: 'add a package rule to install it' };
+      const difference = { what: `service ${name}`, expected: 'a service', found };
+      return manualFinding([difference], 'add a package rule to install it');
     }
+    if (facts === undefined) return COMPLIANT;
+    const onDemand = await activationFinding(name, { running, enabled }, facts, machine);
+    // A missing service counts as stopped and disabled.
+    if (!facts.isThere) return onDemand;
     const isFixed = facts.startedBy !== undefined;
     return joinFindings([
       findingOf(name, { running, enabled: isFixed ? undefined : enabled }, facts),
       staticFinding(name, isFixed ? enabled : undefined, facts),
-      invalidFinding(name, running === true || enabled === true, facts),
-      await triggerFinding(name, { running, enabled }, facts, machine),
+      invalidFinding(name, isWanted, facts),
+      onDemand,
     ]);
   },
 });
@@ -65,16 +69,33 @@ function invalidFinding(name: string, isWanted: boolean, { isInvalid }: ServiceF
   );
 }
 
+async function activationFinding(
+  name: string,
+  wanted: { running: boolean | undefined; enabled: boolean | undefined },
+  facts: ServiceFacts,
+  machine: MachineView,
+): Promise<Finding> {
+  if (wanted.running !== false && wanted.enabled !== false) return COMPLIANT;
+  return joinFindings([
+    await triggerFinding(name, wanted, facts, machine),
+    await busFinding(name, facts, machine),
+  ]);
+}
+
 /** Triggers are only reported: stopping ssh.socket would lock everyone out. */
 async function triggerFinding(
   name: string,
   { running, enabled }: { running: boolean | undefined; enabled: boolean | undefined },
-  { triggers = [] }: ServiceFacts,
+  own: ServiceFacts,
   machine: MachineView,
 ): Promise<Finding> {
+  const real = own.realName === undefined ? own : await machine.service(own.realName);
+  const triggers = new Set(
+    [own.triggers, own.instanceSocket, real?.instanceSocket].flatMap((units) => units ?? []),
+  );
   const differences: Difference[] = [];
   const rules: string[] = [];
-  for (const trigger of running === false || enabled === false ? triggers : []) {
+  for (const trigger of triggers) {
     const facts = await machine.service(trigger);
     const states = [
       { key: 'running', found: 'active', isWrong: running === false && facts?.isRunning },
@@ -89,9 +110,19 @@ async function triggerFinding(
     const keys = states.map(({ key }) => `${key}: false`).join(', ');
     rules.push(`"service: {service: ${trigger}, ${keys}}"`);
   }
-  return manualFinding(
-    differences,
-    `if nothing needs the service, add ${rules.join(' and ')} before this rule`,
+  return deferredFinding(differences, `if nothing needs the service, add ${rules.join(' and ')}`);
+}
+
+async function busFinding(
+  name: string,
+  facts: ServiceFacts,
+  { files }: MachineView,
+): Promise<Finding> {
+  if (!(await isBusActivated(facts, files))) return COMPLIANT;
+  const what = `D-Bus activation of service ${name}`;
+  return deferredFinding(
+    [{ what, expected: 'none', found: `on request for ${facts.bus?.name}` }],
+    `if nothing needs the service, run "systemctl mask ${facts.realName ?? name}"`,
   );
 }
 

@@ -154,3 +154,44 @@ test.each([
     expect(remark).toEqual(keys && expect.stringContaining(`{service: ssh.socket, ${keys}`));
   },
 );
+
+/** A host whose `systemctl show` prints these properties for each unit. */
+function systemdWith(units: Record<string, string>): MachineView {
+  machine.put('/run/systemd/system/x', '');
+  const run = async (words: readonly string[]) => {
+    const shown = words.slice(4).map((unit) => units[unit] ?? ANSWERS.none);
+    return { is: 'ended', code: 0, stdout: shown.join('\n'), stderr: '' } as const;
+  };
+  return createMachineView({ root: machine.root, run });
+}
+
+test.each([
+  ['ssh', ANSWERS.ssh, 'yes', 1],
+  ['ssh', ANSWERS.none, 'yes', 1],
+  ['ssh', 'LoadState=masked\n', 'yes', 1],
+  ['sshd', ANSWERS.ssh, 'yes', 1],
+  ['ssh', ANSWERS.ssh, 'no', 0],
+])('stopped %s as %j, with a socket with Accept=%s', async (name, unit, accept, count) => {
+  const view = systemdWith({
+    'ssh.service': unit,
+    'sshd.service': `Id=ssh.service\n${unit}`,
+    'ssh.socket': `Accept=${accept}\n${ANSWERS.cron}`,
+  });
+  const { differences, changes } = await service.inspect({ service: name, running: false }, view);
+  expect([differences.length, changes]).toEqual([count, []]);
+});
+
+test.each([
+  ['a.service', 'loaded', 1],
+  ['alias.service', 'loaded', 1],
+  ['removed-alias.service', 'loaded', 0],
+  ['a.service', 'masked', 0],
+])('D-Bus activation through %s of a %s unit gives %i differences', async (unit, state, count) => {
+  machine.put('/run/dbus/system_bus_socket', '');
+  machine.put('/usr/share/dbus-1/system-services/org.a.service', `SystemdService=${unit}\n`);
+  const view = systemdWith({
+    'a.service': `LoadState=${state}\nBusName=org.a\nNames=a.service alias.service\n`,
+  });
+  const { differences } = await service.inspect({ service: 'a', enabled: false }, view);
+  expect(differences).toHaveLength(count);
+});
