@@ -3,11 +3,13 @@ import type { Difference } from '@/common/compliance/compliance';
 import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
+  deferredFinding,
   defineRuleType,
   type Finding,
   manualFinding,
 } from '../definitions/define-rule-type';
 import { column, present } from '../definitions/parameter-schemas';
+import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
 import {
   canonicalClients,
@@ -28,7 +30,7 @@ export const nfsExport = defineRuleType({
   name: 'nfs-export',
   summary: 'Manages an NFS export.',
   proof:
-    'The export files and the active table of exportfs have the same clients and access options as the rule. This does not prove that the NFS server is running or reachable.',
+    'The export files and the active table of exportfs have the same clients and access options as the rule and, unless present is false, the NFS server of the kernel is running. This does not prove that clients can reach or mount the export.',
   parameters: z
     .strictObject({
       directory: column.regex(/^\//, 'expected an absolute path').describe('Exported directory.'),
@@ -58,7 +60,8 @@ export const nfsExport = defineRuleType({
     // The server uses this table, which only exportfs updates.
     const active = clientsIn((await machine.files.text('/var/lib/nfs/etab')) ?? '', directory);
     const live = liveDifferences(directory, clientsIn(joinLines(own), directory), active);
-    if (live.length === 0 && configured.changes.length === 0) return configured;
+    if (live.length === 0 && configured.changes.length === 0)
+      return present ? serverFinding(machine.files) : configured;
     const words = ['exportfs', '-r', '-a'];
     const change: Change = {
       is: 'command',
@@ -73,6 +76,19 @@ export const nfsExport = defineRuleType({
     };
   },
 });
+
+/** exportfs fills its table even while the kernel's server has no threads. */
+async function serverFinding(files: FileReader): Promise<Finding> {
+  // The first file needs root, and the nfsd file system to be mounted.
+  const threads =
+    (await files.text('/proc/fs/nfsd/threads').catch(() => undefined)) ??
+    /^th (\d+)/m.exec((await files.text('/proc/1/net/rpc/nfsd')) ?? '')?.[1];
+  if (Number(threads) > 0) return COMPLIANT;
+  return deferredFinding(
+    [{ what: 'NFS server', expected: 'running', found: 'stopped' }],
+    'start it, or add "service: {service: nfs-server, running: true, enabled: true}"',
+  );
+}
 
 function clientsIn(text: string, directory: string): ExportClient[] {
   return parseExports(text).flatMap((entry) =>

@@ -15,6 +15,7 @@ beforeEach(async () => {
   const { machine } = rig;
   machine.put('/etc/exports', '/srv all\n');
   machine.put('/var/lib/nfs/etab', '/srv all\n');
+  machine.put('/proc/fs/nfsd/threads', '8\n');
   machine.put('/usr/local/sbin/exportfs', '#!/bin/sh\nexit 1\n', 0o755);
   rig.load(exported('db'));
   await rig.run('nfs');

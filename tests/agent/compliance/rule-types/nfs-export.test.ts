@@ -21,6 +21,7 @@ test('an export is written and the server reloaded', async () => {
   ]);
   machine.put('/var/lib/nfs/etab', '/srv\t10.0.0.0/8(ro,wdelay)\n/srv\tdb.example.org(rw)\n');
   machine.put('/etc/exports', '/srv 10.0.0.0/8(ro) db(rw)');
+  machine.put('/proc/fs/nfsd/threads', '8\n');
   expect((await machine.inspect(nfsExport, wanted)).differences).toEqual([]);
 });
 
@@ -39,3 +40,15 @@ test.each(['', '/srv\tdb(rw)\n/srv\t192.0.2.9(rw)\n', '/srv\tdb.example.org(rw,n
     expect(changes).toMatchObject([{ words: ['exportfs', '-r', '-a'] }]);
   },
 );
+
+test.each([
+  ['/proc/version', '', ['stopped']],
+  ['/proc/fs/nfsd/threads', '0\n', ['stopped']],
+  ['/proc/1/net/rpc/nfsd', 'io 0 0\nth 0 0 0.000\n', ['stopped']],
+  ['/proc/1/net/rpc/nfsd', 'io 0 0\nth 16 0 0.000\n', []],
+])('an active export with %s as %j reports %j', async (path, text, expected) => {
+  for (const file of ['/etc/exports', '/var/lib/nfs/etab']) machine.put(file, '/srv *(ro)\n');
+  machine.put(path, text);
+  const finding = await machine.inspect(nfsExport, { directory: '/srv', clients: ['*(ro)'] });
+  expect([finding.differences.map(({ found }) => found), finding.changes]).toEqual([expected, []]);
+});
