@@ -16,6 +16,7 @@ import {
   unescapeOctal,
 } from './formats/fstab';
 import type { MachineView } from './machine-view';
+import { optionsFinding } from './mount-options';
 import { joinLines, linesOf, textFinding } from './text-finding';
 
 const COMMAND_MS = 60_000;
@@ -51,7 +52,7 @@ export async function mountFinding(
   const { difference, commands } = await liveFinding({ point, source }, mounted, machine.files);
   if (difference === undefined)
     return source && mounted
-      ? joinFindings([kept, await sourceFinding(source, mounted, machine)])
+      ? joinFindings([kept, await mountedFinding(source, mounted, machine)])
       : kept;
   const probe = { is: 'mount', name: point } as const;
   const back = source === undefined && { back: ['mount', '--', point], probe };
@@ -62,6 +63,26 @@ export async function mountFinding(
     differences: [difference, ...kept.differences],
     changes: [...kept.changes, ...changes],
   };
+}
+
+/** The drift of a mount that has the desired generic flags. */
+async function mountedFinding(
+  source: MountSource,
+  mounted: readonly string[],
+  machine: MachineView,
+): Promise<Finding> {
+  const other = await sourceFinding(source, mounted, machine);
+  // A bind mount shows the options of its source.
+  if (other.differences.length > 0 || isBind(source.options)) return other;
+  const [, point = '', type = '', options = ''] = mounted;
+  const [object, words] = [`mount ${point}`, remountWords(point)];
+  const remount: Change = { is: 'command', object, words, timeoutMs: COMMAND_MS };
+  return optionsFinding(source.options, { point, type, options, remount }, machine);
+}
+
+/** mount reads the options from fstab, which is updated first. */
+function remountWords(point: string): string[] {
+  return ['mount', '-o', 'remount', '--', point];
 }
 
 /** File systems that the kernel lists under the type that mounts them. ext4 also mounts ext2. */
@@ -146,8 +167,7 @@ async function liveFinding(
   }
   const missing = missingOptions(source.options, options);
   if (missing.length === 0) return { commands: [] };
-  // mount reads the other options from fstab, which is updated first.
-  const again = ['mount', '-o', 'remount', '--', point];
+  const again = remountWords(point);
   return differing(`mounted with ${missing.join()}`, `mounted with ${options}`, again);
 }
 
@@ -195,7 +215,7 @@ function withMount(text: string, point: string, wanted: readonly string[] | unde
 }
 
 /**
- * The options that the kernel reports for a mount point. Other fstab(5) options are not compared.
+ * The generic options that the kernel reports for a mount point.
  */
 const FLAGS = ['ro', 'nosuid', 'nodev', 'noexec', 'noatime', 'nodiratime'];
 const OPPOSITES: Readonly<Record<string, string>> = {

@@ -8,7 +8,7 @@ export const mount = defineRuleType({
   name: 'mount',
   summary: 'Manages a mount, now and at boot.',
   proof:
-    'fstab has the entry, and the kernel lists a mount of that source with its generic flags, such as noexec; with present: false, neither has it. File system options such as size, and the source of an automount, are compared only in fstab.',
+    'fstab has the entry, and the kernel lists a mount of that source; with present: false, neither has it. The mount has the given ro, nosuid, nodev, noexec, noatime and nodiratime flags, hidepid of proc, and size, nr_inodes, huge, mode, uid and gid of a tmpfs. Other options, and the source of an automount, are compared only in fstab.',
   parameters: z
     .strictObject({
       mount_point: mountPoint,

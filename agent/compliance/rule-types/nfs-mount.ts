@@ -8,7 +8,7 @@ export const nfsMount = defineRuleType({
   name: 'nfs-mount',
   summary: 'Manages an NFS mount.',
   proof:
-    'fstab has the entry, and the kernel lists a mount of that export with its generic flags, such as ro; with present: false, neither has it. NFS options are compared only in fstab, and the server is not contacted.',
+    'fstab has the entry, and the kernel lists a mount of that export; with present: false, neither has it. The mount has the given generic flags, such as ro, and the given vers, proto, sec, timeo, retrans, and hard or soft. Other options are compared only in fstab, and the server is not contacted.',
   parameters: z
     .strictObject({
       mount_point: mountPoint,

@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { mount } from '@/agent/compliance/rule-types/mount';
 import { nfsExport } from '@/agent/compliance/rule-types/nfs-export';
@@ -37,6 +37,32 @@ test.runIf(canCompareWith('/usr/bin/findmnt'))('fstab agrees with mount and find
       runInside(machine, `mount -n -a; findmnt -no VFS-OPTIONS ${point} || true`) ===
       'rw,nodev,noexec,relatime\n',
   });
+});
+
+test.runIf(canCompareWith('/usr/bin/findmnt')).each([
+  ['size=1G,mode=1777', 'size=1024m', 'compliant'],
+  ['size=1000001,nr_inodes=1k', 'nr_blocks=245,nr_inodes=1024', 'compliant'],
+  ['size=50%,mode=0755,uid=0', 'mode=755', 'compliant'],
+  ['defaults', 'size=1m,mode=700', 'compliant'],
+  ['size=2m', 'size=1m', 'remount'],
+  ['size=2m', 'defaults', 'remount'],
+  ['size=50%', 'size=40%', 'remount'],
+  ['nr_inodes=2k', 'nr_inodes=1k', 'remount'],
+  ['mode=0700', 'defaults', 'drifted'],
+  ['mode=1777', 'mode=755', 'drifted'],
+  ['uid=9', 'uid=8', 'drifted'],
+  ['size=much', 'size=1m', 'unknown'],
+])('a tmpfs with %s that is mounted with %s: %s', async (options, mounted, expected) => {
+  const machine = testMachine();
+  machine.put('/etc/fstab', `tmpfs /data tmpfs ${options}\n`);
+  const script = `mkdir data; mount -n -t tmpfs -o ${mounted} tmpfs data; findmnt -no OPTIONS data`;
+  machine.put('/proc/1/mounts', `tmpfs /data tmpfs ${runInside(machine, script).trim()} 0 0\n`);
+  machine.put('/proc/meminfo', readFileSync('/proc/meminfo', 'utf8'));
+  chmodSync(machine.at('/data'), 0o711);
+  const rule = { mount_point: '/data', device: 'tmpfs', type: 'tmpfs', options };
+  const { differences, changes, doubt } = await machine.inspect(mount, rule);
+  const status = differences.length > 0 ? 'drifted' : doubt ? 'unknown' : 'compliant';
+  expect(changes.length > 0 ? Object(changes[0]).words[2] : status).toBe(expected);
 });
 
 test.each(['UUID="1-2"', '/dev/disk/by-uuid/1-2'])('%s is the device UUID=1-2', async (device) => {
@@ -109,6 +135,7 @@ test
     machine.put('/etc/exports', `${directory} ${network}(rw,all_squash)\n`);
     const expected = table();
     machine.put('/var/lib/nfs/etab', expected);
+    machine.put('/proc/fs/nfsd/threads', '8\n');
     machine.put('/etc/exports', '');
     await expectAgreement(machine, {
       type: nfsExport,

@@ -83,3 +83,25 @@ test.each([
   const bind = { mount_point: point, device, type: 'none', options: 'bind' };
   expect((await machine.inspect(mount, bind)).differences).toHaveLength(count);
 });
+
+const NFS = 'vers=4.1,rsize=8192,soft,proto=tcp6,timeo=50,retrans=2,sec=sys';
+
+test.each([
+  ['proc', 'hidepid=2', 'hidepid=invisible', undefined],
+  ['proc', 'hidepid=0', 'relatime', undefined],
+  ['proc', 'hidepid=invisible', 'relatime', 'hidepid=invisible'],
+  ['nfs', 'nfsvers=4,tcp,soft,sec=krb5:sys,rsize=65536', NFS, undefined],
+  ['nfs', 'vers=4.2,timeo=50', NFS, 'vers=4.2'],
+  ['nfs', 'soft,hard,sec=krb5p', NFS, 'sec=krb5p,hard'],
+])('a %s with %s that is mounted with %s lacks %s', async (type, options, mounted, lacking) => {
+  machine.put('/etc/fstab', `a:/b /srv ${type} ${options}\n`);
+  machine.put('/proc/1/mounts', `a:/b /srv ${type} rw,${mounted} 0 0\n`);
+  const finding = await machine.inspect(mount, {
+    mount_point: '/srv',
+    device: 'a:/b',
+    type,
+    options,
+  });
+  expect(finding.differences[0]?.expected).toBe(lacking && `mounted with ${lacking}`);
+  expect(finding.changes).toHaveLength(lacking && type === 'proc' ? 1 : 0);
+});
