@@ -37,7 +37,7 @@ export interface FileReader {
   /** A symlink's target; `undefined` if it is not a symlink. */
   link(path: string): Promise<string | undefined>;
   /**
-   * A text that changes with a regular file, from one system call that follows links to directories.
+   * A text that changes with a file or directory, from one system call that follows links to parents.
    * `undefined` if unknown, or if the file is so new that its next change could keep its timestamp.
    */
   version(path: string): Promise<string | 'missing' | undefined>;
@@ -95,7 +95,8 @@ async function versionOf(root: string, path: string): Promise<string | undefined
   if (hasEscapedBytes(path)) return undefined;
   try {
     const stats = await lstat(posix.join(root, path));
-    const isSettled = stats.isFile() && systemClock.wallMs() - stats.ctimeMs > TIMESTAMP_STEP_MS;
+    const isKnown = stats.isFile() || stats.isDirectory();
+    const isSettled = isKnown && systemClock.wallMs() - stats.ctimeMs > TIMESTAMP_STEP_MS;
     return isSettled ? `${stats.dev} ${stats.ino} ${stats.size} ${stats.ctimeMs}` : undefined;
   } catch (error) {
     // Under another root, the kernel resolves absolute symlinks to the wrong place.

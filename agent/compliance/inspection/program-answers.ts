@@ -10,6 +10,8 @@ export interface AskOptions {
    * With it, the answer is reused until this text changes.
    */
   readonly inputs?: string;
+  /** Nothing but `inputs` can change the answer, so it does not expire. */
+  readonly isLasting?: boolean;
 }
 
 /** Runs a program that changes nothing. Never rejects. */
@@ -34,7 +36,7 @@ export function cachingAnswers(ask: AskProgram, nowMs: () => number): AskProgram
     const key = JSON.stringify(words);
     const inputsHash = hashOfText(options.inputs);
     const known = answers.get(key);
-    if (known?.inputsHash === inputsHash && nowMs() - known.askedMs < ANSWER_AGE_MAX_MS)
+    if (known?.inputsHash === inputsHash && nowMs() - known.askedMs < ageMaxMs(options))
       return known.exit;
     const answer = { inputsHash, askedMs: nowMs(), exit: ask(words, options) };
     answers.delete(key);
@@ -46,6 +48,10 @@ export function cachingAnswers(ask: AskProgram, nowMs: () => number): AskProgram
     if (hasFailed && answers.get(key) === answer) answers.delete(key);
     return exit;
   };
+}
+
+function ageMaxMs({ isLasting }: AskOptions): number {
+  return isLasting ? Number.POSITIVE_INFINITY : ANSWER_AGE_MAX_MS;
 }
 
 /** Why a program failed, on one line. */

@@ -4,6 +4,7 @@ import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { MULTILINE, path, rightsSchema } from '../definitions/parameter-schemas';
 import { fileWithoutAccess } from '../definitions/removed-access';
+import { accessFinding } from '../inspection/effective-access';
 import {
   checkParameter,
   joinLines,
@@ -16,7 +17,7 @@ export const fileBlock = defineRuleType({
   name: 'file-block',
   summary: 'Manages the text between two marker lines.',
   proof:
-    'The first pair of markers encloses exactly this text, and the file has the given owner, group and mode. This does not prove that a program accepts or has loaded the file.',
+    'The first pair of markers encloses exactly this text, and the file has the given owner, group and mode, which no ACL entry widens. This does not prove that a program accepts or has loaded the file.',
   parameters: z.strictObject({
     file: path.describe('File path. Created if missing.'),
     block: z.string().max(1_048_576).describe('Text between the markers.').meta(MULTILINE),
@@ -31,7 +32,7 @@ export const fileBlock = defineRuleType({
     return pathClaims(file, { ...rights, type: 'file', content });
   },
   withoutAccess: (wanted, removed) => fileWithoutAccess(wanted, 'block', removed, true),
-  inspect: ({ block, start, end, ...file }, machine) => {
+  async inspect({ block, start, end, ...file }, machine) {
     const marked = [requireOneLine(start, 'start'), ...linesOf(block), requireOneLine(end, 'end')];
     if (start === end) throw new AppError('INVALID', 'start and end markers must differ');
     const mark = marked.slice(1, -1).find((line) => line === start || line === end);
@@ -39,9 +40,10 @@ export const fileBlock = defineRuleType({
       const message = `the text must not contain its marker line ${JSON.stringify(mark)}`;
       throw new AppError('INVALID', message);
     }
-    return textFinding({ ...file, isFree: true }, machine, (text) =>
+    const finding = await textFinding({ ...file, isFree: true }, machine, (text) =>
       withBlock(text, marked, file.file),
     );
+    return finding.differences.length > 0 ? finding : accessFinding(file.file, file, machine);
   },
 });
 

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { pathClaims, pathObject, valueClaims } from '../definitions/claims';
-import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { defineRuleType } from '../definitions/define-rule-type';
 import { column, path, rightsSchema } from '../definitions/parameter-schemas';
 import { hashNow } from '../files/file-reader';
+import { accessFinding } from '../inspection/effective-access';
 import { rightsDifferences, rightsOf } from '../inspection/rights';
 import type { FileHash } from '../planning/change';
 
@@ -18,7 +19,7 @@ export const getUrl = defineRuleType({
   name: 'get-url',
   summary: 'Downloads a file if it is missing or its hash differs.',
   proof:
-    'The file has the given hash, owner, group and mode. Without a hash, any content is compliant, and the URL is not requested again.',
+    'The file has the strongest given hash and the given owner, group and mode, which no ACL entry widens. Without a hash, any content is compliant, and the URL is not requested again.',
   parameters: z
     .strictObject({
       url: column.regex(/^https?:\/\//, 'expected a URL').describe('Source URL.'),
@@ -63,7 +64,7 @@ export const getUrl = defineRuleType({
     }
     const facts = await machine.files.facts(target);
     const differences = facts ? rightsDifferences(target, rights, facts, accounts) : [];
-    if (differences.length === 0) return COMPLIANT;
+    if (differences.length === 0) return accessFinding(target, wanted, machine);
     return { differences, changes: [{ is: 'rights', path: target, rights }] };
   },
 });

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { pathClaims } from '../definitions/claims';
 import { defineRuleType } from '../definitions/define-rule-type';
 import { column } from '../definitions/parameter-schemas';
+import { unreadableFinding } from '../inspection/effective-access';
 import { canonicalAddress } from '../inspection/formats/ip-address';
 import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
 
@@ -13,7 +14,7 @@ export const resolver = defineRuleType({
   name: 'resolver',
   summary: 'Sets DNS servers, unless another program manages /etc/resolv.conf.',
   proof:
-    '/etc/resolv.conf, read by the rules of glibc, has these servers, domains and options. The servers are not queried, and nsswitch.conf may prefer another resolver.',
+    '/etc/resolv.conf is a regular file that every user can read and, by the rules of glibc, has these servers, domains and options. The servers are not queried, and nsswitch.conf may prefer another resolver.',
   parameters: z.strictObject({
     servers: z
       .array(z.union([z.ipv4(), z.ipv6()]))
@@ -24,8 +25,12 @@ export const resolver = defineRuleType({
     options: words.describe('In resolv.conf(5) format, such as timeout:2. Default: unchanged.'),
   }),
   manages: (wanted) => pathClaims(FILE, { content: (text) => withSettings(text, wanted) }),
-  inspect: (wanted, machine) =>
-    textFinding({ file: FILE }, machine, (text) => withSettings(text, wanted)),
+  async inspect(wanted, machine) {
+    const finding = await textFinding({ file: FILE }, machine, (text) =>
+      withSettings(text, wanted),
+    );
+    return finding.differences.length > 0 ? finding : unreadableFinding(FILE, machine);
+  },
 });
 
 interface Settings {

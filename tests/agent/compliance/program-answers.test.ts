@@ -31,3 +31,11 @@ test('an answer without inputs, a failure and an old answer are not reused', asy
   await failing.ask(['a'], { inputs: 'x' });
   expect(failing.state.calls).toBe(2);
 });
+
+test('a lasting answer does not expire', async () => {
+  const { ask, state } = rig();
+  await ask(['a'], { inputs: 'x', isLasting: true });
+  state.nowMs += 24 * 60 * 60_000;
+  await ask(['a'], { inputs: 'x', isLasting: true });
+  expect(state.calls).toBe(1);
+});

@@ -1,5 +1,6 @@
 // @module-tag linux
-import { chownSync, statSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { chownSync, existsSync, statSync, symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileRights } from '@/agent/compliance/rule-types/file-rights';
 import { SmallMachine } from '../small-machine';
@@ -38,4 +39,27 @@ test('a missing file is reported, not created', async () => {
 test('an unknown user is reported by name', async () => {
   const looked = machine.inspect(fileRights, { file: '/etc/group', owner: 'nobody-here' });
   await expect(looked).rejects.toThrow('user nobody-here does not exist on this host');
+});
+
+test('the target of a symlink must have the owner too', { tags: ['root'] }, async () => {
+  machine.put('/srv/crontab', '');
+  chownSync(machine.at('/srv/crontab'), 9, 9);
+  symlinkSync('../srv/crontab', machine.at('/etc/crontab'));
+  expect(await machine.inspect(fileRights, { file: '/etc/crontab', owner: 'me' })).toMatchObject({
+    differences: [{ what: 'owner of /srv/crontab', found: 'news' }],
+    changes: [],
+  });
+});
+
+test.runIf(existsSync('/usr/bin/setfacl')).each([
+  ['u:4242:r', 640, ['user:4242:r--']],
+  ['g:4242:rw', 664, ['group:4242:rw-']],
+  ['u:4242:rw', 600, []],
+  ['u:4242:rw', 644, []],
+  ['u:4242:r', 664, []],
+])('the ACL entry %s widens mode %i by %j', async (entry, permissions, expected) => {
+  machine.put('/etc/shadow', '');
+  execFileSync('setfacl', ['-m', entry, machine.at('/etc/shadow')]);
+  const { differences } = await machine.mend(fileRights, { file: '/etc/shadow', permissions });
+  expect(differences.map(({ found }) => found)).toEqual(expected);
 });

@@ -27,3 +27,9 @@ test('a file managed by another program is left unchanged, and the program is na
     '/etc/resolv.conf cannot be read: symlinks are not followed',
   );
 });
+
+test('a configuration that only root can read is reported', async () => {
+  machine.put('/etc/resolv.conf', 'nameserver 192.0.2.1\n', 0o600);
+  const { remark } = await machine.inspect(resolver, { servers: ['192.0.2.1'] });
+  expect(remark).toContain('chmod o+r');
+});
