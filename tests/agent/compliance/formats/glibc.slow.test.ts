@@ -1,9 +1,16 @@
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { group } from '@/agent/compliance/rule-types/group';
 import { hostsEntry } from '@/agent/compliance/rule-types/hosts-entry';
 import { resolver } from '@/agent/compliance/rule-types/resolver';
 import { user } from '@/agent/compliance/rule-types/user';
-import { canCompareWith, expectAgreement, filesOf, runInside, testMachine } from './differential';
+import {
+  canCompareWith,
+  expectAgreement,
+  filesOf,
+  installPrograms,
+  runInside,
+  testMachine,
+} from './differential';
 
 const withGetent = test.runIf(canCompareWith('/usr/bin/getent'));
 
@@ -60,6 +67,24 @@ withGetent('hosts entries agree with getent', async () => {
         runInside(machine, 'getent -s files hosts db sql || echo missing'),
       ),
   });
+});
+
+withGetent.each([
+  ['files dns', '192.0.2.5', true],
+  ['dns files', '192.0.2.5', true],
+  ['dns files', 'fd00::5', true],
+  ['dns [UNAVAIL=return] files', '192.0.2.5', false],
+  ['dns # files', 'fd00::5', false],
+])('with "hosts: %s" and no DNS server, %s is resolved: %s', async (sources, address, isFound) => {
+  const machine = testMachine();
+  installPrograms(machine);
+  machine.put('/etc/nsswitch.conf', `hosts: ${sources}\n`);
+  const entry = { address, names: ['db', 'sql'] };
+  const { differences } = await machine.mend(hostsEntry, entry);
+  expect(differences).toMatchObject(isFound ? [] : [{ found: 'none' }, { found: 'none' }]);
+  expect((await machine.mend(hostsEntry, { ...entry, file: '/etc/other' })).differences).toEqual(
+    [],
+  );
 });
 
 /** Prints the timeout, attempts, flags, IPv4 servers and search list from glibc's resolver state. */

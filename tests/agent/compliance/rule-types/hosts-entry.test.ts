@@ -33,3 +33,16 @@ test('a name forbidden for one address may map to another', async () => {
   await machine.mend(hostsEntry, { address: '10.0.0.4', names: ['db'], present: false });
   expect(machine.text('/etc/hosts')).toBe('10.0.0.4 web\n10.0.0.5 db\n');
 });
+
+test('an entry that only root can read is reported', async () => {
+  machine.put('/etc/hosts', '10.0.0.5 db.example.org db\n', 0o600);
+  expect((await machine.inspect(hostsEntry, wanted)).remark).toContain('chmod o+r');
+});
+
+test('a lookup omits the sources after files, and its timeout is unknown', async () => {
+  machine.put('/etc/hosts', '10.0.0.5 db.example.org db\n');
+  machine.put('/etc/nsswitch.conf', 'hosts: myhostname files dns\n');
+  machine.askPrefix = ['sh', '-c', `echo "$@" >${machine.at('/asked')}; exit 124`];
+  expect((await machine.inspect(hostsEntry, wanted)).doubt).toContain('no answer');
+  expect(machine.text('/asked')).toContain('hosts:myhostname files ahostsv4');
+});
