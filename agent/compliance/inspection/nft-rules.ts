@@ -1,5 +1,6 @@
 import type { MachineView } from './machine-view';
-import { type AskOptions, failureOf } from './program-answers';
+import type { TableOutline } from './nft-table';
+import { failureOf } from './program-answers';
 import { linesOf } from './text-finding';
 
 export interface ListedRule {
@@ -10,11 +11,8 @@ export interface ListedRule {
 }
 
 export type NormalForm =
-  | { readonly is: 'known'; readonly effect: string; readonly isTableDormant: boolean }
+  | { readonly is: 'known'; readonly effect: string }
   | { readonly is: 'unknown'; readonly reason: string };
-
-/** A failure is not cached, so an activated table is noticed at once. */
-const DORMANT = 3;
 
 /**
  * Lists a rule from a temporary network namespace. The namespace gets the table's sets, objects and
@@ -25,14 +23,17 @@ printf '%s\n' "$table" |
   sed -e '/^	chain /,/^	}/{/^		/d;}' -e '/^	flags /d' -e '/^		devices = /d' \
     -e '/^		type/{s/iface_index/ifname/g;s/\([io]if\)\b/\1name/g;}' |
   unshare --net sh -ec 'nft -f -; nft "add rule $1 $2"; nft --stateless --handle "list chain $1"' \
-    sh "$1 $2 $3" "$4" || exit 1
-! printf '%s\n' "$table" | grep -q '^	flags .*dormant' || exit ${DORMANT}`;
+    sh "$1 $2 $3" "$4"`;
 
 /** A match that can change places with its neighbours. */
 const LEADING_MATCH =
   /^(?:(?:ip6?|tcp|udp|th|icmp|icmpv6|ct|meta|ether) [\w-]+|[io]ifname) (?:!= )?(?:\{[^}]*\}|"[^"]*"|[^\s{.]\S*) /;
 const LOG = /^log(?: (?:prefix "[^"]*"|(?:level|group|snaplen|queue-threshold|flags) \S+))* /;
 const MAY_RETURN = /\b(?:return|goto|vmap)\b/;
+const TARGET = /(?<=\b(?:jump|goto|vmap) )[^\s,{]+/g;
+/** `@th,16,16` and the like are raw payloads. */
+const REFERENCE = /(?<=\b(?:jump|goto)\s+|@(?!(?:ll|nh|th|ih)\s*,))[A-Za-z_][\w./-]*/g;
+const OBJECT = /(?<=\b(?:counter|quota|limit|synproxy)\s+name\s+"?)[A-Za-z_][\w./-]*/g;
 const FINAL = /^(?:accept|drop|return|goto \S+|reject(?: with (\S+) .*)?)$/;
 
 /**
@@ -51,12 +52,11 @@ export async function normalFormOf(
     return { is: 'unknown', reason: 'use interface names instead of indexes' };
   const words = ['sh', '-c', NORMAL_FORM, 'sh', ...place, named];
   const exit = await ask(words, { inputs: chainText, isPrivileged: true });
-  if (exit.is === 'failed' || ![0, DORMANT].includes(exit.code))
-    return { is: 'unknown', reason: failureOf(exit) };
+  if (exit.is === 'failed' || exit.code !== 0) return { is: 'unknown', reason: failureOf(exit) };
   const [listed] = rulesOf(exit.stdout);
   return listed === undefined
     ? { is: 'unknown', reason: 'nft listed no rule' }
-    : { is: 'known', effect: listed.effect, isTableDormant: exit.code === DORMANT };
+    : { is: 'known', effect: listed.effect };
 }
 
 /** @param chainText the output of `nft --stateless --handle list chain` */
@@ -86,36 +86,45 @@ export function effectOf(rule: string): string {
   return `${matches.sort().join('')}${rest}`;
 }
 
-/**
- * The first rule that ends the chain for every packet that a later rule is meant for.
- * @param place the family, table and chain of `rules`
- */
-export async function finalRule(
-  rules: readonly ListedRule[],
-  laterEffect: string,
-  [family = '', table = '']: readonly string[],
-  { ask }: MachineView,
-): Promise<ListedRule | undefined> {
-  const neverReturns = async (chain: string, options: AskOptions): Promise<boolean> => {
-    const list = ['nft', '--stateless', '--handle', 'list', 'chain', family, table, chain];
-    const exit = await ask(list, { ...options, isPrivileged: true });
-    const end = rulesOf(exit.is === 'ended' ? exit.stdout : '').find(
-      (each) => MAY_RETURN.test(each.effect) || hides(each, laterEffect, family),
-    );
-    return end !== undefined && !MAY_RETURN.test(end.effect);
-  };
-  const cached = { inputs: rules.map(({ text }) => text).join('\n') };
-  for (const rule of rules) {
-    if (hides(rule, laterEffect, family)) return rule;
-    const chain = /^jump ([\w.-]+)$/.exec(rule.effect.replace(LOG, ''))?.[1];
-    // Drift is confirmed without the cache, so that it ends as soon as the other chain changes.
-    if (chain && (await neverReturns(chain, cached)) && (await neverReturns(chain, {})))
-      return rule;
-  }
-  return undefined;
+/** Whether a rule names a set, chain or object that the table lacks. nft cannot hold such a rule. */
+export function hasMissingReference(rule: string, { names }: TableOutline): boolean {
+  const plain = rule.replace(/(\bname\s+"[^"]*")|"[^"]*"/g, '$1 ');
+  // In `counter name tcp dport map {…}`, an expression follows the keyword.
+  const objects = /\bmap\b/.test(plain) ? [] : (plain.match(OBJECT) ?? []);
+  return [...(plain.match(REFERENCE) ?? []), ...objects].some((name) => !names.has(name));
 }
 
-function hides({ effect }: ListedRule, laterEffect: string, family: string): boolean {
+/** The packets that a rule is meant for, and the table that they pass. */
+export interface Traffic {
+  readonly effect: string;
+  readonly family: string;
+  readonly table: TableOutline;
+}
+
+/** Whether a rule ends its chain for all of the traffic. */
+export function isFinal(effect: string, traffic: Traffic): boolean {
+  if (hides(effect, traffic)) return true;
+  const chain = /^jump (\S+)$/.exec(effect.replace(LOG, ''))?.[1] ?? '';
+  // nft rejects loops of jumps.
+  const end = (traffic.table.verdicts.get(chain) ?? [])
+    .map(effectOf)
+    .find((each) => MAY_RETURN.test(each) || isFinal(each, traffic));
+  return end !== undefined && !MAY_RETURN.test(end);
+}
+
+/** Whether a chain has a hook, or a chain with a hook leads to it. */
+export function isReachable(chain: string, traffic: Traffic): boolean {
+  const reached = new Set(traffic.table.hooked);
+  for (const name of reached) {
+    for (const verdict of traffic.table.verdicts.get(name) ?? []) {
+      for (const target of verdict.match(TARGET) ?? []) reached.add(target);
+      if (isFinal(effectOf(verdict), traffic)) break;
+    }
+  }
+  return reached.has(chain);
+}
+
+function hides(effect: string, { effect: laterEffect, family }: Traffic): boolean {
   const verdict = FINAL.exec(effect.replace(LOG, ''));
   if (verdict === null) return false;
   // nft does not list the protocol match that a kind of reject implies.

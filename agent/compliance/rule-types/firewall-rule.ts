@@ -4,31 +4,42 @@ import { AppError } from '@/common/base/errors';
 import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
+  deferredFinding,
   defineRuleType,
   type Finding,
   manualFinding,
+  unverifiedFinding,
 } from '../definitions/define-rule-type';
 import { present, yesOrNo } from '../definitions/parameter-schemas';
 import type { MachineView } from '../inspection/machine-view';
 import {
   effectOf,
-  finalRule,
+  hasMissingReference,
+  isFinal,
+  isReachable,
   type ListedRule,
   type NormalForm,
   normalFormOf,
   rulesOf,
 } from '../inspection/nft-rules';
+import { readTableOutline, type TableOutline } from '../inspection/nft-table';
 import type { Change } from '../planning/change';
 
 const COMMAND_MS = 10_000;
 const MARK_LENGTH = 12;
+const NO_OUTLINE: TableOutline = {
+  isDormant: false,
+  names: new Set(),
+  hooked: [],
+  verdicts: new Map(),
+};
 const word = z.string().regex(/^[A-Za-z_][\w-]{0,63}$/, 'expected a name such as input');
 
 export const firewallRule = defineRuleType({
   name: 'firewall-rule',
   summary: 'Manages an nftables rule. Reapplied on the first run after a reboot.',
   proof:
-    'The running chain of an active table has a rule with the same nft normal form before any unconditional verdict, or has none with present: false; comments and counters are ignored. This does not prove that a port is open or closed, because broader rules and other chains also decide.',
+    'The running chain has a rule with the same nft normal form, or has none with present: false; comments and counters are ignored. A present rule precedes any unconditional verdict, its table is not dormant, and its chain has a hook or is reached from one. This does not prove that a port is open or closed, because broader rules, the conditions of jumps and other chains also decide.',
   parameters: z.strictObject({
     family: z
       .enum(['inet', 'ip', 'ip6', 'arp', 'bridge', 'netdev'])
@@ -67,7 +78,9 @@ export const firewallRule = defineRuleType({
     const effect = normal.is === 'known' ? normal.effect : effectOf(rule);
     const mark = `opsbro-${createHash('sha256').update(rule).digest('hex').slice(0, MARK_LENGTH)}`;
     const comparison = { rule, place, what, normal, effect, mark, rules: rulesOf(text) };
-    return present ? presentFinding(comparison, first, machine) : absentFinding(comparison);
+    return present
+      ? presentFinding(comparison, first, machine)
+      : absentFinding(comparison, machine);
   },
 });
 
@@ -90,14 +103,15 @@ async function presentFinding(
 ): Promise<Finding> {
   const { rule, place, what, normal, effect, mark, rules } = comparison;
   const differing = (found: string) => [{ what, expected: rule, found }];
-  if (normal.is === 'known' && normal.isTableDormant)
-    return manualFinding(differing('a dormant table'), "remove the table's dormant flag");
+  const table = await readTableOutline(place, machine);
+  const traffic = { effect, family: place[0] ?? '', table: 'reason' in table ? NO_OUTLINE : table };
   const marked = rules.find(({ text }) => text.includes(`"${mark}"`));
   const isWanted = (each: ListedRule): boolean =>
     each.effect === effect || (normal.is === 'unknown' && each === marked);
   const at = rules.findIndex(isWanted);
-  const final = await finalRule(at === -1 ? rules : rules.slice(0, at), effect, place, machine);
-  if (at !== -1 && final === undefined) return COMPLIANT;
+  const earlier = at === -1 ? rules : rules.slice(0, at);
+  const final = earlier.find((each) => isFinal(each.effect, traffic));
+  if (at !== -1 && final === undefined) return reachFinding(comparison, table);
   if (marked !== undefined && !isWanted(marked))
     return manualFinding(
       differing(marked.text),
@@ -114,7 +128,27 @@ async function presentFinding(
   return { differences, changes: [add] };
 }
 
-function absentFinding({ rule, place, what, normal, effect, mark, rules }: Comparison): Finding {
+/** A pack usually fills a chain before it adds the jump to it. */
+function reachFinding(
+  { rule, place, what, effect }: Comparison,
+  table: TableOutline | { readonly reason: string },
+): Finding {
+  if ('reason' in table) return unverifiedFinding(`that packets reach the ${what}`, table.reason);
+  const [family = '', , chain = ''] = place;
+  const differing = (found: string) => [{ what, expected: rule, found }];
+  if (table.isDormant)
+    return deferredFinding(differing('a dormant table'), "remove the table's dormant flag");
+  if (isReachable(chain, { effect, family, table })) return COMPLIANT;
+  return deferredFinding(
+    differing('an unreachable chain'),
+    `add "jump ${chain}" to a chain with a hook, before any unconditional verdict`,
+  );
+}
+
+async function absentFinding(
+  { rule, place, what, normal, effect, mark, rules }: Comparison,
+  machine: MachineView,
+): Promise<Finding> {
   const found = rules.filter((each) => each.effect === effect || each.text.includes(`"${mark}"`));
   if (found.length > 0)
     return {
@@ -122,6 +156,8 @@ function absentFinding({ rule, place, what, normal, effect, mark, rules }: Compa
       changes: found.map(({ handle }) => command('delete', place, 'handle', handle)),
     };
   if (normal.is === 'known') return COMPLIANT;
+  const table = await readTableOutline(place, machine);
+  if (!('reason' in table) && hasMissingReference(rule, table)) return COMPLIANT;
   const message = `cannot verify that the ${what} is absent, because nft cannot load it: ${normal.reason}`;
   throw new AppError('INVALID', message);
 }

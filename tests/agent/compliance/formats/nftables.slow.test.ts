@@ -13,6 +13,9 @@ async function hostWith(...rules: string[]) {
       set links { type iface_index; elements = { lan0 }; }
       counter web {}
       chain other {}
+      chain inner { tcp dport 22 accept; }
+      chain outer { tcp dport 22 goto inner; }
+      map ports { type inet_service : verdict; elements = { 21 : drop, 22 : jump inner }; }
       chain deny { log; counter drop; }
       chain guard { ip saddr 192.0.2.1 return; drop; }
       chain input { type filter hook input priority filter; policy drop;
@@ -59,15 +62,16 @@ describe.runIf(canCompareWith('/usr/sbin/nft'))('firewall rules and the real nft
     expect((await host.inspect(firewallRule, forbidden)).differences).toEqual([]);
   });
 
-  test.each(['tcp dport nonsense accept', 'iif 1 accept'])(
-    '%s has no normal form, so it does not count as absent',
-    async (rule) => {
-      const host = await hostWith('iif lo accept');
-      await expect(host.inspect(firewallRule, { rule, present: false })).rejects.toThrow(
-        'cannot verify',
-      );
-    },
-  );
+  test.each([
+    'tcp dport nonsense accept',
+    'iif 1 accept',
+    'iif 1 ip saddr @blocked @th,0,8 1 jump other',
+  ])('%s has no normal form, so it does not count as absent', async (rule) => {
+    const host = await hostWith('iif lo accept');
+    await expect(host.inspect(firewallRule, { rule, present: false })).rejects.toThrow(
+      'cannot verify',
+    );
+  });
 
   test.each([
     'drop',
@@ -88,9 +92,45 @@ describe.runIf(canCompareWith('/usr/sbin/nft'))('firewall rules and the real nft
     }
   });
 
+  test.each([
+    ['jump inner', true],
+    ['iif lo jump outer', true],
+    ['tcp dport vmap { 21 : drop, 22 : goto inner }', true],
+    ['tcp dport vmap @ports', true],
+    ['jump guard; counter jump inner comment "last"', true],
+    ['jump other', false],
+    ['log prefix "jump inner "', false],
+    ['counter drop; jump inner', false],
+    ['jump deny; jump outer', false],
+  ])('after %s, a rule in a regular chain is in effect: %s', async (rules, isReached) => {
+    const host = await hostWith(rules);
+    const finding = await host.inspect(firewallRule, {
+      chain: 'inner',
+      rule: 'tcp dport 22 accept',
+    });
+    expect(finding.differences).toMatchObject(isReached ? [] : [{ found: 'an unreachable chain' }]);
+  });
+
+  test('a chain that no longer returns is noticed at once', async () => {
+    const rule = 'tcp dport 22 accept';
+    const host = await hostWith('jump other', rule);
+    expect((await host.inspect(firewallRule, { rule })).differences).toEqual([]);
+    await host.sh('nft add rule inet filter other drop');
+    expect((await host.inspect(firewallRule, { rule })).remark).toContain('first: true');
+  });
+
+  test.each(['ip saddr @gone drop', 'tcp dport vmap @gone', 'jump gone', 'counter name "gone"'])(
+    '%s is absent, because the table lacks what it names',
+    async (rule) => {
+      const host = await hostWith('ip saddr @blocked drop');
+      expect((await host.inspect(firewallRule, { rule, present: false })).differences).toEqual([]);
+    },
+  );
+
   test('a conditional verdict hides nothing, and a dormant table everything', async () => {
     const rule = 'tcp dport 22 accept';
     const host = await hostWith('limit rate over 5/second drop', 'log', 'jump guard', rule);
+    expect((await host.inspect(firewallRule, { rule })).differences).toEqual([]);
     await host.sh('nft add table inet filter "{ flags dormant; }"');
     expect((await host.inspect(firewallRule, { rule })).remark).toContain('dormant');
     await host.sh('nft add table inet filter');

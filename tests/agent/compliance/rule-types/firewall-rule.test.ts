@@ -13,6 +13,8 @@ const CHAIN = `table inet filter {
 }
 `;
 
+const OUTLINE = '\tchain input {\n\t\ttype filter hook\n';
+
 function inspect(parameters: unknown, chain: string | undefined) {
   // The normal form of every rule in these tests.
   const ask = async () => ({ is: 'ended', code: 0, stdout: CHAIN, stderr: '' });
@@ -74,7 +76,10 @@ test('a rule cannot inject a second command', () => {
 
 test('without a normal form, an added rule is recognised by its marker', async () => {
   let chain = CHAIN;
-  const ask = async () => failure('unshare failed: Operation not permitted');
+  const ask = async (words: readonly string[]) =>
+    words.join().includes('unshare')
+      ? failure('unshare failed: Operation not permitted')
+      : { is: 'ended', code: 0, stdout: OUTLINE, stderr: '' };
   const view = { firewallChain: async () => chain, ask } as unknown as MachineView;
   const parameters = firewallRule.parameters.parse({ rule: 'tcp dport http accept' });
   const [add] = (await firewallRule.inspect(parameters, view)).changes;
