@@ -32,6 +32,8 @@ export interface MachineView {
   readonly windows?: WindowsMachine | undefined;
   /** In a pass: the paths that its rules create, and that must not be directories beforehand. */
   readonly reservedPaths?: (() => readonly string[]) | undefined;
+  /** In a pass: whether a rule manages the content or the existence of a path. */
+  readonly isManaged?: ((path: string) => Promise<boolean>) | undefined;
   accounts(): Promise<Accounts>;
   /** Looks up currently installed packages by name. */
   packages(): Promise<InstalledPackages>;

@@ -15,6 +15,7 @@ export interface RunViewDeps {
   /** Collects the paths of all inspected files. */
   readonly looked: Set<string>;
   readonly reservedPaths?: MachineView['reservedPaths'];
+  readonly isManaged?: MachineView['isManaged'];
 }
 
 /** Maximum age of cached reads. */
@@ -35,6 +36,7 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly service: MachineView['service'];
   readonly firewallChain: MachineView['firewallChain'];
   readonly reservedPaths: MachineView['reservedPaths'];
+  readonly isManaged: MachineView['isManaged'];
   readonly #deps: RunViewDeps;
   readonly #folders: DirectoryHandles;
   #accounts: Promise<Accounts> | undefined;
@@ -59,6 +61,7 @@ export class RunView implements MachineView, AsyncDisposable {
     this.service = machine.service;
     this.firewallChain = machine.firewallChain;
     this.reservedPaths = deps.reservedPaths;
+    this.isManaged = deps.isManaged;
   }
 
   accounts(): Promise<Accounts> {
@@ -80,6 +83,7 @@ export class RunView implements MachineView, AsyncDisposable {
       root: this.root,
       ask: this.ask,
       scratchDirectory: this.scratchDirectory,
+      isManaged: this.isManaged,
       files: sharingReads(this.files),
       accounts: () => this.accounts(),
       packages: () => this.packages(),

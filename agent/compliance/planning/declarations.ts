@@ -1,5 +1,5 @@
 import { AppError } from '@/common/base/errors';
-import type { Claim } from '../definitions/claims';
+import { type Claim, pathObject } from '../definitions/claims';
 import type { ResolvedRule, Unresolved } from '../definitions/resolve-rule';
 import { removalsOf, withoutRemoved } from './access-removals';
 import { Contradictions, type OwnedClaim } from './contradictions';
@@ -27,7 +27,7 @@ export class Declarations {
   #others: Promise<readonly Step[]> | undefined;
   #declared: Declared | undefined;
 
-  /** @param resolveOthers called at most once, and only if a step is not compliant */
+  /** @param resolveOthers called at most once, and only if a step or a checkout differs */
   constructor(own: readonly Step[], resolveOthers: () => Promise<readonly Step[]>) {
     this.#own = own;
     this.#resolveOthers = resolveOthers;
@@ -54,6 +54,17 @@ export class Declarations {
       if (other !== undefined) conflicts.set(owner.at, conflictText(claim, owner, other.owner));
     }
     return conflicts;
+  }
+
+  /** Whether an enforced rule, or any rule of this file, manages a path's content or existence. */
+  async isManaged(path: string, file: Step['file']): Promise<boolean> {
+    const audited = this.#own.filter((step) => step.file === file && !step.isEnforced);
+    const object = pathObject(path);
+    return [await this.#current(), declare(audited)].some(({ claims }) =>
+      [...claims.values()]
+        .flat()
+        .some((claim) => claim.object === object && /^(?:content|existence)$/.test(claim.property)),
+    );
   }
 
   async #all(): Promise<readonly Step[]> {

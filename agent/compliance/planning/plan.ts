@@ -136,8 +136,10 @@ export class Plan implements AsyncDisposable {
       this.steps
         .filter((step) => step.isEnforced || step.file === file)
         .flatMap((step) => step.reservedPaths);
+    const isManaged = (path: string): Promise<boolean> => this.#declarations.isManaged(path, file);
     const view =
-      this.#views.get(file) ?? new RunView({ ...this.deps, looked: file.looked, reservedPaths });
+      this.#views.get(file) ??
+      new RunView({ ...this.deps, looked: file.looked, reservedPaths, isManaged });
     this.#views.set(file, view);
     return view;
   }

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { pathClaims, pathObject, valueClaims } from '../definitions/claims';
-import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
+import { defineRuleType } from '../definitions/define-rule-type';
 import { column, path } from '../definitions/parameter-schemas';
 import type { FileReader } from '../files/file-reader';
+import { editsFinding } from '../inspection/checkout-edits';
 import { type Change, TARGET } from '../planning/change';
 
 const COMMAND_MS = 600_000;
@@ -13,9 +14,9 @@ const COMMIT = /^[0-9a-f]{40}$/;
 
 export const gitCheckout = defineRuleType({
   name: 'git-checkout',
-  summary: 'Checks out a Git commit.',
+  summary: 'Checks out a Git commit. Local edits are reported, but never discarded.',
   proof:
-    'HEAD is the commit, and the repository has an index. Edited, deleted and untracked files, submodules and the remote URL are not examined.',
+    'HEAD is the commit, and git status, which relies on sizes and modification times, finds no edited or deleted tracked file except those that another rule manages. Not examined are untracked files, modes, submodules, the remote URL, files with a filter such as Git LFS, and files marked assume-unchanged or skip-worktree.',
   parameters: z.strictObject({
     directory: path.describe('Checkout directory. The parent must exist.'),
     url: column
@@ -31,10 +32,11 @@ export const gitCheckout = defineRuleType({
     ...pathClaims(directory, { type: 'directory' }),
     ...valueClaims(pathObject(directory), { commit }),
   ],
-  async inspect({ directory, url, commit }, { files }) {
+  async inspect({ directory, url, commit }, machine) {
+    const { files } = machine;
     const head = await headOf(files, directory);
     const found = head && (await commitOf(files, directory, head));
-    if (found === commit) return COMPLIANT;
+    if (found === commit) return editsFinding(directory, commit, machine);
     const isThere = (await files.facts(directory)) !== undefined;
     const differences = [
       { what: `commit in ${directory}`, expected: commit, found: found ?? 'no repository' },

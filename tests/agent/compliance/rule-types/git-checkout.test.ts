@@ -1,5 +1,6 @@
 // @module-tag linux
 import { execFileSync } from 'node:child_process';
+import { rmSync, utimesSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { isRestored, withState } from '@/agent/compliance/applying/command-state';
 import { gitCheckout } from '@/agent/compliance/rule-types/git-checkout';
@@ -67,4 +68,29 @@ test('a non-repository is left unchanged', async () => {
   const wanted = { directory: '/site', url: 'https://x/y', commit: '0'.repeat(40) };
   const { changes, remark } = await machine.inspect(gitCheckout, wanted);
   expect([changes, remark]).toEqual([[], 'the path exists and is not a repository']);
+});
+
+test('edited and deleted files are reported without running a program of the checkout', async () => {
+  for (const name of ['deleted', 'touched', 'large']) machine.put(`/origin/${name}`, name);
+  machine.put('/origin/.gitattributes', 'large filter=own\n');
+  git('init', '--quiet');
+  const wanted = { directory: '/origin', url: machine.at('/origin'), commit: commit('one') };
+  git('update-index', '--split-index');
+  const marker = `touch ${machine.at('/ran')}`;
+  for (const key of ['filter.own.clean', 'core.fsmonitor']) git('config', key, marker);
+  machine.put('/origin/.git/hooks/post-index-change', `#!/bin/sh\n${marker}\n`, 0o755);
+  const index = machine.text('/origin/.git/index');
+  machine.put('/origin/untracked', '');
+  for (const name of ['touched', 'large']) utimesSync(machine.at(`/origin/${name}`), 1, 1);
+  expect((await machine.inspect(gitCheckout, wanted)).differences).toEqual([]);
+  machine.put('/origin/file', 'two');
+  rmSync(machine.at('/origin/deleted'));
+  expect(await machine.inspect(gitCheckout, wanted)).toMatchObject({
+    differences: [
+      { what: '/origin/deleted', found: 'deleted' },
+      { what: '/origin/file', found: 'modified' },
+    ],
+    changes: [],
+  });
+  expect([machine.text('/ran'), machine.text('/origin/.git/index')]).toEqual([undefined, index]);
 });
