@@ -3,7 +3,7 @@ import { fieldOf, stanzasOf } from './stanza';
 export const STATUS_FILE = '/var/lib/dpkg/status';
 
 /** A package that only waits for triggers is configured and usable. */
-const INSTALLED = ['installed', 'triggers-pending', 'triggers-awaited'];
+export const INSTALLED: readonly string[] = ['installed', 'triggers-pending', 'triggers-awaited'];
 /** Its files are on the host, but its installation or removal did not finish. */
 export const UNFINISHED: readonly string[] = ['unpacked', 'half-configured', 'half-installed'];
 

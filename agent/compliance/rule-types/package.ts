@@ -40,7 +40,7 @@ export const packageInstalled = defineRuleType({
   originalName: 'package-install',
   summary: 'Installs or removes packages with apt, dnf, yum, zypper, apk, pacman or rpm-ostree.',
   proof:
-    'The package database lists each package, or a provider of it, in the required version, or lists neither with installed: false. Package files are not verified, and running processes may still use an older version.',
+    'The package database lists each package, or a provider of it, in the required version, or lists neither with installed: false. A package whose installation or removal did not finish satisfies neither. Package files are not verified, and running processes may still use an older version.',
   parameters: z
     .strictObject({
       packages: listOrText(z.array(packageName).min(1).max(256)).describe('Package names.'),

@@ -1,13 +1,21 @@
 import { execFile } from 'node:child_process';
 import { createReadStream } from 'node:fs';
 import { access, readdir, readFile, stat } from 'node:fs/promises';
-import { readDpkgStatus, STATUS_FILE, UNFINISHED } from '@/agent/collectors/debian/dpkg-status';
+import { dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
+import {
+  INSTALLED,
+  readDpkgStatus,
+  STATUS_FILE,
+  UNFINISHED,
+} from '@/agent/collectors/debian/dpkg-status';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { Missing, type Value } from '@/common/expression/values';
 
 const APK = '/lib/apk/db/installed';
 const PACMAN = '/var/lib/pacman/local';
 const RPM = ['/var/lib/rpm', '/usr/lib/sysimage/rpm'];
+const DPKG_STATES = [...INSTALLED, ...UNFINISHED, 'config-files', 'not-installed'];
 const RPM_MS = 10_000;
 /** Rejects names that `rpm` would parse as an option. */
 const PACKAGE_NAME = /^[A-Za-z0-9][A-Za-z0-9+._:-]{0,127}$/;
@@ -51,12 +59,15 @@ export function createPackagesReader(
   at: (path: string) => string,
   run = runHere,
 ): () => Promise<InstalledPackages> {
+  const journal = join(dirname(at(STATUS_FILE)), 'updates');
+  const dpkgReader = (states: readonly string[]) =>
+    listReader(at(STATUS_FILE), (path) => dpkgPackages(path, journal, states), journal);
   const readers = [
-    listReader(at(STATUS_FILE), dpkgPackages),
+    dpkgReader(INSTALLED),
     listReader(at(APK), async (path) => apkPackages(await readFile(path, 'utf8'))),
     listReader(at(PACMAN), async (path) => pacmanPackages(await readdir(path))),
   ];
-  const readUnfinished = listReader(at(STATUS_FILE), (path) => dpkgPackages(path, UNFINISHED));
+  const readUnfinished = dpkgReader(UNFINISHED);
   return async () => {
     for (const read of readers) {
       const versions = await read();
@@ -70,15 +81,18 @@ export function createPackagesReader(
   };
 }
 
+/** @param journal a directory whose changes also outdate the list */
 function listReader(
   path: string,
   read: (path: string) => Promise<Versions>,
+  journal?: string,
 ): () => Promise<Versions | undefined> {
   let known: { readonly version: string; readonly versions: Promise<Versions> } | undefined;
   return async () => {
     const found = await stat(path).catch(() => undefined);
     if (found === undefined) return undefined;
-    const version = `${found.mtimeMs} ${found.size}`;
+    const pending = journal === undefined ? undefined : await stat(journal).catch(() => undefined);
+    const version = `${found.mtimeMs} ${found.size} ${pending?.mtimeMs}`;
     // Many rules ask at the same time, and share one read.
     if (known?.version === version) return known.versions;
     // V8 substrings retain their parent. The clone releases the megabytes of the database text.
@@ -91,16 +105,36 @@ function listReader(
   };
 }
 
-async function dpkgPackages(path: string, states?: readonly string[]): Promise<Versions> {
-  const versions = new Map<string, string>();
-  for (const { name, version, architecture } of await readDpkgStatus(
-    createReadStream(path),
-    undefined,
-    states,
-  )) {
-    versions.set(name, version).set(`${name}:${architecture}`, version);
+/** @param journal the changes that a running or interrupted dpkg has not merged into its status file */
+async function dpkgPackages(
+  path: string,
+  journal: string,
+  states: readonly string[],
+): Promise<Versions> {
+  const updates = await readJournal(journal);
+  let packages = await readDpkgStatus(createReadStream(path), undefined, states);
+  for (const update of updates) {
+    const read = (wanted: readonly string[]) =>
+      readDpkgStatus(Readable.from([update]), undefined, wanted);
+    for (const { name, architecture } of await read(DPKG_STATES))
+      packages = packages.filter(
+        (each) => each.name !== name || each.architecture !== architecture,
+      );
+    packages.push(...(await read(states)));
   }
+  const versions = new Map<string, string>();
+  for (const { name, version, architecture } of packages)
+    versions.set(name, version).set(`${name}:${architecture}`, version);
   return versions;
+}
+
+/** Oldest first. dpkg may merge and remove an entry at any time. */
+async function readJournal(directory: string): Promise<Buffer[]> {
+  const names = (await readdir(directory).catch(() => [])).filter((name) => /^\d+$/.test(name));
+  const entries: Buffer[] = [];
+  for (const name of names.sort())
+    entries.push(await readFile(join(directory, name)).catch(() => Buffer.alloc(0)));
+  return entries;
 }
 
 function apkPackages(text: string): Versions {

@@ -26,3 +26,21 @@ test('concurrent queries share one read, until the database changes or a read fa
   await expect(version()).rejects.toThrow('EMFILE');
   expect(await version()).toBe('1.1');
 });
+
+test('the journal of an interrupted dpkg overrides its status file', async () => {
+  const directory = fs.mkdtempSync(join(tmpdir(), 'opsbro-packages-'));
+  onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+  const write = (file: string, name: string, status: string) =>
+    fs.writeFileSync(join(directory, file), `Package: ${name}\nStatus: ${status}\nVersion: 1\n`);
+  write('status', 'curl', 'install ok installed');
+  const packages = createPackagesReader(() => join(directory, 'status'));
+  expect(await (await packages())('curl')).toBe('1');
+  fs.mkdirSync(join(directory, 'updates'));
+  write('updates/0000', 'curl', 'deinstall ok installed');
+  write('updates/0001', 'curl', 'deinstall ok half-installed');
+  write('updates/0002', 'wget', 'install ok installed');
+  write('updates/tmp.i', 'wget', 'purge ok not-installed');
+  const versionOf = await packages();
+  expect([await versionOf('curl'), await versionOf('wget')]).toEqual([undefined, '1']);
+  expect(await versionOf('curl', undefined, true)).toBe('1');
+});
