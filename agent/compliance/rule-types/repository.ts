@@ -14,7 +14,7 @@ export const repository = defineRuleType({
   name: 'repository',
   summary: 'Manages a package repository and its signing key.',
   proof:
-    "The rule's files have the URL and key, and apt, dnf or zypper reads its configuration and lists the repository as enabled; yum and rpm-ostree are not asked. The repository is contacted only after a change, so it may be unreachable or its key may have expired.",
+    "The rule's files have the URL and key, and apt, dnf or zypper reads its configuration and lists the repository as enabled, without a dnf 5 override of its URL or signature check; yum and rpm-ostree are not asked. The repository is contacted only after a change, so it may be unreachable or its key may have expired.",
   parameters: z.strictObject({
     name: entryName.describe('Repository file name.'),
     url: column.regex(/^(?:https?|file):\/\//, 'expected a URL').describe('Source URL.'),

@@ -1,10 +1,12 @@
 import { AppError } from '@/common/base/errors';
 import {
+  deferredFinding,
   type Finding,
   manualFinding,
   RejectedConfiguration,
+  unverifiedFinding,
 } from '../../definitions/define-rule-type';
-import { inputsOf, readConfiguration } from '../configuration-files';
+import { type ConfigurationFile, inputsOf, readConfiguration } from '../configuration-files';
 import type { MachineView } from '../machine-view';
 import { failureOf } from '../program-answers';
 import { linesOf } from '../text-finding';
@@ -19,13 +21,15 @@ interface RepositoryList {
 
 const DNF = `logs=$(mktemp -d) || exit 2
 trap 'rm -rf "$logs"' EXIT
-dnf --quiet --cacheonly --setopt=plugins=0 --setopt=logdir="$logs" repolist --enabled`;
+dnf --quiet --cacheonly --setopt=plugins=0 --setopt=logdir="$logs" "$@"`;
+/** dnf 5 applies these over every repository file. */
+const OVERRIDES = ['/etc/dnf/repos.override.d/', '/usr/share/dnf5/repos.override.d/'];
 
 const LISTS: Readonly<Record<string, RepositoryList>> = {
   dnf: {
-    words: ['sh', '-c', DNF],
+    words: ['sh', '-c', DNF, 'sh', 'repolist', '--enabled'],
     id: /^(\S+)/,
-    configuration: ['/etc/dnf/dnf.conf', '/etc/dnf/repos.override.d/'],
+    configuration: ['/etc/dnf/dnf.conf', ...OVERRIDES],
   },
   zypper: {
     words: ['env', 'ZYPP_READONLY_HACK=1', 'ZYPP_LOGFILE=/dev/null', 'zypper', '--xmlout', 'repos'],
@@ -74,9 +78,38 @@ export async function rpmObjection(
   const failure = `${manager} cannot list its repositories: ${message || failureOf(exit)}`;
   if (exit.is === 'failed') throw new AppError('INVALID', failure);
   if (![0, ZYPPER_NO_REPOSITORIES].includes(exit.code)) throw new RejectedConfiguration(failure);
-  if (linesOf(exit.stdout).some((line) => list.id.exec(line)?.[1] === name)) return undefined;
+  if (linesOf(exit.stdout).some((line) => list.id.exec(line)?.[1] === name))
+    return usesFirst ? undefined : overrideFinding(name, [...definitions, ...settings], machine);
   return manualFinding(
     [{ what, expected: 'enabled', found: `ignored or disabled by ${manager}` }],
     `check ${list.configuration.join(' and ')}`,
   );
+}
+
+/** Compares the source and signature settings of the rule's file with those that dnf 5 uses. */
+async function overrideFinding(
+  name: string,
+  configuration: readonly ConfigurationFile[],
+  { ask }: MachineView,
+): Promise<Finding | undefined> {
+  if (!configuration.some(({ path }) => OVERRIDES.some((each) => path.startsWith(each))))
+    return undefined;
+  const text = configuration.find(({ path }) => path.endsWith(`/${name}.repo`))?.text ?? '';
+  const words = ['sh', '-c', DNF, 'sh', `--dump-repo-config=${name}`];
+  const exit = await ask(words, { ...inputsOf(configuration), isPrivileged: true });
+  if (exit.is === 'failed' || exit.code !== 0)
+    return unverifiedFinding(`the settings of repository ${name}`, failureOf(exit));
+  const differences = ['baseurl', 'metalink', 'mirrorlist', 'gpgcheck', 'gpgkey'].flatMap((key) => {
+    const setting = new RegExp(`^${key} ?= ?(.+)$`, 'm');
+    const [expected = 'none', found = 'none'] = [text, exit.stdout].map(
+      (each) => setting.exec(each)?.[1],
+    );
+    // dnf expands variables such as $basearch.
+    const parts = expected.split(/\$\{[^}]*\}|\$\w+/).map((part) => part.replace(/\W/g, '\\$&'));
+    const isSame = new RegExp(`^${parts.join('.*')}$`).test(found);
+    const what = `${key} of repository ${name}`;
+    // A URL may contain a password.
+    return isSame ? [] : [{ what, expected: 'as the rule sets it', found: 'overridden' }];
+  });
+  return deferredFinding(differences, `remove the override from ${OVERRIDES.join(' or ')}`);
 }

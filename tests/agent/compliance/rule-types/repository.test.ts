@@ -71,3 +71,20 @@ test.each([
   const { changes, remark = '' } = await machine.inspect(repository, wanted);
   expect([changes.length === 0, remark.includes(path)]).toEqual([isRefused, isRefused]);
 });
+
+test.each([
+  ['https://example.org/x86_64', 1, []],
+  ['https://example.com/x86_64', 1, ['baseurl of repository site']],
+  ['https://example.org/x86_64', 0, ['gpgcheck of repository site']],
+])('dnf 5 with overrides uses %s and gpgcheck=%i', async (url, check, expected) => {
+  for (const name of ['dnf', 'dnf5']) machine.put(`/usr/bin/${name}`, '');
+  const rule = { ...wanted, url: 'https://example.org/$basearch' };
+  for (const change of (await machine.inspect(repository, rule)).changes)
+    if (change.is === 'file') machine.put(change.path, change.content);
+  machine.put('/etc/dnf/repos.override.d/99-config_manager.repo', '[site]\n');
+  // The repository list, and the settings as dnf 5.4 prints them.
+  const answer = `site site\nbaseurl = ${url}\ngpgcheck = ${check}\ngpgkey = file://${RED_HAT}\nmetalink\n`;
+  machine.askPrefix = ['sh', '-c', 'printf %s "$0"', answer];
+  const { differences } = await machine.inspect(repository, rule);
+  expect(differences.map(({ what }) => what)).toEqual(expected);
+});
