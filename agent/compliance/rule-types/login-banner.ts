@@ -13,21 +13,22 @@ export const loginBanner = defineRuleType({
     text: z.string().max(65_536).describe('Full text. Supports {{…}} expressions.').meta(MULTILINE),
   }),
   manages: ({ text }) =>
-    pathClaims('/etc/issue.net', {
-      type: 'file',
-      content: `${text.trimEnd()}\n`,
-      permissions: 0o644,
-    }),
+    bannerFiles(text).flatMap(([file, content]) =>
+      pathClaims(file, { type: 'file', content, permissions: 0o644 }),
+    ),
   async inspect({ text }, machine) {
-    const content = `${text.trimEnd()}\n`;
-    // getty expands backslash escapes, such as the kernel version.
-    const texts = [
-      ['/etc/issue', content.replaceAll('\\', '\\\\')],
-      ['/etc/issue.net', content],
-    ] as const;
-    const findings = texts.map(([file, own]) =>
+    const findings = bannerFiles(text).map(([file, own]) =>
       textFinding({ file, permissions: 0o644 }, machine, () => own),
     );
     return joinFindings(await Promise.all(findings));
   },
 });
+
+function bannerFiles(text: string): (readonly [file: string, content: string])[] {
+  const content = `${text.trimEnd()}\n`;
+  // getty expands backslash escapes, such as the kernel version.
+  return [
+    ['/etc/issue', content.replaceAll('\\', '\\\\')],
+    ['/etc/issue.net', content],
+  ];
+}

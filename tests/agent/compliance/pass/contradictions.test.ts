@@ -47,6 +47,7 @@ test.each([
   ['content', job({}), job({ command: 'y' })],
   ['content', hosts('10.0.0.1'), hosts('10.0.0.2')],
   ['content', { motd: { text: 'a' } }, content({ file: '/etc/motd', content: 'b' })],
+  ['content', { 'login-banner': { text: 'a' } }, content({ file: '/etc/issue', content: 'b' })],
   ['existence', job({}), job({ present: false })],
   ['existence', line({ line: 'a' }), content({ present: false })],
   ['existence', content({ present: false }), { symlink: { link: '/etc/a', target: 'b' } }],
