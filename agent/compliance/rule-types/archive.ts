@@ -7,7 +7,7 @@ export const archive = defineRuleType({
   name: 'archive',
   summary: 'Extracts an archive into a directory.',
   proof:
-    'The path in creates exists. The other extracted files and their contents are not verified.',
+    'The path in creates exists; a symlink is not followed. The other extracted files and their contents are not verified.',
   parameters: z.strictObject({
     file: path
       .regex(/\.(?:tar|tar\.\w+|tgz|txz|tbz2|zip)$/, 'expected a .tar, .tar.gz or .zip')

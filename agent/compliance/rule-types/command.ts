@@ -19,7 +19,7 @@ export const command = defineRuleType({
   name: 'command',
   summary: 'Runs an allowlisted command, guarded by a file. Audits never run it.',
   proof:
-    'The path in creates exists, or is absent with present: false. This does not prove that the command ran or that its effect remains.',
+    'The path in creates exists, or is absent with present: false; a symlink is not followed. This does not prove that the command ran or that its effect remains.',
   parameters: z.strictObject({
     run: words.describe('Command as a list or a string. No shell is used.'),
     creates: path.describe('File that the command creates.'),
