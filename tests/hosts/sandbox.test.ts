@@ -44,7 +44,8 @@ printf 'unixsocket /run/redis/redis.sock\\nunixsocketperm 700\\n' >>/etc/redis/r
 systemctl restart redis-server
 setcap cap_net_raw+ep /bin/ping
 mount -t tmpfs tmpfs /mnt; mount -t tmpfs tmpfs /media
-nft 'add table inet filter; add chain inet filter input; add rule inet filter input tcp dport 22 accept'
+nft 'add table inet filter; add chain inet filter input { type filter hook input priority 0; }'
+nft add rule inet filter input tcp dport 22 accept
 # The host has no BMC. This stand-in needs a capability that the sandbox denies.
 touch /dev/ipmi0
 printf '#!/bin/sh\\nnft list ruleset >/dev/null && echo "Fan1 | 30h | ok | 7.1 | 3000 RPM"\\n' >/usr/bin/ipmitool
