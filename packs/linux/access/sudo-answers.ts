@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import type { Host } from '@/agent/collectors/host';
 import { LISTING_BYTES_MAX } from '@/agent/collectors/service/program-output';
+import { parseSudoListing, type SudoListing } from '@/agent/collectors/service/sudo-listing';
 import { grouped } from '@/common/base/grouped';
 import { perHost } from '../per-host';
 import type { SudoersLine } from '../privileges/sudoers-lines';
 import type { TrackedFiles } from '../privileges/tracked-files';
 import { type Unknown, unknown } from './finding';
 import type { LocalUser } from './local-users';
-import { parseSudoListing, type SudoListing } from './sudo-listing';
 
 /** What sudo listed for `asked`, which also holds for all accounts that sudoers treats alike. */
 export type SudoAnswer = (SudoListing & { readonly asked: string }) | Unknown;

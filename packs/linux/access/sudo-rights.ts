@@ -1,3 +1,4 @@
+import type { ListedCommand, SudoListing } from '@/agent/collectors/service/sudo-listing';
 import { clipped } from '@/common/base/text';
 import type { GapCause, SudoRight } from '@/common/fleet/host-account';
 import { type SudoersLine, sudoersLines } from '../privileges/sudoers-lines';
@@ -6,7 +7,6 @@ import type { AccessSources } from './access-sources';
 import { allOf, anyOf, certain, type Finding, not, type Unknown, unknown } from './finding';
 import type { LocalUser } from './local-users';
 import { askSudo } from './sudo-answers';
-import type { ListedCommand, SudoListing } from './sudo-listing';
 import {
   doubtfulDefaults,
   isLocalHostList,
