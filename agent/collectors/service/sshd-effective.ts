@@ -30,6 +30,8 @@ export interface SshdServer extends SshdCommand {
   readonly config: SshdConfig;
   /** Changes with the command and the configuration files. Group memberships are not included. */
   readonly inputs: string;
+  /** The configuration files, and the directories that wildcards list. They need not exist. */
+  readonly paths: readonly string[];
 }
 
 /** By keyword in lower case, the rest of each line that sshd prints for it. */
@@ -74,15 +76,21 @@ async function readServer(command: SshdCommand, host: SshdFiles): Promise<SshdSe
   );
   const overrides = options.flatMap(([flag, value]) => (flag === '-o' ? [value] : []));
   const inputs: unknown[] = [program, options];
+  const paths = new Set<string>();
   const read: SshdFiles['read'] = async (path) => {
     if (path === COMMAND_LINE)
       return { path, text: [...overrides, `Include ${JSON.stringify(configPath)}`].join('\n') };
     const file = await host.read(path);
     inputs.push(file);
+    paths.add(path).add(file.path);
     return file;
   };
-  const config = await readSshdConfig({ read, names: (path) => host.names(path) }, COMMAND_LINE);
-  return { ...command, configPath, config, inputs: JSON.stringify(inputs) };
+  const names: SshdFiles['names'] = (path) => {
+    paths.add(path);
+    return host.names(path);
+  };
+  const config = await readSshdConfig({ read, names }, COMMAND_LINE);
+  return { ...command, configPath, config, inputs: JSON.stringify(inputs), paths: [...paths] };
 }
 
 /**

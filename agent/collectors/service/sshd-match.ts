@@ -42,12 +42,17 @@ function evaluate(
 
 /** See PATTERNS in ssh_config(5): a negated match overrides all others. */
 function matchesList(names: readonly string[], list: string): boolean {
-  const matching = list.split(',').filter((pattern) => {
-    const source = pattern.replace(/^!/, '').replace(/\*+|\W/g, (part) => {
-      if (part.startsWith('*')) return '.*';
-      return part === '?' ? '.' : `\\${part}`;
-    });
-    return names.some((name) => new RegExp(`^${source}$`).test(name));
-  });
+  const matching = list
+    .split(',')
+    .filter((pattern) => matchesAny(names, pattern.replace(/^!/, '')));
   return matching.length > 0 && !matching.some((pattern) => pattern.startsWith('!'));
+}
+
+/** Tests names against one pattern with `*` and `?`. */
+export function matchesAny(names: readonly string[], pattern: string): boolean {
+  const source = pattern.replace(/\*+|\W/g, (part) => {
+    if (part.startsWith('*')) return '.*';
+    return part === '?' ? '.' : `\\${part}`;
+  });
+  return names.some((name) => new RegExp(`^${source}$`).test(name));
 }

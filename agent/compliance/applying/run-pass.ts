@@ -62,6 +62,9 @@ export class Pass {
     for (const step of this.#plan.steps) {
       const isLeft = step.result.hold === 'manual' && !step.isOpen && step.owed.length === 0;
       if (isLeft && this.#plan.isStale(step)) await this.#plan.confirm(step);
+      // A command or a later rule may have supplied the proof, such as by reloading sshd.
+      else if (step.isDoubtful && this.#plan.isStale(step))
+        await step.reviewDoubts(this.#plan.viewOf(step));
       else if (step.isCompliant && this.#plan.isStale(step))
         await step.confirmDeferred(this.#plan.viewOf(step));
     }

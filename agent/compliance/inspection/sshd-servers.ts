@@ -70,7 +70,7 @@ function sshdHostOf({ files, root, ask }: MachineView): SshdHost {
 }
 
 /** Read directly, because no disk is involved and a host may have thousands of processes. */
-function processText(root: string, path: string): string {
+export function processText(root: string, path: string): string {
   try {
     return readFileSync(posix.join(root, path), 'utf8');
   } catch {

@@ -1,23 +1,10 @@
-import type { PluginExit } from '@/agent/platform/plugin-process';
-import {
-  COMPLIANT,
-  doubtfulFinding,
-  type Finding,
-  joinFindings,
-  manualFinding,
-  RejectedConfiguration,
-} from '../definitions/define-rule-type';
+import { RejectedConfiguration } from '../definitions/define-rule-type';
 import type { MachineView } from './machine-view';
-import { failureOf } from './program-answers';
 import { readSudoers } from './users/user-files';
 
 const MAIN = '/etc/sudoers';
 const PROGRAMS = ['/usr/sbin/visudo', '/usr/bin/visudo', '/usr/bin/sudo'];
-const GRANTS_MAX = 4;
 const REASON_LENGTH_MAX = 300;
-/** A grant to one user, on every host and as root, up to its first command without arguments. */
-const PLAIN_GRANT =
-  /^[ \t]*([a-z_][\w.-]*)[ \t]+ALL[ \t]*=[ \t]*(?:\((?:root|ALL)(?:[ \t]*:[ \t]*\w+)?\)[ \t]*)?(?:[A-Z_]+:[ \t]*)*(ALL|\/[\w./-]*\w(?:[ \t]+[\w@./-]+)*)[ \t]*(?:,|$)/gm;
 
 export interface SudoPolicy {
   /** The files that visudo parsed; `undefined` if it does not list included files. */
@@ -75,41 +62,5 @@ function isCausedBy(
   return (
     new RegExp(`${file}(?![\\w-]|: parsed OK)`).test(output) ||
     aliases.some(([, name]) => output.includes(`"${name}"`))
-  );
-}
-
-/** Asks sudo whether the entry's first plain grants are in effect. A later entry can deny them. */
-export async function grantsFinding(
-  entry: string,
-  { inputs }: SudoPolicy,
-  machine: MachineView,
-): Promise<Finding> {
-  // The entry itself may withdraw a grant.
-  if (/![ \t]*(?:\/|[A-Z])/.test(entry)) return COMPLIANT;
-  const { users } = await machine.accounts();
-  const findings: Finding[] = [];
-  for (const [, user = '', granted = ''] of [...entry.matchAll(PLAIN_GRANT)].slice(0, GRANTS_MAX)) {
-    if (!users.some(({ name }) => name === user)) continue;
-    const command = granted === 'ALL' ? ['/bin/true'] : granted.split(/[ \t]+/);
-    const words = ['sudo', '-n', '-l', '-U', user, '--', ...command];
-    const exit = await machine.ask(words, { inputs, isPrivileged: true });
-    findings.push(answerFinding(user, command, exit));
-  }
-  return joinFindings(findings);
-}
-
-function answerFinding(user: string, [program]: readonly string[], exit: PluginExit): Finding {
-  // A later rule may install the command.
-  if (exit.is === 'ended' && (exit.code === 0 || /command not found/.test(exit.stderr)))
-    return COMPLIANT;
-  // sudo denies silently, and explains other failures.
-  const isDenied =
-    exit.is === 'ended' &&
-    exit.code === 1 &&
-    /^(?:.*unable to resolve host.*\n)*$/.test(exit.stderr);
-  if (!isDenied) return doubtfulFinding(`sudo -l failed: ${failureOf(exit)}`);
-  return manualFinding(
-    [{ what: `sudo ${program} for ${user}`, expected: 'allowed', found: 'denied' }],
-    `another entry or policy takes precedence; see "sudo -l -U ${user}"`,
   );
 }

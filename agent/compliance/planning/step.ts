@@ -129,6 +129,10 @@ export class Step {
     return { ...this.result, state: 'unknown', reason: doubt, differences: [] };
   }
 
+  get isDoubtful(): boolean {
+    return this.isCompliant && this.#doubts.size > 0;
+  }
+
   get planned(): readonly Change[] {
     return this.#progress.planned;
   }
@@ -310,6 +314,18 @@ export class Step {
     const progress = await this.#inspectItems(this.resolved, machine);
     if (onlyTo === undefined || stateOf(progress.result) === onlyTo)
       this.#enter('inspect', progress);
+  }
+
+  /** Inspects a doubtful step again. It keeps its state, and loses a doubt only with proof. */
+  async reviewDoubts(machine: MachineView): Promise<void> {
+    for (const item of [...this.#doubts.keys()]) {
+      const found = await this.rule.type
+        .inspect(this.resolved?.items[item], machine)
+        .catch(() => undefined);
+      if (found === undefined || found.differences.length > 0) continue;
+      if (found.doubt === undefined) this.#doubts.delete(item);
+      else this.#doubts.set(item, found.doubt);
+    }
   }
 
   async #inspectItems({ items, skipped }: ResolvedRule, machine: MachineView): Promise<Progress> {

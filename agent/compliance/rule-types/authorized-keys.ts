@@ -22,7 +22,7 @@ import { isRevokedKey } from '../definitions/removed-access';
 import type { UserAccount } from '../inspection/accounts';
 import type { MachineView } from '../inspection/machine-view';
 import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
-import { directoryAccounts, userDirectoryOf } from '../inspection/users/directory-accounts';
+import { directoryUser, userDirectoryOf } from '../inspection/users/directory-accounts';
 import { homeFinding } from '../inspection/users/home-directory';
 import { ignoredKeysFinding } from '../inspection/users/ignored-keys';
 import { keyLinesAt } from '../inspection/users/key-files';
@@ -45,7 +45,7 @@ export const authorizedKeys = defineRuleType({
   name: 'authorized-keys',
   summary: "Manages a user's authorised SSH keys.",
   proof:
-    'The keys are in a file that sshd -T lists for the user, and no key setting or StrictModes makes sshd ignore them. For a removal or exclusive, every key file of every listener was read. Unknown if sshd does not answer, or if an AuthorizedKeysCommand, a certificate or a directory account could still admit a removed key that RevokedKeys does not list.',
+    'The keys are in a file that sshd -T lists for the user, and no key setting or StrictModes makes sshd ignore them. For a removal or exclusive, every key file of every listener was read. Unknown if sshd does not answer, needs a reload or refuses the account, or if an AuthorizedKeysCommand, a certificate or a directory account could still admit a removed key that RevokedKeys does not list.',
   parameters: z
     .strictObject({
       user: z
@@ -165,10 +165,8 @@ async function removalFinding(
       fingerprints,
       machine,
     );
-  const account =
-    users.find(({ name }) => name === user) ??
-    (await directoryAccounts('passwd', user, machine)).users[0];
-  if (account === undefined) return COMPLIANT;
+  const account = users.find(({ name }) => name === user) ?? (await directoryUser(user, machine));
+  if (!('uid' in account)) return account;
   const sources = await readKeySources(machine, account);
   return revocationFinding({ accounts: [account], sources }, fingerprints, machine);
 }

@@ -26,6 +26,7 @@ import {
   type SshdState,
 } from '../inspection/formats/sshd-settings';
 import type { MachineView } from '../inspection/machine-view';
+import { reloadFinding } from '../inspection/sshd-reload';
 import { readSshdServers } from '../inspection/sshd-servers';
 import { socketFinding } from '../inspection/sshd-socket';
 import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
@@ -43,9 +44,9 @@ const keyword = z
 
 export const sshd = defineRuleType({
   name: 'sshd',
-  summary: 'Manages sshd settings, validated by sshd. Add a reload to post_commands.',
+  summary: 'Manages sshd settings, validated by sshd. Add a restart of sshd to post_commands.',
   proof:
-    "sshd -T, run with each listener's arguments, prints each setting as the global value. Only refused covers conditional Match blocks. With socket activation, only the configured addresses are open. Unknown if an installed sshd does not answer.",
+    "sshd -T, run with each listener's arguments, prints each setting as the global value. Only refused covers conditional Match blocks. With socket activation, only the configured addresses are open. Unknown if an installed sshd does not answer, or if a listener may not have loaded the current values.",
   parameters: z.strictObject({
     settings: z
       .record(keyword, settingValue)
@@ -90,6 +91,12 @@ export const sshd = defineRuleType({
     const elsewhere = await Promise.all(
       ofOthers.map((other) => otherListenerFinding(wanted, refused, other)),
     );
+    const judged = Object.keys({ ...wanted, ...refused }).map(
+      (name) => directiveOf(`${name}=`).keyword,
+    );
+    const reloads = await Promise.all(
+      [state, ...ofOthers].map((each) => reloadFinding(each, judged, machine.root)),
+    );
     return joinFindings([
       drifted.length === 0
         ? edit
@@ -101,6 +108,7 @@ export const sshd = defineRuleType({
       await socketFinding({ keywords, written }, state, machine),
       ...elsewhere,
       ...[state, ...ofOthers].flatMap(({ failures }) => failures.map(doubtfulFinding)),
+      ...reloads,
     ]);
   },
 });

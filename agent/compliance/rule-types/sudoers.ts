@@ -13,7 +13,8 @@ import { entryName, MULTILINE, present } from '../definitions/parameter-schemas'
 import { textWithoutAccess } from '../definitions/removed-access';
 import type { FileReader } from '../files/file-reader';
 import { readLinked } from '../files/read-linked';
-import { grantsFinding, readSudoPolicy } from '../inspection/sudo-policy';
+import { grantsFinding } from '../inspection/sudo-grants';
+import { readSudoPolicy } from '../inspection/sudo-policy';
 import { absentFinding, textFinding } from '../inspection/text-finding';
 
 /** sudo-rs prefers the second. Either program may be the one in use. */
@@ -23,7 +24,7 @@ export const sudoers = defineRuleType({
   name: 'sudoers',
   summary: 'Manages a sudoers entry, validated by visudo.',
   proof:
-    'The file has the entry, and visudo -c accepts the whole policy and lists the file. For a plain grant to a local user, sudo -l does not deny its first command. Unknown if an installed sudo does not answer, or another file is invalid.',
+    'The file has the entry, and visudo -c accepts the whole policy and lists the file. For grants on ALL hosts to local users and up to 16 members of a group, sudo -l shows no later entry that denies a command or overrides NOPASSWD. A removal proves only that the file is absent. Unknown if an installed sudo does not answer, or another file is invalid.',
   parameters: z
     .strictObject({
       name: entryName.describe('File name in /etc/sudoers.d.'),

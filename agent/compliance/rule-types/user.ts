@@ -74,7 +74,7 @@ export const user = defineRuleType({
   originalName: 'system-user',
   summary: 'Creates, changes, locks or removes a local user. Omitted attributes are unchanged.',
   proof:
-    'The account files have the attributes; a locked user is expired and has no session. A user who is missing from them is also looked up with getent.',
+    'The account files have the attributes; a locked user is expired and has no session. A user who is missing from them is also looked up with getent. If a removed user remains, sudo -l reports the remaining rights.',
   parameters,
   manages({ name, uid, gid, display_name, home_dir, shell, locked, present = true, ...wanted }) {
     const object = `user ${name}`;

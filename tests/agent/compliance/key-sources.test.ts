@@ -124,6 +124,13 @@ test.each([
   expect(await doubtOf({ ...revocation, user: 'me' })).toBeUndefined();
 });
 
+test('a revocation is in doubt if the directory does not answer', async () => {
+  machine.put('/etc/nsswitch.conf', 'passwd: files ldap\n');
+  machine.askPrefix = ['false'];
+  const { doubt } = await machine.inspect(authorizedKeys, { ...revocation, user: 'ada' });
+  expect(doubt).toContain('getent passwd ada failed');
+});
+
 test.each([revocation, exclusive, { user: 'me', keys: [A] }])(
   '%j is in doubt if sshd does not answer',
   async (wanted) => {

@@ -1,8 +1,13 @@
 import { AppError } from '@/common/base/errors';
-import { type Finding, manualFinding } from '../../definitions/define-rule-type';
+import {
+  COMPLIANT,
+  doubtfulFinding,
+  type Finding,
+  manualFinding,
+} from '../../definitions/define-rule-type';
 import type { FileReader } from '../../files/file-reader';
 import { readLinked } from '../../files/read-linked';
-import { type Accounts, parseAccounts } from '../accounts';
+import { type Accounts, parseAccounts, type UserAccount } from '../accounts';
 import type { MachineView } from '../machine-view';
 
 const NOT_FOUND = 2;
@@ -60,6 +65,19 @@ export async function directoryAccounts(
     throw new AppError('INVALID', `getent ${database} ${name} failed: ${reason}`);
   }
   return database === 'passwd' ? parseAccounts(exit.stdout, '') : parseAccounts('', exit.stdout);
+}
+
+/** For a removal: the directory's account, or else whether the user is proved absent. */
+export async function directoryUser(
+  name: string,
+  machine: MachineView,
+): Promise<UserAccount | Finding> {
+  try {
+    return (await directoryAccounts('passwd', name, machine)).users[0] ?? COMPLIANT;
+  } catch (error) {
+    if (!AppError.is(error)) throw error;
+    return doubtfulFinding(error.message);
+  }
 }
 
 /** Drift of an account that the local tools cannot change. */

@@ -10,9 +10,10 @@ import type { FileReader } from '../../files/file-reader';
 import type { UserAccount } from '../accounts';
 import { columnsOf } from '../formats/fstab';
 import type { MachineView } from '../machine-view';
+import { remainingRightsFinding } from '../sudo-grants';
 import { absentPathFinding, linesOf } from '../text-finding';
 import { lockFinding } from './account-lock';
-import { directoryAccounts, directoryFinding } from './directory-accounts';
+import { directoryFinding, directoryUser } from './directory-accounts';
 import { userCommand } from './user-command';
 import {
   atJobsFinding,
@@ -51,18 +52,19 @@ export async function absentUserFinding(
     await crontabFinding(name, files),
     await systemJobsFinding(name, files),
   ];
+  const differences = [{ what: `user ${name}`, expected: 'nothing', found: 'a user' }];
   if (account === undefined) {
-    const { users } = await directoryAccounts('passwd', name, machine);
-    const found = users.map(() => ({ what: `user ${name}`, expected: 'nothing', found: 'a user' }));
+    const found = await directoryUser(name, machine);
     return joinFindings([
-      directoryFinding(found),
+      ...('uid' in found
+        ? [directoryFinding(differences), await remainingRightsFinding(name, machine)]
+        : [found]),
       await lingerFinding(name, files),
       ...(await entries()),
     ]);
   }
   const processes = await userProcesses(account.uid, files);
   const logout = await logoutFinding(account, processes, machine);
-  const differences = [{ what: `user ${name}`, expected: 'nothing', found: 'a user' }];
   try {
     requireNoService(processes);
     const deletion = await deletionFinding(account, removesHome, machine);
@@ -77,7 +79,11 @@ export async function absentUserFinding(
   } catch (error) {
     if (!AppError.is(error)) throw error;
     const remark = `user ${name} can be locked but not removed: ${error.message}`;
-    return joinFindings([manualFinding(differences, remark), logout]);
+    return joinFindings([
+      manualFinding(differences, remark),
+      logout,
+      await remainingRightsFinding(name, machine),
+    ]);
   }
 }
 

@@ -3,7 +3,6 @@ import { type AuthorizedKey, rsaBitsOf } from '@/agent/collectors/service/author
 import type { Difference } from '@/common/compliance/compliance';
 import {
   COMPLIANT,
-  doubtfulFinding,
   type Finding,
   joinFindings,
   manualFinding,
@@ -12,6 +11,7 @@ import { resolveLinks } from '../../files/read-linked';
 import type { UserAccount } from '../accounts';
 import type { MachineView } from '../machine-view';
 import type { KeyPolicy } from './key-sources';
+import { refusedLoginFinding } from './refused-login';
 
 /** See AUTHORIZED_KEYS FILE FORMAT in sshd(8). */
 const OPTION =
@@ -27,10 +27,6 @@ export async function ignoredKeysFinding(
 ): Promise<Finding> {
   if (keys.length === 0) return COMPLIANT;
   const differences = await homeDifferences(account, policy, machine);
-  const allowsKeys = [
-    policy.setting('pubkeyauthentication'),
-    ...policy.possible('pubkeyauthentication').slice(0, -1).flat(),
-  ].some((value) => value?.toLowerCase() !== 'no');
   for (const [index, key] of keys.entries()) {
     const found = refusalOf(key, policy) ?? (await revocationOf(key, policy, machine));
     if (found !== undefined)
@@ -42,7 +38,7 @@ export async function ignoredKeysFinding(
   }
   return joinFindings([
     manualFinding(differences, `sshd would ignore keys of ${account.name}; correct this manually`),
-    allowsKeys ? COMPLIANT : doubtfulFinding(`PubkeyAuthentication is no for ${account.name}`),
+    refusedLoginFinding(account, policy),
   ]);
 }
 

@@ -11,12 +11,17 @@ import { valuesForLogin } from '@/agent/collectors/service/sshd-match';
 import { doubtfulFinding, type Finding, joinFindings } from '../../definitions/define-rule-type';
 import type { UserAccount } from '../accounts';
 import type { MachineView } from '../machine-view';
+import { reloadFinding } from '../sshd-reload';
 import { readSshdServers } from '../sshd-servers';
 
 /** What one server applies to an account, or to all accounts. */
 export interface KeyPolicy {
   /** The value outside Match blocks that depend on the connection; `undefined` if unknown. */
   setting(keyword: string): string | undefined;
+  /** The members of a list there, such as AllowUsers; empty if unknown. */
+  members(keyword: string): readonly string[];
+  /** The account's local groups. */
+  readonly groups: readonly string[];
   /** The value of AuthorizedKeysFile there. */
   readonly patterns: readonly string[];
   /** Every value that some connection can get. */
@@ -30,11 +35,16 @@ export interface KeySources {
   readonly policies: readonly KeyPolicy[];
   /** Every value of AuthorizedKeysFile that can apply. */
   readonly patterns: readonly string[];
-  /** Doubtful if an installed sshd did not answer. */
+  /** Doubtful if an installed sshd did not answer, or may not have loaded these settings. */
   readonly answers: Finding;
   /** The files that they select, which need not exist. */
   pathsOf(account: UserAccount): Promise<string[]>;
 }
+
+/** The settings that decide whether sshd accepts a key. */
+const KEY_KEYWORDS = `allowgroups allowusers authorizedkeyscommand authorizedkeysfile denygroups
+  denyusers pubkeyacceptedalgorithms pubkeyauthentication requiredrsasize revokedkeys strictmodes
+  trustedusercakeys`.split(/\s+/);
 
 /**
  * Asks each server. One that cannot answer is judged by its files and arguments.
@@ -56,11 +66,15 @@ export async function readKeySources(
       ...options,
       inputs: options.inputs + (words.includes('-C') ? groups.join() : ''),
     });
-  const failures: string[] = [];
+  const findings: Finding[] = [];
   const policyOf = async (server: SshdServer): Promise<KeyPolicy> => {
     const answer = await askSshd(server, { ...host, run }, account && { user: account.name });
-    if (answer.is === 'rejected' || answer.is === 'unavailable') failures.push(answer.reason);
+    if (answer.is === 'rejected' || answer.is === 'unavailable')
+      findings.push(doubtfulFinding(answer.reason));
     const effective = answer.is === 'settings' ? answer.settings : undefined;
+    const keywords = [...KEY_KEYWORDS, ...(account?.uid === 0 ? ['permitrootlogin'] : [])];
+    if (effective)
+      findings.push(await reloadFinding({ server, effective }, keywords, machine.root));
     return keyPolicy(server, effective, account && { user: account.name, groups });
   };
   const ofMain = await policyOf(main);
@@ -75,7 +89,7 @@ export async function readKeySources(
     main: ofMain,
     policies,
     patterns,
-    answers: joinFindings(failures.map(doubtfulFinding)),
+    answers: joinFindings(findings),
     pathsOf: (each) => expandKeyFiles(patterns, each, host),
   };
 }
@@ -95,6 +109,8 @@ function keyPolicy(
   const written = (keyword: string): readonly string[] => possible(keyword).at(-1) ?? [];
   return {
     possible,
+    members: (keyword) => effective?.get(keyword) ?? [],
+    groups: login?.groups ?? [],
     patterns: effective ? keyFilePatternsOf(effective, settings) : written('authorizedkeysfile'),
     setting: (keyword) => effective?.get(keyword)?.[0] ?? (written(keyword).join(' ') || undefined),
   };

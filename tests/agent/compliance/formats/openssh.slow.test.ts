@@ -266,7 +266,6 @@ withOpenSsh('a configuration that sshd rejects is never compliant', async () => 
 
 withOpenSsh.each([
   ['', 0],
-  ['PubkeyAuthentication no', 0],
   ['PubkeyAuthentication no\nMatch Address 10.0.0.0/8\nPubkeyAuthentication yes', 0],
   ['PubkeyAcceptedAlgorithms -rsa*,ssh-rsa', 1],
   ['RequiredRSASize 2048', 1],
@@ -286,6 +285,27 @@ withOpenSsh.each([
   expect((await machine.mend(authorizedKeys, { user: 'me', keys })).differences).toHaveLength(
     count,
   );
+});
+
+withOpenSsh.each([
+  ['DenyUsers m*', 'DenyUsers'],
+  ['DenyUsers me@10.*', undefined],
+  ['AllowUsers root,me', 'AllowUsers'],
+  ['AllowUsers root me@10.*', undefined],
+  ['AllowUsers root\nMatch Address 10.0.0.0/8\nAllowUsers me', undefined],
+  ['AllowGroups root', 'AllowGroups'],
+  ['AllowGroups root m?', undefined],
+  ['Match User me\nDenyGroups me', 'DenyGroups'],
+  ['PermitRootLogin no', 'PermitRootLogin'],
+  ['PubkeyAuthentication no', 'PubkeyAuthentication'],
+  ['PubkeyAuthentication no\nMatch Address 10.0.0.0/8\nPubkeyAuthentication yes', undefined],
+])('a deployed key with %j is in doubt because of %s', async (text, setting) => {
+  const { machine } = sshServer();
+  machine.put('/etc/passwd', `${machine.text('/etc/passwd')}me:x:0:0::/home/me:/bin/sh\n`);
+  machine.put(MAIN, `${text}\n`);
+  machine.put('/home/me/.profile', '');
+  const { differences, doubt } = await machine.mend(authorizedKeys, { user: 'me', keys: [A] });
+  expect([differences, doubt?.replace(/.* but | of sshd .*/g, '')]).toEqual([[], setting]);
 });
 
 /** ssh.socket lists `listed`, and port 22 or 2222 is open on all IPv6 addresses. */

@@ -1,6 +1,7 @@
 import { chmodSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { RejectedConfiguration } from '@/agent/compliance/definitions/define-rule-type';
+import { remainingRightsFinding } from '@/agent/compliance/inspection/sudo-grants';
 import { sudoers } from '@/agent/compliance/rule-types/sudoers';
 import {
   canCompareWith,
@@ -75,6 +76,44 @@ withSudo.each([
   const { machine, inspect } = sudoHost('deploy ALL=(root) NOPASSWD: /usr/bin/id');
   machine.put('/etc/sudoers.d/later', `${later}\n`);
   expect(await inspect()).toMatchObject({ differences });
+});
+
+const LS = 'deploy ALL=(root) NOPASSWD: /usr/bin/true, /usr/bin/ls a=b';
+
+withSudo.each([
+  [LS, '', '', []],
+  [LS, 'deploy ALL=(ALL) ALL', '', []],
+  [LS, '', 'deploy ALL=(ALL) ALL', ['a password', 'a password']],
+  [LS, '', 'deploy ALL=PASSWD: /usr/bin/ls', ['a password']],
+  [LS, '', 'deploy ALL=ALL, NOPASSWD: ALL', []],
+  [LS, '', 'deploy ALL=(nobody) ALL', []],
+  [LS, '', 'deploy ALL=!/usr/bin/ls', ['denied']],
+  [LS, '', 'deploy ALL=!/usr/bin/su', []],
+  [LS, '', 'deploy ALL=/usr/bin/l*', ['unknown']],
+  ['%ops ALL=(ALL:ALL) NOPASSWD: ALL', '', 'deploy ALL=ALL', ['a password']],
+  ['Cmnd_Alias A=/usr/bin/id\ndeploy ALL=NOPASSWD: A', 'deploy ALL=ALL', '', []],
+  ['Cmnd_Alias A=/usr/bin/id\ndeploy ALL=NOPASSWD: A', '', 'deploy ALL=ALL', ['a password']],
+  ['deploy ALL=NOPASSWD: /usr/bin/id, PASSWD: ALL', '', '', []],
+  ['deploy ALL=ALL, !/usr/bin/true', '', '', []],
+  ['deploy ALL=NOPASSWD: /opt/later *, /opt/x a\\:b, /usr/bin/id ""', 'deploy ALL=ALL', '', []],
+])('%j after %j and before %j gives %j', async (own, earlier, later, expected) => {
+  const { machine, inspect } = sudoHost(own);
+  machine.put('/etc/group', 'root:x:0:\nops:x:50:deploy\n');
+  machine.put('/etc/sudoers.d/a', `${earlier}\n`);
+  machine.put('/etc/sudoers.d/later', `${later}\n`);
+  const { differences, doubt } = await inspect();
+  expect([...differences.map(({ found }) => found), ...(doubt ? ['unknown'] : [])]).toEqual(
+    expected,
+  );
+});
+
+withSudo.each([
+  ['%ops ALL=ALL', [{ found: 'rights' }]],
+  ['%other ALL=ALL', []],
+])('with %j, a user who remains has %j', async (own, differences) => {
+  const { machine } = sudoHost(own);
+  machine.put('/etc/group', 'root:x:0:\nops:x:50:deploy\n');
+  expect(await remainingRightsFinding('deploy', machine.view)).toMatchObject({ differences });
 });
 
 withSudo('a directory that sudo skips is reported', async () => {
