@@ -38,7 +38,7 @@ export interface HostAccessDeps {
   readonly writeForm: WriteForm;
 }
 
-export interface RemovalDraft extends RemovalImpact {
+export interface RemovalDraft extends RemovalImpact, RemovalOverrides {
   /** For `packs.preview`. */
   readonly draft: PackDraft;
   /** Why it cannot be deployed. */
@@ -61,7 +61,7 @@ export interface RemovalRow extends Omit<RemovalStatus, 'nodes'> {
 
 export interface HostAccessService {
   inventory(): Promise<FleetAccess>;
-  draft(removal: AccessRemoval): Promise<RemovalDraft & RemovalOverrides>;
+  draft(removal: AccessRemoval): Promise<RemovalDraft>;
   remove(
     removal: ConfirmedRemoval,
     by: Actor,
@@ -140,7 +140,10 @@ function requireFile(files: PackTexts, rules: string): RemovalFile {
   return file;
 }
 
-async function draftRemoval(deps: HostAccessDeps, removal: AccessRemoval): Promise<RemovalDraft> {
+async function draftRemoval(
+  deps: HostAccessDeps,
+  removal: AccessRemoval,
+): Promise<Omit<RemovalDraft, keyof RemovalOverrides>> {
   const { account, fingerprints } = removal;
   if (account === undefined && fingerprints.length === 0)
     throw new AppError('INVALID', 'Select an account or at least one key.');

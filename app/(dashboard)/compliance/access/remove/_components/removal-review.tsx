@@ -24,7 +24,7 @@ import { NameList } from '../../_components/name-list';
 
 interface RemovalReviewProps {
   readonly removal: AccessRemoval;
-  readonly drafted: RemovalDraft & RemovalOverrides;
+  readonly drafted: RemovalDraft;
   readonly reason: string;
   readonly onReason: (reason: string) => void;
   /** The impact may have changed since it was drafted. */
