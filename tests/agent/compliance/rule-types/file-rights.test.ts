@@ -59,7 +59,7 @@ test.runIf(existsSync('/usr/bin/setfacl')).each([
   ['u:4242:r', 664, []],
 ])('the ACL entry %s widens mode %i by %j', async (entry, permissions, expected) => {
   machine.put('/etc/shadow', '');
-  execFileSync('setfacl', ['-m', entry, machine.at('/etc/shadow')]);
+  execFileSync('/usr/bin/setfacl', ['-m', entry, machine.at('/etc/shadow')]);
   const { differences } = await machine.mend(fileRights, { file: '/etc/shadow', permissions });
   expect(differences.map(({ found }) => found)).toEqual(expected);
 });
