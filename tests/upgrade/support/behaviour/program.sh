@@ -22,6 +22,11 @@ case "$name $*" in
     exit ;;
   'apt-get '*--simulate* | 'apt-get '*' -s '* | 'apt-cache '* | 'nft '*list* | 'ip '*show* | 'sshd '*-T* | 'visudo -c -f /etc/sudoers' | 'visudo -V')
     exit ;;
+  'apt-get indextargets '* | 'modprobe --showconfig' | 'modprobe --show-depends '*)
+    exit ;;
+  'nft '*)
+    # A temporary network namespace only yields a rule's normal form.
+    [ "$(readlink /proc/self/ns/net)" = "$(readlink /proc/1/ns/net)" ] || exit 0 ;;
 esac
 
 case $name in
