@@ -4,7 +4,7 @@ import type { TrackedFiles } from '../privileges/tracked-files';
 import { type Finding, unknown } from './finding';
 import type { LocalUser } from './local-users';
 
-const SHELL = /\/(?:(?:a|ba|c|da|fi|k|mk|tc|z)?sh[\d.]*|bsd-csh|busybox)$/;
+export const SHELL = /\/(?:(?:a|ba|c|da|fi|k|mk|tc|z)?sh[\d.]*|bsd-csh|busybox)$/;
 const REFUSING = /\/(?:nologin|false|true|sync|shutdown|halt|null)$/;
 
 export function hasLoginShell({ shell }: Pick<LocalUser, 'shell'>): boolean {

@@ -6,6 +6,7 @@ import { sudoRules } from '../privileges/sudoers-rules';
 import type { AccessSources } from './access-sources';
 import { allOf, anyOf, certain, type Finding, not, type Unknown, unknown } from './finding';
 import type { LocalUser } from './local-users';
+import { SHELL } from './login-shell';
 import { askSudo } from './sudo-answers';
 import {
   doubtfulDefaults,
@@ -119,11 +120,17 @@ function adminJudge(
       .slice(at + 1)
       .find((listed) => changes(listed) && /[*?[^]|\/$/.test(programOf(listed.command)));
     if (pattern !== undefined) return notEvaluated(programOf(pattern.command).replace(/^!/, ''));
-    if (last === undefined) return 'no';
+    if (last === undefined) return unlessShell(asRoot);
     const limit = last.options.find((option) => !HARMLESS_OPTION.test(option));
     if (limit !== undefined) return notEvaluated(limit);
     if (last.applies !== 'yes') return last.applies;
-    return isAllowed ? usability(user, listing, last) : 'no';
+    return isAllowed ? usability(user, listing, last) : unlessShell(asRoot.slice(at + 1));
+  }
+
+  /** A right to a shell gives every other command too. */
+  function unlessShell(rights: readonly ListedCommand[]): Finding {
+    const shell = rights.find(({ command }) => isShell(programOf(command)));
+    return shell === undefined ? 'no' : notEvaluated(programOf(shell.command));
   }
 
   /** The right exists, so an obstacle such as a locked password makes it unknown, never absent. */
@@ -177,6 +184,10 @@ function needsPassword({ options }: ListedCommand, { defaults }: SudoListing): b
   return (
     [...defaults, ...options].findLast((each) => /^!?authenticate$/.test(each)) !== '!authenticate'
   );
+}
+
+function isShell(program: string): boolean {
+  return program.startsWith('/') && (SHELL.test(program) || /\/(?:su|env)$/.test(program));
 }
 
 function wordsOf(command: string): string[] {

@@ -135,6 +135,10 @@ const CASES: Readonly<Record<string, Case>> = {
     files: sudoers('ada ALL=NOPASSWD: ALL\nada ALL=/usr/bin/'),
     ada: unknownAt('admin', '/etc/sudoers:2'),
   },
+  'a right to a root shell is not a limited right': {
+    files: sudoers('ada ALL=NOPASSWD: /bin/bash'),
+    ada: unknownAt('admin', '/etc/sudoers:1'),
+  },
   'a missing shell denies logins': {
     files: { '/etc/passwd': `${PASSWD}ada:x:1001:1001::/home/ada:/bin/missing\n` },
     ada: { keyLogin: 'no', passwordLogin: 'no' },
