@@ -13,13 +13,14 @@ import { linesOf } from '../text-finding';
 
 interface RepositoryList {
   /** Lists the enabled repositories, without the network, a lock or a log entry. */
-  readonly words: readonly string[];
+  readonly words: (scratchDirectory: string) => readonly string[];
   /** Captures the ID in a line of the list. */
   readonly id: RegExp;
   readonly configuration: readonly string[];
 }
 
-const DNF = `logs=$(mktemp -d) || exit 2
+/** Keeps dnf's logs in a temporary directory below $0. */
+const DNF = `logs=$(mktemp -d -p "$0" opsbro-dnf.XXXXXXXX) || exit 2
 trap 'rm -rf "$logs"' EXIT
 dnf --quiet --cacheonly --setopt=plugins=0 --setopt=logdir="$logs" "$@"`;
 /** dnf 5 applies these over every repository file. */
@@ -27,12 +28,19 @@ const OVERRIDES = ['/etc/dnf/repos.override.d/', '/usr/share/dnf5/repos.override
 
 const LISTS: Readonly<Record<string, RepositoryList>> = {
   dnf: {
-    words: ['sh', '-c', DNF, 'sh', 'repolist', '--enabled'],
+    words: (scratch) => ['sh', '-c', DNF, scratch, 'repolist', '--enabled'],
     id: /^(\S+)/,
     configuration: ['/etc/dnf/dnf.conf', ...OVERRIDES],
   },
   zypper: {
-    words: ['env', 'ZYPP_READONLY_HACK=1', 'ZYPP_LOGFILE=/dev/null', 'zypper', '--xmlout', 'repos'],
+    words: () => [
+      'env',
+      'ZYPP_READONLY_HACK=1',
+      'ZYPP_LOGFILE=/dev/null',
+      'zypper',
+      '--xmlout',
+      'repos',
+    ],
     id: /^<repo alias="([^"]*)".* enabled="1"/,
     configuration: ['/etc/zypp/zypp.conf'],
   },
@@ -70,7 +78,10 @@ export async function rpmObjection(
   if (list === undefined || files.changes.length > 0) return undefined;
   const settings = await readConfiguration(list.configuration, machine.files);
   const cache = inputsOf([...definitions, ...settings]);
-  const exit = await machine.ask(list.words, { ...cache, isPrivileged: true });
+  const exit = await machine.ask(list.words(machine.scratchDirectory), {
+    ...cache,
+    isPrivileged: true,
+  });
   // zypper reports its errors as XML.
   const message =
     exit.is === 'ended' &&
@@ -90,12 +101,12 @@ export async function rpmObjection(
 async function overrideFinding(
   name: string,
   configuration: readonly ConfigurationFile[],
-  { ask }: MachineView,
+  { ask, scratchDirectory }: MachineView,
 ): Promise<Finding | undefined> {
   if (!configuration.some(({ path }) => OVERRIDES.some((each) => path.startsWith(each))))
     return undefined;
   const text = configuration.find(({ path }) => path.endsWith(`/${name}.repo`))?.text ?? '';
-  const words = ['sh', '-c', DNF, 'sh', `--dump-repo-config=${name}`];
+  const words = ['sh', '-c', DNF, scratchDirectory, `--dump-repo-config=${name}`];
   const exit = await ask(words, { ...inputsOf(configuration), isPrivileged: true });
   if (exit.is === 'failed' || exit.code !== 0)
     return unverifiedFinding(`the settings of repository ${name}`, failureOf(exit));
