@@ -66,7 +66,7 @@ export function ruleTypeReference(): string[] {
     return [
       `## ${name}`,
       prose(summary),
-      ...(proof === undefined ? [] : [`**Compliant when:** ${prose(proof)}`]),
+      `**Compliant when:** ${prose(proof)}`,
       table(['Parameter', 'Default', 'Description'], rows),
     ];
   });

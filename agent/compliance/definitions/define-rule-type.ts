@@ -29,7 +29,7 @@ export interface RuleType<Parameters = unknown> {
   /** The desired state, in one sentence. */
   readonly summary: string;
   /** What the agent observes before it reports a rule as compliant, for the reference. */
-  readonly proof?: string;
+  readonly proof: string;
   /** Other types report an error on Windows. */
   readonly supportsWindows?: true;
   /** The documentation is generated from each parameter's description. */

@@ -12,6 +12,7 @@ import { fileLine } from '../rule-types/file-line';
 export const generatedFile = defineRuleType({
   name: 'generator',
   summary: 'Generates a file, or part of one, from a template.',
+  proof: 'The file has the rendered text.',
   parameters: z.strictObject({
     file: path,
     content: z.string(),
