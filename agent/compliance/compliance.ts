@@ -364,13 +364,12 @@ export class Compliance {
     if (isCurrent && !this.#stopped && !auditOnly)
       this.#watch.follow(compiled.id, new Set(entry.looked));
     const known = new Map(before.rules.map((rule) => [rule.name, rule]));
-    const results = compiled.rules.map((rule, at) => {
+    const results = compiled.rules.map((rule) => {
       const step = steps.find((each) => each.rule === rule);
-      const kept = known.get(rule.definition.name) ?? outcome('pending');
-      const found = step ? outcomeOf(step) : { ...kept, changes: [] };
+      const kept = known.get(rule.definition.name);
+      const found = step ? outcomeOf(step) : { ...(kept ?? outcome('pending')), changes: [] };
       // A step without proof is unknown too, but does not wait for data.
-      const earlier = step?.isCompliant && kept.state !== found.state ? new Map() : known;
-      return this.#result(compiled, at, found, earlier);
+      return this.#result(rule, found, kept, step?.isCompliant !== true);
     });
     const sinceMs = worstOf(results) === before.state ? before.sinceMs : undefined;
     entry.report = this.#report(entry, results, sinceMs);
@@ -414,32 +413,21 @@ export class Compliance {
   }
 
   #result(
-    { rules }: CompiledRules,
-    at: number,
+    rule: CompiledRule,
     found: RuleOutcome,
-    before: ReadonlyMap<string, RuleResult>,
+    known: RuleResult | undefined,
+    mayLackData: boolean,
   ): RuleResult {
     const { clock } = this.#deps;
-    const rule = rules[at];
-    const name = rule?.definition.name ?? '';
-    const known = before.get(name);
-    const isEarly = clock.nowMs() - this.#startedMs < WARM_UP_MS;
+    const { name, title } = rule.definition;
+    const isEarly = mayLackData && clock.nowMs() - this.#startedMs < WARM_UP_MS;
     if (found.state === 'unknown' && known !== undefined && isEarly) {
       const { hold, reason, secrets = known.secrets, changes } = found;
       return { ...known, changes, secrets, ...(hold && { hold, reason }) };
     }
     const atMs = clock.wallMs();
     const sinceMs = known?.state === found.state ? known.sinceMs : atMs;
-    const { type, version = '' } = rule ?? {};
-    return {
-      name,
-      title: rule?.definition.title,
-      type: type?.name ?? '',
-      version,
-      atMs,
-      sinceMs,
-      ...found,
-    };
+    return { name, title, type: rule.type.name, version: rule.version, atMs, sinceMs, ...found };
   }
 
   /** @param sinceMs when it entered its current state; now by default */

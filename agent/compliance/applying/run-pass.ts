@@ -53,20 +53,19 @@ export class Pass {
     if (!this.#plan.deps.isStopped()) {
       await this.#retryServices();
       await this.#activation.finish();
-      await this.#confirmManual();
+      await this.#review();
     }
   }
 
-  /** A later rule may have removed what a step could not remediate, such as a service's socket. */
-  async #confirmManual(): Promise<void> {
-    for (const step of this.#plan.steps) {
+  /**
+   * A later rule or a command may have completed what a step could not, such as by stopping a
+   * service's socket or reloading sshd.
+   */
+  async #review(): Promise<void> {
+    for (const step of this.#plan.steps.filter((each) => this.#plan.isStale(each))) {
       const isLeft = step.result.hold === 'manual' && !step.isOpen && step.owed.length === 0;
-      if (isLeft && this.#plan.isStale(step)) await this.#plan.confirm(step);
-      // A command or a later rule may have supplied the proof, such as by reloading sshd.
-      else if (step.isDoubtful && this.#plan.isStale(step))
-        await step.reviewDoubts(this.#plan.viewOf(step));
-      else if (step.isCompliant && this.#plan.isStale(step))
-        await step.confirmDeferred(this.#plan.viewOf(step));
+      if (isLeft) await this.#plan.confirm(step);
+      else if (step.isCompliant) await step.review(this.#plan.viewOf(step));
     }
   }
 

@@ -3,27 +3,19 @@ import { hashOfText } from '@/common/node/text-hash';
 import type { Commands } from '../applying/pending-commands';
 import type { Failure } from '../applying/stored-steps';
 import type { CompiledRule } from '../definitions/compiled-rules';
-import {
-  COMPLIANT,
-  type Finding,
-  joinFindings,
-  manualFinding,
-} from '../definitions/define-rule-type';
+import { type Finding, joinFindings, manualFinding } from '../definitions/define-rule-type';
 import type { LoadedRules } from '../definitions/loaded-rules';
-import {
-  mergeCommands,
-  type Override,
-  type ResolvedRule,
-  type Unresolved,
-} from '../definitions/resolve-rule';
+import type { Override, ResolvedRule, Unresolved } from '../definitions/resolve-rule';
 import { RuleSecrets } from '../definitions/rule-secrets';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeAuthor } from '../safeguards/remediation-loops';
 import type { Change } from './change';
+import { ItemCommands } from './item-commands';
 import type { KindState, PassDeps } from './pass-deps';
 import { consumersOf } from './post-command';
 import { failureText, type Hold, outcome, type RuleOutcome } from './rule-outcome';
 import { requireTransition, type StepEvent, type StepState } from './step-state';
+import { UnprovedItems } from './unproved-items';
 
 /** `launch` runs a file at an operator's request. `fix` also enforces an audit-only rule. */
 export type StepRequest = 'schedule' | 'launch' | 'fix';
@@ -82,13 +74,8 @@ export class Step {
   #progress: Progress = { result: outcome('pending'), planned: [] };
   /** Why an item may not be applied, by its position. */
   #conflicts: ReadonlyMap<number, string> = new Map();
-  /** The command lists of the items that have drifted, as JSON. */
-  readonly #affected = new Set<string>();
-  /** Why an item's last inspection did not prove compliance, by its position. */
-  readonly #doubts = new Map<number, string>();
-  /** The deferred finding of an item's last inspection, by its position. */
-  readonly #deferred = new Map<number, Finding>();
-  #commands: Commands | undefined;
+  readonly #commands = new ItemCommands();
+  readonly #unproved = new UnprovedItems();
   #author: ChangeAuthor | undefined;
   #consumers: readonly string[] | undefined;
 
@@ -120,17 +107,7 @@ export class Step {
 
   /** Its result for operators: a step with nothing left to do may still lack effect or proof. */
   get reported(): RuleOutcome {
-    if (this.isCompliant && this.#deferred.size > 0) {
-      const { differences, remark: reason = '' } = joinFindings([...this.#deferred.values()]);
-      return { ...this.result, state: 'drifted', hold: 'manual', reason, differences };
-    }
-    const [doubt] = this.#doubts.values();
-    if (doubt === undefined || !this.isCompliant) return this.result;
-    return { ...this.result, state: 'unknown', reason: doubt, differences: [] };
-  }
-
-  get isDoubtful(): boolean {
-    return this.isCompliant && this.#doubts.size > 0;
+    return this.isCompliant ? this.#unproved.reported(this.result) : this.result;
   }
 
   get planned(): readonly Change[] {
@@ -170,35 +147,8 @@ export class Step {
     return this.#author;
   }
 
-  /** Those of the items that this change affects; of all items until one has drifted. */
   get commands(): Commands {
-    this.#commands ??= this.#selectCommands();
-    return this.#commands;
-  }
-
-  #selectCommands(): Commands {
-    const { postCommands = [], itemCommands = [] } = this.resolved ?? {};
-    const affected = itemCommands.filter((list) => this.#affected.has(JSON.stringify(list)));
-    return affected.length === 0 ? postCommands : mergeCommands(affected);
-  }
-
-  /** An item of an earlier pass is affected if a command is pending that not every item has. */
-  #adoptPending({ itemCommands = [] }: ResolvedRule): void {
-    if (itemCommands.length === 0) return;
-    const { attempted = [] } = this.#deps.states.of(this.key);
-    const lists = itemCommands.map((list) => list.map((words) => JSON.stringify(words)));
-    const pending = [...attempted, ...this.owed]
-      .map((words) => JSON.stringify(words))
-      .filter((words) => !lists.every((list) => list.includes(words)));
-    for (const [at, list] of lists.entries())
-      if (list.some((words) => pending.includes(words))) this.#markAffected(at);
-  }
-
-  #markAffected(item: number): void {
-    const list = this.resolved?.itemCommands?.[item];
-    if (list === undefined) return;
-    this.#affected.add(JSON.stringify(list));
-    this.#commands = undefined;
+    return this.#commands.selected;
   }
 
   /** Its commands that still have to run. */
@@ -293,11 +243,10 @@ export class Step {
     this.#author = undefined;
     this.#resolution = found;
     this.#conflicts = new Map();
-    this.#doubts.clear();
-    this.#deferred.clear();
-    this.#commands = undefined;
+    this.#unproved.clear();
     this.#consumers = undefined;
-    if ('items' in found) this.#adoptPending(found);
+    const { attempted = [] } = this.#deps.states.of(this.key);
+    this.#commands.load(this.resolved, [...attempted, ...this.owed]);
     if ('result' in found) this.#enter('inspect', this.#inspected(found.result, []));
   }
 
@@ -316,15 +265,14 @@ export class Step {
       this.#enter('inspect', progress);
   }
 
-  /** Inspects a doubtful step again. It keeps its state, and loses a doubt only with proof. */
-  async reviewDoubts(machine: MachineView): Promise<void> {
-    for (const item of [...this.#doubts.keys()]) {
-      const found = await this.rule.type
-        .inspect(this.resolved?.items[item], machine)
-        .catch(() => undefined);
-      if (found === undefined || found.differences.length > 0) continue;
-      if (found.doubt === undefined) this.#doubts.delete(item);
-      else this.#doubts.set(item, found.doubt);
+  /** Inspects the items that lacked effect or proof again, after later changes of the host. */
+  async review(machine: MachineView): Promise<void> {
+    for (const item of this.#unproved.positions) {
+      try {
+        this.#unproved.review(item, await this.#inspectItem(item, machine));
+      } catch (error) {
+        return this.hold({ code: 'failed', reason: failureText(error) });
+      }
     }
   }
 
@@ -355,36 +303,18 @@ export class Step {
    */
   async finding(item: number, machine: MachineView): Promise<Finding> {
     const { followUps } = this.stores;
-    const found = await this.#inspectItem(item, machine);
+    const found = this.#unproved.record(item, await this.#inspectItem(item, machine));
     // Items with a command are one change.
     const [first] = this.resolved?.postCommands.length ? this.#conflicts.values() : [];
     const conflict = this.#conflicts.get(item) ?? first;
     if (conflict !== undefined) return manualFinding(found.differences, conflict);
-    if (found.changes.length > 0) this.#markAffected(item);
+    if (found.changes.length > 0) this.#commands.markAffected(item);
     const isPending = item === 0 && followUps.has(this.#journalName);
     return isPending ? followUps.addedTo(found, this.author) : found;
   }
 
-  /** Keeps doubts and deferred findings aside, because they do not steer the pass. */
-  async #inspectItem(item: number, machine: MachineView): Promise<Finding> {
-    const found = await this.rule.type.inspect(this.resolved?.items[item], machine);
-    if (found.doubt === undefined) this.#doubts.delete(item);
-    else this.#doubts.set(item, found.doubt);
-    if (found.isDeferred) this.#deferred.set(item, found);
-    else this.#deferred.delete(item);
-    return found.isDeferred ? COMPLIANT : found;
-  }
-
-  /** Inspects the items with deferred findings again, after later steps have changed the host. */
-  async confirmDeferred(machine: MachineView): Promise<void> {
-    for (const item of [...this.#deferred.keys()]) {
-      try {
-        const found = await this.#inspectItem(item, machine);
-        if (found.differences.length > 0) this.#deferred.set(item, found);
-      } catch (error) {
-        return this.hold({ code: 'failed', reason: failureText(error) });
-      }
-    }
+  #inspectItem(item: number, machine: MachineView): Promise<Finding> {
+    return this.rule.type.inspect(this.resolved?.items[item], machine);
   }
 
   hold({ code, reason }: Hold, state?: RuleOutcome['state']): void {
