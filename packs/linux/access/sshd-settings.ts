@@ -95,7 +95,9 @@ function loadDoubt(
   if (!config.isComplete) return unknown(configPath, 'too many included files');
   const loadedMs = host.modifiedMs('/run/sshd.pid');
   if (loadedMs === undefined || host.tryText('/run/sshd.pid')?.trim() !== pid) return undefined;
-  const changed = [configPath, ...config.settings.map(({ path }) => path)].find((path) => {
+  // Deleting a drop-in changes only its directory.
+  const paths = [configPath, ...config.settings.map(({ path }) => path), `${configPath}.d`];
+  const changed = paths.find((path) => {
     const modifiedMs = path === COMMAND_LINE ? 0 : (host.modifiedMs(path) ?? 0);
     return modifiedMs > loadedMs && modifiedMs <= host.wallMs();
   });

@@ -199,11 +199,12 @@ test('a configuration that the listener has not loaded is unknown', async () => 
     '/proc/7/cmdline': 'sshd: /usr/sbin/sshd -D [listener] 0 of 10-100 startups',
     '/proc/7/status': 'Uid:\t0\t0\t0\t0\n',
   };
-  const causesAt = async (changedMs: number) => {
-    const modified = { '/run/sshd.pid': 2, [SSHD]: changedMs };
+  const causesAt = async (changedMs: number, path = SSHD) => {
+    const modified = { '/run/sshd.pid': 2, [path]: changedMs };
     return (await accountInventory(answeringHost(listener, { modified }), signal)).causes;
   };
   expect(await causesAt(1)).toEqual([]);
+  expect(await causesAt(3, `${SSHD}.d`)).toHaveLength(1);
   expect(await causesAt(3)).toEqual([
     { gap: 'unreadable', text: expect.stringContaining('reload sshd') },
   ]);
