@@ -134,6 +134,18 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
     },
   );
 
+  test("requested restarts in quick succession stay within systemd's start limit", async () => {
+    putUnit('repeated', '[Unit]\nStartLimitIntervalSec=5\nStartLimitBurst=2');
+    await host.sh('systemctl start repeated; sleep 5');
+    putRule('repeated', 'systemctl restart repeated', ': new');
+    await expectRule('repeated').toMatch(/^(?:fixed|compliant)/);
+    const { output } = await host.sh(`for edit in 1 2 3 4 5; do
+        echo ": $edit" >/etc/repeated.conf; ${opsbro('compliance launch site.repeated')}
+      done; journalctl -u repeated`);
+    expect(output).not.toContain('start-limit-hit');
+    await expectService('repeated').toBe('active\n: new');
+  });
+
   test('a correction starts a service that crashed while the agent was killed', async () => {
     const command = 'systemctl reload unverified';
     putUnit('unverified', '');

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AppError } from '@/common/base/errors';
+import { systemClock } from '@/common/node/system-clock';
 import type { MachineView } from '../inspection/machine-view';
 import type { ServiceFacts } from '../inspection/service-managers';
 import { activatedServices, postCommand, reloadedServices } from '../planning/post-command';
@@ -35,6 +36,12 @@ const SETTLE_MS = 1_000;
 /** How long to wait for a first automatic restart, which a busy port or a lock file may need. */
 const RETRY_WAIT_MS = 10_000;
 
+/** By default, systemd gives up on a service and its socket after five starts in ten seconds. */
+const RESTART_GAP_MS = 3_000;
+
+/** When each service of a host was last restarted by a command. */
+const restartedMs = new WeakMap<MachineView, Map<string, number>>();
+
 export function hasFailed(facts: ServiceFacts | undefined): boolean {
   return facts?.isRunning === false && !['', 'success'].includes(facts.process?.result ?? '');
 }
@@ -67,6 +74,8 @@ async function prepareService(
 ): Promise<Verification | undefined> {
   const before = await machine.service(name).catch(() => undefined);
   if (!before?.process?.result) return undefined;
+  const isReload = postCommand(words).interrupts !== true;
+  if (!isReload) await awaitRestartGap(name, machine);
   if (!before.isRunning) {
     // It may be down for another reason, so its failure is reported and the files are kept.
     const isStarted = words.includes('restart') || words.includes('reload-or-restart');
@@ -74,7 +83,6 @@ async function prepareService(
   }
   const { pid, restarts } = before.process;
   if (pid === 0) return undefined;
-  const isReload = postCommand(words).interrupts !== true;
   const verifyReload = isReload ? await reloadChecks.prepare(pid, machine.files) : undefined;
   if (verifyReload === undefined) return () => verifyRunning(name, restarts, words, machine);
   return async () => {
@@ -82,6 +90,15 @@ async function prepareService(
     if (reason !== undefined) throw new AppError('INVALID', reason);
     return [];
   };
+}
+
+/** An operator's requests skip the restart limit, and a script can send them in quick succession. */
+async function awaitRestartGap(name: string, machine: MachineView): Promise<void> {
+  const times = restartedMs.get(machine) ?? new Map<string, number>();
+  restartedMs.set(machine, times);
+  const leftMs = (times.get(name) ?? -Infinity) + RESTART_GAP_MS - systemClock.nowMs();
+  if (leftMs > 0) await sleep(leftMs);
+  times.set(name, systemClock.nowMs());
 }
 
 async function verifyRunning(
