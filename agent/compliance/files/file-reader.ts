@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, lstat, open, readdir, readlink } from 'node:fs/promises';
@@ -139,17 +138,13 @@ export async function hashWhole(
   return hash.digest('hex');
 }
 
-/** @throws {AppError} INVALID if it is not a regular file, is too large or is binary */
+/** @throws {AppError} INVALID if it is not a regular file or is too large */
 export async function readWhole(file: FileHandle, path: string): Promise<string> {
   const stats = await file.stat();
   if (!stats.isFile()) throw new AppError('INVALID', `${path} is not a regular file`);
   if (stats.size > TEXT_BYTES_MAX) throw new AppError('INVALID', `${path} is larger than 4 MiB`);
   const short = stats.size === 0 ? await readShort(file).catch(() => undefined) : undefined;
-  const bytes = short ?? (await file.readFile());
-  // A line that is added to a binary or UTF-16 file would corrupt it.
-  if (bytes.includes(0) && !isUtf8(bytes))
-    throw new AppError('INVALID', `${path} is not valid UTF-8 and contains binary data`);
-  return decodeLossless(bytes);
+  return decodeLossless(short ?? (await file.readFile()));
 }
 
 /**

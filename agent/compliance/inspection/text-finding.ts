@@ -1,3 +1,4 @@
+import { hasEscapedBytes } from '@/agent/platform/lossless-text';
 import { AppError } from '@/common/base/errors';
 import { CONTENT_HIDDEN, type Difference } from '@/common/compliance/compliance';
 import { command } from '@/common/compliance/read-compliance';
@@ -43,6 +44,10 @@ export async function textFinding(
   const facts = await machine.files.facts(path);
   const text = await machine.files.text(path);
   const content = edit(text ?? '');
+  // A line that is added to a binary or UTF-16 file would corrupt it. Only bytes replace it.
+  const isBinary = text?.includes('\0') === true && hasEscapedBytes(text);
+  if (isBinary && (content !== edit('') || !hasEscapedBytes(content)))
+    throw new AppError('INVALID', `${path} is not valid UTF-8 and contains binary data`);
   const checked = check === undefined ? {} : { check, isFree };
   const write: FileChange = { is: 'file', path, content, was: text ?? null, rights, ...checked };
   if (facts === undefined || text === undefined) {

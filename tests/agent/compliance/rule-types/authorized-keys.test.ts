@@ -54,7 +54,7 @@ test('a fingerprint is revoked for all users, also behind symlinks', async () =>
 
 test('an unreadable key file fails the rule, and the key is still revoked elsewhere', async () => {
   machine.put(FILE, '');
-  writeFileSync(machine.at(FILE), Buffer.from([0xff, 0x00]));
+  writeFileSync(machine.at(FILE), Buffer.alloc(5 * 1_024 ** 2));
   machine.put('/.ssh/authorized_keys', `${key('a')}\n`);
   expect((await machine.mend(authorizedKeys, revoked)).differences).toMatchObject([{ what: FILE }]);
   expect(machine.text('/.ssh/authorized_keys')).toBe('');
