@@ -38,6 +38,8 @@ export interface RuleType<Parameters = unknown> {
   reserves?(wanted: Parameters): string | undefined;
   /** What the rule manages. The plan applies neither of two rules whose claims contradict. */
   manages(wanted: Parameters): readonly Claim[];
+  /** The parameters as the program spells them, so that claims match in any spelling. */
+  normalise?(wanted: Parameters, machine: MachineView): Promise<Parameters>;
   /** The access that the rule ends, if any. */
   removes?(wanted: Parameters): RemovedAccess | undefined;
   /** The same object if it restores none of this access; `undefined` if nothing else remains. */

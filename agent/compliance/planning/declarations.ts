@@ -1,6 +1,7 @@
 import { AppError } from '@/common/base/errors';
 import { type Claim, pathObject } from '../definitions/claims';
 import type { ResolvedRule, Unresolved } from '../definitions/resolve-rule';
+import type { MachineView } from '../inspection/machine-view';
 import { removalsOf, withoutRemoved } from './access-removals';
 import { Contradictions, type OwnedClaim } from './contradictions';
 import { isLasting } from './lasting-conditions';
@@ -14,8 +15,6 @@ interface Item {
 }
 
 interface Declared {
-  /** Changes with the desired state of any step. */
-  readonly mark: string;
   readonly claims: ReadonlyMap<Step, readonly OwnedClaim<Item>[]>;
   readonly contradictions: Contradictions<Item>;
 }
@@ -25,7 +24,8 @@ export class Declarations {
   readonly #own: readonly Step[];
   readonly #resolveOthers: () => Promise<readonly Step[]>;
   #others: Promise<readonly Step[]> | undefined;
-  #declared: Declared | undefined;
+  /** The mark changes with the desired state of any step. */
+  #declared: { readonly mark: string; readonly found: Promise<Declared> } | undefined;
 
   /** @param resolveOthers called at most once, and only if a step or a checkout differs */
   constructor(own: readonly Step[], resolveOthers: () => Promise<readonly Step[]>) {
@@ -40,10 +40,14 @@ export class Declarations {
   }
 
   /** Why each contradicted item of a step may not be applied, by its position. */
-  async conflictsOf(step: Step): Promise<ReadonlyMap<number, string>> {
+  async conflictsOf(step: Step, machine: MachineView): Promise<ReadonlyMap<number, string>> {
     const conflicts = new Map<number, string>();
     if (!step.isEnforced && (step.resolved?.items.length ?? 0) < 2) return conflicts;
-    const { claims, contradictions } = step.isEnforced ? await this.#current() : declare([step]);
+    // Asking a program for its spelling is only worthwhile for a step of such a type.
+    const asked = step.rule.type.normalise && machine;
+    const { claims, contradictions } = await (step.isEnforced
+      ? this.#current(asked)
+      : declare([step], asked));
     const mayCompete = isLasting(step);
     for (const claim of claims.get(step) ?? []) {
       const { owner } = claim;
@@ -60,7 +64,7 @@ export class Declarations {
   async isManaged(path: string, file: Step['file']): Promise<boolean> {
     const audited = this.#own.filter((step) => step.file === file && !step.isEnforced);
     const object = pathObject(path);
-    return [await this.#current(), declare(audited)].some(({ claims }) =>
+    return [await this.#current(), await declare(audited)].some(({ claims }) =>
       [...claims.values()]
         .flat()
         .some((claim) => claim.object === object && /^(?:content|existence)$/.test(claim.property)),
@@ -72,39 +76,42 @@ export class Declarations {
     return [...this.#own.filter(({ isEnforced }) => isEnforced), ...(await this.#others)];
   }
 
-  async #current(): Promise<Declared> {
+  async #current(machine?: MachineView): Promise<Declared> {
     const steps = await this.#all();
-    if (this.#declared?.mark !== markOf(steps)) this.#declared = declare(steps);
-    return this.#declared;
+    const mark = [machine === undefined, ...steps.map(({ author }) => author.version)].join();
+    if (this.#declared?.mark !== mark) this.#declared = { mark, found: declare(steps, machine) };
+    return this.#declared.found;
   }
 }
 
-function markOf(steps: readonly Step[]): string {
-  return steps.map(({ author }) => author.version).join();
-}
-
-/** A removal of access has already won, so it contradicts nothing. */
-function declare(steps: readonly Step[]): Declared {
+/**
+ * A removal of access has already won, so it contradicts nothing.
+ * @param machine lets rule types normalise their items
+ */
+async function declare(steps: readonly Step[], machine?: MachineView): Promise<Declared> {
   const removals = removalsOf(steps);
-  const claims = new Map(
-    steps.map((step) => {
-      const desired = withoutRemoved(step, removals) ?? step.resolved;
-      const { items = [], names = [] } = desired && 'items' in desired ? desired : {};
-      const own = items.flatMap((item, at) => {
-        const owner = { step, at, name: names[at] };
-        return claimsOf(step, item).map((claim) => ({ ...claim, owner }));
-      });
-      return [step, own];
-    }),
-  );
-  const contradictions = new Contradictions([...claims.values()].flat());
-  return { mark: markOf(steps), claims, contradictions };
+  const claims = new Map<Step, OwnedClaim<Item>[]>();
+  for (const step of steps) {
+    const desired = withoutRemoved(step, removals) ?? step.resolved;
+    const { items = [], names = [] } = desired && 'items' in desired ? desired : {};
+    const own: OwnedClaim<Item>[] = [];
+    for (const [at, item] of items.entries()) {
+      const owner = { step, at, name: names[at] };
+      own.push(...(await claimsOf(step, item, machine)).map((claim) => ({ ...claim, owner })));
+    }
+    claims.set(step, own);
+  }
+  return { claims, contradictions: new Contradictions([...claims.values()].flat()) };
 }
 
 /** An invalid item manages nothing, and its inspection reports why. */
-function claimsOf({ rule }: Step, item: unknown): readonly Claim[] {
+async function claimsOf(
+  { rule: { type } }: Step,
+  item: unknown,
+  machine?: MachineView,
+): Promise<readonly Claim[]> {
   try {
-    return rule.type.manages(item);
+    return type.manages(machine && type.normalise ? await type.normalise(item, machine) : item);
   } catch (error) {
     if (AppError.is(error)) return [];
     throw error;

@@ -159,7 +159,10 @@ export class Plan implements AsyncDisposable {
       step.setResolution(overridden);
       await step.inspect(machine);
     }
-    if (step.planned.length > 0 && step.setConflicts(await this.#declarations.conflictsOf(step)))
+    if (
+      step.planned.length > 0 &&
+      step.setConflicts(await this.#declarations.conflictsOf(step, machine))
+    )
       await step.inspect(machine);
   }
 

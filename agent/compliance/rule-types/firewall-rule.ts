@@ -53,7 +53,9 @@ export const firewallRule = defineRuleType({
         /^(?!.*\bcomment\b)[^;\n\0#]{1,1024}$/,
         'expected one rule without a semicolon or comment',
       )
-      .describe('In nft(8) format, such as tcp dport 22 accept.'),
+      .describe(
+        'In nft(8) format, such as tcp dport 22 accept. Omit its comment, which the agent sets.',
+      ),
     first: yesOrNo
       .default(false)
       .describe(
@@ -65,6 +67,13 @@ export const firewallRule = defineRuleType({
     valueClaims(`the rule "${rule.trim().replace(/\s+/g, ' ')}" in ${family} ${table} ${chain}`, {
       existence: present,
     }),
+  async normalise(wanted, machine) {
+    const place = [wanted.family, wanted.table, wanted.chain];
+    const text = await machine.firewallChain(place);
+    const normal =
+      text === undefined ? undefined : await normalFormOf(wanted.rule, place, text, machine);
+    return { ...wanted, rule: normal?.is === 'known' ? normal.effect : effectOf(wanted.rule) };
+  },
   async inspect({ family, table, chain, rule, first, present }, machine) {
     const place = [family, table, chain];
     const text = await machine.firewallChain(place);

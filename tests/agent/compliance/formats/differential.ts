@@ -102,6 +102,7 @@ export async function isolatedHost(machine: SmallMachine) {
   const inspect = (type: RuleType, parameters: unknown) =>
     type.inspect(type.parameters.parse(parameters), view);
   return {
+    view,
     inspect,
     async sh(text: string): Promise<string> {
       const exit = await run(['sh', '-ec', text]);

@@ -29,6 +29,16 @@ async function hostWith(...rules: string[]) {
 }
 
 describe.runIf(canCompareWith('/usr/sbin/nft'))('firewall rules and the real nft', () => {
+  test('two spellings of a rule claim the same object', async () => {
+    const { view } = await hostWith();
+    const objectOf = async (rule) => {
+      const wanted = await firewallRule.normalise(firewallRule.parameters.parse({ rule }), view);
+      return firewallRule.manages(wanted)[0].object;
+    };
+    expect(await objectOf('tcp dport ssh drop')).toBe(await objectOf('tcp dport {22} drop'));
+    expect(await objectOf('tcp dport ssh drop')).not.toBe(await objectOf('tcp dport 23 drop'));
+  });
+
   test.each([
     ['tcp dport {3306,5432} accept', 'tcp dport { 5432, 3306 } accept'],
     ['tcp dport ssh accept', 'tcp dport 22 counter accept comment "for now"'],
