@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import {
   type AuthorizedKey,
@@ -9,6 +8,7 @@ import {
 import { expandKeyFiles } from '@/agent/collectors/service/sshd-effective';
 import type { AccessGap, GapCause } from '@/common/fleet/host-account';
 import type { AccessSources } from './access-sources';
+import { isDirectoryMode } from './file-type';
 import type { LocalUser } from './local-users';
 import { hasLoginShell } from './login-shell';
 
@@ -69,7 +69,7 @@ export async function readKeyFiles(
 function keysOf({ host }: AccessSources, path: string, gaps: GapCause[]): KeyLine[] {
   const text = (host.tryUntrustedText ?? host.tryText)(path);
   if (text === undefined) {
-    const isDirectory = ((host.mode?.(path) ?? 0) & constants.S_IFMT) === constants.S_IFDIR;
+    const isDirectory = isDirectoryMode(host.mode?.(path) ?? 0);
     if (!isDirectory && host.sizeBytes(path) !== 0)
       gaps.push(gapOf('unreadable', path, 'cannot be read'));
     return [];

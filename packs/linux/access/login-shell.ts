@@ -1,6 +1,6 @@
-import { constants } from 'node:fs';
 import type { LocalPaths } from '../mounts/local-paths';
 import type { TrackedFiles } from '../privileges/tracked-files';
+import { isFileMode } from './file-type';
 import { type Finding, unknown } from './finding';
 import type { LocalUser } from './local-users';
 
@@ -20,6 +20,6 @@ export function runsCommands(files: TrackedFiles, paths: LocalPaths, user: Local
   // BusyBox acts by the name with which it is called.
   if (!hasLoginShell(user)) return SHELL.test(path) && !path.endsWith('/busybox') ? other : 'no';
   const { mode = 0 } = files.permissions(path) ?? {};
-  if ((mode & constants.S_IFMT) !== constants.S_IFREG || (mode & 0o111) === 0) return 'no';
+  if (!isFileMode(mode) || (mode & 0o111) === 0) return 'no';
   return SHELL.test(shell) && SHELL.test(path) && (mode & 0o001) !== 0 ? 'yes' : other;
 }

@@ -17,6 +17,10 @@ export interface PamContext {
 type Module = (user: LocalUser) => PamResults;
 type ModuleReader = (rule: PamRule, context: PamContext) => Module | undefined;
 
+/** A limit on sessions, or one on resources that may be too low to start a shell. */
+const BLOCKING_LIMIT =
+  /\s(?:max(?:sys)?logins\s|(?:nproc|nofile)\s+\d{1,2}\b|(?:as|data)\s+\d{1,5}\b|stack\s+\d{1,3}\b|cpu\s+0\b)/;
+
 const SUCCESS = ['success'];
 const IGNORE = ['ignore'];
 
@@ -49,8 +53,7 @@ const MODULES: Readonly<Record<string, ModuleReader>> = {
   time: (rule, context) => withoutRules(rule, context, { name: 'time' }),
   namespace: (rule, context) => withoutRules(rule, context, { name: 'namespace' }),
   sepermit: (rule, context) => withoutRules(rule, context, { name: 'sepermit', results: IGNORE }),
-  limits: (rule, context) =>
-    withoutRules(rule, context, { name: 'limits', only: /\smax(?:sys)?logins\s/ }),
+  limits: (rule, context) => withoutRules(rule, context, { name: 'limits', only: BLOCKING_LIMIT }),
   unix,
   nologin,
   faillock,

@@ -139,6 +139,10 @@ const CASES: Readonly<Record<string, Case>> = {
     files: sudoers('ada ALL=NOPASSWD: /bin/bash'),
     ada: unknownAt('admin', '/etc/sudoers:1'),
   },
+  'a limit that prevents a shell is unknown': {
+    files: { '/etc/security/limits.d/ada.conf': 'ada hard nproc 0\n' },
+    ada: unknownAt('keyLogin', '/etc/security/limits.d/ada.conf:1'),
+  },
   'a missing shell denies logins': {
     files: { '/etc/passwd': `${PASSWD}ada:x:1001:1001::/home/ada:/bin/missing\n` },
     ada: { keyLogin: 'no', passwordLogin: 'no' },
