@@ -43,7 +43,15 @@ function reportedError({ pack, level, path, message }: PackError): PackError {
   return { pack: cut(pack, 64), level, path: cut(path, 4_096), message: cut(message, 2_048) };
 }
 
-function reportedParameter({ name, definition, value, level, place, hides }: PackParameter) {
+function reportedParameter({
+  name,
+  definition,
+  value,
+  spellings,
+  level,
+  place,
+  hides,
+}: PackParameter) {
   const isSecret = definition.secret === true;
   const reported = (one: unknown, lengthMax = 4_096) =>
     isSecret ? '' : cut(yamlText(redactValue(one)), lengthMax);
@@ -53,7 +61,7 @@ function reportedParameter({ name, definition, value, level, place, hides }: Pac
     help: cut(definition.help, 1_024),
     unit: definition.unit ?? '',
     isSecret,
-    value: reported(value),
+    value: reported(spellings ?? value),
     default: reported(definition.default),
     level,
     place: cut(place, 4_096),

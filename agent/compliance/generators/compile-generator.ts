@@ -96,9 +96,13 @@ export function validateGenerator(language: Language): PackFileValidator {
 
 function readGenerator(file: DefinitionFile, language: Language) {
   const form = generatorSchema(file.root);
-  const fault = schemaError(form, file.document, file.at, 'a generator');
+  // As a number, 0o620 would be indistinguishable from the mode 400.
+  const { permissions } = Object(file.spellings);
+  const document =
+    permissions === undefined ? file.document : { ...Object(file.document), permissions };
+  const fault = schemaError(form, document, file.at, 'a generator');
   if (fault !== undefined) throw new AppError('INVALID', fault);
-  const read = form.parse(file.document);
+  const read = form.parse(document);
   if ((read.partial_start === undefined) !== (read.partial_end === undefined)) {
     const message = `${file.at(['partial_start'])}: expected partial_start and partial_end together`;
     throw new AppError('INVALID', message);

@@ -28,7 +28,8 @@ async function run(rule, mapping = '{}', template = '') {
   rig.machine.put('/out/keep', '');
   const text = `summary: x\nmode: enforce\nrules:\n  - ${rule}\n`;
   const around = { pack: 'test', known: new Map(), isOriginal: false };
-  const generator = ruleFile('all', '{summary: x, path: /out/all, template: all}');
+  const head = '{summary: x, path: /out/all, template: all, permissions: 0o620}';
+  const generator = { ...ruleFile('all', head), spellings: readYaml('all', head).spellings };
   const pack = {
     name: 'test',
     parameters: readParameters(readYaml('parameters.yaml', definition(mapping)), around).entries,
@@ -66,6 +67,7 @@ test('a mapping keeps the typed text, in items, references and template loops', 
   );
   expect(rig.machine.text('/out/blog')).toBe('8.10 01234');
   expect(rig.machine.text('/out/all')).toBe('8.10 php8.10;8.10 php8.10;');
+  expect(rig.machine.mode('/out/all')).toBe(0o620);
 });
 
 test('such a value is still a number in an expression', async () => {
