@@ -50,7 +50,7 @@ export async function previewRules(
         ...(title && { title }),
         ...(type === generatedFile.name && { isGenerator: true }),
         ...allowance(other),
-        ...(other?.overriddenBy && { overriddenBy: other.overriddenBy.slice(-OVERRIDES_MAX) }),
+        ...overrides(one, other),
         before: one?.state ?? 'absent',
         after: other?.state ?? 'absent',
         reason: (other?.reason ?? '').slice(0, TEXT_LENGTH),
@@ -58,6 +58,11 @@ export async function previewRules(
       },
     ];
   });
+}
+
+function overrides(...plans: (PlannedRule | undefined)[]): Pick<PreviewedRule, 'overriddenBy'> {
+  const all = new Set(plans.flatMap((rule) => rule?.overriddenBy ?? []));
+  return all.size === 0 ? {} : { overriddenBy: [...all].slice(-OVERRIDES_MAX) };
 }
 
 function allowance(rule: PlannedRule | undefined): Pick<PreviewedRule, 'allowCommand'> {
@@ -85,7 +90,14 @@ function previewedChange(
 }
 
 function textOf(rule: PlannedRule | undefined): string {
-  return JSON.stringify([rule?.state, rule?.mode, rule?.reason, rule?.differences, rule?.planned]);
+  return JSON.stringify([
+    rule?.state,
+    rule?.mode,
+    rule?.reason,
+    rule?.differences,
+    rule?.planned,
+    rule?.overriddenBy,
+  ]);
 }
 
 function load(

@@ -33,7 +33,7 @@ const previewedRule = z.object({
   isGenerator: z.boolean().exactOptional(),
   /** For an enforced rule that the host does not allow: the command that does. */
   allowCommand: machineText(8_000).exactOptional(),
-  /** The rule files whose removal of access would take precedence over it. */
+  /** The rule files whose removal of access takes precedence over it, now or with the draft. */
   overriddenBy: list(name).exactOptional(),
   before: z.enum([...COMPLIANCE_STATES, 'absent']),
   after: z.enum([...COMPLIANCE_STATES, 'absent']),

@@ -38,7 +38,12 @@ export const hostAccessRouter = router({
     .input(ofRules)
     .query(({ ctx, input }) => ctx.services.hostAccess.removal(input.rules)),
 
-  /** Delete a removal's rule file. This restores no account or key. */
+  /** List the rules that a removal overrides, and that restore the access if it ends. */
+  draftEndRemoval: adminProcedure
+    .input(ofRules)
+    .query(({ ctx, input }) => ctx.services.hostAccess.draftEnd(input.rules)),
+
+  /** Delete a removal's rule file. Other rules that declare the account or key then restore it. */
   endRemoval: adminProcedure
     .input(ofRules)
     .mutation(({ ctx, input }) => ctx.services.hostAccess.endRemoval(input.rules, ctx.actor)),

@@ -26,7 +26,7 @@ test.runIf(process.getuid?.() === 0)('a binary secret reaches its file byte for 
   const out = mkdtempSync(join(runDirectory(), 'opsbro-out-'));
   const file = join(out, 'site.key');
   writeFileSync(join(fleet.owner, 'allowlist.yaml'), `enforce: ["*"]\nfiles: [${out}/]\n`);
-  await fleet.join('web-1');
+  const member = await fleet.join('web-1');
   const key = Buffer.from([
     0xef,
     0xbb,
@@ -50,6 +50,12 @@ test.runIf(process.getuid?.() === 0)('a binary secret reaches its file byte for 
   await set(key.toString('base64'));
   await expect.poll(() => existsSync(file), WAIT).toBe(true);
   expect(readFileSync(file)).toEqual(key);
+  const rotated = Buffer.from(key).reverse();
+  await set(rotated.toString('base64'));
+  await expect.poll(() => readFileSync(file), WAIT).toEqual(rotated);
+  await expect
+    .poll(() => member.agent.monitoring.compliance.stateOf('shop.key'), WAIT)
+    .toBe('COMPLIANT');
 });
 
 test.runIf(process.platform === 'linux')(
@@ -87,5 +93,13 @@ test.runIf(process.platform === 'linux')(
       silent: [],
       outdated: [],
     });
+    const account = { name: 'sample-b', action: 'delete' };
+    const {
+      rules: [removal],
+    } = await api.hostAccess.remove({ account, reason: 'Has left' });
+    await expect.poll(loaded, WAIT).toContain(removal);
+    expect((await api.hostAccess.draftEndRemoval({ rules: removal })).overridden).toMatchObject([
+      { rules: 'shop.admins', rule: 'accounts', nodes },
+    ]);
   },
 );

@@ -263,6 +263,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'history.compare': 'viewer',
   'past.compliance': 'viewer',
   'history.compliance': 'viewer',
+  'hostAccess.draftEndRemoval': 'admin',
   'hostAccess.draftRemoval': 'admin',
   'hostAccess.endRemoval': 'admin',
   'hostAccess.inventory': 'admin',

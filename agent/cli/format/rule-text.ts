@@ -58,13 +58,18 @@ export function printRules(reports: readonly ComplianceReport[], out: Output, al
   for (const { id, state, mode, summary, rules } of sorted) {
     const enforced = mode === 'enforce' ? ' (enforced)' : '';
     out.line(`${ruleStateText(state, out)} ${out.paint('bold', id)}${enforced}: ${summary}`);
-    for (const rule of rules.filter((each) => all || isOpen(each) || each.state === 'fixed')) {
+    for (const rule of rules.filter((each) => all || isOpen(each) || isNoteworthy(each))) {
       const note = shortNote(rule);
       out.line(
         `    ${ruleStateText(rule.state, out)} ${ruleLabel(rule)}${note === '' ? '' : `: ${note}`}`,
       );
     }
   }
+}
+
+/** A compliant rule has a reason only if part of it is not applied. */
+function isNoteworthy({ state, reason }: RuleResult): boolean {
+  return state === 'fixed' || (state === 'compliant' && reason !== '');
 }
 
 /** `◆ 1 failing  ● 22 compliant` */

@@ -62,11 +62,10 @@ async function describeStep(step: Step, commands: Commands, plan: Plan): Promise
     ...(mode !== file.compiled.definition.mode && { mode }),
   };
   if (step.planned.length > 0) {
-    const isHeld = step.waiver !== undefined || (step.isEnforced && !step.isDue);
     return {
       ...described,
       state: 'drifted',
-      reason: isHeld ? '' : reason,
+      reason: plannedReason(step),
       fix: fixOf(step, plan.deps),
     };
   }
@@ -77,6 +76,12 @@ async function describeStep(step: Step, commands: Commands, plan: Plan): Promise
     state: 'pending',
     reason: `planned after the earlier changes${state === 'error' ? `; now: ${reason}` : ''}`,
   };
+}
+
+/** A held step's reason is shown with each of its changes instead. */
+function plannedReason({ waiver, isEnforced, isDue, result, override }: Step): string {
+  const isHeld = waiver !== undefined || (isEnforced && !isDue);
+  return (isHeld ? '' : result.reason) || (override?.reason ?? '');
 }
 
 async function describeChange(

@@ -17,7 +17,12 @@ export const repository = defineRuleType({
     "The rule's files have the URL and key, and apt, dnf or zypper reads its configuration and lists the repository as enabled, without a dnf 5 override of its URL or signature check; yum and rpm-ostree are not asked. The repository is contacted only after a change, so it may be unreachable or its key may have expired.",
   parameters: z.strictObject({
     name: entryName.describe('Repository file name.'),
-    url: column.regex(/^(?:https?|file):\/\//, 'expected a URL').describe('Source URL.'),
+    url: column
+      .regex(
+        /^(?:https?|file):\/\//,
+        'expected a URL that starts with https://, http:// or file:///',
+      )
+      .describe('Source URL.'),
     suite: column
       .default('stable')
       .describe('apt suite, such as bookworm, or ./ for a flat repository.'),

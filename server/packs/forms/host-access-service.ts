@@ -68,6 +68,7 @@ export interface HostAccessService {
   ): Promise<SavedRevision & { readonly rules: readonly string[] }>;
   removals(): Promise<RemovalRow[]>;
   removal(rules: string): Promise<RemovalStatus>;
+  draftEnd(rules: string): Promise<RemovalOverrides>;
   endRemoval(rules: string, by: Actor): Promise<SavedRevision>;
 }
 
@@ -116,6 +117,12 @@ export function createHostAccessService(deps: HostAccessDeps): HostAccessService
 
     removal: async (rules) =>
       statusOf(deps, requireFile((await currentFiles(deps)).texts, rules), await nodes()),
+
+    async draftEnd(rules) {
+      const { base, texts } = await currentFiles(deps);
+      const changes = [{ path: requireFile(texts, rules).path, text: null }];
+      return findOverrides(deps, { scope, base, changes }, [rules]);
+    },
 
     endRemoval(rules, by) {
       const changes = (files: PackTexts) => [{ path: requireFile(files, rules).path, text: null }];

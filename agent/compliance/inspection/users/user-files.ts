@@ -121,7 +121,7 @@ export async function sudoFinding(
     const { text: content, isInAlias } = withoutSudoUser(was, [...names, ...variants]);
     const difference = { what: path, expected: `no entry for ${names[0]}`, found: 'an entry' };
     if (isInAlias) {
-      const remark = `${names[0]} is the only member of a User_Alias; remove it with visudo`;
+      const remark = `${names[0]} is the only member of a User_Alias; remove that alias with visudo, or from the rule that writes this file`;
       findings.push(manualFinding([{ ...difference, found: 'an alias' }], remark));
     }
     if (content === was) continue;

@@ -21,6 +21,7 @@ import type {
 import type { RemovalDraft } from '@/server/packs/forms/host-access-service';
 import type { RemovalOverrides } from '@/server/packs/forms/overridden-rules';
 import { NameList } from '../../_components/name-list';
+import { OverriddenRules } from '../../_components/overridden-rules';
 
 interface RemovalReviewProps {
   readonly removal: AccessRemoval;
@@ -164,19 +165,10 @@ function Overrides({ overridden, silent, outdated }: RemovalOverrides) {
   return (
     <div className="flex flex-col gap-1">
       {overridden.length > 0 && (
-        <>
-          <p className="text-warning">
-            These rules declare the account or a key. The removal overrides them, so remove it from
-            their packs too:
-          </p>
-          <ul className="list-disc pl-5">
-            {overridden.map(({ rules, rule, nodes }) => (
-              <li key={`${rules}: ${rule}`}>
-                {rules}: {rule}, on <Names nodes={nodes} />
-              </li>
-            ))}
-          </ul>
-        </>
+        <OverriddenRules rules={overridden}>
+          These rules declare the account or a key. The removal overrides them, so remove it from
+          their packs too:
+        </OverriddenRules>
       )}
       {silent.length > 0 && (
         <p className="text-ink-2">

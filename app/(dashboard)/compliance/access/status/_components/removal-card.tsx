@@ -19,6 +19,7 @@ import { isConfirmed, type RemovalNode } from '@/common/compliance/access/access
 import { RULE_STATUSES, type RuleStatusName } from '@/common/compliance/compliance-view';
 import { confirmedText } from '../../_components/confirmed-text';
 import { usePage } from '../../_components/use-page';
+import { RestoringRules } from './restoring-rules';
 
 /** Each failing node on a page is asked for its plan. */
 const NODES_PER_PAGE = 20;
@@ -140,10 +141,8 @@ function EndButton({ rules }: { readonly rules: string }) {
           onConfirm={() => end.mutate({ rules })}
           onClose={() => setOpen(false)}
         >
-          <p>
-            This deletes the rule. It restores no account or key, and nodes that have not confirmed
-            keep the access.
-          </p>
+          <p>This deletes the rule. Nodes that have not confirmed keep the access.</p>
+          <RestoringRules rules={rules} />
         </ConfirmDialog>
       )}
     </>
