@@ -53,7 +53,10 @@ async function sh(script: string): Promise<string> {
  * @returns a line for each rule
  */
 async function keep(rules: Rules, mode = 'enforce'): Promise<string[]> {
-  const file = { summary: 'x', mode, rules: rules.map(([type, wanted]) => ({ [type]: wanted })) };
+  // A listener that has not read its files proves nothing.
+  const reload = (type) => type === 'sshd' && { post_commands: ['systemctl reload ssh'] };
+  const all = rules.map(([type, wanted]) => ({ [type]: wanted, ...reload(type) }));
+  const file = { summary: 'x', mode, rules: all };
   writeFileSync(join(host.root, 'srv/rules.yaml'), JSON.stringify(file));
   const said = await sh('node /srv/keep-rules.mjs / /var/lib/keeper "$(cat /srv/rules.yaml)"');
   return (JSON.parse(said) as RuleResult[]).map(({ type, state, changes, reason }) =>

@@ -140,7 +140,7 @@ describe.skipIf(!canRunHosts)('a command that exits with 0', () => {
     putRule('repeated', 'systemctl restart repeated', ': new');
     await expectRule('repeated').toMatch(/^(?:fixed|compliant)/);
     const { output } = await host.sh(`for edit in 1 2 3 4 5; do
-        echo ": $edit" >/etc/repeated.conf; ${opsbro('compliance launch site.repeated')}
+        ${opsbro('compliance resume')}; echo ": $edit" >/etc/repeated.conf; ${opsbro('compliance launch site.repeated')}
       done; journalctl -u repeated`);
     expect(output).not.toContain('start-limit-hit');
     await expectService('repeated').toBe('active\n: new');
