@@ -173,6 +173,11 @@ export class Enforcer {
     loops.ran(author, remediated.map(objectOf), clock.wallMs());
   }
 
+  /** A removed rule no longer reverts the changes of another. */
+  keepLoopsOf(isLoaded: (rule: string) => boolean): void {
+    this.#deps.loops.keepOnly(isLoaded);
+  }
+
   /** Clears detected remediation loops, so that their rules may make changes again. */
   resetLoops(): void {
     this.#deps.loops.forget();

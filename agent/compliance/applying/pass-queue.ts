@@ -9,6 +9,7 @@ import {
   fileOrder,
   kindOf,
   type OrderedPack,
+  RULE_KINDS,
   type RuleKind,
 } from '../planning/file-order';
 import type { PassDeps } from '../planning/pass-deps';
@@ -85,6 +86,7 @@ export class PassQueue {
       ),
     );
     this.#stepKeys.set(kind, new Set(marks.keys()));
+    this.#forgetLoops();
     // A pass in progress still needs the open change of a removed rule.
     const isOpen = (key: string): boolean => this.isBusy && states.of(key).open !== undefined;
     this.#forgetRemoved(isOpen);
@@ -181,6 +183,14 @@ export class PassQueue {
         return code === undefined ? [] : [{ ...step, code, reason: text }];
       }),
     );
+  }
+
+  #forgetLoops(): void {
+    if (this.#stepKeys.size < RULE_KINDS.length) return;
+    const names = this.#files.flatMap(({ compiled: { id, rules } }) =>
+      rules.map(({ definition }) => `${id}: ${definition.name}`),
+    );
+    this.deps.enforcer.keepLoopsOf((rule) => names.includes(rule));
   }
 
   #forgetRemoved(isNeeded?: (key: string) => boolean): void {

@@ -1,5 +1,6 @@
 import { fingerprintOf, parseAuthorizedKey } from '@/agent/collectors/service/authorized-key';
 import { withoutSudoUser } from '../inspection/formats/sudoers-users';
+import type { MachineView } from '../inspection/machine-view';
 import { withoutJobsOf } from '../inspection/users/user-files';
 import { pathObject } from './claims';
 
@@ -11,7 +12,9 @@ export type RemovedAccess =
       /** `undefined` for all accounts. */
       readonly account: string | undefined;
       readonly fingerprints: ReadonlySet<string>;
-      /** Whether the revocation reads this file. */
+      /** The files from which sshd reads these accounts' keys, after following links. */
+      readonly findKeyFiles: (machine: MachineView) => Promise<ReadonlySet<string>>;
+      /** Asked only about a file that would have one of the keys. */
       readonly isKeyFile?: (path: string) => boolean;
     };
 
@@ -29,8 +32,11 @@ export function isRevokedKey(line: string, removed: RemovedAccess): boolean {
 export function textWithoutAccess(file: string, text: string, removed: RemovedAccess): string {
   const path = pathObject(file);
   if (removed.is === 'revoked') {
-    if (removed.isKeyFile?.(path) !== true) return text;
-    return text.replace(/^.+\n?/gm, (line) => (isRevokedKey(line.trim(), removed) ? '' : line));
+    if (!text.includes('AAAA')) return text;
+    const left = text.replace(/^.+\n?/gm, (line) =>
+      isRevokedKey(line.trim(), removed) ? '' : line,
+    );
+    return left !== text && removed.isKeyFile?.(path) ? left : text;
   }
   if (removed.is !== 'deleted') return text;
   if (/^\/etc\/sudoers(?:-rs)?(?:$|\.d\/)/.test(path))

@@ -1,39 +1,84 @@
+import { AppError } from '@/common/base/errors';
 import type { RemovedAccess } from '../definitions/removed-access';
 import type { ResolvedRule, Unresolved } from '../definitions/resolve-rule';
+import type { MachineView } from '../inspection/machine-view';
 import { isLasting } from './lasting-conditions';
 import { outcome } from './rule-outcome';
 import type { Step } from './step';
 
 /** The access that an enforced step ends. */
-export interface Removal {
+interface Removal {
   readonly step: Step;
   readonly removed: RemovedAccess;
 }
 
+type Revocation = Extract<RemovedAccess, { is: 'revoked' }>;
+
+/** Takes removed accounts and keys out of the desired state of other rules. */
+export class AccessRemovals {
+  readonly #machine: MachineView;
+  /** By account. Finding them reads every home, so it is done only for a file with a revoked key. */
+  readonly #keyFiles = new Map<string | undefined, Promise<ReadonlySet<string>>>();
+
+  constructor(machine: MachineView) {
+    this.#machine = machine;
+  }
+
+  /** A step's desired state without that access; `undefined` if that changes nothing. */
+  async applyTo(
+    step: Step,
+    removals: readonly Removal[],
+  ): Promise<ResolvedRule | Unresolved | undefined> {
+    const known: Removal[] = [];
+    for (const { step: remover, removed } of removals) {
+      const own = removed.is === 'revoked' ? await this.#withKeyFiles(removed, step) : removed;
+      known.push({ step: remover, removed: own });
+    }
+    return withoutRemoved(step, known);
+  }
+
+  async #withKeyFiles(removed: Revocation, { resolved, rule }: Step): Promise<Revocation> {
+    const doubtful: string[] = [];
+    const note = (path: string): boolean => {
+      if (!isNamedLikeKeyFile(path, removed.account)) doubtful.push(path);
+      return false;
+    };
+    for (const item of resolved?.items ?? [])
+      rule.type.withoutAccess?.(item, { ...removed, isKeyFile: note });
+    const files = doubtful.length === 0 ? undefined : await this.#findKeyFiles(removed);
+    const isKeyFile = (path: string): boolean =>
+      isNamedLikeKeyFile(path, removed.account) || files?.has(path) === true;
+    return { ...removed, isKeyFile };
+  }
+
+  #findKeyFiles({ account, findKeyFiles }: Revocation): Promise<ReadonlySet<string>> {
+    const found =
+      this.#keyFiles.get(account) ??
+      findKeyFiles(this.#machine).catch((error: unknown) => {
+        if (AppError.is(error)) return new Set<string>();
+        throw error;
+      });
+    this.#keyFiles.set(account, found);
+    return found;
+  }
+}
+
 export function removalsOf(steps: readonly Step[]): Removal[] {
   return steps.flatMap((step) => {
-    const all = (step.resolved?.items ?? []).flatMap(
-      (item) => step.rule.type.removes?.(item) ?? [],
-    );
-    if (all.length === 0 || !step.isEnforced || !isLasting(step)) return [];
-    return all.map((removed) => ({ step, removed: withKeyFiles(removed, step) }));
+    const { removals } = step;
+    if (removals.length === 0 || !step.isEnforced || !isLasting(step)) return [];
+    return removals.map((removed) => ({ step, removed }));
   });
 }
 
-/** A new file is not among those that the revocation has read, so the usual names count too. */
-function withKeyFiles(removed: RemovedAccess, { file }: Step): RemovedAccess {
-  if (removed.is !== 'revoked') return removed;
-  const { account } = removed;
-  const isKeyFile = (path: string): boolean =>
-    !/revoked/i.test(path) &&
-    (file.looked.has(path) ||
-      (/authori[sz]ed.?keys|^\/etc\/ssh\/.*keys[^/]*\//.test(path) &&
-        (account === undefined || path.split('/').includes(account))));
-  return { ...removed, isKeyFile };
+/** A later rule may create the account or the setting with which sshd reads such a file. */
+function isNamedLikeKeyFile(path: string, account: string | undefined): boolean {
+  const isUsual = /authori[sz]ed.?keys|^\/etc\/ssh\/.*keys[^/]*\//.test(path);
+  const isOwn = account === undefined || path.split('/').includes(account);
+  return isUsual && isOwn && !/revoked/i.test(path);
 }
 
-/** A step's desired state without the removed access; `undefined` if that changes nothing. */
-export function withoutRemoved(
+function withoutRemoved(
   { resolved, rule }: Step,
   removals: readonly Removal[],
 ): ResolvedRule | Unresolved | undefined {

@@ -2,7 +2,7 @@ import { AppError } from '@/common/base/errors';
 import { type Claim, pathObject } from '../definitions/claims';
 import type { ResolvedRule, Unresolved } from '../definitions/resolve-rule';
 import type { MachineView } from '../inspection/machine-view';
-import { removalsOf, withoutRemoved } from './access-removals';
+import { AccessRemovals, removalsOf } from './access-removals';
 import { Contradictions, type OwnedClaim } from './contradictions';
 import { isLasting } from './lasting-conditions';
 import type { Step } from './step';
@@ -23,12 +23,18 @@ interface Declared {
 export class Declarations {
   readonly #own: readonly Step[];
   readonly #resolveOthers: () => Promise<readonly Step[]>;
+  readonly #removals: AccessRemovals;
   #others: Promise<readonly Step[]> | undefined;
   /** The mark changes with the desired state of any step. */
   #declared: { readonly mark: string; readonly found: Promise<Declared> } | undefined;
 
   /** @param resolveOthers called at most once, and only if a step or a checkout differs */
-  constructor(own: readonly Step[], resolveOthers: () => Promise<readonly Step[]>) {
+  constructor(
+    own: readonly Step[],
+    resolveOthers: () => Promise<readonly Step[]>,
+    machine: MachineView,
+  ) {
+    this.#removals = new AccessRemovals(machine);
     this.#own = own;
     this.#resolveOthers = resolveOthers;
   }
@@ -36,7 +42,7 @@ export class Declarations {
   /** A step's desired state without the access that other rules remove, if that differs. */
   async overrideOf(step: Step): Promise<ResolvedRule | Unresolved | undefined> {
     if (!step.isEnforced || step.rule.type.withoutAccess === undefined) return undefined;
-    return withoutRemoved(step, removalsOf(await this.#all()));
+    return this.#removals.applyTo(step, removalsOf(await this.#all()));
   }
 
   /** Why each contradicted item of a step may not be applied, by its position. */
@@ -47,7 +53,7 @@ export class Declarations {
     const asked = step.rule.type.normalise && machine;
     const { claims, contradictions } = await (step.isEnforced
       ? this.#current(asked)
-      : declare([step], asked));
+      : declare([step], this.#removals, asked));
     const mayCompete = isLasting(step);
     for (const claim of claims.get(step) ?? []) {
       const { owner } = claim;
@@ -64,7 +70,7 @@ export class Declarations {
   async isManaged(path: string, file: Step['file']): Promise<boolean> {
     const audited = this.#own.filter((step) => step.file === file && !step.isEnforced);
     const object = pathObject(path);
-    return [await this.#current(), await declare(audited)].some(({ claims }) =>
+    return [await this.#current(), await declare(audited, this.#removals)].some(({ claims }) =>
       [...claims.values()]
         .flat()
         .some((claim) => claim.object === object && /^(?:content|existence)$/.test(claim.property)),
@@ -79,7 +85,8 @@ export class Declarations {
   async #current(machine?: MachineView): Promise<Declared> {
     const steps = await this.#all();
     const mark = [machine === undefined, ...steps.map(({ author }) => author.version)].join();
-    if (this.#declared?.mark !== mark) this.#declared = { mark, found: declare(steps, machine) };
+    if (this.#declared?.mark !== mark)
+      this.#declared = { mark, found: declare(steps, this.#removals, machine) };
     return this.#declared.found;
   }
 }
@@ -88,11 +95,15 @@ export class Declarations {
  * A removal of access has already won, so it contradicts nothing.
  * @param machine lets rule types normalise their items
  */
-async function declare(steps: readonly Step[], machine?: MachineView): Promise<Declared> {
+async function declare(
+  steps: readonly Step[],
+  access: AccessRemovals,
+  machine?: MachineView,
+): Promise<Declared> {
   const removals = removalsOf(steps);
   const claims = new Map<Step, OwnedClaim<Item>[]>();
   for (const step of steps) {
-    const desired = withoutRemoved(step, removals) ?? step.resolved;
+    const desired = (await access.applyTo(step, removals)) ?? step.resolved;
     const { items = [], names = [] } = desired && 'items' in desired ? desired : {};
     const own: OwnedClaim<Item>[] = [];
     for (const [at, item] of items.entries()) {

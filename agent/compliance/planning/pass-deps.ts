@@ -28,7 +28,7 @@ export interface PassDeps {
   readonly root: string;
   readonly enforcer: Pick<
     Enforcer,
-    'make' | 'refusal' | 'ran' | 'restore' | 'unrestored' | 'absorb' | 'startAgain'
+    'make' | 'refusal' | 'ran' | 'restore' | 'unrestored' | 'absorb' | 'startAgain' | 'keepLoopsOf'
   >;
   readonly budget: ChangeBudget;
   readonly pause: Pick<PauseSwitch, 'reason' | 'isExempt'>;

@@ -64,7 +64,11 @@ export class Plan implements AsyncDisposable {
       );
     const { steps } = this;
     this.#isPreview = isPreview;
-    this.#declarations = new Declarations(steps, () => this.#resolveOthers(steps, all));
+    this.#declarations = new Declarations(
+      steps,
+      () => this.#resolveOthers(steps, all),
+      deps.machine,
+    );
   }
 
   /** Resolves all steps before it inspects any, so that they see the same cluster data. */

@@ -5,6 +5,7 @@ import type { Failure } from '../applying/stored-steps';
 import type { CompiledRule } from '../definitions/compiled-rules';
 import { type Finding, joinFindings, manualFinding } from '../definitions/define-rule-type';
 import type { LoadedRules } from '../definitions/loaded-rules';
+import type { RemovedAccess } from '../definitions/removed-access';
 import type { Override, ResolvedRule, Unresolved } from '../definitions/resolve-rule';
 import { RuleSecrets } from '../definitions/rule-secrets';
 import type { MachineView } from '../inspection/machine-view';
@@ -133,6 +134,12 @@ export class Step {
     return (found && ('result' in found ? found : found.skipped))?.lacksValue === true;
   }
 
+  /** The access that its items end. */
+  get removals(): readonly RemovedAccess[] {
+    const { removes } = this.rule.type;
+    return (removes && this.resolved?.items.flatMap((item) => removes(item) ?? [])) ?? [];
+  }
+
   get pack(): string {
     return this.file.pack.name;
   }
@@ -142,6 +149,7 @@ export class Step {
     const items = this.resolved?.items ?? [];
     this.#author ??= {
       rule: this.#journalName,
+      removesAccess: this.removals.length > 0,
       version: `${this.rule.version} ${hashOfText(JSON.stringify(items.length === 1 ? items[0] : items))}`,
     };
     return this.#author;
@@ -179,10 +187,9 @@ export class Step {
 
   /** A failed command must not bring back access that the rule has removed. */
   get keepsOnFailure(): boolean {
-    const { definition, type } = this.rule;
-    const items = this.resolved?.items ?? [];
-    const isRemoval = items.length > 0 && items.every((item) => type.removes?.(item) !== undefined);
-    return definition.keepOnFailure === true || isRemoval;
+    const { length } = this.removals;
+    const isRemoval = length > 0 && length === this.resolved?.items.length;
+    return this.rule.definition.keepOnFailure === true || isRemoval;
   }
 
   /** Files that a rule's own program has acted on cannot be restored alone. */

@@ -19,6 +19,7 @@ import {
 } from '../definitions/define-rule-type';
 import { accountName, oneLine, yesOrNo } from '../definitions/parameter-schemas';
 import { isRevokedKey } from '../definitions/removed-access';
+import { resolveLinks } from '../files/read-linked';
 import type { UserAccount } from '../inspection/accounts';
 import type { MachineView } from '../inspection/machine-view';
 import { joinLines, linesOf, textFinding } from '../inspection/text-finding';
@@ -92,6 +93,7 @@ export const authorizedKeys = defineRuleType({
       : {
           is: 'revoked',
           account: user === EVERY_USER ? undefined : user,
+          findKeyFiles: (machine) => keyFilesOf(user, machine),
           fingerprints: new Set([
             ...fingerprints,
             ...keys.map((line) => fingerprintOf(blobOf(line) ?? '')),
@@ -147,6 +149,18 @@ function keysOfText(value: unknown): unknown {
   if (typeof value !== 'string') return value;
   const lines = value.trim().split(/\s*\n\s*|,(?=(?:ssh|ecdsa|sk)-\S+ AAAA)/);
   return lines.every((line) => line.match(/\sAAAA/g)?.length === 1) ? lines : value;
+}
+
+/** A path that cannot be followed is left out. The revocation itself reports it. */
+async function keyFilesOf(user: string, machine: MachineView): Promise<ReadonlySet<string>> {
+  const { users } = await machine.accounts();
+  const accounts = users.filter(({ name }) => user === EVERY_USER || name === user);
+  const sources = await readKeySources(machine, user === EVERY_USER ? undefined : accounts[0]);
+  const files = new Set<string>();
+  for (const account of accounts)
+    for (const path of await sources.pathsOf(account).catch(() => []))
+      files.add((await resolveLinks(path, machine.files).catch(() => ({ path }))).path);
+  return files;
 }
 
 async function removalFinding(

@@ -9,6 +9,8 @@ export interface ChangeAuthor {
   readonly rule: string;
   /** Changes with the rule or its desired state, which clears its loop suspension. */
   readonly version: string;
+  /** Such a rule is never suspended, because whatever reverts it would keep the access. */
+  readonly removesAccess?: boolean;
 }
 
 /**
@@ -60,9 +62,11 @@ export class RemediationLoops {
   }
 
   /** Why a rule may not change this object. */
-  refusal(object: string, { rule, version }: ChangeAuthor, wallMs: number): string | undefined {
+  refusal(object: string, author: ChangeAuthor, wallMs: number): string | undefined {
+    const { rule, version, removesAccess } = author;
     const loop = this.#loops.get(object);
-    if (loop?.versions[rule] !== version || !isFrozen(loop, wallMs)) return undefined;
+    if (removesAccess || loop?.versions[rule] !== version || !isFrozen(loop, wallMs))
+      return undefined;
     return loopText(object, loop);
   }
 
@@ -82,6 +86,14 @@ export class RemediationLoops {
       if (this.#remediationsOf(rule, object) >= this.#remediationsMax) this.#freeze(object, wallMs);
     }
     this.#write();
+  }
+
+  /** Clears the loops of which a rule is no longer loaded. */
+  keepOnly(isLoaded: (rule: string) => boolean): void {
+    const before = this.#loops.size;
+    for (const [object, { versions }] of this.#loops)
+      if (!Object.keys(versions).every(isLoaded)) this.#loops.delete(object);
+    if (this.#loops.size < before) this.#write();
   }
 
   /** Clears all loops at an operator's request. */

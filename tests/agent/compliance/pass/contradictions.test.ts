@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { symlinkSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { findRuleType } from '@/agent/compliance/definitions/rule-types';
 import { Contradictions } from '@/agent/compliance/planning/contradictions';
@@ -174,6 +175,16 @@ describe('in a pass', () => {
     ]);
   });
 
+  test('deleting one of two looping rules ends the suspension of the other', async () => {
+    const one = [write('a', '1')];
+    rig.deploy({ rules: { one, two: [write('a', '2', { if: "file_exists('/')" })] } });
+    for (const name of ['one', 'two', 'one', 'two', 'one', 'two']) await rig.run(name);
+    rig.machine.put('/etc/a', 'edited');
+    expect(await rig.run('one')).toMatchObject([{ hold: 'loop' }]);
+    rig.deploy({ rules: { one } });
+    expect(await rig.run('one')).toMatchObject([{ state: 'fixed' }]);
+  });
+
   describe('a removal of access', () => {
     const FILE = '/home/me/.ssh/authorized_keys';
     const revoke = [{ 'authorized-keys': { user: '*', keys: [BOB], present: false } }];
@@ -200,6 +211,25 @@ describe('in a pass', () => {
       expect(rig.machine.text(FILE)).toContain(ADA);
       expect(rig.machine.text(FILE)).not.toContain(BOB);
       expect(rig.outstanding()).toEqual({});
+    });
+
+    test('wins over a rule that writes the target of a linked key file', async () => {
+      rig.machine.put('/etc/shared', `${BOB}\n`);
+      symlinkSync('../../../etc/shared', rig.machine.at(`${FILE}2`));
+      const shared = content({ file: '/etc/shared', content: `${ADA}\n${BOB}\n` });
+      const copy = content({ file: '/etc/bob.pub', content: `${BOB}\n` });
+      rig.deploy({ rules: { admins: [shared, copy], revoke } });
+      await rig.run('admins');
+      expect(rig.files('shared', 'bob.pub')).toEqual([`${ADA}\n`, `${BOB}\n`]);
+    });
+
+    test('is never suspended by loop detection', async () => {
+      rig.deploy({ rules: { revoke } });
+      for (let turn = 0; turn < 8; turn++) {
+        rig.machine.put(FILE, `${BOB}\n`, 0o600);
+        await rig.run('revoke');
+        expect(rig.machine.text(FILE)).toBe('');
+      }
     });
 
     test('does not take a key out of a list of revoked keys', async () => {
