@@ -21,7 +21,7 @@ mount --bind /proc/sys/net /proc/sys/net; mount -o remount,bind,rw /proc/sys/net
 mkdir -p /var/lib/keeper/owner /var/lib/nfs; touch /var/lib/nfs/etab
 # A container cannot run the kernel's NFS server.
 mount -t tmpfs none /proc/fs; mkdir /proc/fs/nfsd; echo 8 >/proc/fs/nfsd/threads
-echo '{enforce: ["*"], files: [/], exec: [touch, rm]}' >/var/lib/keeper/owner/allowlist.yaml
+echo '{enforce: ["*"], files: [/], exec: [touch, rm, systemctl reload ssh]}' >/var/lib/keeper/owner/allowlist.yaml
 echo 'nas:/srv /media nfs noauto 0 0' >>/etc/fstab
 nft 'add table inet filter; add chain inet filter input { type filter hook input priority 0; }'
 tar -cf /srv/site.tar -C /etc skel
