@@ -59,7 +59,8 @@ export async function readSudoRights(sources: AccessSources): Promise<SudoRights
   const doubt =
     policyDoubt(files, lines, services) ??
     hostDoubt(lines, host.hostname) ??
-    (isSudoRs ? sudoRsDoubt(lines) : undefined);
+    (isSudoRs ? sudoRsDoubt(lines) : undefined) ??
+    secondPolicyDoubt(sources, isSudoRs);
   const adminOf = adminJudge(sources, lines, program);
   const failure = users.map(answerOf).find((answer) => 'cause' in answer);
   return {
@@ -79,6 +80,13 @@ export async function readSudoRights(sources: AccessSources): Promise<SudoRights
       return { sudo, admin: doubt ?? services.accounts ?? user.doubt ?? adminOf(user, answer) };
     },
   };
+}
+
+/** With its own file, sudo-rs has another policy than sudo, and a user can run either program. */
+function secondPolicyDoubt({ files }: AccessSources, isSudoRs: boolean): Unknown | undefined {
+  const other = isSudoRs ? '/usr/bin/sudo.ws' : '/usr/bin/sudo-rs';
+  const hasBoth = [other, '/etc/sudoers-rs'].every((path) => files.permissions(path) !== undefined);
+  return hasBoth ? unknown(other, 'a second sudo with another policy is not asked') : undefined;
 }
 
 /** sudo is asked without a network, so it may miss a rule for this host's address or DNS name. */

@@ -158,6 +158,7 @@ test.each([
     { '/etc/security/group.conf': '*;*;*;Al0000-2400;sudo\n' },
   ],
   ['sudo-directory', '/etc/sudoers:1', { '/etc/sudoers': 'bob 10.0.0.0/8=ALL\n' }],
+  ['sudo-directory', '/usr/bin/sudo-rs', { '/usr/bin/sudo-rs': 'ELF', '/etc/sudoers-rs': '' }],
   ['sudo-directory', '/etc/sudo.conf:1', { '/etc/sudo.conf': 'Plugin other other.so\n' }],
   ['unreadable', `${SSHD}:2`, { [SSHD]: 'UsePAM yes\nFutureKeyword yes\n' }],
   ['unreadable', `${KEYS}:2`, { [KEYS]: `${KEY}\nfuture-type AAAA\n` }],
