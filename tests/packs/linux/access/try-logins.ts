@@ -183,13 +183,16 @@ async function listen(words: readonly string[]): Promise<() => Promise<unknown>>
   const sshd = spawn('/usr/sbin/sshd', ['-D', '-e', '-h', `${OWN}/host`, ...words]);
   const ended = once(sshd, 'exit');
   let log = '';
-  await new Promise<void>((resolve, reject) => {
+  const isListening = await new Promise<boolean>((resolve, reject) => {
     sshd.stderr.on('data', (chunk) => {
       log += chunk;
-      if (log.includes('Server listening')) resolve();
+      if (log.includes('Server listening')) resolve(true);
+      // OpenSSH 9.2 rejects "any" after another AuthenticationMethods line. Nobody can log in then.
+      if (log.includes('"any" must appear alone')) resolve(false);
     });
-    void ended.then(() => reject(new Error(`sshd did not start: ${log}`)));
+    sshd.once('close', () => reject(new Error(`sshd did not start: ${log}`)));
   });
+  if (!isListening) return () => ended;
   // It then sets its title and writes its PID.
   while (!fs.existsSync('/run/sshd.pid') || fs.statSync('/run/sshd.pid').size === 0)
     await new Promise((resolve) => setTimeout(resolve, 2));
