@@ -17,6 +17,9 @@ const CONTENT_KEYS: Readonly<Record<string, string>> = {
   generator: 'content',
 };
 
+/** A stored secret has no final line break, and OpenSSH cannot read its private key without one. */
+const OPENSSH_KEY_END = '-----END OPENSSH PRIVATE KEY-----';
+
 const MAY_OTHERS_READ = 0o004;
 /** A program's output is masked where it has this many consecutive characters of a secret. */
 const FRAGMENT_LENGTH = 6;
@@ -84,7 +87,8 @@ export class RuleSecrets {
       content = pieces.join(secretValue(secret));
     }
     for (const secret of used.keys()) this.#requireTarget(secret, String(filled.file));
-    return { ...result, [key]: content };
+    const isCutKey = key === 'content' && content.endsWith(OPENSSH_KEY_END);
+    return { ...result, [key]: isCutKey ? `${content}\n` : content };
   }
 
   #requireTarget({ name, stored }: PackParameter, path: string): void {

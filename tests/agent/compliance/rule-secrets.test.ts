@@ -1,4 +1,6 @@
 // @module-tag linux
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { collectorParameters } from '@/agent/packs/collector-parameters';
 import { withSecrets } from '@/agent/packs/node-parameters';
@@ -64,6 +66,20 @@ test('a secret is written privately, and is not shown while it is set, rotated o
   rig.deploy({ rules: { web: [write('a', 'plain')] } });
   expect(await shown()).not.toContain('zq7');
 });
+
+test.runIf(existsSync('/usr/bin/ssh-keygen'))(
+  'OpenSSH reads a private key that is stored without its final line break',
+  async () => {
+    const original = rig.machine.at('/key');
+    const keygen = (...words) => execFileSync('/usr/bin/ssh-keygen', words, { encoding: 'utf8' });
+    keygen('-q', '-t', 'ed25519', '-N', '', '-f', original);
+    const rules = { web: [write('a', REFERENCE), write('b', `${REFERENCE}\n`)] };
+    rig.deploy({ rules, parameters: stored(rig.machine.text('/key').trimEnd()) });
+    await rig.run('web');
+    expect(rig.files('a', 'b')).toEqual(Array(2).fill(rig.machine.text('/key')));
+    expect(keygen('-y', '-f', rig.machine.at('/etc/a'))).toBe(rig.machine.text('/key.pub'));
+  },
+);
 
 test('only a rule that applies asks for its secret, and later rules wait for it', async () => {
   const rules = [write('b', REFERENCE, { if: 'False' }), write('a', REFERENCE), write('c', 'x')];
