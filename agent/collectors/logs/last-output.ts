@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ContainerLog,
   type LogEntry,
@@ -21,6 +22,8 @@ interface Follower {
   isWhole: boolean;
   hasEnded: boolean;
   hasFailed: boolean;
+  /** Settles when it has ended. */
+  reading?: Promise<void>;
 }
 
 interface HeldFile {
@@ -32,6 +35,8 @@ interface HeldFile {
 const BYTES_MAX = 1_048_576;
 const ENTRY_BYTES = 100;
 const TAIL = 100;
+/** How long the engine may take to send the rest of a removed container's output. */
+const END_WAIT_MS = 3_000;
 
 /** Follows containers, because removing one deletes the lines that it wrote since the last run. */
 export class LastOutput {
@@ -66,7 +71,7 @@ export class LastOutput {
       ...{ isWhole: true, hasEnded: false, hasFailed: false },
     };
     this.#followers.set(key, follower);
-    void read(follower, log, stamp);
+    follower.reading = read(follower, log, stamp);
   }
 
   /** Holds Podman's log file. Every run does so again, because the file may have been replaced. */
@@ -96,15 +101,16 @@ export class LastOutput {
     stamp: string | undefined,
   ): Promise<KeptOutput & { readonly hasEnd: boolean }> {
     const follower = this.#followers.get(key);
-    const followed = follower?.id === id && !follower.hasFailed ? follower : undefined;
     const held = this.#files.get(key);
     const isFile = held?.id === id;
+    if (follower?.id === id && !isFile) await waitForEnd(follower);
+    const followed = follower?.id === id && !follower.hasFailed ? follower : undefined;
     const stored = isFile ? await held.file?.tail(BYTES_MAX, stamp) : undefined;
     // A limit in Podman's own configuration can also replace the file.
     const isCurrent = stored !== undefined && lastSecondOf(stored) >= lastSecondOf(followed);
     if (isCurrent) return { ...stored, hasEnd: true };
     const { entries = [], isWhole = false } = followed ?? {};
-    return { entries, isWhole, hasEnd: followed !== undefined && !isFile };
+    return { entries, isWhole, hasEnd: followed?.hasEnded === true && !isFile };
   }
 
   /** Also known if following failed, as a rotation can cause. */
@@ -158,6 +164,12 @@ async function read(
     follower.hasFailed = true;
   }
   follower.hasEnded = true;
+}
+
+async function waitForEnd({ reading }: Follower): Promise<void> {
+  const timer = new AbortController();
+  await Promise.race([reading, sleep(END_WAIT_MS, undefined, { signal: timer.signal })]);
+  timer.abort();
 }
 
 function lastSecondOf(output: KeptOutput | undefined): number {

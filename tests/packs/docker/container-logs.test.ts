@@ -1,5 +1,5 @@
 // Replays what Docker sends. See tests/services/container-logs.test.ts.
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LastOutput } from '@/agent/collectors/logs/last-output';
@@ -9,8 +9,11 @@ import { PackRig } from '../pack-rig';
 const stamp = (second: number) => `2026-01-01T00:00:0${second}.000000000Z `;
 const PART = 'x'.repeat(16_384);
 
-/** A Docker whose containers have a terminal, and a log alert on the name `shop`. */
-async function watching(pattern = 'ERROR') {
+/**
+ * A Docker whose containers have a terminal, and a log alert on the name `shop`.
+ * @param onFollow responds to the requests that follow a log's tail
+ */
+async function watching(pattern = 'ERROR', onFollow?: (response: ServerResponse) => void) {
   const rig = new PackRig('system', logAlerts);
   const containers = new Map<string, { name: string; log: string; StartedAt?: string }>();
   const events: object[] = [];
@@ -22,6 +25,7 @@ async function watching(pattern = 'ERROR') {
     const inspect = { Id, Name: `/${found?.name}`, RestartCount: 0, Config: { Tty: true }, State };
     if (kind === 'events') response.end(events.map((each) => `${JSON.stringify(each)}\n`).join(''));
     else if (found === undefined) response.writeHead(404).end();
+    else if (onFollow && /follow=1&tail=\d/.test(String(request.url))) onFollow(response);
     else response.end(part === 'logs' ? found.log : JSON.stringify(inspect));
   });
   const socket = join(rig.directory, 'docker.sock');
@@ -79,13 +83,38 @@ test.each([
   docker.start('a');
   await docker.run();
   if (restarts) docker.event('a');
-  // The follower is not awaited, so its result is given.
+  // The removal could precede the follower's request, so its result is given.
   using _of = vi
     .spyOn(LastOutput.prototype, 'of')
     .mockResolvedValue({ entries: [], isWhole: true, hasEnd: true });
   docker.remove('a');
   docker.start('b', `${stamp(1)}ERROR\r\n`);
   expect(await docker.run()).toEqual([1, gaps]);
+});
+
+const lastLine = (second: number) => `${stamp(second)}ERROR\r\n`;
+
+test.each<[string, (response: ServerResponse) => void, number[]]>([
+  ['one line', (response) => response.end(lastLine(1)), [1, 0]],
+  ['a burst', (response) => response.end(lastLine(1).repeat(500)), [500, 0]],
+  ['two parts', (response) => response.write(lastLine(1), () => response.end(lastLine(2))), [2, 0]],
+  ['no line', (response) => response.end(), [0, 0]],
+  ['a broken connection', (response) => response.destroy(), [0, 1]],
+  ['no end', (response) => response.write(lastLine(1)), [1, 1]],
+])('the output of a removed container arrives after the run began: %s', async (_, send, counts) => {
+  const followers: ServerResponse[] = [];
+  const docker = await watching('ERROR', (response) => followers.push(response));
+  docker.start('a');
+  await docker.run();
+  await expect.poll(() => followers).toHaveLength(1);
+  docker.remove('a');
+  const { of } = LastOutput.prototype;
+  using _of = vi.spyOn(LastOutput.prototype, 'of').mockImplementation(function (...values) {
+    const result = of.apply(this, values);
+    send(followers[0]);
+    return result;
+  });
+  expect(await docker.run()).toEqual(counts);
 });
 
 test('a rollback to a renamed container counts only its new lines', async () => {
