@@ -224,7 +224,8 @@ async function enforce(rules: string, { before, since, programs }: Story = {}) {
   for (const [name, effect] of Object.entries({ ...PROGRAMS, ...programs })) {
     const show = `[ "$1" != show ] || exec printf 'ActiveState=%s\\nUnitFileState=%s' $(cat runs starts)`;
     const log = `echo ${name} "$@" $(cat etc/a) >> ran`;
-    const script = ['#!/bin/sh', `cd ${machine.root}`, show, log, effect].join('\n');
+    const query = 'case $1 in --showconfig | --show-depends) exit;; esac';
+    const script = ['#!/bin/sh', `cd ${machine.root}`, show, query, log, effect].join('\n');
     machine.put(`/usr/local/sbin/${name}`, script, 0o755);
   }
   const files = {
