@@ -70,7 +70,19 @@ test('an alert is listed, acknowledged, unacknowledged and moved to history once
   expect((await alerts('history')).stdout).toContain('DiskFull');
 });
 
+function reportCheck(check: string) {
+  return server.database.prisma.nodeCheck.create({
+    data: {
+      ...{ nodeId: 'web-1', check, pack: check.split('.')[0], applies: true },
+      ...{ state: 'ok', rank: 5, since: new Date(), reason: '', output: '' },
+      ...{ isFlapping: false, changePercent: 0, epoch: 'a', sequence: 1n },
+    },
+  });
+}
+
 test('a node is silenced by name and unsilenced', async () => {
+  // Until a node reports a check, no name is known to be wrong.
+  await reportCheck('linux.cpu');
   const made = await alerts('silence', '--node', 'web-1', '--check', 'own.*', '--json', 'new disk');
   expect(made).toMatchObject({ code: 0, stderr: '' });
   const { id, warnings } = JSON.parse(made.stdout);
@@ -104,13 +116,7 @@ test.each(['monitors.own', 'server.backup-age'])(
   'a custom check named %s is not silenced on other nodes',
   async (check) => {
     const { nodeCheck } = server.database.prisma;
-    await nodeCheck.create({
-      data: {
-        ...{ nodeId: 'web-1', check, pack: check.split('.')[0], applies: true },
-        ...{ state: 'ok', rank: 5, since: new Date(), reason: '', output: '' },
-        ...{ isFlapping: false, changePercent: 0, epoch: 'a', sequence: 1n },
-      },
-    });
+    await reportCheck(check);
     const made = await alerts('silence', '--check', check, 'deployment');
     await nodeCheck.deleteMany({ where: { check } });
     // The default is still this node, which has no agent.
