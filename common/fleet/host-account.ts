@@ -42,7 +42,7 @@ const accountKey = z.strictObject({
   /** It has an option that may limit logins, such as `command`, `from` or `cert-authority`. */
   isRestricted: z.boolean(),
   /** Whether it certainly opens a shell. Absent from agents before protocol 15. */
-  isUsable: z.boolean().optional(),
+  isUsable: z.boolean().exactOptional(),
 });
 export type AccountKey = z.infer<typeof accountKey>;
 
@@ -84,9 +84,12 @@ export const hostAccount = z.strictObject({
   gaps: z.array(z.enum(ACCESS_GAPS)),
   /** Why each unknown verdict is unknown. */
   causes: z
-    .strictObject({ keyLogin: cause, passwordLogin: cause, admin: cause })
-    .partial()
-    .optional(),
+    .strictObject({
+      keyLogin: cause.exactOptional(),
+      passwordLogin: cause.exactOptional(),
+      admin: cause.exactOptional(),
+    })
+    .exactOptional(),
 });
 export type HostAccount = z.infer<typeof hostAccount>;
 

@@ -29,7 +29,7 @@ export interface ParameterField
   /** The value at that level; null if unset or secret. */
   readonly own: ParameterValue | null;
   /** A mapping's value as YAML, if JSON would change one of its numbers, such as `8.10`. */
-  readonly ownText?: string | undefined;
+  readonly ownText?: string;
   /** The inherited value; null for a secret. */
   readonly inherited: ParameterValue | null;
 }
