@@ -1,4 +1,5 @@
-import { spawn, spawnSync } from 'node:child_process';
+// Covers: packs/nginx
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,9 +7,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ReloadChecks } from '@/agent/compliance/applying/reload-checks';
 import { createFileReader } from '@/agent/compliance/files/file-reader';
+import { hasPrograms } from './support/service-program';
 
 const NGINX = '/usr/sbin/nginx';
-const hasNginx = spawnSync(NGINX, ['-v']).status === 0;
+const hasNginx = hasPrograms(NGINX);
 
 const pack = {
   manifest: { service: { programs: ['nginx'] } },
