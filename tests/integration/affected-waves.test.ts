@@ -46,6 +46,13 @@ const statuses = async () =>
 const applied = () =>
   vi.waitFor(async () => expect(await statuses()).toEqual(ids.map(() => 'applied')), WAIT);
 
+async function webHealth(): Promise<string[]> {
+  const { rows } = await server.database.query<{ health: string }>(
+    `SELECT json ->> 'health' AS health FROM "NodeDocument" WHERE kind = 'role' AND key = 'site.web'`,
+  );
+  return rows.map(({ health }) => health);
+}
+
 async function push(files: object, waves?: string[]): Promise<void> {
   const { revision: base } = await api().packs.files({ scope });
   const rollout = waves && { waves, holdMs: 3_600_000 };
@@ -81,6 +88,8 @@ beforeAll(async () => {
     'generators/templates/db.tpl': '{{ parameters.port }}',
   });
   await applied();
+  // Role health is reported after "applied", and a wave spares the only passing member of a role.
+  await vi.waitFor(async () => expect(await webHealth()).toEqual(['passing', 'passing']), WAIT);
 }, 3 * WAIT.timeout);
 
 afterAll(async () => {
