@@ -21,11 +21,12 @@ import {
   type PacksApplied,
   type ScopeApplied,
   type SignedPackDeployment,
+  UNDONE_MAX,
 } from '@/common/protocol/pack-deployments';
 import type { PackFollower, PackServer } from '../pack-follower';
 import { RejectedDeployments } from './rejected-deployments';
 import { noticingReplaced, ReplacedRevision } from './replaced-revision';
-import { RevisionFolder } from './revision-folder';
+import { type Activation, RevisionFolder } from './revision-folder';
 import type { RolledBackRevision } from './rolled-back-revision';
 import { type ActiveDeployment, hasSameFiles, verifiedDeployment } from './verify-deployment';
 
@@ -277,8 +278,13 @@ export class PushedPacks implements PackFollower {
       return;
     }
     const texts = await fetchFiles(order, folder, source);
-    const undone = running && undoneBy(order, running);
-    const staged = await folder.stage({ signed, order, undone, nowMs: clock.wallMs() }, texts);
+    const before = running
+      ? [...folder.earlier(), { revision: running.order.revision, sinceMs: running.sinceMs }]
+      : [];
+    const undone = running && undoneBy(order, running, before);
+    const earlier = undone === undefined ? before.slice(-UNDONE_MAX) : [];
+    const nowMs = clock.wallMs();
+    const staged = await folder.stage({ signed, order, undone, earlier, nowMs }, texts);
     try {
       const faults = packs.validateRevision(level, staged);
       if (faults.length > 0)
@@ -316,13 +322,19 @@ function isOfPeer(error: unknown): boolean {
   return AppError.is(error) && ['UNREACHABLE', 'BUSY', 'CONFLICT'].includes(error.code);
 }
 
-/** The active revision, if the server has rolled it back. */
+/**
+ * The active revision, if the server has rolled it back. An unrelated edit gives a rollout a new
+ * number, so its changes may have begun under an earlier one.
+ */
 function undoneBy(
   { scope, undone = [], files }: PackDeployment,
-  { order: running, sinceMs }: ActiveDeployment,
+  { order: running, sinceMs: activeMs }: ActiveDeployment,
+  before: readonly Activation[],
 ): RolledBackRevision | undefined {
   const { revision } = running;
   if (!undone.includes(revision)) return undefined;
+  const lastKept = before.findLastIndex((one) => !undone.includes(one.revision));
+  const sinceMs = before[lastKept + 1]?.sinceMs ?? activeMs;
   const packs = differencesOf(running.files, files).map(({ path }) => path.split('/', 1).join());
   return { scope, revision, sinceMs, packs: [...new Set(packs)] };
 }

@@ -35,6 +35,13 @@ const ORDER_FILE = 'order.json';
 /** Exists until the previous revision's changes are reverted. */
 const UNDONE_FILE = 'undone.json';
 
+const EARLIER_FILE = 'earlier.json';
+
+const activations = z.array(rolledBackRevision.pick({ revision: true, sinceMs: true }));
+
+/** When a revision became active. */
+export type Activation = z.infer<typeof activations>[number];
+
 const orderFile = z.strictObject({
   text: z.string(),
   keyId: z.string(),
@@ -50,6 +57,8 @@ export interface Staged {
   readonly nowMs: number;
   /** The previous revision, if the server rolled it back. */
   readonly undone: RolledBackRevision | undefined;
+  /** The revisions before it that a rollback may still include, the oldest first. */
+  readonly earlier: readonly Activation[];
 }
 
 /**
@@ -134,7 +143,7 @@ export class RevisionFolder {
    * @throws the disk error, after cleaning up
    */
   async stage(
-    { signed, order, nowMs, undone }: Staged,
+    { signed, order, nowMs, undone, earlier }: Staged,
     texts: ReadonlyMap<string, string>,
   ): Promise<string> {
     const name = `${this.#level}.${order.revision}.${randomBytes(4).toString('hex')}`;
@@ -146,6 +155,7 @@ export class RevisionFolder {
         await writeSynced(join(packs, path), texts.get(sha256) ?? '');
       }
       await writeSynced(join(folder, ORDER_FILE), orderText(signed, nowMs));
+      await writeSynced(join(folder, EARLIER_FILE), JSON.stringify(earlier));
       if (undone !== undefined) {
         await writeSynced(join(folder, UNDONE_FILE), JSON.stringify(undone));
       }
@@ -183,6 +193,15 @@ export class RevisionFolder {
       return rolledBackRevision.parse(JSON.parse(text));
     } catch {
       return undefined;
+    }
+  }
+
+  /** The revisions before the active one, the oldest first. Older agents did not store them. */
+  earlier(): readonly Activation[] {
+    try {
+      return activations.parse(JSON.parse(readFileSync(join(this.#link, EARLIER_FILE), 'utf8')));
+    } catch {
+      return [];
     }
   }
 

@@ -51,6 +51,23 @@ test('agents that applied a revision roll back its changes once', async () => {
   expect(rig.undone).toEqual([{ scope: 'global', revision: 5, sinceMs, packs: ['box'] }]);
 });
 
+test('a rollback includes the changes made under earlier numbers of its rollout', async () => {
+  await rig.told(rig.sign(rig.order(4, limit(2))));
+  await rig.clock.advance(1_000);
+  const sinceMs = rig.clock.wallMs();
+  for (const revision of [5, 7, 9]) {
+    await rig.told(rig.sign(rig.order(revision, limit(revision))));
+    await rig.clock.advance(1_000);
+    await rig.restart();
+  }
+  await rig.told(rig.sign(rig.order(11, limit(3), { undone: [9, 7, 5] })));
+  expect(rig.undone).toEqual([{ scope: 'global', revision: 9, sinceMs, packs: ['box'] }]);
+
+  // The node went straight to the next rollout, whose rollback must not reach further back.
+  await rig.told(rig.sign(rig.order(12, limit(2), { undone: [11, 9, 7, 5] })));
+  expect(rig.undone[1]).toMatchObject({ revision: 11, sinceMs: sinceMs + 3_000 });
+});
+
 const IN_FORCE = 4;
 const NEXT = IN_FORCE + 1;
 const DAY_MS = DEPLOYMENT_VALID_MS;
