@@ -23,6 +23,8 @@ export const serviceProbe = z.strictObject({
   request: probeRequest,
   address: z.union([z.ipv4(), z.ipv6()]),
   port: portNumber,
+  /** For HTTP, instead of HEAD, which many applications reject before they run any code. */
+  method: z.literal('GET').exactOptional(),
 });
 
 export type ServiceProbe = z.infer<typeof serviceProbe>;

@@ -26,10 +26,11 @@ const HTTP_CLASSES: Readonly<Record<string, ResponseClass>> = {
   4: 'denied',
 };
 
-function* http({ address, port }: ServiceProbe): Dialogue {
+function* http({ address, port, method }: ServiceProbe): Dialogue {
   const host = targetText({ address, port }).replace(/:(?:80|443)$/, '');
   const headers = `Host: ${host}\r\nUser-Agent: ${SERVICE_PROBE_AGENT}\r\nAccept: */*\r\nConnection: close`;
-  let line = textOf(yield { send: `HEAD / HTTP/1.1\r\n${headers}\r\n\r\n`, read: 'line' });
+  const send = `${method ?? 'HEAD'} / HTTP/1.1\r\n${headers}\r\n\r\n`;
+  let line = textOf(yield { send, read: 'line' });
   for (;;) {
     const status = /^HTTP\/1\.\d (\d{3})\b/.exec(line)?.[1];
     if (status === undefined) return { response: 'unsafe', output: 'a response that is not HTTP' };
