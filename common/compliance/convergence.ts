@@ -1,8 +1,15 @@
 /** Why an enforced rule is not compliant yet, although the agent will continue by itself. */
 export const WAITING_CODES = ['pending', 'slot', 'budget', 'interruption', 'unknown'] as const;
 
-/** Why an enforced rule needs an operator. */
-export const BLOCKED_CODES = ['failed', 'manual', 'paused', 'allowlist', 'loop'] as const;
+/** Why an enforced rule needs an operator. `dependency`: or a service on another host. */
+export const BLOCKED_CODES = [
+  'failed',
+  'manual',
+  'paused',
+  'allowlist',
+  'loop',
+  'dependency',
+] as const;
 
 export type HoldCode = (typeof WAITING_CODES)[number] | (typeof BLOCKED_CODES)[number];
 

@@ -61,10 +61,14 @@ function isBlocked(code: HoldCode): boolean {
   return BLOCKED_CODES.some((each) => each === code);
 }
 
-/** The first step decides a node's state. A pending one may still resolve the blocked ones. */
+/** A pending step may still resolve the blocked ones, and another host may resolve a dependency. */
+function rank({ code }: OutstandingStep): number {
+  if (code === 'pending') return 0;
+  return code === 'dependency' ? 3 : 2 - Number(isBlocked(code));
+}
+
+/** The first step decides a node's state. */
 export function toOutstandingReport(steps: readonly OutstandingStep[]): OutstandingReport {
-  const rank = ({ code }: OutstandingStep): number =>
-    code === 'pending' ? 0 : 2 - Number(isBlocked(code));
   const cut = (value: string): string =>
     value.slice(0, TEXT_LENGTH).replace(/[\p{Cc}\p{Cs}]/gu, ' ');
   return {

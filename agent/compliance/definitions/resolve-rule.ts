@@ -5,7 +5,7 @@ import type { Program } from '@/common/expression/program';
 import type { RootScope } from '@/common/expression/scope';
 import { isTrue, Missing } from '@/common/expression/values';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
-import { failureText, outcome, type RuleOutcome } from '../planning/rule-outcome';
+import { failedOutcome, outcome, type RuleOutcome } from '../planning/rule-outcome';
 import type { CompiledEnvironment, CompiledRule } from './compiled-rules';
 import type { RuleType } from './define-rule-type';
 import { itemScopes } from './for-each';
@@ -56,7 +56,7 @@ export async function resolveRule(
     if (rule.forEach !== undefined) return await resolveItems(rule, rule.forEach, context);
     return fixedOf(rule) ?? (await resolveItem(rule, {}, context));
   } catch (error) {
-    return { result: outcome('error', failureText(error)) };
+    return { result: failedOutcome(error) };
   }
 }
 
@@ -99,12 +99,13 @@ async function resolveListed(
     return value;
   };
   const one = await resolveItem(rule, { item: { ...scope, lookup } }, context).catch(
-    (error: unknown) => ({ result: outcome('error', failureText(error)) }),
+    (error: unknown) => ({ result: failedOutcome(error) }),
   );
   if ('items' in one) return one;
   const { state, reason } = one.result;
   const lacksField = absent.some((each) => reason.includes(each));
-  return { ...one, result: outcome(lacksField ? 'error' : state, `item ${name}: ${reason}`) };
+  const result = outcome(lacksField ? 'error' : state, `item ${name}: ${reason}`);
+  return { ...one, result: { ...one.result, ...result } };
 }
 
 async function resolveItem(

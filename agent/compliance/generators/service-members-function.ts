@@ -6,6 +6,7 @@ import { OperationError } from '@/common/expression/errors';
 import { fromJson } from '@/common/expression/json';
 import { Missing, Unknown } from '@/common/expression/values';
 import { preferredTargets } from '@/common/fleet/service-members';
+import { DependencyError } from '../planning/rule-outcome';
 import type { KnownNodes } from './cluster-values';
 
 /** @param listed collects the names of the services that it is called with */
@@ -50,7 +51,7 @@ export function serviceMembersFunction(nodes: KnownNodes, listed: Set<string>): 
           }),
         );
       if (serving.length >= min) return fromJson(serving);
-      throw new OperationError(
+      throw new DependencyError(
         `service ${service} has ${formatPlural(serving.length, 'serving member')}, and the minimum is ${min}.`,
       );
     },

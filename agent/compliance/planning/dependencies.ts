@@ -1,4 +1,5 @@
 import type { Plan } from './plan';
+import { isFailure } from './rule-outcome';
 import type { Step } from './step';
 
 /**
@@ -136,7 +137,7 @@ function blocks(link: ReturnType<typeof linkOf>, step: Step, other: Step, cause:
   const isQueued = hold === 'slot' || hold === 'budget';
   if (link === 'order') return isQueued && step.isChanged;
   if (link === 'sequence')
-    return isQueued || hold === 'failed' || lacksSecret(cause) || cause !== other;
+    return isQueued || isFailure(hold) || lacksSecret(cause) || cause !== other;
   // A rule that only waits to remediate drift must not delay a file that follows the cluster.
   return link === 'after' && (!isQueued || step.isChanged || step.file.kind !== 'generators');
 }

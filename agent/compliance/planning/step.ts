@@ -14,7 +14,7 @@ import type { Change } from './change';
 import { ItemCommands } from './item-commands';
 import type { KindState, PassDeps } from './pass-deps';
 import { consumersOf } from './post-command';
-import { failureText, type Hold, outcome, type RuleOutcome } from './rule-outcome';
+import { failureText, type Hold, isFailure, outcome, type RuleOutcome } from './rule-outcome';
 import { requireTransition, type StepEvent, type StepState } from './step-state';
 import { UnprovedItems } from './unproved-items';
 
@@ -325,7 +325,7 @@ export class Step {
   }
 
   hold({ code, reason }: Hold, state?: RuleOutcome['state']): void {
-    const usual = code === 'failed' ? 'error' : 'drifted';
+    const usual = isFailure(code) ? 'error' : 'drifted';
     this.#update('hold', { state: state ?? usual, reason, hold: code });
   }
 
@@ -360,7 +360,8 @@ export class Step {
 
   #inspected(result: RuleOutcome, planned: readonly Change[]): Progress {
     const isManual = planned.length === 0 || !this.isEnforced;
-    const hold = result.state === 'drifted' && !isManual ? undefined : HOLDS[result.state];
+    const usual = result.state === 'drifted' && !isManual ? undefined : HOLDS[result.state];
+    const hold = result.hold ?? usual;
     return { result: hold === undefined ? result : { ...result, hold }, planned };
   }
 
