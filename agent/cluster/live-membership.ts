@@ -149,11 +149,10 @@ export class LiveMembership {
     void this.#resolveSeeds();
   }
 
-  /** Asks the other members to keep this one in its services for a while after it stops. */
+  /** Asks the other members to keep this one in DNS and generated files for a while after it stops. */
   async announceRestart(): Promise<void> {
-    const isServing = this.#deps.own().services?.some(({ health }) => health === 'passing');
     const hasPeers = this.gossip.members().filter(({ state }) => isPresent(state)).length > 1;
-    if (!isServing || !hasPeers) return;
+    if (!hasPeers) return;
     this.#isRestarting = true;
     this.#reportFacts();
     await new Promise<void>((resolve) => this.#deps.clock.after(ANNOUNCE_MS, resolve));

@@ -94,7 +94,8 @@ export class Patching {
     const { monitoring, cluster } = this.#parts;
     const { generators, enforcement } = monitoring();
     const deps = { generators, pause: enforcement.pause, drainedBy: this.#drainedBy };
-    return syncGenerators(request, deps, cluster().membership?.members() ?? []);
+    const members = cluster().membership?.members() ?? [];
+    return syncGenerators(request, deps, members, this.#deps.clock.wallMs());
   }
 
   #load(): Promise<HostTurn> {

@@ -1,3 +1,4 @@
+import { isHostUp } from '@/agent/cluster/dns/service-catalog';
 import type { Compliance } from '@/agent/compliance/compliance';
 import type { CompiledRules } from '@/agent/compliance/definitions/compiled-rules';
 import type { PauseSwitch } from '@/agent/compliance/safeguards/pause-switch';
@@ -27,6 +28,7 @@ export async function syncGenerators(
   { nodeId, isDraining, ignore }: SyncRequest,
   deps: SyncDeps,
   members: readonly MemberView[],
+  wallMs: number,
 ): Promise<string> {
   const { generators, pause, drainedBy } = deps;
   const affected = generators.definitions().filter(({ id, definition, listsMembers }) => {
@@ -35,8 +37,7 @@ export async function syncGenerators(
   const member = members.find(({ metadata }) => metadata.id === nodeId);
   if (affected.length === 0 || member === undefined) return '';
   if (isDraining && pause.reason() === undefined) for (const one of affected) drainedBy.add(one);
-  const isUp = member.state === 'alive' || member.state === 'suspect';
-  const isListed = isUp && !member.metadata.groups.includes(DRAINING_GROUP);
+  const isListed = isHostUp(member, wallMs) && !member.metadata.groups.includes(DRAINING_GROUP);
   if (isListed === isDraining) return 'it expects the change by gossip';
   // A run in progress may have read the earlier member list.
   await generators.settled();

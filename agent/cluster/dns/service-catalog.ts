@@ -15,7 +15,7 @@ export interface CatalogNode {
   /** IP addresses without ports. */
   readonly addresses: readonly string[];
   readonly gossipPort: number;
-  /** Alive or only suspected. */
+  /** Alive, only suspected, or in a planned restart of its agent. */
   readonly isUp: boolean;
   /** Up, and without critical checks unless checks are ignored. */
   readonly isHealthy: boolean;
@@ -56,6 +56,12 @@ export function presenceOf(
   return metadata.isRestarting && ageMs < RESTART_GRACE_MS ? 'restarting' : 'down';
 }
 
+/** Whether DNS and generated files treat the member as up. */
+export function isHostUp(view: MemberView, wallMs: number): boolean {
+  const presence = presenceOf(view, wallMs);
+  return presence === 'up' || presence === 'restarting';
+}
+
 /** The members that have not left, with their health: the data behind DNS and HTTP discovery. */
 export function buildCatalog(
   members: readonly MemberView[],
@@ -67,7 +73,7 @@ export function buildCatalog(
       const { metadata: member } = view;
       const sockets = member.addresses.flatMap((address) => parseSocketAddress(address) ?? []);
       const addresses = [...new Set(sockets.map(({ host }) => host))];
-      const isUp = view.state !== 'dead';
+      const isUp = isHostUp(view, options.wallMs);
       const { id, name, hostname, zone, groups, roles } = member;
       return {
         member: { id, name, hostname, zone, groups, roles },
@@ -97,7 +103,7 @@ function servicesOf(
 ): CatalogService[] {
   const { metadata: member } = view;
   const presence = presenceOf(view, wallMs);
-  const isUp = presence === 'up' || presence === 'restarting';
+  const isUp = isHostUp(view, wallMs);
   const placement = { isUp, nodeAddresses, isDraining: member.groups.includes(DRAINING_GROUP) };
   const announced = (member.services ?? []).map(withValidAddresses);
   const fetched = member.roles

@@ -59,7 +59,7 @@ const depsOf = (given: object) =>
   ({ generators: given, pause: { reason: () => undefined }, drainedBy: new WeakSet() }) as never;
 
 const sync = (given: object, member: typeof serving, isDraining: boolean, ignore: string[] = []) =>
-  syncGenerators({ nodeId: member.metadata.id, isDraining, ignore }, depsOf(given), [member]);
+  syncGenerators({ nodeId: member.metadata.id, isDraining, ignore }, depsOf(given), [member], 0);
 
 test('generators run only once gossip has delivered the change', async () => {
   const own = generators();
@@ -80,5 +80,5 @@ test('a generator that cannot write is reported, unless the run ignores it', asy
 
 test('a node that does not know the member has nothing to wait for', async () => {
   const request = { nodeId: memberIdOf(9), isDraining: false, ignore: [] };
-  expect(await syncGenerators(request, depsOf(generators('error')), [serving])).toBe('');
+  expect(await syncGenerators(request, depsOf(generators('error')), [serving], 0)).toBe('');
 });

@@ -160,6 +160,7 @@ test.each([
       { nodeId: DRAINED.metadata.id, isDraining, ignore: [] },
       deps,
       rig.members,
+      0,
     );
   };
   rig.open.generators.load(bench.load().packs);
