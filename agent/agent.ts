@@ -20,6 +20,7 @@ import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
 import { ConnectionSampler } from './collectors/sockets/connection-sampler';
 import { knownNodes } from './compliance/generators/cluster-values';
+import { syncRevocation } from './compliance/generators/sync-revocation';
 import { FleetRestrictions } from './compliance/safeguards/fleet/fleet-restrictions';
 import { configurationFacts } from './config/configuration-facts';
 import type { NodeGroups } from './monitoring/detection/node-groups';
@@ -46,6 +47,7 @@ import { isHostShuttingDown } from './runtime/host-shutdown';
 import { Monitoring } from './runtime/monitoring';
 import { ClusterUplink } from './uplink/cluster-uplink';
 import { machineIds } from './uplink/enrol/machine-ids';
+import { EnrolledMembers } from './uplink/enrolled-members';
 import { readServerFile } from './uplink/server-file';
 
 /** The agent of one host: runs collectors, reports their results and serves requests. */
@@ -67,6 +69,7 @@ export class Agent {
   /** Log alerts and what must be running. */
   readonly watches: Watches;
   readonly #peers: ZonePeers;
+  readonly #enrolled: EnrolledMembers;
   readonly #runner: CollectorRunner;
   readonly collectorOutages: CollectorOutages;
   readonly #evaluators: AgentEvaluators;
@@ -131,6 +134,8 @@ export class Agent {
       cluster: this.cluster,
       modules: this.modules,
     });
+    const hasServer = (): boolean => uplink.status().serverUrl !== null;
+    this.#enrolled = new EnrolledMembers({ clock, log, dataDirectory, hasServer });
     this.#evaluators = this.#createEvaluators(fileGuard);
     this.#takeFunctions(packs);
     this.monitoring = this.#createMonitoring();
@@ -181,6 +186,7 @@ export class Agent {
     uplink.onResumed((acceptedMs) => this.#reporter.repeatChecksSince(acceptedMs));
     uplink.onRequest((asked) => this.#requests.answer(asked));
     uplink.follow({
+      enrolled: this.#enrolled,
       convergence: {
         outstanding: () => this.monitoring.outstanding(),
         onChange: (listener) => {
@@ -406,7 +412,7 @@ export class Agent {
       nodeId: uplink.nodeId,
       nodeName: () => this.name,
       gossipSockets: () => this.cluster.membership?.self.metadata.addresses ?? [],
-      nodes: knownNodes(this.cluster, this.#peers, clock),
+      nodes: knownNodes(this.cluster, this.#peers, clock, this.#enrolled),
       bus: this.#bus,
     });
   }
@@ -479,6 +485,16 @@ export class Agent {
         'sample-connections': (query) => this.#connections.sample(query),
         'patch-status': ({ verify }) => this.patching.status(verify),
         'sync-generators': (request) => this.patching.syncGenerators(request),
+        'sync-revocation': ({ nodeId }) =>
+          syncRevocation(nodeId, {
+            generators: this.monitoring.generators,
+            isListed: (id) => this.#enrolled.has(id) || !!this.cluster.membership?.find(id),
+          }),
+        'leave-cluster': async () => {
+          await this.modules.leaveZone();
+          if (this.cluster.status.state === 'on') await this.cluster.leave();
+          return true;
+        },
       },
     });
   }

@@ -67,6 +67,7 @@ export class Cluster {
   #awaitsServerSeeds = false;
   #serverSeeds: readonly string[] = [];
   #zoneNodes: ZoneNodes | undefined;
+  #revoked: ReadonlySet<string> = new Set();
   #places: () => readonly ZonePlace[] = () => [];
   #status = NOT_STARTED;
   #live: LiveMembership | undefined;
@@ -214,6 +215,16 @@ export class Cluster {
     this.#awaitsServerSeeds = false;
     this.#serverSeeds = seeds;
     this.#live?.seed(this.#seeds());
+  }
+
+  /** Sets the nodes that the server has revoked or removed. They are no longer members. */
+  setRevoked(ids: readonly string[]): void {
+    this.#revoked = new Set(ids);
+    this.#live?.gossip.setRevoked(this.#revoked);
+  }
+
+  isRevoked(id: string): boolean {
+    return this.#revoked.has(id);
   }
 
   /** The zone hierarchy known to this agent. */
@@ -364,6 +375,7 @@ export class Cluster {
       },
       onEvent: (event) => emit(this.#eventListeners, event),
     });
+    this.#live.gossip.setRevoked(this.#revoked);
     this.#status = { state: 'on', reason: '' };
     log.info('gossip started', { zone: this.#zone, address: wire.address, sealed: wire.isSealed });
     this.#live.start(this.#seeds());

@@ -30,8 +30,14 @@ export class ZonePeers {
 
   /** Whether it has left the cluster or moved to another zone, as opposed to having failed. */
   hasLeft(id: string): boolean {
+    if (this.isRevoked(id)) return true;
     const member = this.#cluster.membership?.find(id);
     return member !== undefined && (member.state === 'left' || member.metadata.zone !== this.zone);
+  }
+
+  /** Whether the server has revoked or removed it. */
+  isRevoked(id: string): boolean {
+    return this.#cluster.isRevoked(id);
   }
 
   nameOf(id: string): string {

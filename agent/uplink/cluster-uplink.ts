@@ -121,8 +121,12 @@ export class ClusterUplink {
     } else this.#applyZones(known, keyZones);
   }
 
-  #applyZones({ zone, peers, nodes, modules }: KnownZones, keyZones: readonly string[]): void {
+  #applyZones(
+    { zone, peers, nodes, modules, revoked = [] }: KnownZones,
+    keyZones: readonly string[],
+  ): void {
     const { cluster } = this.#deps;
+    cluster.setRevoked(revoked);
     cluster.setServerZone(zone);
     cluster.placesChanged();
     cluster.setServerSeeds(

@@ -64,6 +64,8 @@ export interface ServerLink {
   zones(self: GossipSelf, onConfig: (config: unknown) => void): void;
   /** Reports the applied zone configuration. */
   confirmZones(applied: ZonesApplied): Promise<void>;
+  /** `onList` receives a group's unvalidated members until the connection ends. */
+  enrolledMembers(group: string, onList: (list: unknown) => void): void;
   /** `onOrders` receives unvalidated alert configuration until the connection ends. */
   alerts(onConfig: (config: unknown) => void): void;
   /** Reports notifications sent while the server was offline. */
@@ -115,6 +117,10 @@ export const connectServer: Connect = (url, clock, dial) => {
     zones: (self, onConfig) => config.follow('zones', self, onConfig),
     async confirmZones(applied) {
       await connection.call('confirmZones', () => client.confirmZones.mutate(applied));
+    },
+    enrolledMembers(group, onList) {
+      if (connection.isEnded) return;
+      client.enrolledMembers.subscribe({ group }, connection.following(onList));
     },
     alerts: (onConfig) => config.follow('alerts', true, onConfig),
     async reportNotifications(saved) {

@@ -7,6 +7,7 @@ import type { Report } from '@/common/protocol/report';
 import { type AlertFollower, followAlerts } from './alert-follower';
 import { BacklogLane } from './backlog-lane';
 import { type EnforcementFollower, followEnforcement } from './enforcement-follower';
+import type { EnrolledMembers } from './enrolled-members';
 import type { EpochState } from './epoch-state';
 import type { Opened } from './handshake';
 import { LiveLane } from './live-lane';
@@ -29,6 +30,8 @@ export interface Followers {
   readonly convergence?: ConvergenceSource;
   /** Receives the kill switch and the waivers. */
   readonly enforcement?: EnforcementFollower;
+  /** Receives the members of the groups that templates list. */
+  readonly enrolled?: Pick<EnrolledMembers, 'follow'>;
 }
 
 export interface SessionOptions extends Followers {
@@ -92,6 +95,7 @@ export class Session {
     }
     if (protocol >= 4) void followAlerts(link, options);
     if (protocol >= 5) followPacks(link, opened, options);
+    options.enrolled?.follow(link, protocol);
     const session = new Session(sender, options);
     void session.#backlog.run();
     return session;

@@ -12,6 +12,7 @@ import {
   formatStoredKey,
   type GossipSelf,
   type ModulesApplied,
+  revokedIds,
   type ZoneConfig,
   type ZonesApplied,
   zoneConfig,
@@ -113,17 +114,22 @@ export class ZoneStore implements ZoneFollower {
   }
 
   /** The list is written after adding keys and before removing them, so every listed key exists. */
-  #keep({ rings, nodes, modules, ...config }: ZoneConfig): void {
+  #keep({ rings, nodes, modules, revoked, ...config }: ZoneConfig): void {
     const changed = rings.filter((ring) => this.#writeRing(ring)).map(({ zone }) => zone);
     const keyZones = rings.map(({ zone }) => zone);
     const gone = (this.#known?.keyZones ?? []).filter((zone) => !keyZones.includes(zone));
     const listed = { ...config, keyZones };
-    const known = { ...listed, ...(nodes && { nodes }), ...(modules && { modules }) };
+    const known = {
+      ...listed,
+      ...(nodes && { nodes }),
+      ...(modules && { modules }),
+      ...(revoked && { revoked }),
+    };
     if (changed.length === 0 && JSON.stringify(known) === JSON.stringify(this.#known)) return;
     const { dataDirectory, log, onChange } = this.#options;
     mkdirSync(join(dataDirectory, 'gossip'), { recursive: true, mode: 0o700 });
-    if (nodes === undefined) unlinkIfThere(nodesPathIn(dataDirectory));
-    else writeFileAtomic(nodesPathIn(dataDirectory), JSON.stringify(nodes));
+    writeOrRemove(nodesPathIn(dataDirectory), nodes);
+    writeOrRemove(revokedPathIn(dataDirectory), revoked);
     if (modules === undefined) unlinkIfThere(modulesPathIn(dataDirectory));
     else {
       const stored = { zone: config.zone, dns: modules.dns, raft: modules.raft };
@@ -154,7 +160,13 @@ export class ZoneStore implements ZoneFollower {
       const nodes = readIfPresent(nodesPathIn(dataDirectory), zoneNodes);
       const stored = readIfPresent(modulesPathIn(dataDirectory), writtenModules);
       const modules = stored?.zone === known.zone && { dns: stored.dns, raft: stored.raft };
-      return { ...known, ...(nodes && { nodes }), ...(modules && { modules }) };
+      const revoked = readIfPresent(revokedPathIn(dataDirectory), revokedIds);
+      return {
+        ...known,
+        ...(nodes && { nodes }),
+        ...(modules && { modules }),
+        ...(revoked && { revoked }),
+      };
     } catch (error) {
       this.#options.log.warn('stored zones unreadable, waiting for the server', {
         reason: messageOf(error),
@@ -193,6 +205,16 @@ function nodesPathIn(dataDirectory: string): string {
 /** Separate for the same reason. */
 function modulesPathIn(dataDirectory: string): string {
   return join(dataDirectory, 'gossip', 'zone-modules.json');
+}
+
+/** Separate for the same reason. */
+function revokedPathIn(dataDirectory: string): string {
+  return join(dataDirectory, 'gossip', 'revoked-nodes.json');
+}
+
+function writeOrRemove(path: string, value: object | undefined): void {
+  if (value === undefined) unlinkIfThere(path);
+  else writeFileAtomic(path, JSON.stringify(value));
 }
 
 function readIfPresent<Shape>(path: string, schema: z.ZodType<Shape>): Shape | undefined {

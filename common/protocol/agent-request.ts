@@ -111,6 +111,10 @@ export const agentRequest = z.discriminatedUnion('ask', [
     isDraining: z.boolean(),
     ignore: ignoredNames,
   }),
+  /** The same after a node was revoked, for DNS and all generators that read members. */
+  z.strictObject({ ask: z.literal('sync-revocation'), nodeId: name }),
+  /** Gives up the node's Raft vote and leaves gossip, before it is revoked. Returns `true`. */
+  z.strictObject({ ask: z.literal('leave-cluster') }),
   /** A `ConnectionSample`. */
   z.strictObject({ ask: z.literal('sample-connections'), ...connectionQuery.shape }),
   /** `NodeModules`. */

@@ -30,6 +30,7 @@ export const CAPABILITIES = {
   'connection-samples': 'finding the clients of services',
   'zone-nodes': 'waiting for the key-value data of offline nodes',
   'zone-modules': 'the DNS and Raft switches of zones',
+  'enrolled-members': 'enrolled_members in templates, and dropping revoked nodes',
 } as const;
 
 export type Capability = keyof typeof CAPABILITIES;
@@ -51,6 +52,8 @@ export const REQUEST_CAPABILITIES: Partial<Record<AgentRequest['ask'], Capabilit
   exec: 'exec',
   'patch-status': 'patching',
   'sync-generators': 'patching',
+  'sync-revocation': 'enrolled-members',
+  'leave-cluster': 'enrolled-members',
   modules: 'modules',
 };
 

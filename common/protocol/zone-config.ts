@@ -5,6 +5,7 @@ import { RAFT_VOTERS_MIN } from '@/common/fleet/raft-status';
 import { bytes } from './session';
 
 export const PEERS_MAX = 16;
+export const REVOKED_MAX = 512;
 export const ZONES_MAX = 1_024;
 const RINGS_MAX = 256;
 /** Per zone. */
@@ -41,6 +42,9 @@ export const zoneNodes = z
 
 export type ZoneNodes = z.infer<typeof zoneNodes>;
 
+/** The nodes that were revoked or removed lately. */
+export const revokedIds = z.array(memberId).max(REVOKED_MAX);
+
 /** A zone's switches. A host's own `dns.enabled` or `raft.enabled` takes precedence. */
 export const zoneModules = z.strictObject({
   dns: z.boolean(),
@@ -67,6 +71,8 @@ export const zoneConfig = z.strictObject({
   nodes: zoneNodes.exactOptional(),
   /** Only for agents with the capability `zone-modules`, and only if a switch is on. */
   modules: zoneModules.exactOptional(),
+  /** Only for agents with the capability `enrolled-members`. */
+  revoked: revokedIds.exactOptional(),
 });
 
 export type ZoneConfig = z.infer<typeof zoneConfig>;

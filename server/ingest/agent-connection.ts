@@ -3,6 +3,7 @@ import type { CoveredAlert } from '@/common/alerting/engine/alert-settings';
 import type { DesiredState } from '@/common/fleet/desired-state';
 import type { AgentResponse, RequestEnvelope } from '@/common/protocol/agent-request';
 import type { EnforcementConfig, SignedSwitch } from '@/common/protocol/enforcement-config';
+import type { EnrolledList } from '@/common/protocol/enrolled-members';
 import type { Enrolled, EnrolmentRequest } from '@/common/protocol/enrolment';
 import type { FallbackConfig } from '@/common/protocol/fallback-config';
 import type { AgentAlertRequest } from '@/common/protocol/node-alerts';
@@ -83,6 +84,9 @@ export interface AgentConnection {
    * @throws {AppError} INVALID for a malformed key entry
    */
   confirmZones(applied: ZonesApplied): Promise<void>;
+
+  /** Streams the enrolled members of a group until `signal` aborts. */
+  enrolledMembers(group: string, signal: AbortSignal): AsyncIterable<EnrolledList>;
 
   /** Streams new requests to the agent until `signal` aborts. */
   requests(signal: AbortSignal): AsyncIterable<RequestEnvelope>;

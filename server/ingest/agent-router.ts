@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { agentResponse } from '@/common/protocol/agent-request';
 import { signedSwitch } from '@/common/protocol/enforcement-config';
+import { followedGroup } from '@/common/protocol/enrolled-members';
 import { enrolmentRequest } from '@/common/protocol/enrolment';
 import { fallbackLog } from '@/common/protocol/fallback-config';
 import { agentAlertRequest } from '@/common/protocol/node-alerts';
@@ -111,6 +112,12 @@ export const agentRouter = agentRouterOf({
     ),
 
   ...legacySubscriptions,
+
+  enrolledMembers: agentProcedure
+    .input(z.strictObject({ group: followedGroup }))
+    .subscription(({ ctx, input, signal = NEVER }) =>
+      ctx.connection.enrolledMembers(input.group, signal),
+    ),
 
   confirmZones: agentProcedure
     .input(zonesApplied)

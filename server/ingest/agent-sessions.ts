@@ -209,6 +209,7 @@ function createIntake(
   | 'report'
   | 'zones'
   | 'confirmZones'
+  | 'enrolledMembers'
   | 'requests'
   | 'answer'
   | 'alerts'
@@ -236,6 +237,11 @@ function createIntake(
   return {
     zones: (self, signal) => deps.zones.follow(member(), self, signal),
     confirmZones: (taken) => deps.zones.confirm(member(), taken),
+    enrolledMembers(group, signal) {
+      // Throws without a session.
+      member();
+      return deps.zones.followMembers(group, signal);
+    },
     requests: (signal) => deps.requests.follow(member(), signal),
     answer: (answer) => deps.requests.answer(member(), answer),
     alerts: (signal) => deps.agentAlerts.follow(member(), signal),

@@ -1,5 +1,6 @@
 import { initTRPC, TRPCError } from '@trpc/server';
 import { AppError } from '@/common/base/errors';
+import { FOLLOWED_GROUPS_MAX } from '@/common/protocol/enrolled-members';
 import { REJECTION_CODES } from '@/common/protocol/rejection';
 import { asTrpcError } from '@/server/platform/trpc/error-codes';
 import type { AgentConnection } from './agent-connection';
@@ -7,11 +8,11 @@ import type { AgentConnection } from './agent-connection';
 /** The per-socket procedure context; see `createAgentContext`. */
 export interface AgentContext {
   readonly connection: AgentConnection;
-  readonly session: { opened: boolean; subscriptions: number };
+  readonly session: { opened: boolean; subscriptions: number; groups: number };
 }
 
 export function createAgentContext(connection: AgentConnection): AgentContext {
-  return { connection, session: { opened: false, subscriptions: 0 } };
+  return { connection, session: { opened: false, subscriptions: 0, groups: 0 } };
 }
 
 const MESSAGE_LENGTH_MAX = 500;
@@ -20,6 +21,8 @@ const MESSAGE_LENGTH_MAX = 500;
  * close them.
  */
 const SUBSCRIPTIONS_MAX = 12;
+/** Lists of members share one read. An agent follows its stored groups and those that it uses. */
+const GROUPS_MAX = 2 * FOLLOWED_GROUPS_MAX;
 const OPEN_FIRST = 'Open a session first: sign the challenge and call "open".';
 
 /**
@@ -55,12 +58,14 @@ export const agentProcedure = procedureFor(({ session }) => session.opened);
 
 /** Uses a single middleware, because each costs as much as processing a report's samples. */
 function procedureFor(isLetIn: (context: AgentContext) => boolean) {
-  return t.procedure.use(async ({ ctx, type, next }) => {
+  return t.procedure.use(async ({ ctx, type, path, next }) => {
     if (!isLetIn(ctx)) {
       throw new TRPCError({ code: 'FORBIDDEN', cause: new AppError('FORBIDDEN', OPEN_FIRST) });
     }
-    if (type === 'subscription' && ++ctx.session.subscriptions > SUBSCRIPTIONS_MAX) {
-      const message = `Limit of ${SUBSCRIPTIONS_MAX} subscriptions per connection reached; open another.`;
+    const isGroup = path === 'enrolledMembers';
+    const limit = isGroup ? GROUPS_MAX : SUBSCRIPTIONS_MAX;
+    if (type === 'subscription' && ++ctx.session[isGroup ? 'groups' : 'subscriptions'] > limit) {
+      const message = `Limit of ${limit} subscriptions per connection reached; open another.`;
       throw new TRPCError({ code: 'TOO_MANY_REQUESTS', cause: new AppError('BUSY', message) });
     }
     const result = await next();

@@ -52,6 +52,8 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
   'enforce-rules': 45_000,
   'fix-rule': 45_000,
   'sync-generators': 15_000,
+  'sync-revocation': 15_000,
+  'leave-cluster': 40_000,
 };
 const MESSAGE_LENGTH = 2_048;
 
@@ -72,6 +74,7 @@ const MUTATING_REQUESTS: readonly Ask[] = [
   'fix-rule',
   'kv-put',
   'kv-delete',
+  'leave-cluster',
 ];
 
 const onlyId = z.object({ id: requestEnvelope.shape.id });

@@ -59,6 +59,7 @@ interface LearnerParts {
 export class BroadcastMerger {
   readonly #deps: GossipDeps;
   readonly #parts: LearnerParts;
+  #revoked: ReadonlySet<string> = new Set();
 
   constructor(deps: GossipDeps, parts: LearnerParts) {
     this.#deps = deps;
@@ -90,6 +91,30 @@ export class BroadcastMerger {
     }
   }
 
+  /**
+   * Every agent gets this list from the server, so the departures are not broadcast.
+   * @returns the members that have left because of it
+   */
+  setRevoked(ids: ReadonlySet<string>): Member[] {
+    const { failureDetector, history, roster } = this.#parts;
+    this.#revoked = ids;
+    const members = [...ids]
+      .flatMap((id) => roster.get(id) ?? [])
+      .filter(({ state }) => state !== 'left');
+    for (const member of members) {
+      const { state } = member;
+      failureDetector.close(member);
+      member.isRemembered = false;
+      roster.change(member, { state: 'left', nowMs: this.#deps.clock.nowMs() });
+      history.add(member.broadcast.metadata, 'left', `${state} → left: revoked on the server`);
+    }
+    return members;
+  }
+
+  isRevoked(id: string): boolean {
+    return this.#revoked.has(id);
+  }
+
   /** The correction for a stale broadcast. */
   correctionFor(broadcast: Broadcast): Broadcast | undefined {
     const { own, roster } = this.#parts;
@@ -115,6 +140,7 @@ export class BroadcastMerger {
   #alive(broadcast: MetadataBroadcast, isSpread: boolean): MergeResult {
     const { mail, own, roster } = this.#parts;
     if (broadcast.metadata.id === own.metadata.id) return this.#ofSelf(broadcast);
+    if (this.isRevoked(broadcast.metadata.id)) return 'known';
     const known = roster.get(broadcast.metadata.id);
     const isOld = known === undefined ? null : this.#isOld(broadcast, known);
     if (isOld !== null) return isOld;
@@ -287,6 +313,7 @@ export class BroadcastMerger {
   #event(broadcast: EventBroadcast, isSpread: boolean): MergeResult {
     const { events, mail, own, roster } = this.#parts;
     const { from } = broadcast.event;
+    if (this.isRevoked(from)) return this.#drop('sender');
     if (events.recognise(broadcast)) return 'known';
     const sender = from === own.metadata.id ? own.broadcast : roster.get(from)?.broadcast;
     if (sender !== undefined && sender.metadata.zone !== own.metadata.zone)

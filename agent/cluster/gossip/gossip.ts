@@ -78,6 +78,11 @@ export class Gossip implements Membership {
     border.soon();
   }
 
+  /** These members count as having left, are not listed and cannot return. */
+  setRevoked(ids: ReadonlySet<string>): void {
+    for (const member of this.#parts.learner.setRevoked(ids)) this.#parts.prober.end(member);
+  }
+
   /** Sets the addresses contacted at startup, while isolated and periodically. */
   setSeeds(addresses: readonly string[]): void {
     this.#parts.rendezvous.setSeeds(addresses);
@@ -126,12 +131,16 @@ export class Gossip implements Membership {
 
   members(): readonly MemberView[] {
     const wallOf = (nowMs: number) => this.#anchor.wallOf(nowMs);
-    const others = [...this.#parts.roster.all()].map((member) => member.view(wallOf));
+    const { learner, roster } = this.#parts;
+    const others = [...roster.all()]
+      .filter(({ id }) => !learner.isRevoked(id))
+      .map((member) => member.view(wallOf));
     return [this.self, ...others].sort((a, b) => (a.metadata.id < b.metadata.id ? -1 : 1));
   }
 
   find(name: string): MemberView | undefined {
     if (name === this.self.metadata.id) return this.self;
+    if (this.#parts.learner.isRevoked(name)) return undefined;
     const byId = this.#parts.roster.get(name);
     if (byId !== undefined) return byId.view((nowMs) => this.#anchor.wallOf(nowMs));
     const named = this.members().filter(

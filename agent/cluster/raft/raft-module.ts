@@ -224,6 +224,7 @@ export class RaftModule implements AgentModule {
     this.#bootstrapError = isFounder
       ? await this.bootstrap(raftFounders).then(() => '', messageOf)
       : '';
+    if (this.isLeader) await this.#voters.removeRevoked(this.#describe());
     if (!this.#isManaged) return;
     if (this.isLeader) await this.#voters.reconcile(this.#describe());
     else if (isLeaderless) await this.#resumeBootstrap();

@@ -47,6 +47,16 @@ export class VoterManager {
     if (spare !== undefined) await this.#change('add', spare);
   }
 
+  /**
+   * Also for a zone whose voters are managed by hand, because a revoked voter cannot return.
+   * @throws {AppError} if a change fails
+   */
+  async removeRevoked({ voters }: RaftStatus): Promise<void> {
+    const { peers } = this.#deps;
+    for (const { id } of voters)
+      if (id !== peers.selfId && peers.isRevoked(id)) await this.#change('remove', id);
+  }
+
   /** A random member that runs Raft, does not vote and belongs to no other cluster. */
   async findSpare({ cluster, voters }: RaftStatus): Promise<string | undefined> {
     const { peers, random, client } = this.#deps;

@@ -31,6 +31,8 @@ export interface CompiledRules {
   readonly collectors: ReadonlySet<string>;
   /** Set for a generator whose result changes when a member drains. */
   readonly listsMembers?: boolean;
+  /** Set for a generator whose result may change when a node is revoked. */
+  readonly readsMembers?: boolean;
   /** For a generator: the services whose members its template has listed so far. */
   readonly services?: ReadonlySet<string>;
 }

@@ -1,7 +1,9 @@
+import { presenceOf } from '@/agent/cluster/dns/service-catalog';
 import { RoleHealthCache } from '@/agent/cluster/health/role-health-cache';
 import { originalNode } from '@/agent/cluster/original-node';
 import type { ZonePeers } from '@/agent/cluster/zone-peers';
 import { type KnownCluster, unknownMembers } from '@/agent/monitoring/expression/cluster-facts';
+import type { EnrolledMembers } from '@/agent/uplink/enrolled-members';
 import type { Clock } from '@/common/base/clock';
 import { defineFunction } from '@/common/expression/define-function';
 import { OperationError } from '@/common/expression/errors';
@@ -13,6 +15,7 @@ import type { Scope } from '@/common/expression/scope';
 import { Missing, Unknown, type Value } from '@/common/expression/values';
 import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 import { DRAINING_GROUP, withoutDraining } from '@/common/fleet/patch';
+import { enrolledMembersFunction } from './enrolled-members-function';
 import { serviceMembersFunction } from './service-members-function';
 
 /** The cluster as this agent knows it. */
@@ -26,6 +29,8 @@ export interface KnownNodes {
   readonly health?: Pick<RoleHealthCache, 'isPassing' | 'refresh'>;
   /** For older agents, which do not gossip it. Undefined until it has been fetched. */
   readonly fetchedHealth?: (member: MemberMetadata, role: string) => boolean | undefined;
+  /** The server's member lists. */
+  readonly enrolled?: Pick<EnrolledMembers, 'get'> | undefined;
 }
 
 /** For this long after a start, an empty member list counts as incomplete. */
@@ -35,6 +40,7 @@ export function knownNodes(
   cluster: Pick<KnownCluster, 'membership' | 'contact'>,
   peers: Pick<ZonePeers, 'selfId' | 'zone' | 'alive' | 'request'>,
   clock: Clock,
+  enrolled?: KnownNodes['enrolled'],
 ): KnownNodes {
   const startedMs = clock.nowMs();
   const request: ZonePeers['request'] = (...words) => peers.request(...words);
@@ -47,6 +53,7 @@ export function knownNodes(
   return {
     nodeId: peers.selfId,
     health,
+    enrolled,
     fetchedHealth(member, role) {
       wanted.add(member.id);
       const isKnown = member.zone !== peers.zone || health.hasResult(member);
@@ -58,9 +65,17 @@ export function knownNodes(
       const isEarly = members.length === 1 && clock.nowMs() - startedMs < ALONE_MS;
       return isEarly
         ? new Unknown('the agent has just started and has not discovered any peers yet')
-        : members;
+        : members.map((member) => throughRestart(member, clock.wallMs()));
     },
   };
+}
+
+/** A member whose agent restarts stays alive for templates, because its host is still up. */
+function throughRestart(member: MemberView, wallMs: number): MemberView {
+  const { state, metadata } = member;
+  const isRestarting =
+    state === 'suspect' ? metadata.isRestarting : presenceOf(member, wallMs) === 'restarting';
+  return isRestarting ? { ...member, state: 'alive' } : member;
 }
 
 /** Empty outside patch runs, so that generators send no requests then. */
@@ -98,6 +113,7 @@ export function generatorLanguage(
 ): Language {
   const { members, unknown, health } = nodes;
   const serviceMembers = serviceMembersFunction(nodes, listedServices);
+  const enrolledMembers = enrolledMembersFunction(nodes);
   const okNodes = defineFunction({
     name: 'ok_nodes',
     group: 'gossip',
@@ -140,8 +156,9 @@ export function generatorLanguage(
   const templates = templateLanguage();
   const functions = new Map([
     ...templates.functions,
-    // A pack's own function of this name takes precedence.
+    // A pack's own function of one of these names takes precedence.
     [serviceMembers.name, serviceMembers],
+    [enrolledMembers.name, enrolledMembers],
     ...expressions.functions,
     ...names.map((name) => [name, okNodes] as const),
   ]);

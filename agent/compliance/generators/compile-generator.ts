@@ -65,6 +65,7 @@ export function compileGenerator(
     listsMembers: /\b(?:ok_nodes|gossip_get_alive_nodes|service_members)\b|opsbro::draining/.test(
       text,
     ),
+    readsMembers: /\b(?:nodes|ok_nodes|gossip_\w+_nodes|(?:service|enrolled)_members)\b/.test(text),
     services,
     rules: [
       {

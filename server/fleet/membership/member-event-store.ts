@@ -6,6 +6,7 @@ import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { Database, Sql } from '@/server/db/database';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { CLUSTER_SUBJECT, type TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { REVOKED_NODES } from '../nodes/revoked-node-store';
 import { memberEntry } from './member-entry';
 
 interface Wanted {
@@ -169,8 +170,8 @@ async function namesOf(sql: Sql, rows: readonly Recorded[]) {
 const WITNESSES_MAX = 16;
 
 /**
- * Skips joins and returns of known members, which every starting agent reports. Merges the distinct
- * suspicions of a change.
+ * Skips joins and returns of known members, which every starting agent reports, and failures of
+ * revoked nodes, which older agents report. Merges the distinct suspicions of a change.
  */
 const RECORD = `
   INSERT INTO "MemberEvent" AS event ("subjectId", name, zone, change, incarnation, at, detail,
@@ -180,6 +181,8 @@ const RECORD = `
     SELECT DISTINCT ON ("subjectId", incarnation, change) *
     FROM jsonb_to_recordset($2::jsonb) AS reported(place int4, "subjectId" text, name text, zone text,
       change text, incarnation int8, at timestamptz, detail text, accusations jsonb)
+    WHERE change NOT IN ('suspected', 'died') OR NOT EXISTS (
+      SELECT FROM ${REVOKED_NODES} revoked WHERE revoked.id = "subjectId")
     ORDER BY "subjectId", incarnation, change, place
   ) reported
   WHERE change NOT IN ('joined', 'returned') OR coalesce((

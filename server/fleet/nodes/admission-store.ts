@@ -1,5 +1,6 @@
 import { deleteSecretsOfScope } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
+import { saveRemovedNode } from './revoked-node-store';
 
 export async function findInactiveNodes(sql: Sql, ids: readonly string[]) {
   const { rows } = await sql.query<{ id: string }>(
@@ -62,7 +63,8 @@ export async function requestKeyRotation(sql: Sql, nodeId: string): Promise<void
   await sql.query(`UPDATE "Node" SET "rotateKeyAsked" = true WHERE id = $1`, [nodeId]);
 }
 
-export async function deleteNode(sql: Sql, nodeId: string): Promise<void> {
+export async function deleteNode(sql: Sql, nodeId: string, nowMs: number): Promise<void> {
+  await saveRemovedNode(sql, nodeId, nowMs);
   await deleteSecretsOfScope(sql, `node:${nodeId}`);
   await sql.query(`DELETE FROM "Node" WHERE id = $1`, [nodeId]);
 }

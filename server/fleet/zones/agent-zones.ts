@@ -4,6 +4,7 @@ import type { Log } from '@/common/base/log';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import { ZoneTree } from '@/common/fleet/zone-tree';
 import type { Capability } from '@/common/protocol/capabilities';
+import type { EnrolledList } from '@/common/protocol/enrolled-members';
 import type {
   GossipSelf,
   ZoneConfig,
@@ -12,6 +13,7 @@ import type {
 } from '@/common/protocol/zone-config';
 import type { Database } from '@/server/db/database';
 import type { Bus } from '@/server/platform/live/bus';
+import { EnrolledMemberFeed } from '../groups/enrolled-member-feed';
 import { issuedKey, recordIssued } from './issued-key-store';
 import { PeerRegistry } from './peer-registry';
 import { saveApplied, saveSelf } from './peer-store';
@@ -32,6 +34,8 @@ export interface AgentZonesDeps {
 export interface AgentZones {
   /** Streams a node's zone configuration until `signal` aborts. */
   follow(nodeId: string, self: GossipSelf, signal: AbortSignal): AsyncIterable<ZoneConfig>;
+  /** Streams the enrolled members of a group until `signal` aborts. */
+  followMembers(group: string, signal: AbortSignal): AsyncIterable<EnrolledList>;
   /** Records the configuration that the node has applied. */
   confirm(nodeId: string, applied: ZonesApplied): Promise<void>;
 }
@@ -43,6 +47,7 @@ const RINGS_MAX = 256;
 export function createAgentZones(deps: AgentZonesDeps): AgentZones {
   const { database, bus, clock, log, progress } = deps;
   const registry = new PeerRegistry(deps);
+  const members = new EnrolledMemberFeed(deps);
 
   /**
    * Returns nothing for a revoked or removed node, whose session may briefly persist, or if this
@@ -79,6 +84,8 @@ export function createAgentZones(deps: AgentZonesDeps): AgentZones {
         if (next !== undefined) yield next;
       }
     },
+
+    followMembers: (group, signal) => members.follow(group, signal),
 
     async confirm(nodeId, reported) {
       const { held } = reported;
@@ -128,6 +135,7 @@ async function compose(
     zones.find(({ name }) => name === zone),
     asker.nodeId,
   );
+  const revoked = accepts('enrolled-members') ? await registry.revokedIds() : [];
   const config = {
     zone,
     zones: placesOf(tree, zones, zone),
@@ -135,6 +143,7 @@ async function compose(
     peers,
     ...(accepts('zone-nodes') && nodes.length > 0 && { nodes }),
     ...(accepts('zone-modules') && modules && { modules }),
+    ...(revoked.length > 0 && { revoked }),
   };
   return { config, keys: allKeys.filter((key) => visible.includes(key.zone)).map(issuedKey) };
 }

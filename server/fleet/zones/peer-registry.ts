@@ -2,6 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import { PEERS_MAX, type ZoneConfig } from '@/common/protocol/zone-config';
 import type { Sql } from '@/server/db/database';
 import { SharedRead } from '@/server/db/shared-read';
+import { listRevokedIds } from '../nodes/revoked-node-store';
 import { type Gossiper, listGossipers } from './peer-store';
 
 /** Maximum peers from the parent zone; enough to reach its relays. */
@@ -26,10 +27,11 @@ interface Rings {
   readonly oldest: Gossiper[];
 }
 
-/** Provides gossip seed peers. */
+/** Provides gossip seed peers, and the nodes that are no longer peers. */
 export class PeerRegistry {
   readonly #clock: Clock;
   readonly #list: SharedRead<{ readonly count: number; readonly zones: Map<string, Rings> }>;
+  readonly #revoked: SharedRead<string[]>;
 
   constructor({ database, clock }: { readonly database: Sql; readonly clock: Clock }) {
     this.#clock = clock;
@@ -41,6 +43,15 @@ export class PeerRegistry {
       },
       restMsAfter: ({ count }) => Math.floor(count / 100) * REST_MS_PER_HUNDRED_NODES,
     });
+    this.#revoked = new SharedRead({
+      clock,
+      read: () => listRevokedIds(database, clock.wallMs()),
+      restMsAfter: () => 0,
+    });
+  }
+
+  revokedIds(): Promise<string[]> {
+    return this.#revoked.since(this.#clock.nowMs());
   }
 
   /**

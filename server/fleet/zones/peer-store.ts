@@ -55,10 +55,14 @@ export async function saveApplied(
   applied: ZonesApplied & { readonly nodeId: string; readonly nowMs: number },
 ): Promise<boolean> {
   const { nodeId, held, self, modules, nowMs } = applied;
+  // An agent that has just started reports no address until its gossip runs.
+  const isFinal =
+    self.addresses.length > 0 || self.isLone === true || modules?.gossip.state === 'off';
   const { rows } = await sql.query<{ isSame: boolean; zone: string }>(
     `WITH before AS (SELECT "gossipAddresses" = $5 AS same FROM "Node" WHERE id = $1)
      UPDATE "Node" SET "zoneKeys" = $2, "zoneKeysAt" = $3, "mayRelay" = $4, "gossipAddresses" = $5,
-       "zoneModules" = $6::text::jsonb
+       "zoneModules" = $6::text::jsonb,
+       "lastGossipAddresses" = CASE WHEN $7 THEN $5 ELSE "lastGossipAddresses" END
      WHERE id = $1
      RETURNING (SELECT same FROM before) AS "isSame", ${ZONE_OF_NODE} AS zone`,
     [
@@ -68,6 +72,7 @@ export async function saveApplied(
       self.mayRelay,
       self.addresses,
       modules ? JSON.stringify(modules) : null,
+      isFinal,
     ],
   );
   const [row] = rows;

@@ -159,7 +159,7 @@ function identityOf(deps: NodeAdmissionDeps) {
         reason: 'the node was removed',
         async apply(sql, node) {
           await changeKeys(sql, deps, node, by);
-          await deleteNode(sql, nodeId);
+          await deleteNode(sql, nodeId, deps.clock.wallMs());
         },
       });
       samples.forget(nodeId);

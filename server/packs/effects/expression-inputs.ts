@@ -82,7 +82,9 @@ export function templateInputs(source: string, pack: string): Input[] {
   return unlessInvalid(() => {
     const trees = parseTemplate(source, TEMPLATES).flatMap(treesOf);
     const inputs = trees.flatMap((tree) => treeInputs(tree, pack));
-    const listsServices = inputs.some((input) => input.kind === 'service' && input.ofMembers);
+    const listsServices =
+      inputs.some((input) => input.kind === 'service' && input.ofMembers) ||
+      /\benrolled_members\b/.test(source);
     const fields = trees.flatMap((tree) => fieldInputs(tree, listsServices));
     if (inputs.some(({ kind }) => kind === 'members')) return [...inputs, ...ofMembers(fields)];
     return trees.some(readsOwnNode) ? [...inputs, ...fields] : inputs;
@@ -199,6 +201,7 @@ function callInputs({ function: { name }, positional, named }: CallNode): Input[
     case 'gossip_get_alive_nodes':
       return ofMembers([...listed, ...DRAINING]);
     case 'gossip_count_nodes':
+    case 'enrolled_members':
       return ofMembers(listed);
     case 'service_members':
       return ofMembers([{ kind: 'service', name: argument(0, 'service') }, ...DRAINING]);
@@ -234,7 +237,7 @@ function fieldInputs(node: Node, listsServices: boolean): Input[] {
   if (node.kind === 'call' && node.function.name.endsWith('json') && node.function.needs !== 'host')
     return [...NODE_SETTINGS, ...inner];
   const own = fieldsOf(node).flatMap((field): Input[] => {
-    // A service's member has the display name in `name`; a node has its host name there.
+    // A service's or an enrolled member has the display name in `name`; a node has its host name there.
     if (field === 'display_name' || (field === 'name' && listsServices)) return [any('name')];
     if (field === 'services') return [any('service')];
     return field === 'groups' || field === 'zone' ? settingInputs(field, ANY) : [];

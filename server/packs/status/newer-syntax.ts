@@ -37,7 +37,7 @@ export function newerSyntax({ path, text }: PackFileText, secrets: readonly stri
       .map((name) => `the secret ${name}`);
   if (role.is === 'template' && !path.includes('/generators/')) return [];
   if (role.is === 'template')
-    return [...secretsIn(text), ...(text.match(/\bservice_members(?=\s*\()/) ?? [])];
+    return [...secretsIn(text), ...new Set(text.match(/\b(?:service|enrolled)_members(?=\s*\()/g))];
   const kind = role.is === 'definition' ? role.kind : role.is;
   const added = ADDED_KEYS[path.endsWith('/pack.yaml') ? 'manifest' : kind];
   if (added === undefined && !['parameters', 'generators', 'compliance'].includes(kind)) return [];

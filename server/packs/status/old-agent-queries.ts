@@ -37,6 +37,11 @@ const GENERATIONS: readonly Generation[] = [
     lacks: 'declared-rules',
     isUnknown: (syntax) => syntax === COMMAND_REFERENCES,
   },
+  {
+    has: ['ordered-rules'],
+    lacks: 'enrolled-members',
+    isUnknown: (syntax) => syntax === 'enrolled_members',
+  },
 ];
 
 /** Warnings for each file of a changed pack that is too new for an agent of the scope. */

@@ -45,7 +45,7 @@ test('a monitor whose only node is removed notifies once, without a route', asyn
   }
 
   await pass(1);
-  await deleteNode(rig.database, 'web-1');
+  await deleteNode(rig.database, 'web-1', 0);
   await pass(20);
   await job.stop();
   expect(rig.receiver.titles).toEqual([

@@ -94,7 +94,7 @@ describe('a stored secret', () => {
     ]);
     expect(JSON.stringify(rows) + (await storedText())).not.toContain('hunter2');
     await api().removeSecret({ ...key, scope: 'group:cache' });
-    await deleteNode(server.database, NODE);
+    await deleteNode(server.database, NODE, 0);
     await server.as(admin).zones.remove({ name: 'lyon' });
     await server.as(admin).zones.create({ name: 'lyon', note: '', parent: null });
     expect(await api().secrets({})).toMatchObject([{ scope: 'global' }]);

@@ -20,6 +20,7 @@ const GENERATOR_NAMES = [
   { label: 'node', detail: 'This node, with name, addr, groups and zone.' },
   { label: 'nodes', detail: 'All members by ID.' },
   { label: 'service_members(', detail: 'The members that serve a service, with address and port.' },
+  { label: 'enrolled_members(', detail: 'The nodes of a group, up or down, for access lists.' },
   { label: 'ok_nodes(', detail: 'The live members of a group, whatever their checks report.' },
   { label: 'kv_get(', detail: 'A value from the key-value store.' },
   { label: 'kv_list(', detail: 'All keys with a prefix.' },
