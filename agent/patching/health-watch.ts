@@ -21,6 +21,19 @@ export function healthNow({ checks, roles }: HealthWatchDeps['monitoring']): Hea
   return { checks: checks.reports(), roles: roles.descriptors() };
 }
 
+/** Runs these checks on fresh data, then evaluates the roles. */
+export async function runChecksNow(
+  ids: ReadonlySet<string>,
+  { runner, monitoring }: Pick<HealthWatchDeps, 'runner' | 'monitoring'>,
+): Promise<void> {
+  const checks = monitoring.checks.definitions().filter(({ id }) => ids.has(id));
+  const collectors = new Set(checks.flatMap((check) => [...check.collectors]));
+  for (const name of collectors) if (runner.has(name)) await runner.runNow(name);
+  await monitoring.detection.run();
+  for (const { id } of checks) await monitoring.checks.run(id);
+  await monitoring.roles.evaluate();
+}
+
 /** Verifies the host after an update, by running its collectors and checks ahead of schedule. */
 export class HealthWatch {
   readonly #deps: HealthWatchDeps;
@@ -57,7 +70,7 @@ export class HealthWatch {
   }
 
   async #pass(ignore: readonly string[]): Promise<string[]> {
-    const { runner, monitoring } = this.#deps;
+    const { monitoring } = this.#deps;
     const due = new Set(
       monitoring.checks
         .reports()
@@ -75,12 +88,7 @@ export class HealthWatch {
         )
         .map(({ id }) => id),
     );
-    const checks = monitoring.checks.definitions().filter(({ id }) => due.has(id));
-    const collectors = new Set(checks.flatMap((check) => [...check.collectors]));
-    for (const name of collectors) if (runner.has(name)) await runner.runNow(name);
-    await monitoring.detection.run();
-    for (const { id } of checks) await monitoring.checks.run(id);
-    await monitoring.roles.evaluate();
+    await runChecksNow(due, this.#deps);
     return regressions(this.#baseline, healthNow(monitoring), { ignore, freshMs: this.#freshMs });
   }
 }
