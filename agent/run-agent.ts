@@ -165,8 +165,10 @@ async function live(
     log: log.part('packs'),
     ...places,
     pins: () => readServerFile(dataDirectory)?.keys ?? [],
+    prepareUndo: (undone) => agent.monitoring.prepareUndo(undone),
     undo: (undone) => agent.monitoring.undoRevision(undone),
   });
+  agent.monitoring.enforcement.turn.followWaves(() => pushed.isInWave());
   uplink.follow({ packs: pushed });
   const peers = new PackPeers({
     clock: systemClock,

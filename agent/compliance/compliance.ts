@@ -27,7 +27,7 @@ import { enforcedRules, hasConverged, isEnforcing, type PassFile } from './plann
 import { outcome, type RuleOutcome } from './planning/rule-outcome';
 import { definitionMark, type Step } from './planning/step';
 import type { RuleStateStore } from './rule-state-store';
-import { isCorrection, staggerLeftMs } from './safeguards/safeguards';
+import { isCorrection, slotWaitMs } from './safeguards/safeguards';
 
 export interface ComplianceDeps {
   readonly clock: Clock;
@@ -78,6 +78,9 @@ const DEPLOYED_MS = 100;
 const RETRY_MS = 5_000;
 /** A blocked generator runs with the rule that blocks it, and otherwise only this often. */
 const BLOCKED_MS = 30_000;
+
+/** A request from the server times out after 45 seconds. */
+const LAUNCH_DRAIN_MS = 35_000;
 
 /** Rules that wait for collector data keep their previous state for this long. */
 const WARM_UP_MS = 60_000;
@@ -230,7 +233,7 @@ export class Compliance {
     this.#deps.turn.take();
     this.#deps.dormant?.activate(entry.compiled.id);
     entry.isLaunched = entry.compiled.file.root !== undefined && this.#deps.auditOnly !== true;
-    await this.#deps.passes.launch(entry);
+    await this.#launch(entry);
     return (this.#entries.get(entry.compiled.id) ?? entry).report;
   }
 
@@ -245,6 +248,12 @@ export class Compliance {
     }
     this.#deps.turn.take();
     this.#deps.dormant?.activate(id);
+    await this.#launch(this.#find(id));
+    return this.#find(id).report;
+  }
+
+  /** Runs a file for another member. Unlike an operator's request, this grants no slot. */
+  async refresh(id: string): Promise<ComplianceReport> {
     await this.#deps.passes.launch(this.#find(id));
     return this.#find(id).report;
   }
@@ -270,7 +279,7 @@ export class Compliance {
       );
     }
     this.#deps.turn.take();
-    await this.#deps.passes.launch(this.#find(id), rule);
+    await this.#launch(this.#find(id), rule);
     this.#schedule.runWithin(id, RECHECK_MS);
     return { rules: this.#find(id).report.rules.filter((each) => each.name === rule) };
   }
@@ -286,6 +295,16 @@ export class Compliance {
     const ids = new Map(entries.map(({ key, compiled }) => [key, compiled.id]));
     const plan = await passes.plan(entries);
     return plan.map((rule) => ({ ...rule, rules: ids.get(rule.rules) ?? rule.rules }));
+  }
+
+  /** An operator gets the result of the change, unless its drain takes too long. */
+  async #launch(entry: Entry, rule?: string): Promise<void> {
+    const { passes } = this.#deps;
+    await passes.launch(entry, rule);
+    const isQueued = entry.report.rules.some(({ hold }) => hold === 'slot');
+    if (!isQueued || !passes.deps.drain?.isActive) return;
+    await passes.deps.drain.ready(LAUNCH_DRAIN_MS);
+    await passes.launch(entry, rule);
   }
 
   #find(name: string): Entry {
@@ -401,9 +420,9 @@ export class Compliance {
 
   /** When a held rule may be able to continue. */
   #retryMs({ loadedMs }: Entry, step: Step): number {
-    const { clock, turn, passes } = this.#deps;
+    const { clock, passes } = this.#deps;
     const { hold } = step.result;
-    if (hold === 'slot') return staggerLeftMs(step.cause ?? step, passes.deps) ?? turn.waitMs();
+    if (hold === 'slot') return slotWaitMs(step.cause ?? step, passes.deps);
     if (hold === 'interruption') return BLOCKED_MS;
     if (hold === 'failed' && step.failure !== undefined && step.cause === undefined)
       return Math.max(RETRY_MS, backoffMs(step, clock.wallMs()));

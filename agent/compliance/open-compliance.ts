@@ -24,7 +24,7 @@ import type { KnownNodes } from './generators/cluster-values';
 import { compileGenerator } from './generators/compile-generator';
 import { createMachineView, type MachineView } from './inspection/machine-view';
 import { type RuleKind, reportedId } from './planning/file-order';
-import type { KindState } from './planning/pass-deps';
+import type { KindState, PassDeps } from './planning/pass-deps';
 import { RuleStateStore } from './rule-state-store';
 import { OWNER_DIRECTORY, readAllowlist } from './safeguards/allowlist';
 import { type BudgetLimits, ChangeBudget } from './safeguards/change-budget';
@@ -39,6 +39,7 @@ export interface ComplianceOptions
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
   /** The nodes available to generators. Default: none. */
   readonly nodes?: KnownNodes;
+  readonly drain?: PassDeps['drain'];
   /** The server's restrictions on changes. Default: none. */
   readonly fleet?: Pick<FleetRestrictions, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
   /** Receives the events that belong to no run of a rule file. */

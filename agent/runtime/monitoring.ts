@@ -1,11 +1,13 @@
 import { join } from 'node:path';
 import type { Host } from '@/agent/collectors/host';
 import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
+import { drainForUndo } from '@/agent/compliance/applying/restore/drain-for-undo';
 import { undoRevision } from '@/agent/compliance/applying/restore/undo-revision';
 import type { Compliance } from '@/agent/compliance/compliance';
 import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { type OpenCompliance, openCompliance } from '@/agent/compliance/open-compliance';
 import type { FleetRestrictions } from '@/agent/compliance/safeguards/fleet/fleet-restrictions';
+import type { InterruptionGuard } from '@/agent/compliance/safeguards/interruption';
 import { BaselineStore } from '@/agent/monitoring/checks/baseline-store';
 import { CheckRunner } from '@/agent/monitoring/checks/check-runner';
 import { CheckStore } from '@/agent/monitoring/checks/check-store';
@@ -47,6 +49,7 @@ export interface MonitoringDeps {
   readonly fleet: FleetRestrictions;
   /** The nodes available to generators. */
   readonly nodes: KnownNodes;
+  readonly drain?: InterruptionGuard;
   readonly bus: AgentEvents;
   readonly nodeId?: string;
   readonly nodeName?: () => string;
@@ -156,6 +159,7 @@ export class Monitoring {
       dataDirectory: deps.dataDirectory,
       ownerDirectory: deps.ownerDirectory,
       nodes: deps.nodes,
+      drain: deps.drain,
       onEvents,
       onRun: (report, events, before) => {
         onEvents(events);
@@ -210,6 +214,12 @@ export class Monitoring {
         ({ name, state }) => state !== 'ok' && this.#rulesFailureOf(name.split(': ', 1).join()),
       )
       .map(({ name }) => name);
+  }
+
+  /** Drains the host if reverting a revision would interrupt a service. */
+  prepareUndo(undone: RolledBackRevision): Promise<void> {
+    const { enforcer, passes } = this.enforcement;
+    return drainForUndo(undone, { ...passes.deps, enforcer });
   }
 
   /** Reverts the changes of a rolled-back revision and reports them as rule events. */

@@ -26,6 +26,10 @@ export type ComplianceState = (typeof COMPLIANCE_STATES)[number];
 export const WAITS_FOR_TURN =
   'remediation is queued: at most 10 % of the cluster starts changing at once';
 
+/** The reason while a rule waits until its service can be interrupted. */
+export const WAITS_FOR_DRAIN =
+  'remediation is queued: the host is drained first, once the other members of its service can take over';
+
 /** The reason prefix of a rule blocked by the kill switch. */
 export const FLEET_IS_PAUSED = 'the fleet is paused';
 

@@ -120,9 +120,11 @@ export class SmallFleet implements AsyncDisposable {
     const pins = () => [this.#server.fingerprint];
     const pushed = {
       ...{ clock, log, pins, ...drafts },
+      prepareUndo: (undone: RolledBackRevision) => agent.monitoring.prepareUndo(undone),
       undo: (undone: RolledBackRevision) => agent.monitoring.undoRevision(undone),
     };
     const packs = new PushedPacks(pushed);
+    agent.monitoring.enforcement.turn.followWaves(() => packs.isInWave());
     uplink.follow({ packs });
     store.watch((present) => agent.usePacks(present));
     const { cluster } = agent;

@@ -80,6 +80,8 @@ export class Pass {
     applyDependencies(step, this.#plan);
     const overBudget = step.isDue ? this.#safeguards.overBudget(step, true) : undefined;
     if (overBudget !== undefined) step.hold(overBudget);
+    const draining = step.isDue ? await this.#safeguards.awaitingDrain(step) : undefined;
+    if (draining !== undefined) step.hold(draining);
     if (step.isDue) await this.#apply(step);
     else if (this.#isAbandoned(step)) await this.#activation.abandon(step);
   }
@@ -179,11 +181,14 @@ export class Pass {
   }
 
   #settle(step: Step): void {
-    const { enforcer, states } = this.#plan.deps;
+    const { enforcer, states, clock } = this.#plan.deps;
     if (!step.isCompliant || step.owed.length > 0) return;
     enforcer.ran(step.author, step.applied);
     const settled = definitionMark(step.file, step.rule);
-    states.update(step.key, { settled, failure: undefined, unrestored: undefined });
+    if (step.hasSameDesiredState && step.applied.length > 0)
+      states.update(step.key, { repairedMs: clock.wallMs() });
+    const compliedWith = step.author.version;
+    states.update(step.key, { settled, compliedWith, failure: undefined, unrestored: undefined });
   }
 }
 

@@ -33,6 +33,10 @@ export type WatchedService = z.output<typeof watchedService>;
 const storedStep = z.object({
   /** The definition with which it was last compliant, unless another was loaded since. */
   settled: z.string().optional(),
+  /** The desired state with which it was last compliant. */
+  compliedWith: z.string().optional(),
+  /** When drift from an unchanged desired state was last remediated. */
+  repairedMs: z.number().optional(),
   failure: failure.optional(),
   /** The IDs of its file changes, from the start of a shared change until its commands succeed. */
   open: z.array(z.string()).optional(),

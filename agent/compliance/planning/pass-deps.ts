@@ -8,6 +8,7 @@ import type { StoredSteps } from '../applying/stored-steps';
 import type { WaiverOf } from '../definitions/loaded-rules';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeBudget } from '../safeguards/change-budget';
+import type { InterruptionGuard } from '../safeguards/interruption';
 import type { PauseSwitch } from '../safeguards/pause-switch';
 import type { RemediationSlot } from '../safeguards/remediation-slot';
 import type { RuleKind } from './file-order';
@@ -32,7 +33,9 @@ export interface PassDeps {
   >;
   readonly budget: ChangeBudget;
   readonly pause: Pick<PauseSwitch, 'reason' | 'isExempt'>;
-  readonly turn: Pick<RemediationSlot, 'waitMs' | 'staggerMs' | 'take'>;
+  readonly turn: Pick<RemediationSlot, 'waitMs' | 'staggerMs' | 'take' | 'isInWave'>;
+  /** Without it, no host is drained and no service counts as failing. */
+  readonly drain?: InterruptionGuard | undefined;
   readonly states: StoredSteps;
   readonly kinds: Readonly<Record<RuleKind, KindState>>;
   /** Whether the agent is stopping. */

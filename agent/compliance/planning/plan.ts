@@ -10,6 +10,7 @@ import {
 import { secretValues, withoutSecrets } from '../definitions/rule-secrets';
 import type { MachineView } from '../inspection/machine-view';
 import { RunView } from '../inspection/run-view';
+import { interruptionsOf } from '../safeguards/interruption';
 import { Declarations } from './declarations';
 import type { FilePlace } from './file-order';
 import type { PassDeps } from './pass-deps';
@@ -45,6 +46,8 @@ export class Plan implements AsyncDisposable {
   readonly #reached = new Set<Step>();
   /** The steps that were inspected since the host last changed. */
   readonly #current = new Set<Step>();
+  /** The due steps that interrupt only services which are already failing. */
+  readonly #harmless = new Set<Step>();
   readonly #conditions = new Map<LoadedRules, Promise<Unresolved | undefined>>();
 
   constructor(
@@ -112,6 +115,10 @@ export class Plan implements AsyncDisposable {
     return this.#reached.has(step);
   }
 
+  interruptsOnlyFailing(step: Step): boolean {
+    return this.#harmless.has(step);
+  }
+
   /** Whether the host has changed since the step's inspection. */
   isStale(step: Step): boolean {
     return !this.#current.has(step);
@@ -168,6 +175,14 @@ export class Plan implements AsyncDisposable {
       step.setConflicts(await this.#declarations.conflictsOf(step, machine))
     )
       await step.inspect(machine);
+    await this.#inspectInterrupted(step);
+  }
+
+  async #inspectInterrupted(step: Step): Promise<void> {
+    const interruptions = step.isDue ? interruptionsOf(step) : [];
+    const failing = await Promise.all(interruptions.map((one) => this.deps.drain?.isFailing(one)));
+    if (failing.length > 0 && failing.every(Boolean)) this.#harmless.add(step);
+    else this.#harmless.delete(step);
   }
 
   /** The enforced steps of the host that are not in this plan. */

@@ -174,6 +174,11 @@ export class Step {
     return failure !== undefined && failure.version === this.author.version ? failure : undefined;
   }
 
+  /** Its desired state is the one that the host last complied with, so any difference is drift. */
+  get hasSameDesiredState(): boolean {
+    return this.isEnforced && this.#deps.states.of(this.key).compliedWith === this.author.version;
+  }
+
   /** It is part of a change whose commands have not succeeded yet. */
   get isOpen(): boolean {
     return this.isEnforced && this.#deps.states.of(this.key).open !== undefined;

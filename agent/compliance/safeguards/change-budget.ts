@@ -69,6 +69,11 @@ export class ChangeBudget {
     return `${again} was interrupted recently; the minimum interval is ${interruptionMs / MINUTE_MS} minutes`;
   }
 
+  /** Whether something happened within the minimum time between interruptions. */
+  isRecent(atMs: number | undefined, wallMs: number): boolean {
+    return atMs !== undefined && atMs <= wallMs && wallMs - atMs < this.#limits.interruptionMs;
+  }
+
   record(change: Change, wallMs: number): void {
     const retentionMs = Math.max(this.#limits.interruptionMs, MINUTE_MS);
     const made = { interrupted: interruptedBy(change), atMs: wallMs };

@@ -23,6 +23,7 @@ export class RemediationSlot {
   readonly #deps: RemediationSlotDeps;
   readonly #wholeMs: number;
   #heldUntilMs = Number.NEGATIVE_INFINITY;
+  #isInWave = (): boolean => false;
 
   constructor(deps: RemediationSlotDeps) {
     this.#deps = deps;
@@ -59,6 +60,15 @@ export class RemediationSlot {
       ({ state, metadata }) => state !== 'left' && metadata.id < nodes.nodeId,
     );
     return (ahead.length % TURNS) * STAGGER_MS;
+  }
+
+  /** Whether this node has its revision from a wave of an open rollout, which is its slot. */
+  isInWave(): boolean {
+    return this.#isInWave();
+  }
+
+  followWaves(isInWave: () => boolean): void {
+    this.#isInWave = isInWave;
   }
 
   /** Grants this node a slot now, at an operator's request. */

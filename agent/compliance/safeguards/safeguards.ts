@@ -1,15 +1,18 @@
 import { MINUTE_MS } from '@/common/base/duration';
-import { WAITS_FOR_TURN } from '@/common/compliance/compliance';
+import { WAITS_FOR_DRAIN, WAITS_FOR_TURN } from '@/common/compliance/compliance';
 import { backoffMs } from '../applying/failures';
-import { type Change, interruptedBy } from '../planning/change';
+import { partnersOf } from '../planning/dependencies';
 import type { PassDeps } from '../planning/pass-deps';
 import type { Plan } from '../planning/plan';
 import { postCommand } from '../planning/post-command';
 import type { Hold } from '../planning/rule-outcome';
 import type { Step } from '../planning/step';
+import { interruptingChanges, interruptionsOf } from './interruption';
 
 /** A further change of a pack within this time corrects or completes the previous one. */
 const CORRECTION_MS = 10 * MINUTE_MS;
+/** How often a step asks whether the host has been drained. */
+const DRAIN_POLL_MS = 1_000;
 
 /** Decides which steps of a freshly inspected plan may change the host now. */
 export class Safeguards {
@@ -26,7 +29,9 @@ export class Safeguards {
     const failed = plan.steps.filter((step) => step.isEnforced && step.failure !== undefined);
     this.#woken = new Set(failed.filter((step) => this.#isWoken(step)));
     this.#backingOff = new Set(failed.filter((step) => !this.#mayRetry(step)));
-    this.#hasSlot = !plan.steps.some((step) => step.isDue) || plan.deps.turn.waitMs() === 0;
+    const { turn, drain } = plan.deps;
+    this.#hasSlot =
+      !plan.steps.some((step) => step.isDue) || drain?.isActive === true || turn.waitMs() === 0;
     this.#prompt = new Set(this.#hasSlot ? [] : plan.steps.filter((step) => this.#isPrompt(step)));
     for (const step of plan.steps) this.apply(step);
   }
@@ -66,6 +71,22 @@ export class Safeguards {
     return reason === undefined ? undefined : { code: 'budget', reason };
   }
 
+  /**
+   * Drains the host before the first step of a change that interrupts a service, so that no file
+   * of that change waits for its command meanwhile.
+   */
+  async awaitingDrain(step: Step): Promise<Hold | undefined> {
+    const { steps, deps } = this.#plan;
+    if (deps.drain === undefined || step.isOpen) return undefined;
+    const isSameDeployment = (other: Step): boolean =>
+      step.commands.length > 0 && step.isChanged && other.isChanged && other.pack === step.pack;
+    const later = steps.filter((other) => other.isDue && isSameDeployment(other));
+    const change = new Set([step, ...partnersOf(step, this.#plan), ...later]);
+    const interruptions = [...change].flatMap(interruptionsOf);
+    if (interruptions.length === 0 || (await deps.drain.request(interruptions))) return undefined;
+    return { code: 'slot', reason: WAITS_FOR_DRAIN };
+  }
+
   #isExempt(step: Step): boolean {
     const isShared = (other: Step): boolean =>
       other.isRequested && (other.isDue || other.isOpen) && step.sharesCommand(other);
@@ -78,19 +99,41 @@ export class Safeguards {
   }
 
   #limited(step: Step): Hold | undefined {
-    const { budget, clock } = this.#plan.deps;
-    const reason = interruptionsOf(step)
+    const { budget, clock, drain } = this.#plan.deps;
+    // Neither limit protects a service that is already failing.
+    if (this.#plan.interruptsOnlyFailing(step)) return undefined;
+    const reason = interruptingChanges(step)
       .map((change) => budget.interruption(change, clock.wallMs()))
       .find(Boolean);
-    if (reason !== undefined && !this.#isExempt(step))
+    if (reason !== undefined && !this.#isExempt(step) && !this.#joinsFirstRepair(step))
       return {
         code: 'interruption',
         reason: `${reason}; to continue now, run "opsbro compliance launch ${step.file.key}"`,
       };
-    const leftMs = staggerLeftMs(step, this.#plan.deps);
+    const leftMs = drain?.isActive ? undefined : staggerLeftMs(step, this.#plan.deps);
     const isTime = leftMs === undefined ? this.#hasSlot || this.#prompt.has(step) : leftMs <= 0;
-    if (isTime || step.isOpen) return undefined;
+    if (isTime || step.isOpen || this.#isInWave(step)) return undefined;
     return { code: 'slot', reason: WAITS_FOR_TURN };
+  }
+
+  /** A wave is the slot of the deployment's steps, and of those that share their commands. */
+  #isInWave(step: Step): boolean {
+    const isDeployed = (other: Step): boolean => other.isChanged && other.planned.length > 0;
+    const isAffected =
+      step.isChanged ||
+      this.#plan.steps.some((other) => isDeployed(other) && step.sharesCommand(other));
+    return isAffected && this.#plan.deps.turn.isInWave();
+  }
+
+  /** Whether its service is restarted for drift that has not been remediated recently. */
+  #joinsFirstRepair(step: Step): boolean {
+    const { steps, deps } = this.#plan;
+    const isFirstRepair = (one: Step): boolean =>
+      one.planned.length > 0 &&
+      one.hasSameDesiredState &&
+      one.failure === undefined &&
+      !deps.budget.isRecent(deps.states.of(one.key).repairedMs, deps.clock.wallMs());
+    return steps.some((one) => (one === step || step.sharesCommand(one)) && isFirstRepair(one));
   }
 
   /** Whether it need not wait for this host's slot. */
@@ -98,7 +141,7 @@ export class Safeguards {
     const { steps, deps } = this.#plan;
     if (step.isManual) return true;
     // Generated files would be stale if they waited, but simultaneous restarts are worse.
-    if (interruptionsOf(step).length > 0) return false;
+    if (interruptingChanges(step).length > 0) return false;
     if (step.failure !== undefined || (step.isChanged && isCorrection(step.pack, deps)))
       return true;
     if (step.file.kind === 'generators' || step.startsService) return true;
@@ -145,16 +188,18 @@ export function isCorrection(pack: string, { clock, states }: PassDeps): boolean
   return ageMs >= 0 && ageMs < CORRECTION_MS;
 }
 
-/** The time until a correction may interrupt a service; `undefined` for other steps. */
-export function staggerLeftMs(step: Step, { clock, turn }: PassDeps): number | undefined {
-  const { correctedMs } = step.file;
-  if (correctedMs === undefined || !step.isChanged || interruptionsOf(step).length === 0)
-    return undefined;
-  return correctedMs + turn.staggerMs() - clock.nowMs();
+/** The time until a step that waits for its slot, or for a drain, may continue. */
+export function slotWaitMs(step: Step, deps: PassDeps): number {
+  if (deps.drain?.isActive) return DRAIN_POLL_MS;
+  return staggerLeftMs(step, deps) ?? deps.turn.waitMs();
 }
 
-function interruptionsOf({ planned, commands }: Step): readonly Change[] {
-  return [...planned, ...commands.map(postCommand)].filter((one) => interruptedBy(one).length > 0);
+/** The time until a correction may interrupt a service; `undefined` for other steps. */
+function staggerLeftMs(step: Step, { clock, turn }: PassDeps): number | undefined {
+  const { correctedMs } = step.file;
+  if (correctedMs === undefined || !step.isChanged || interruptingChanges(step).length === 0)
+    return undefined;
+  return correctedMs + turn.staggerMs() - clock.nowMs();
 }
 
 /** Without a version, a package rule changes only a host that lacks the package. */

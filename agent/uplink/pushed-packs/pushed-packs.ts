@@ -38,6 +38,8 @@ export interface PushedPacksDeps {
   readonly packs: Pick<PackStore, 'change' | 'validateRevision'>;
   /** Fingerprints of the currently trusted server keys. */
   readonly pins: () => readonly string[];
+  /** Drains the host if reverting them would interrupt a service. Never rejects. */
+  readonly prepareUndo?: (undone: RolledBackRevision) => Promise<void>;
   /** Reverts the changes of a revision's rules. Never rejects. */
   readonly undo: (undone: RolledBackRevision) => Promise<void>;
 }
@@ -114,6 +116,14 @@ export class PushedPacks implements PackFollower {
   running(): Readonly<Record<'global' | 'own', number>> {
     const of = (level: PushedLevel) => this.#folders[level].running()?.order.revision ?? 0;
     return { global: of('global'), own: of('zone') };
+  }
+
+  /** Whether an active revision came through a wave, and its rollout has not ended. */
+  isInWave(): boolean {
+    return LEVELS.some((level) => {
+      const order = this.#folders[level].running()?.order;
+      return order !== undefined && order.isForAll !== true;
+    });
   }
 
   /** Hashes of deployments that peers need not offer again. */
@@ -289,6 +299,8 @@ export class PushedPacks implements PackFollower {
       const faults = packs.validateRevision(level, staged);
       if (faults.length > 0)
         throw new AppError('INVALID', faults.slice(0, REPORTED_ERRORS_MAX).join(' '));
+      // Before the switch, because the restored rules must not run ahead of the undo.
+      if (undone !== undefined) await this.#deps.prepareUndo?.(undone);
       await packs.change(() => folder.use(staged));
     } finally {
       this.#clean(folder);

@@ -3,6 +3,7 @@ import {
   IS_WAIVED,
   LEGACY_IS_WAIVED,
   LEGACY_WAITS_FOR_TURN,
+  WAITS_FOR_DRAIN,
   WAITS_FOR_TURN,
 } from '@/common/compliance/compliance';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
@@ -126,7 +127,7 @@ async function findRuleSignals(sql: Sql, asked: Observed): Promise<readonly Node
        WHERE event.rules = rule.rules AND event.rule = rule.rule AND event."nodeId" = rule."nodeId"
        ORDER BY at DESC, id DESC LIMIT 1) event ON true
        CROSS JOIN LATERAL (SELECT COALESCE(${REASON}, '') AS reason) why
-       CROSS JOIN LATERAL (SELECT why.reason IN ($4, $7) OR starts_with(why.reason, $5) AS "isAhead") ahead
+       CROSS JOIN LATERAL (SELECT why.reason IN ($4, $7, $9) OR starts_with(why.reason, $5) AS "isAhead") ahead
      WHERE ($1::text[] IS NULL OR rule."nodeId" = ANY($1::text[])) AND (rule.state = 'error' OR "isAhead"
        OR (rule.state = 'unknown' AND split_part(rule.rules, '.', 2) = 'generators')
        OR (rule.state = 'drifted' AND event."from" IN ('compliant', 'fixed') AND event.at > $2
@@ -140,6 +141,7 @@ async function findRuleSignals(sql: Sql, asked: Observed): Promise<readonly Node
       IS_WAIVED,
       LEGACY_WAITS_FOR_TURN,
       LEGACY_IS_WAIVED,
+      WAITS_FOR_DRAIN,
     ],
   );
   return rows;

@@ -340,13 +340,17 @@ test.each([
   expect(rig.files('a', 'b')).toEqual(['old', 'old']);
 });
 
-test('corrections and rollbacks wait for no limit or slot, but drift does', async () => {
+test('corrections and rollbacks wait for no limit or slot, but repeated drift does', async () => {
   for (const port of ['81', '80', '81']) {
     rig.deploy(pair(port, 'x', rig.restart));
     await rig.wait(10);
     expect(rig.calls()).toEqual([`restart ${port} x`]);
     rig.members = ['a', 'b', 'self'].map((name) => viewOf(name, 'alive'));
   }
+  rig.members = [viewOf('self', 'alive')];
+  rig.machine.put('/etc/b', 'drift');
+  await rig.wait(10);
+  expect(rig.calls()).toEqual(['restart 81 x']);
   rig.machine.put('/etc/b', 'drift');
   await rig.wait(10);
   expect(rig.outstanding().b).toMatch(/^interruption: service web was interrupted recently/);

@@ -1,0 +1,55 @@
+import { type Change, interruptedBy } from '../planning/change';
+import { postCommand } from '../planning/post-command';
+import type { Step } from '../planning/step';
+
+/** A system service that a change restarts or stops. */
+export interface Interruption {
+  /** Its name for the service manager, such as `nginx`. */
+  readonly unit: string;
+  readonly isStop: boolean;
+  readonly pack: string;
+  /** The rule file or generator, and the rule. */
+  readonly rules: string;
+  readonly rule: string;
+}
+
+/** Keeps interruptions away from the clients of this host's services. */
+export interface InterruptionGuard {
+  /** Whether the host is waiting for a drain, or is drained. */
+  readonly isActive: boolean;
+  /** Whether the unit is down, or all the services that it provides are failing. */
+  isFailing(interruption: Interruption): Promise<boolean>;
+  /**
+   * Starts a drain if one is needed. It ends by itself unless the caller keeps asking.
+   * @returns whether the interruptions may happen now
+   */
+  request(interruptions: readonly Interruption[]): Promise<boolean>;
+  /** Resolves when a requested drain is complete or abandoned, or after this time. */
+  ready(timeoutMs: number): Promise<void>;
+}
+
+/** The planned changes and commands of a step that interrupt a service. */
+export function interruptingChanges({ planned, commands }: Step): readonly Change[] {
+  return [...planned, ...commands.map(postCommand)].filter((one) => interruptedBy(one).length > 0);
+}
+
+export function interruptionsOf(step: Step): readonly Interruption[] {
+  const author = { pack: step.pack, rules: step.file.key, rule: step.rule.definition.name };
+  return [...step.planned, ...step.commands.map(postCommand)].flatMap((change) =>
+    interruptionsBy(change, author),
+  );
+}
+
+/** Also recognises a restart that a `command` rule runs. */
+export function interruptionsBy(
+  change: Change,
+  author: Pick<Interruption, 'pack' | 'rules' | 'rule'>,
+): readonly Interruption[] {
+  if (change.is !== 'command') return [];
+  const isStop = change.words.includes('stop');
+  return interruptedBy(change.interrupts ? change : postCommand(change.words)).map((object) => ({
+    ...author,
+    unit: object.replace(/^service /, ''),
+    isStop,
+  }));
+}

@@ -1,0 +1,160 @@
+// @module-tag linux
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { InterruptionGuard } from '@/agent/compliance/safeguards/interruption';
+import { WAITS_FOR_DRAIN, WAITS_FOR_TURN } from '@/common/compliance/compliance';
+import { viewOf } from '../../reporting/small-cluster';
+import { SiteRig, write } from './site-rig';
+
+const RELEASE = "{{ kv_get('release', 'v1') }}";
+const LIMITED = /^interruption: service web was interrupted recently/;
+
+/** The engine's side of a drain. The drain itself is tested with HAProxy in tests/hosts. */
+class Guard implements InterruptionGuard {
+  isActive = false;
+  isServiceFailing = false;
+  mayInterrupt = true;
+  isFailing = async (): Promise<boolean> => this.isServiceFailing;
+  async request(): Promise<boolean> {
+    this.isActive ||= !this.mayInterrupt;
+    return this.mayInterrupt;
+  }
+  async ready(): Promise<void> {
+    this.mayInterrupt = true;
+  }
+}
+
+let rig: SiteRig;
+let guard: Guard;
+beforeEach(() => {
+  rig = new SiteRig();
+  guard = new Guard();
+  Object.assign(rig.open.passes.deps, { drain: guard });
+});
+afterEach(() => rig.stop());
+
+async function restartAgent(): Promise<void> {
+  await rig.open.compliance.stop();
+  await rig.open.generators.stop();
+  rig.open = rig.start();
+  rig.loadPack();
+}
+
+async function deploy(a = 'a', b = 'b'): Promise<void> {
+  rig.deploy({
+    rules: { web: { interval: '5s', rules: [write('a', a, { post_commands: [rig.restart] })] } },
+    generators: { b: { text: b, command: rig.restart } },
+  });
+  await rig.wait(10);
+}
+
+async function edit(name: string): Promise<void> {
+  rig.machine.put(`/etc/${name}`, 'edited');
+  await rig.wait(10);
+}
+
+/** Makes this host the last of ten members, just after its slot has ended. */
+async function missSlot(): Promise<void> {
+  rig.members = [...'abcdefghi', 'self'].map((name) => viewOf(name, 'alive'));
+  while (rig.open.turn.waitMs() < 250_000) await rig.clock.advance(5_000);
+}
+
+test.each(['a', 'b'])(
+  'the first drift of %s is remediated at once, the second waits',
+  async (name) => {
+    await deploy();
+    await edit(name);
+    expect(rig.calls()).toEqual(['restart a b', 'restart a b']);
+    await edit(name);
+    expect(rig.outstanding()[name]).toMatch(LIMITED);
+  },
+);
+
+test('each file has its own first remediation', async () => {
+  await deploy();
+  await edit('a');
+  await edit('b');
+  expect(rig.files('a', 'b')).toEqual(['a', 'b']);
+});
+
+test('an agent restart neither uses nor renews the first remediation', async () => {
+  await deploy();
+  await restartAgent();
+  await edit('a');
+  expect(rig.files('a')).toEqual(['a']);
+  await restartAgent();
+  await edit('a');
+  expect(rig.outstanding().a).toMatch(LIMITED);
+});
+
+test('new cluster data waits for the limit, and joins a first remediation', async () => {
+  await deploy('a', RELEASE);
+  rig.keyValues.store.put('release', 'v2');
+  await rig.wait(10);
+  expect(rig.outstanding().b).toMatch(LIMITED);
+  await edit('a');
+  expect(rig.files('a', 'b')).toEqual(['a', 'v2']);
+});
+
+test('a failing service waits for no limit or slot, until a loop is detected', async () => {
+  await deploy();
+  // The deployment counts as a remediation for ten runs.
+  await rig.wait(120);
+  await missSlot();
+  guard.isServiceFailing = true;
+  for (let count = 0; count < 3; count++) {
+    await edit('a');
+    expect(rig.files('a')).toEqual(['a']);
+  }
+  await edit('a');
+  expect(rig.outstanding().a).toMatch(/^loop: /);
+});
+
+test('a wave is the slot of its changes, but not of drift', async () => {
+  rig.deploy({
+    rules: { one: [write('a', 'a')], two: { interval: '5s', rules: [write('b', 'b')] } },
+  });
+  await rig.wait(660, 60);
+  await missSlot();
+  rig.deploy({
+    rules: { one: [write('a', 'new')], two: { interval: '5s', rules: [write('b', 'b')] } },
+  });
+  await rig.wait();
+  expect(rig.outstanding().a).toBe(`slot: ${WAITS_FOR_TURN}`);
+  rig.open.turn.followWaves(() => true);
+  rig.loadPack();
+  await rig.wait();
+  await edit('b');
+  expect(rig.files('a', 'b')).toEqual(['new', 'edited']);
+});
+
+test('no file of a change is written before the drain, and its service restarts once', async () => {
+  await deploy();
+  rig.calls();
+  guard.mayInterrupt = false;
+  await deploy('a2', 'b2');
+  expect(rig.files('a', 'b')).toEqual(['a', 'b']);
+  expect(Object.values(rig.outstanding())).toEqual(Array(2).fill(`slot: ${WAITS_FOR_DRAIN}`));
+  await missSlot();
+  guard.mayInterrupt = true;
+  await rig.wait();
+  expect(rig.calls()).toEqual(['restart a2 b2']);
+});
+
+test('a reload needs no drain, and a restart by a command rule does', async () => {
+  guard.mayInterrupt = false;
+  const command = { run: rig.restart, creates: '/loaded' };
+  rig.deploy({ generators: { b: { text: 'b', command: rig.reload } } });
+  await rig.wait();
+  expect(rig.calls()).toEqual(['reload old b']);
+  rig.deploy({ rules: { web: [{ name: 'restart', command: { ...command, creates: '/never' } }] } });
+  await rig.wait();
+  expect(rig.outstanding()).toEqual({ restart: `slot: ${WAITS_FOR_DRAIN}` });
+});
+
+test("an operator's request returns the result after the drain", async () => {
+  await deploy();
+  guard.mayInterrupt = false;
+  rig.machine.put('/etc/a', 'edited');
+  expect(await rig.run('web')).toMatchObject([{ state: 'fixed' }]);
+  expect(guard.isActive).toBe(true);
+});
