@@ -188,7 +188,7 @@ export class Agent {
     uplink.follow({
       enrolled: this.#enrolled,
       convergence: {
-        outstanding: () => this.monitoring.outstanding(),
+        outstanding: () => [...this.monitoring.outstanding(), ...this.patching.drain.outstanding()],
         onChange: (listener) => {
           const events = ['rulesRan', 'packsLoaded', 'documentChanged'] as const;
           for (const event of events) this.#bus.on(event, listener);
@@ -198,6 +198,7 @@ export class Agent {
         },
       },
     });
+    this.patching.startDrains(this.#peers);
     this.monitoring.start();
     this.#runner.start();
     if (uplink.status().serverUrl !== null) this.cluster.expectServerSeeds();
@@ -413,6 +414,7 @@ export class Agent {
       nodeName: () => this.name,
       gossipSockets: () => this.cluster.membership?.self.metadata.addresses ?? [],
       nodes: knownNodes(this.cluster, this.#peers, clock, this.#enrolled),
+      drain: this.patching.drain,
       bus: this.#bus,
     });
   }

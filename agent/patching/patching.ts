@@ -1,9 +1,19 @@
 import type { Cluster } from '@/agent/cluster/cluster';
+import type { ZonePeers } from '@/agent/cluster/zone-peers';
 import type { CollectorRunner } from '@/agent/collectors/runner';
 import type { AgentDeps } from '@/agent/runtime/agent-deps';
 import type { Monitoring } from '@/agent/runtime/monitoring';
 import { Job } from '@/common/base/job';
-import { DRAINING_GROUP, type PatchStatus, type PatchTask } from '@/common/fleet/patch';
+import type { MemberView } from '@/common/fleet/member';
+import {
+  CHANGING_GROUP,
+  DRAINING_GROUP,
+  type PatchStatus,
+  type PatchTask,
+} from '@/common/fleet/patch';
+import { ChangeDrain } from './drain/change-drain';
+import { DrainPeers } from './drain/drain-peers';
+import { generatorsListing, syncListingGenerators } from './drain/listing-generators';
 import type { HostTurn } from './host-turn';
 import type { ListRefresher } from './list-refresher';
 import { type SyncDeps, type SyncRequest, syncGenerators } from './sync-generators';
@@ -17,10 +27,15 @@ export interface PatchingParts {
   cluster(): Cluster;
 }
 
-type Deps = Pick<AgentDeps, 'clock' | 'random' | 'log' | 'config' | 'configPath' | 'version'>;
+type Deps = Pick<
+  AgentDeps,
+  'clock' | 'random' | 'log' | 'config' | 'configPath' | 'version' | 'host'
+>;
 
-/** This host's part in patch runs. The code for a turn is loaded with the first request. */
+/** This host's part in patch runs, and its drains. The code for a turn is loaded on demand. */
 export class Patching {
+  /** Drains the host for the changes of rules. */
+  readonly drain: ChangeDrain;
   readonly #deps: Deps;
   readonly #parts: PatchingParts;
   readonly #drainedBy: SyncDeps['drainedBy'] = new WeakSet();
@@ -36,6 +51,40 @@ export class Patching {
     // Revoking the permission ends a drain, because the server can no longer do so.
     if (this.#store.turn?.isDraining && !deps.config.updates.allow.includes('install'))
       this.#store.clear();
+    this.drain = new ChangeDrain({
+      ...deps,
+      log: deps.log.part('drain'),
+      directory: patchDirectory(deps.config.dataDirectory),
+      runner: parts.runner,
+      monitoring: () => parts.monitoring(),
+      others: () => {
+        const selfId = parts.cluster().membership?.self.metadata.id;
+        return this.#members().filter(({ metadata }) => metadata.id !== selfId);
+      },
+      isDrainedByPatchRun: () => this.#store.turn?.isDraining === true,
+      onChange: () => parts.onDrainChanged(),
+    });
+  }
+
+  /** Resumes an interrupted drain, and responds to the drains of other members. */
+  startDrains(peers: ZonePeers): void {
+    const { clock } = this.#deps;
+    this.drain.start(
+      new DrainPeers({
+        clock,
+        peers,
+        members: () => this.#members(),
+        lists: (services) =>
+          generatorsListing(services, this.#parts.monitoring().generators).length > 0,
+        sync: (nodeId, isDraining) =>
+          syncListingGenerators(
+            { nodeId, isDraining },
+            this.#syncDeps(),
+            this.#members(),
+            clock.wallMs(),
+          ),
+      }),
+    );
   }
 
   /** A host that does not allow updates never contacts its repositories. */
@@ -52,6 +101,7 @@ export class Patching {
 
   stop(): void {
     void this.#refreshJob?.stop();
+    this.drain.stop();
   }
 
   async #refresh(): Promise<void> {
@@ -72,7 +122,10 @@ export class Patching {
 
   /** Groups that only gossip carries. */
   gossipGroups(): readonly string[] {
-    return this.#store.turn?.isDraining ? [DRAINING_GROUP] : [];
+    return [
+      ...(this.#store.turn?.isDraining ? [DRAINING_GROUP] : []),
+      ...(this.drain.isDraining ? [CHANGING_GROUP] : []),
+    ];
   }
 
   async status(verify?: readonly string[]): Promise<PatchStatus> {
@@ -87,15 +140,21 @@ export class Patching {
   async end(): Promise<{ wasDraining: boolean }> {
     const wasDraining = this.gossipGroups().length > 0;
     (await this.#load()).end();
+    this.drain.release();
     return { wasDraining };
   }
 
   syncGenerators(request: SyncRequest): Promise<string> {
-    const { monitoring, cluster } = this.#parts;
-    const { generators, enforcement } = monitoring();
-    const deps = { generators, pause: enforcement.pause, drainedBy: this.#drainedBy };
-    const members = cluster().membership?.members() ?? [];
-    return syncGenerators(request, deps, members, this.#deps.clock.wallMs());
+    return syncGenerators(request, this.#syncDeps(), this.#members(), this.#deps.clock.wallMs());
+  }
+
+  #syncDeps(): SyncDeps & Pick<Monitoring, 'generators'> {
+    const { generators, enforcement } = this.#parts.monitoring();
+    return { generators, pause: enforcement.pause, drainedBy: this.#drainedBy };
+  }
+
+  #members(): readonly MemberView[] {
+    return this.#parts.cluster().membership?.members() ?? [];
   }
 
   #load(): Promise<HostTurn> {

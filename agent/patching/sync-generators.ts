@@ -4,7 +4,7 @@ import type { CompiledRules } from '@/agent/compliance/definitions/compiled-rule
 import type { PauseSwitch } from '@/agent/compliance/safeguards/pause-switch';
 import { ruleNote } from '@/common/compliance/compliance';
 import type { MemberView } from '@/common/fleet/member';
-import { DRAINING_GROUP, isIgnored } from '@/common/fleet/patch';
+import { isDrained, isIgnored } from '@/common/fleet/patch';
 import type { AgentRequest } from '@/common/protocol/agent-request';
 
 export type SyncRequest = Omit<Extract<AgentRequest, { ask: 'sync-generators' }>, 'ask'>;
@@ -37,7 +37,7 @@ export async function syncGenerators(
   const member = members.find(({ metadata }) => metadata.id === nodeId);
   if (affected.length === 0 || member === undefined) return '';
   if (isDraining && pause.reason() === undefined) for (const one of affected) drainedBy.add(one);
-  const isListed = isHostUp(member, wallMs) && !member.metadata.groups.includes(DRAINING_GROUP);
+  const isListed = isHostUp(member, wallMs) && !isDrained(member.metadata.groups);
   if (isListed === isDraining) return 'it expects the change by gossip';
   // A run in progress may have read the earlier member list.
   await generators.settled();

@@ -162,6 +162,17 @@ export type PatchStatus = z.infer<typeof patchStatus>;
 export const DRAINING_GROUP = 'opsbro::draining';
 
 /**
+ * Marks a member that is drained while a rule interrupts its service. It leaves DNS and
+ * `service_members`, but stays in `ok_nodes`, with which packs have always built access lists.
+ */
+export const CHANGING_GROUP = 'opsbro::changing';
+
+/** Whether a member with these groups is out of its services. */
+export function isDrained(groups: readonly string[]): boolean {
+  return groups.includes(DRAINING_GROUP) || groups.includes(CHANGING_GROUP);
+}
+
+/**
  * Omits draining members, unless no other member would remain.
  * @param isNeeded also keeps a draining member that the others cannot replace
  */

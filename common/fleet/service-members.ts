@@ -41,7 +41,7 @@ export const EXCLUSION_TEXTS: Readonly<Record<Exclusion, string>> = {
   unknown: 'its health is unknown',
   loopback: 'it listens only on loopback',
   'not-listening': 'it listens on no TCP port that other nodes can reach',
-  draining: 'a patch run has drained the node',
+  draining: 'the node is drained',
 };
 
 export interface ServiceCandidate extends Pick<AnnouncedService, 'health' | 'endpoints'> {

@@ -16,10 +16,12 @@ export async function findHold(sql: Sql, nowMs: number): Promise<string | undefi
   return frozen && `Changes are ${frozen}`;
 }
 
+/** A drained member does not count as live, because a rule or a retirement may have drained it. */
 export async function findMemberships(sql: Sql, nowMs: number): Promise<readonly RoleMembership[]> {
   const { rows } = await sql.query<RoleMembership>(
     `SELECT doc.key AS role, node.id AS "nodeId", node.name, doc.json -> 'needs' AS needs,
-       doc.json ->> 'health' AS health, ${isLiveSql({ node: 'node', staleBefore: '$1' })} AS "isLive"
+       doc.json ->> 'health' AS health,
+       ${isLiveSql({ node: 'node', staleBefore: '$1' })} AND doc.json -> 'isDraining' IS NULL AS "isLive"
      FROM "NodeDocument" doc JOIN "Node" node ON node.id = doc."nodeId"
      WHERE ${isDefinedRoleSql('doc')} AND node.admission = 'active'
      ORDER BY doc.key, node.name`,

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { parseSocketAddress } from '@/agent/config/socket-address';
 import type { MemberMetadata, MemberView } from '@/common/fleet/member';
-import { DRAINING_GROUP } from '@/common/fleet/patch';
+import { isDrained } from '@/common/fleet/patch';
 import {
   type AnnouncedService,
   decideMembers,
@@ -104,7 +104,7 @@ function servicesOf(
   const { metadata: member } = view;
   const presence = presenceOf(view, wallMs);
   const isUp = isHostUp(view, wallMs);
-  const placement = { isUp, nodeAddresses, isDraining: member.groups.includes(DRAINING_GROUP) };
+  const placement = { isUp, nodeAddresses, isDraining: isDrained(member.groups) };
   const announced = (member.services ?? []).map(withValidAddresses);
   const fetched = member.roles
     .filter((id) => !announced.some((service) => service.id === id))

@@ -11,7 +11,7 @@ import type { Path } from '@/common/expression/path';
 import { ROOTS } from '@/common/expression/scope';
 import { type CallNode, childrenOf, type Node } from '@/common/expression/syntax';
 import { createTemplate } from '@/common/expression/template';
-import { DRAINING_GROUP } from '@/common/fleet/patch';
+import { CHANGING_GROUP, DRAINING_GROUP } from '@/common/fleet/patch';
 import { ANY, groupInputs, type Input, type InputKind } from './input';
 
 /** Accepts every name, because hosts add functions. These see only their arguments. */
@@ -204,7 +204,11 @@ function callInputs({ function: { name }, positional, named }: CallNode): Input[
     case 'enrolled_members':
       return ofMembers(listed);
     case 'service_members':
-      return ofMembers([{ kind: 'service', name: argument(0, 'service') }, ...DRAINING]);
+      return ofMembers([
+        { kind: 'service', name: argument(0, 'service') },
+        ...DRAINING,
+        ...groupInputs(CHANGING_GROUP),
+      ]);
     case 'service_health':
       return [{ kind: 'service', name: argument(0, 'name') }];
     case 'gossip_get_zone': {
