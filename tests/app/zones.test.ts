@@ -10,8 +10,8 @@ import {
   parentsFor,
   zoneNameError,
 } from '@/app/(dashboard)/cluster/zones/_components/prepare-zones';
-import { moveLines } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-move';
 import { zoneName } from '@/common/fleet/member';
+import { moveLines } from '@/common/fleet/move-lines';
 import type { ZoneKeyChange, ZoneRow } from '@/common/fleet/zone';
 
 const UNUSED = { running: 0, exceptions: [] };

@@ -1,6 +1,6 @@
 import { StatusIcon } from '@/app/_components/ui/status';
+import { moveLines } from '@/common/fleet/move-lines';
 import type { MovePreview } from '@/common/fleet/zone-move';
-import { moveLines } from './prepare-move';
 
 interface MoveEffectsProps {
   /** Undefined while it loads. */

@@ -1,5 +1,5 @@
 import { formatPlural } from '@/common/base/format';
-import type { MovePreview, RaftMoveEffect, ServiceMoveEffect } from '@/common/fleet/zone-move';
+import type { MovePreview, RaftMoveEffect, ServiceMoveEffect } from './zone-move';
 
 export interface MoveLine {
   readonly kind: 'critical' | 'warning' | 'ok';
