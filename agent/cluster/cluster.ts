@@ -85,6 +85,11 @@ export class Cluster {
     return this.#zone;
   }
 
+  /** Whether the zone is set locally, so that the server cannot change it. */
+  get isZoneFixed(): boolean {
+    return this.#ownZone !== '';
+  }
+
   /** The zone last assigned by the server. The node may gossip in another. */
   get serverZone(): string {
     return this.#serverZone;

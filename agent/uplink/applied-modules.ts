@@ -35,6 +35,7 @@ export function appliedModules(
   }
   return {
     zone: cluster.zone,
+    ...(cluster.isZoneFixed && { isZoneFixed: true }),
     gossip: limited(appliedGossip(sources, keyZones)),
     dns: limited(modules.applied('dns')),
     raft: limited(modules.applied('raft')),

@@ -2,7 +2,9 @@ import type { Cancel } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import {
+  FIXED_ZONE_PROTOCOL,
   type GossipSelf,
+  type ModulesApplied,
   ZONE_MODULES_PROTOCOL,
   type ZonesApplied,
 } from '@/common/protocol/zone-config';
@@ -31,7 +33,8 @@ export function followZones(link: ServerLink, protocol: number, { zones, log }: 
   if (zones === undefined) return;
   const confirm = ({ modules, ...applied }: ZonesApplied) => {
     const self = understoodBy(protocol, applied.self);
-    const newer = protocol >= ZONE_MODULES_PROTOCOL && modules && { modules };
+    const newer = protocol >= ZONE_MODULES_PROTOCOL &&
+      modules && { modules: knownTo(protocol, modules) };
     link.confirmZones({ ...applied, self, ...newer }).catch((error: unknown) => {
       log.info('failed to confirm zone keys', { reason: messageOf(error) });
     });
@@ -42,6 +45,11 @@ export function followZones(link: ServerLink, protocol: number, { zones, log }: 
     const applied = zones.take(payload);
     if (applied !== undefined) confirm(applied);
   });
+}
+
+function knownTo(protocol: number, modules: ModulesApplied): ModulesApplied {
+  const { isZoneFixed: _, ...older } = modules;
+  return protocol >= FIXED_ZONE_PROTOCOL ? modules : older;
 }
 
 function understoodBy(protocol: number, { isLone = false, ...self }: GossipSelf): GossipSelf {

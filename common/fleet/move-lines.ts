@@ -11,6 +11,7 @@ const KINDS: readonly MoveLine['kind'][] = ['critical', 'warning', 'ok'];
 /** The effects of a move, worst first. */
 export function moveLines(preview: MovePreview): MoveLine[] {
   const { from, to, targetHasGossip, isLive, raft, services } = preview;
+  if (preview.refusal) return [{ kind: 'critical', text: preview.refusal }];
   const lines = [raftLine(raft, from), ...services.map((service) => serviceLine(service, from))];
   if (!targetHasGossip) {
     const text = `Gossip is off in ${to}. No peer will monitor this node or discover its services, and it cannot report through a relay.`;
@@ -20,6 +21,10 @@ export function moveLines(preview: MovePreview): MoveLine[] {
     const text = `This node is not reporting. It leaves ${from} only when it reconnects.`;
     lines.push({ kind: 'warning', text });
   }
+  return worstFirst(lines);
+}
+
+export function worstFirst(lines: readonly MoveLine[]): MoveLine[] {
   return KINDS.flatMap((kind) => lines.filter((line) => line.kind === kind));
 }
 
@@ -29,7 +34,7 @@ const OUTCOMES: Readonly<Record<RaftMoveEffect['outcome'], string>> = {
   stays: 'This node cannot leave the Raft voters, and will count as failed.',
 };
 
-function raftLine(raft: MovePreview['raft'], zone: string): MoveLine {
+export function raftLine(raft: MovePreview['raft'], zone: string): MoveLine {
   if (raft === null) return { kind: 'ok', text: 'This node is not a Raft voter.' };
   if (raft === 'unknown') {
     const text = `This node may be a Raft voter in ${zone}. No agent reported the cluster’s status, so the effect on the quorum is unknown.`;
@@ -47,7 +52,10 @@ function raftLine(raft: MovePreview['raft'], zone: string): MoveLine {
   };
 }
 
-function serviceLine({ id, isPassing, otherPassing }: ServiceMoveEffect, zone: string): MoveLine {
+export function serviceLine(
+  { id, isPassing, otherPassing }: ServiceMoveEffect,
+  zone: string,
+): MoveLine {
   if (otherPassing > 0) {
     const members = formatPlural(otherPassing, 'passing member');
     return { kind: 'ok', text: `Service ${id} keeps ${members} in ${zone}.` };

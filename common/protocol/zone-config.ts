@@ -14,6 +14,8 @@ const STORED_KEYS_MAX = RINGS_MAX * KEYS_MAX;
 export const MODULE_ERROR_LENGTH_MAX = 512;
 /** The first protocol version in which agents report `modulesApplied`. */
 export const ZONE_MODULES_PROTOCOL = 12;
+/** The first protocol version with `isZoneFixed`. */
+export const FIXED_ZONE_PROTOCOL = 15;
 
 /** An agent's gossip details, sent before it receives its zone configuration. */
 export const gossipSelf = z.strictObject({
@@ -91,6 +93,8 @@ export type ModuleApplied = z.infer<typeof moduleApplied>;
 const modulesApplied = z.strictObject({
   /** The zone that it gossips in, which its local configuration may set. */
   zone: zoneName,
+  /** Its local configuration sets that zone. */
+  isZoneFixed: z.literal(true).exactOptional(),
   /** `running` only with a zone key. */
   gossip: moduleApplied,
   dns: moduleApplied,

@@ -37,6 +37,8 @@ export async function previewMove(
   const node = agents.find(({ id }) => id === nodeId);
   const preview = { from, to, targetHasGossip: target.hasGossip, isLive: node?.isLive ?? false };
   if (node === undefined || from === to) return { ...preview, raft: null, services: [] };
+  const refusal = fixedZoneRefusal(node, to);
+  if (refusal !== undefined) return { ...preview, raft: null, services: [], refusal };
   const others = agents.filter(({ id, zone }) => zone === from && id !== nodeId);
   const isManaged = zones.some(({ name, hasRaft }) => name === from && hasRaft);
   const [status, services] = await Promise.all([
@@ -46,6 +48,64 @@ export async function previewMove(
   const isKnown = status !== null && status !== 'unknown';
   const raft = isKnown ? raftMoveEffect(status, node, isManaged ? others : []) : status;
   return { ...preview, raft, services };
+}
+
+/** The server's records would follow the move, and the agent would not. */
+export function fixedZoneRefusal(
+  { name, applied }: Pick<ZoneAgent, 'name' | 'applied'>,
+  to: string,
+): string | undefined {
+  if (applied?.isZoneFixed !== true || applied.zone === to) return undefined;
+  return `${name} cannot be moved, because its local configuration sets the zone ${applied.zone}. Remove the setting zone on the host, restart the agent and try again.`;
+}
+
+/**
+ * The effect on Raft of revoking a node.
+ * @param voter the same node, which is not live if it will not resign first
+ */
+export async function previewRevokedVoter(
+  { database, ask }: MovePreviewDeps,
+  node: ZoneAgent,
+  voter: ZoneAgent,
+  agents: readonly ZoneAgent[],
+): Promise<MovePreview['raft']> {
+  const { zone } = node;
+  const others = agents.filter((each) => each.zone === zone && each.id !== node.id);
+  const status = await readRaft(ask, node, others);
+  if (status === null || status === 'unknown') return status;
+  const isManaged = (await listZones(database)).some((one) => one.name === zone && one.hasRaft);
+  return raftMoveEffect(status, voter, isManaged ? others : [], true);
+}
+
+/** The zone's Raft cluster, preferably as its leader sees it. */
+export async function readZoneRaft(
+  { database, clock, ask }: MovePreviewDeps,
+  zone: string,
+): Promise<RaftStatus | undefined> {
+  const members = (await listZoneAgents(database, clock.wallMs())).filter(
+    ({ isLive, applied }) => isLive && applied?.zone === zone && applied.raftZones.includes(zone),
+  );
+  return bestOf(await askRaft(ask, members.slice(0, ASKED_MAX)));
+}
+
+function askRaft(
+  ask: RequestNode,
+  agents: readonly ZoneAgent[],
+): Promise<(RaftStatus | null | undefined)[]> {
+  return Promise.all(
+    agents.map(async ({ id }) => {
+      const response = await ask(id, { ask: 'modules' }, { timeoutMs: ASK_MS_MAX }).catch(
+        () => null,
+      );
+      return nodeModules.safeParse(response).data?.raft;
+    }),
+  );
+}
+
+function bestOf(statuses: readonly (RaftStatus | null | undefined)[]): RaftStatus | undefined {
+  return (
+    statuses.find((each) => each?.leader) ?? statuses.find((each) => each?.cluster) ?? undefined
+  );
 }
 
 /** @returns null if the node cannot be a voter */
@@ -58,15 +118,8 @@ async function readRaft(
     applied?.raftZones.includes(zone);
   if (hasLog(node) === false) return null;
   const asked = [node, ...others.filter(hasLog)].filter(({ isLive }) => isLive).slice(0, ASKED_MAX);
-  const statuses = await Promise.all(
-    asked.map(async ({ id }) => {
-      const response = await ask(id, { ask: 'modules' }, { timeoutMs: ASK_MS_MAX }).catch(
-        () => null,
-      );
-      return nodeModules.safeParse(response).data?.raft;
-    }),
-  );
-  const found = statuses.find((each) => each?.leader) ?? statuses.find((each) => each?.cluster);
+  const statuses = await askRaft(ask, asked);
+  const found = bestOf(statuses);
   if (found) return found;
   // An older agent reports no logs, but it responds that it has no cluster.
   const hasResponded = asked[0] === node && statuses[0] !== undefined;
@@ -76,12 +129,14 @@ async function readRaft(
 /**
  * Predicts what the node and the leader do on a move.
  * @param candidates the nodes that may replace it; none unless the zone's Raft switch is on
+ * @param isRevoked the leader then removes it even without a replacement
  * @returns null if the node is no voter
  */
 export function raftMoveEffect(
   { voters, leader }: Pick<RaftStatus, 'voters' | 'leader'>,
   node: ZoneAgent,
   candidates: readonly ZoneAgent[],
+  isRevoked = false,
 ): RaftMoveEffect | null {
   const isVoter = ({ id }: ZoneAgent): boolean => voters.some((voter) => voter.id === id);
   if (!isVoter(node)) return null;
@@ -104,7 +159,7 @@ export function raftMoveEffect(
   if (hasSpare && mayReplace && remaining + 1 > voters.length / 2) {
     return effect('replaced', voters.length, remaining + 1);
   }
-  const mayShrink = resigns && remaining > (voters.length - 1) / 2;
+  const mayShrink = (isRevoked ? mayReplace : resigns) && remaining > (voters.length - 1) / 2;
   return mayShrink
     ? effect('removed', voters.length - 1, remaining)
     : effect('stays', voters.length, remaining);

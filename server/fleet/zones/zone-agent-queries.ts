@@ -13,6 +13,8 @@ export interface ZoneAgent {
   readonly isLive: boolean;
   /** It lacks the capability `zone-modules`. */
   readonly isTooOld: boolean;
+  /** It has the capability `enrolled-members`, and so can leave its cluster on request. */
+  readonly canLeave: boolean;
   readonly applied: ModulesApplied | null;
 }
 
@@ -20,7 +22,8 @@ export interface ZoneAgent {
 export async function listZoneAgents(sql: Sql, nowMs: number): Promise<readonly ZoneAgent[]> {
   const { rows } = await sql.query<ZoneAgent>(
     `SELECT id, name, ${ZONE_OF_NODE} AS zone, ${isLiveSql({ staleBefore: '$1' })} AS "isLive",
-       NOT coalesce(capabilities ? 'zone-modules', true) AS "isTooOld", "zoneModules" AS applied
+       NOT coalesce(capabilities ? 'zone-modules', true) AS "isTooOld",
+       coalesce(capabilities ? 'enrolled-members', false) AS "canLeave", "zoneModules" AS applied
      FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT} ORDER BY "enrolledAt", id`,
     [new Date(nowMs - STALE_AFTER_MS)],
   );

@@ -11,7 +11,7 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import type { AuthoriseNodeChanges } from '../nodes/node-change';
-import { type MovePreviewDeps, previewMove } from './move-preview';
+import { fixedZoneRefusal, type MovePreviewDeps, previewMove } from './move-preview';
 import { planRaft } from './raft-creation';
 import { switchStatus } from './switch-status';
 import { listZoneAgents } from './zone-agent-queries';
@@ -136,7 +136,7 @@ function treeChanges(deps: ZoneServiceDeps) {
       });
     },
 
-    /** @throws {AppError} NOT_FOUND for an unknown node or zone */
+    /** @throws {AppError} NOT_FOUND for an unknown node or zone; CONFLICT if the host sets its zone */
     async moveNode(nodeId: string, name: string, by: Actor): Promise<void> {
       const text = await database.transaction(async (sql) => {
         found(await listZones(sql), name);
@@ -318,6 +318,8 @@ async function moveNode(
   const [node] = rows;
   if (node === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
   if (node.before === zone) return undefined;
+  const refusal = fixedZoneRefusal(node, zone);
+  if (refusal !== undefined) throw new AppError('CONFLICT', refusal);
   await authoriseNodeChanges(sql, [{ zone: node.before, newZone: zone, cluster: CLUSTER }], by);
   await saveNodeZone(sql, nodeId, zone === DEFAULT_ZONE ? '' : zone);
   await audit.record(sql, {

@@ -1,5 +1,6 @@
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import type { ZoneEdit, ZoneKeyStep, ZoneModule } from '@/common/fleet/zone';
+import type { ModulesApplied } from '@/common/protocol/zone-config';
 import { deleteSecretsOfScope } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
@@ -216,8 +217,13 @@ export async function findRotatingZones(sql: Sql) {
 }
 
 export async function lockNodeZone(sql: Sql, nodeId: string) {
-  const { rows } = await sql.query<{ name: string; before: string }>(
-    `SELECT name, ${ZONE_OF_NODE} AS before FROM "Node" WHERE id = $1 FOR UPDATE`,
+  const { rows } = await sql.query<{
+    name: string;
+    before: string;
+    applied: ModulesApplied | null;
+  }>(
+    `SELECT name, ${ZONE_OF_NODE} AS before, "zoneModules" AS applied
+     FROM "Node" WHERE id = $1 FOR UPDATE`,
     [nodeId],
   );
   return rows;

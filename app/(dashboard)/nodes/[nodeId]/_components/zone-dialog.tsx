@@ -28,7 +28,7 @@ export function ZoneDialog({ node, onDone, onClose }: ZoneDialogProps) {
       { enabled: zone !== now, retry: false, gcTime: 0 },
     ),
   );
-  const mayMove = zone !== now && !preview.isPending;
+  const mayMove = zone !== now && !preview.isPending && preview.data?.refusal === undefined;
   const names = [...new Set([now, ...zones.map(({ name }) => name)])].sort();
 
   function submit(event: FormEvent) {
@@ -47,7 +47,6 @@ export function ZoneDialog({ node, onDone, onClose }: ZoneDialogProps) {
       >
         <p className="text-ink-2">
           The agent receives the new zone’s keys from this server and discards the keys for {now}.
-          An agent with a zone in its local configuration stays in that zone.
         </p>
         <SelectField
           label="Zone"
