@@ -39,6 +39,7 @@ import { openHistoryModule } from './history/history-module';
 import type { AgentSessions } from './ingest/agent-sessions';
 import { openEnrolmentModule } from './ingest/enrolment/enrolment-module';
 import { openIngestModule } from './ingest/ingest-module';
+import { createRetirementService } from './ingest/retirement/retirement-service';
 import { openRulesModule } from './metric-rules/rules-module';
 import { isFixedSourceId } from './metrics/fixed-source-id';
 import type { ForwardConfig } from './metrics/forwarding/forwarding';
@@ -265,6 +266,7 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
     summary: createSummaryService({ ...sources, nodes, health, collectors }),
     thresholds,
     admission: { ...admission, remove: removeNode },
+    retirement: createRetirementService({ ...shared, nodes, revoke: admission.revoke }),
     watches: createWatchService(forms),
     ruleForms: createRuleFormService({ ...forms, clock }),
     hostAccess: createHostAccessService({ ...forms, clock }),

@@ -10,6 +10,7 @@ import type { NodeService } from '@/server/fleet/nodes/node-service';
 import type { ZoneService } from '@/server/fleet/zones/zone-service';
 import type { HistoryService } from '@/server/history/history-service';
 import type { EnrolmentModule } from '@/server/ingest/enrolment/enrolment-module';
+import type { RetirementService } from '@/server/ingest/retirement/retirement-service';
 import type { QueryRuleService } from '@/server/metric-rules/rules-module';
 import type { ExploreService } from '@/server/metrics/explore/explore-service';
 import type { Forwarding } from '@/server/metrics/forwarding/forwarding';
@@ -88,6 +89,7 @@ export interface Services
   readonly requests: RequestService;
   readonly received: SampleReceiver;
   readonly resolveNodeRefs: ResolveNodeRefs;
+  readonly retirement: RetirementService;
   readonly revisions: RevisionService;
   readonly packDrafts: DraftService;
   readonly packEditor: PackEditor;

@@ -224,10 +224,13 @@ export class RaftModule implements AgentModule {
     this.#bootstrapError = isFounder
       ? await this.bootstrap(raftFounders).then(() => '', messageOf)
       : '';
-    if (this.isLeader) await this.#voters.removeRevoked(this.#describe());
-    if (!this.#isManaged) return;
+    if (!this.#isManaged) return this.#removeRevoked();
     if (this.isLeader) await this.#voters.reconcile(this.#describe());
     else if (isLeaderless) await this.#resumeBootstrap();
+  }
+
+  async #removeRevoked(): Promise<void> {
+    if (this.isLeader) await this.#voters.removeRevoked(this.#describe());
   }
 
   async #detectRemoval(): Promise<void> {

@@ -48,7 +48,7 @@ export class VoterManager {
   }
 
   /**
-   * Also for a zone whose voters are managed by hand, because a revoked voter cannot return.
+   * For a zone whose voters are managed by hand. A revoked voter cannot return.
    * @throws {AppError} if a change fails
    */
   async removeRevoked({ voters }: RaftStatus): Promise<void> {

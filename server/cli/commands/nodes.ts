@@ -3,6 +3,7 @@ import { byHealth, HEALTH_STATES, withHandling } from '@/common/base/health';
 import type { NodeRow } from '@/common/fleet/node';
 import { type Command, defineCommand } from '../define-command';
 import { SERVER_OPTIONS } from '../options';
+import { RETIRE_COMMAND } from './retire-node';
 
 const PAGE_SIZE = 200;
 
@@ -30,4 +31,5 @@ export const NODE_COMMANDS: readonly Command[] = [
       );
     },
   }),
+  RETIRE_COMMAND,
 ];

@@ -4,7 +4,9 @@ import { nodeRef } from '@/common/base/node-ref';
 import { groupName } from '@/common/fleet/desired-state';
 import { ASSIGNED_GROUPS_MAX, groupAssignment } from '@/common/fleet/group-assignment';
 import { nodeQuery, overviewQuery } from '@/common/fleet/node-query';
+import { retirementRequest } from '@/common/fleet/retirement';
 import {
+  adminProcedure,
   operatorProcedure,
   provenAdminProcedure,
   router,
@@ -70,6 +72,16 @@ export const nodeRouter = router({
   removeFromGroup: operatorProcedure
     .input(groupAssignment)
     .mutation(({ ctx, input }) => ctx.services.nodes.assignGroup(input, false, ctx.actor)),
+
+  /** Show what retiring a node does to Raft and its services, and list its secrets. `isImmediate` previews a revocation or removal instead. */
+  previewRetirement: adminProcedure
+    .input(z.strictObject({ nodeId, isImmediate: z.boolean().default(false) }))
+    .query(({ ctx, input }) => ctx.services.retirement.preview(input.nodeId, input.isImmediate)),
+
+  /** Drain a node, revoke it, and report what the other nodes have confirmed. The response takes at least `drainMs`. This cannot be undone. */
+  retire: provenAdminProcedure
+    .input(retirementRequest)
+    .mutation(({ ctx, input }) => ctx.services.retirement.retire(input, ctx.actor)),
 
   /** Delete a node and all its data. This cannot be undone. */
   remove: provenAdminProcedure

@@ -9,6 +9,7 @@ import {
 import { DEFAULT_ZONE } from '@/common/fleet/member';
 import type { NodeDetail, NodeEdit, NodePage, NodeRow } from '@/common/fleet/node';
 import type { NodeQuery } from '@/common/fleet/node-query';
+import { DRAINING_GROUP } from '@/common/fleet/patch';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import { differences } from '@/server/platform/audit/audit-change';
@@ -158,6 +159,21 @@ function nodeChanges(deps: NodeServiceDeps) {
         changed: edits.map(({ after }) => after.name).sort(),
         stillMembers: members.map(({ name }) => name).sort(),
       };
+    },
+
+    /**
+     * Drains a node that is being retired, or returns it. This is part of the revocation that
+     * follows, so it needs no further permission.
+     * @returns whether that changed anything
+     */
+    async setDraining(nodeId: string, isDraining: boolean, by: Actor): Promise<boolean> {
+      const edited = await database.transaction(async (sql) => {
+        const [node] = await nodes.lock(sql, [nodeId]);
+        const edit = node && groupEdit(node, DRAINING_GROUP, isDraining);
+        return edit && save(sql, edit, by);
+      });
+      if (edited !== undefined) await announce(edited, by);
+      return edited !== undefined;
     },
 
     /** Admits an agent's key. Repeating it creates no second node or event. */

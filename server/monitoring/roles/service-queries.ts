@@ -1,5 +1,6 @@
 import { HOST_SHUTDOWN } from '@/common/fleet/agent-stop';
 import { type NodeSigns, STALE_AFTER_MS } from '@/common/fleet/node';
+import { DRAINING_GROUP } from '@/common/fleet/patch';
 import {
   isLoopbackEndpoint,
   RESTART_GRACE_MS,
@@ -36,6 +37,7 @@ interface CandidateRow extends StoredStatusFields {
   readonly role: Omit<RoleDescriptor, 'path' | 'healthyIf' | 'checks'>;
   readonly isLive: boolean;
   readonly isRestarting: boolean;
+  readonly isRetiring: boolean;
   readonly probeFailure: string | null;
   readonly gossipAddresses: readonly string[];
   readonly hostAddresses: readonly string[];
@@ -67,6 +69,7 @@ export async function findCandidates(
        ${statusColumns('"Node"')}, doc.json - '{path,healthyIf,checks,probes}'::text[] AS role,
        ${IS_LIVE} AS "isLive", CASE WHEN ${IS_LIVE} THEN false ELSE ${IS_RESTARTING} END AS "isRestarting",
        ${GOSSIP_ADDRESSES} AS "gossipAddresses", "lastAddress" || addresses AS "hostAddresses",
+       '${DRAINING_GROUP}' = ANY("Node".groups) AS "isRetiring",
        probed.status -> 'problem' ->> 'title' AS "probeFailure"
      FROM "NodeDocument" doc JOIN "Node" ON "Node".id = doc."nodeId"
        LEFT JOIN "ServiceReachability" probed
@@ -88,7 +91,7 @@ function candidateOf(row: CandidateRow): ReportedCandidate {
     signs: statusFieldsOf(row),
     probeFailure: row.probeFailure,
     isUp: isLive || row.isRestarting,
-    isDraining: role.isDraining === true,
+    isDraining: role.isDraining === true || row.isRetiring,
     isGossiping: row.gossipAddresses.length > 0,
     nodeAddresses: addressesOf(row),
   };

@@ -22,14 +22,14 @@ export const OPERATIONS = {
   }),
   /** The description and any confirmation say that it cannot be undone. */
   permanent: operations({
-    api: `nodes.remove, devices.remove, devices.save, enrolment.revokeNode,
+    api: `nodes.remove, nodes.retire, devices.remove, devices.save, enrolment.revokeNode,
       enrolment.revokeToken, enrolment.retireServerKey, enrolment.resolveConflict,
       users.remove, tokens.revoke, channels.remove, channels.save, routes.remove,
       zones.remove, packs.setSecret, packs.removeSecret, monitors.setSecrets, kv.put,
       kv.delete, statusPage.removeIncident, agentBuilds.remove, provisioning.applyFiles,
       packs.saveDraft, dashboards.remove, hostAccess.remove`,
     server: `devices remove, tokens revoke, join-token revoke, builds remove, packs secrets set,
-      packs secrets remove, monitors set-secret, config apply`,
+      packs secrets remove, monitors set-secret, config apply, retire-node`,
     agent: `kv-store put, kv-store delete, agent rekey, raft recover, gossip zone key retire,
       zone key retire`,
   }),

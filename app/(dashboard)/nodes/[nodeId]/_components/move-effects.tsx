@@ -1,5 +1,6 @@
+import type { ReactElement } from 'react';
 import { StatusIcon } from '@/app/_components/ui/status';
-import { moveLines } from '@/common/fleet/move-lines';
+import { type MoveLine, moveLines } from '@/common/fleet/move-lines';
 import type { MovePreview } from '@/common/fleet/zone-move';
 
 interface MoveEffectsProps {
@@ -14,9 +15,18 @@ export function MoveEffects({ preview, error }: MoveEffectsProps) {
     return <p className="text-warning">Failed to preview the move: {error}</p>;
   }
   if (preview === undefined) return <p className="text-ink-3">Checking the effects…</p>;
+  return <EffectList label="Effects of the move" lines={moveLines(preview)} />;
+}
+
+interface EffectListProps {
+  readonly label: string;
+  readonly lines: readonly MoveLine[];
+}
+
+export function EffectList({ label, lines }: EffectListProps): ReactElement {
   return (
-    <ul aria-label="Effects of the move" className="flex flex-col gap-2">
-      {moveLines(preview).map(({ kind, text }) => (
+    <ul aria-label={label} className="flex flex-col gap-2">
+      {lines.map(({ kind, text }) => (
         <li key={text} className="flex items-start gap-2 [overflow-wrap:anywhere]">
           <StatusIcon kind={kind} className="mt-0.5" />
           {text}

@@ -22,8 +22,8 @@ const NewKeyDialog = dynamic(
   () => import('./new-key-dialog').then((module) => module.NewKeyDialog),
   { ssr: false },
 );
-const RevokeDialog = dynamic(
-  () => import('./revoke-dialog').then((module) => module.RevokeDialog),
+const RetireDialog = dynamic(
+  () => import('./retire-dialog').then((module) => module.RetireDialog),
   { ssr: false },
 );
 const ZoneDialog = dynamic(() => import('./zone-dialog').then((module) => module.ZoneDialog), {
@@ -45,7 +45,7 @@ interface NodeMenuProps {
 
 /** Enrolment details and infrequent actions. */
 export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
-  const [open, setOpen] = useState<'enrolment' | 'zone' | 'key' | 'revoke' | 'remove'>();
+  const [open, setOpen] = useState<'enrolment' | 'zone' | 'key' | 'retire' | 'remove'>();
   const router = useRouter();
   const dialog = {
     node,
@@ -83,9 +83,9 @@ export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
                   <KeyRound aria-hidden {...ICON} />
                   Rotate key…
                 </MenuItem>
-                <MenuItem onSelect={() => setOpen('revoke')}>
+                <MenuItem onSelect={() => setOpen('retire')}>
                   <Link2Off aria-hidden {...ICON} />
-                  Revoke…
+                  Retire or revoke…
                 </MenuItem>
               </>
             )}
@@ -99,7 +99,7 @@ export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
       {open === 'enrolment' && <EnrolmentDialog node={node} onClose={dialog.onClose} />}
       {open === 'zone' && <ZoneDialog {...dialog} />}
       {open === 'key' && <NewKeyDialog {...dialog} />}
-      {open === 'revoke' && <RevokeDialog {...dialog} />}
+      {open === 'retire' && <RetireDialog {...dialog} />}
       {open === 'remove' && <RemoveDialog node={node} onClose={dialog.onClose} />}
     </>
   );

@@ -5,6 +5,7 @@ import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { NodeDetail } from '@/common/fleet/node';
 import { DependentMonitors } from '../../../monitors/_components/dependent-monitors';
+import { RetirementEffects, useRetirementPreview } from './retirement-effects';
 import { ZoneKeyNote } from './zone-key-note';
 
 interface RemoveDialogProps {
@@ -17,6 +18,8 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
   const trpc = useTRPC();
   const router = useRouter();
   const isRevoked = node.admission === 'revoked';
+  const isActive = node.admission === 'active' && node.deviceState === undefined;
+  const preview = useRetirementPreview(node.id, true, isActive);
   const remove = useMutation(
     trpc.nodes.remove.mutationOptions({ onSuccess: () => router.push('/nodes') }),
   );
@@ -35,6 +38,12 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
         {isRevoked ? '' : ', and revokes its key'}. Its past alerts and audit log entries remain.
         This cannot be undone, except by restoring a backup.
       </p>
+      {isActive && (
+        <>
+          <p>The node is not drained. If it serves requests, retire it first.</p>
+          <RetirementEffects preview={preview.data} error={preview.error?.message} />
+        </>
+      )}
       <DependentMonitors nodeId={node.id} />
       <ZoneKeyNote />
       <p>
