@@ -1,14 +1,7 @@
-import type { Cancel, Clock } from '@/common/base/clock';
-import { AppError } from '@/common/base/errors';
-import { authenticateServer } from './authenticate-server';
-import type { Connect } from './server-link';
+import type { Cancel } from '@/common/base/clock';
+import { type ProbeTarget, probeServer } from './server-reach';
 
-export interface DirectWatchOptions {
-  readonly url: string;
-  readonly connect: Connect;
-  readonly clock: Clock;
-  /** Fingerprints of the trusted server keys. */
-  readonly pins: () => readonly string[];
+export interface DirectWatchOptions extends ProbeTarget {
   /** The server responded directly and was authenticated. */
   readonly onAnswer: () => void;
 }
@@ -36,22 +29,9 @@ export class DirectWatch {
 
   async #look(): Promise<void> {
     const before = this.#cancel;
-    const isAnswered = await this.#isAnswered();
+    const isAnswered = (await probeServer(this.#options)) === undefined;
     if (this.#cancel !== before) return;
     if (isAnswered) this.#options.onAnswer();
     else this.start();
-  }
-
-  async #isAnswered(): Promise<boolean> {
-    const { url, connect, clock, pins } = this.#options;
-    const link = connect(url, clock);
-    try {
-      await authenticateServer(link, pins(), clock);
-      return true;
-    } catch {
-      return false; // The cause was reported when the direct route failed. Keep using the relay.
-    } finally {
-      link.close(new AppError('UNREACHABLE', 'Direct connection probe finished.'));
-    }
   }
 }

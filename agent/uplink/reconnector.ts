@@ -12,11 +12,13 @@ import type { Relay } from './relays';
 import { Route } from './route';
 import { asAppError, tryLater } from './server-error';
 import type { Connect, ServerLink } from './server-link';
+import { probeServer, type ServerRoute } from './server-reach';
 import type { Session } from './session';
 import { FOR_APPROVAL, type UplinkStatus } from './uplink-status';
 
 const SKEW_MS_MAX = 30_000;
 const RELAY_WAIT_MS_MAX = 1_000;
+const PROBED_RELAYS_MAX = 2;
 const WAITING_FOR_APPROVAL = `${FOR_APPROVAL}: an admin must approve this node on the "Nodes" page. Reports are queued until then.`;
 
 export interface ReconnectorOptions {
@@ -105,6 +107,25 @@ export class Reconnector {
   /** Resolves when no live report is in flight. */
   async drained(): Promise<void> {
     await this.#session?.drained();
+  }
+
+  /** See `ServerReach.probe`. A success also ends the wait for the next session. */
+  async probe(route: ServerRoute): Promise<string | undefined> {
+    const target = { ...this.#options, pins: () => this.#options.credentials.pins };
+    const { relays } = this.route;
+    const known = route === 'relay' ? [this.#currentRoute, ...(relays?.list() ?? [])] : [];
+    const others = [...new Map(known.flatMap((one) => (one ? [[one.id, one]] : []))).values()];
+    const dials = others
+      .slice(0, PROBED_RELAYS_MAX)
+      .map((one) => relays?.dial.bind(relays, one, 0));
+    let error: AppError | undefined;
+    for (const dial of this.#currentRoute ? [...dials, undefined] : [undefined, ...dials]) {
+      error = await probeServer(target, dial);
+      if (error?.code === 'BUSY') return undefined;
+      if (error === undefined) break;
+    }
+    if (error === undefined && this.#status.state === 'waiting') this.#pause.end();
+    return error?.message;
   }
 
   /** Reconnects without backoff, because the server is healthy. */

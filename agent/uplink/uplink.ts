@@ -26,6 +26,7 @@ import { RepeatGuard } from './repeat-guard';
 import { ReportAcceptance } from './report-acceptance';
 import { ReportCollector } from './report-collector';
 import { type Connect, connectServer } from './server-link';
+import type { ServerReach } from './server-reach';
 import { agentSocketUrl, connectTcp } from './server-url';
 import { type Followers, type HandleRequest, Session } from './session';
 import type { UplinkStatus } from './uplink-status';
@@ -52,6 +53,8 @@ export interface Uplink {
   readonly publicKey: Uint8Array;
   /** Always accepts data. Without a server, it discards it. */
   readonly sink: ReportSink & SectionSink;
+  /** Absent without a server. */
+  readonly reach?: ServerReach;
   /** The last desired state, possibly from an earlier run. */
   readonly desired: DesiredState;
   /** Calls the listener immediately with the stored state, then on each update. */
@@ -176,6 +179,17 @@ class LinkedUplink implements Uplink {
 
   get publicKey(): Uint8Array {
     return this.#credentials.identity.publicKey;
+  }
+
+  get reach(): ServerReach {
+    const reconnector = this.#reconnector;
+    return {
+      route() {
+        if (!reconnector.isConnected) return undefined;
+        return reconnector.currentRoute === undefined ? 'direct' : 'relay';
+      },
+      probe: (route) => reconnector.probe(route),
+    };
   }
 
   get desired(): DesiredState {
