@@ -410,6 +410,7 @@ export class Agent {
       searchPath: variables.PATH,
       privileged: config.plugins.privileged,
       fleet: new FleetRestrictions(this.#deps, this),
+      server: uplink.reach,
       nodeId: uplink.nodeId,
       nodeName: () => this.name,
       gossipSockets: () => this.cluster.membership?.self.metadata.addresses ?? [],

@@ -233,6 +233,7 @@ export class Compliance {
     this.#deps.turn.take();
     this.#deps.dormant?.activate(entry.compiled.id);
     entry.isLaunched = entry.compiled.file.root !== undefined && this.#deps.auditOnly !== true;
+    this.#deps.passes.deps.lockout.holds.releaseFile(entry.key);
     await this.#launch(entry);
     return (this.#entries.get(entry.compiled.id) ?? entry).report;
   }
@@ -279,6 +280,7 @@ export class Compliance {
       );
     }
     this.#deps.turn.take();
+    this.#deps.passes.deps.lockout.holds.releaseFile(this.#find(id).key);
     await this.#launch(this.#find(id), rule);
     this.#schedule.runWithin(id, RECHECK_MS);
     return { rules: this.#find(id).report.rules.filter((each) => each.name === rule) };

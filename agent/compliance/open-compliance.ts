@@ -3,15 +3,22 @@ import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { findAgentService } from '@/agent/platform/agent-service';
 import { runPlugin } from '@/agent/platform/plugin-process';
 import { runPrivileged } from '@/agent/platform/privileged-program';
+import type { ServerReach } from '@/agent/uplink/server-reach';
 import type { Clock } from '@/common/base/clock';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { AppliedChange, RuleEvent } from '@/common/compliance/compliance';
 import { reportedGeneratorId } from '@/common/compliance/generator-id';
+import { isWindows } from '@/common/node/is-windows';
 import { appliedChange, presentContent } from './applying/applied-change';
 import { detachedPrograms } from './applying/detached-program';
 import { Enforcer } from './applying/enforcer';
 import { FollowUps } from './applying/follow-ups';
+import type { LockoutGuard } from './applying/lockout/lockout-guard';
+import { LockoutStore } from './applying/lockout/lockout-store';
+import { OUTPUT_BYTES_MAX } from './applying/lockout/network-state';
+import { openLockoutGuard } from './applying/lockout/open-lockout-guard';
+import { type HostNetwork, hostNetwork, NO_NETWORK } from './applying/lockout/restore-network';
 import { PassQueue } from './applying/pass-queue';
 import { PendingCommands } from './applying/pending-commands';
 import { ChangeJournal } from './applying/restore/change-journal';
@@ -42,6 +49,10 @@ export interface ComplianceOptions
   readonly drain?: PassDeps['drain'];
   /** The server's restrictions on changes. Default: none. */
   readonly fleet?: Pick<FleetRestrictions, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
+  /** Confirms changes. Default: none, as for a standalone agent. */
+  readonly server?: ServerReach | undefined;
+  /** Default: the kernel's, unless `root` is set. */
+  readonly network?: HostNetwork | undefined;
   /** Receives the events that belong to no run of a rule file. */
   readonly onEvents?: (events: readonly RuleEvent[]) => void;
   readonly dataDirectory: string;
@@ -72,6 +83,8 @@ export interface OpenCompliance {
 
 /** The timeout for an attributes-only `cp`. */
 const COPY_MS = 10_000;
+/** The timeout for reading or restoring one part of the network. */
+const NETWORK_MS = 10_000;
 
 /** Compliance on the machine that this process runs on. */
 export function openCompliance(options: ComplianceOptions): OpenCompliance {
@@ -91,9 +104,23 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     fleet: () => fleet?.pause(),
   });
   const states = new StoredSteps({ log, directory });
-  const journal = new ChangeJournal(join(directory, 'changes'), { clock, log, open: states });
+  const store = new LockoutStore({ log, directory });
+  const journal = new ChangeJournal(join(directory, 'changes'), {
+    ...{ clock, log },
+    open: {
+      openIds: () => new Set([...states.openIds(), ...store.ids()]),
+      release: (id) => states.release(id),
+    },
+  });
   const budget = new ChangeBudget({ log, directory, limits: options.limits });
-  const enforcer = createEnforcer(options, { directory, machine, pause, run, journal, budget });
+  const lockout = openLockoutGuard({
+    ...{ clock, log, store, pause, states, server: options.server },
+    network: options.network ?? systemNetwork(options, directory),
+    parts: () => ({ passes, enforcer }),
+    onConfirmed: () => options.onEvents?.([]),
+  });
+  const parts = { directory, machine, pause, run, journal, budget, lockout };
+  const enforcer = createEnforcer(options, parts);
   const recovered = recover(enforcer, log);
   const { evaluator, nodes = { members: () => [], nodeId: '' } } = options;
   const turn = new RemediationSlot({ clock, nodes });
@@ -101,9 +128,9 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     compliance: openKind('compliance', directory, options),
     generators: openKind('generators', directory, options),
   };
-  const passes = new PassQueue({
+  const passes: PassQueue = new PassQueue({
     ...options,
-    ...{ root, machine, enforcer, budget, pause, turn, kinds, states },
+    ...{ root, machine, enforcer, budget, pause, turn, kinds, states, lockout },
     ready: recovered.then(() => fleet?.ready),
     onWithdrawn(kind, event) {
       kinds[kind].memory.addEvent(event);
@@ -176,12 +203,13 @@ interface EnforcerParts extends Pick<OpenCompliance, 'machine' | 'pause'> {
   readonly directory: string;
   readonly budget: ChangeBudget;
   readonly journal: ChangeJournal;
+  readonly lockout: LockoutGuard;
   readonly run: ReturnType<typeof programRunner>;
 }
 
 function createEnforcer(
   options: ComplianceOptions,
-  { directory, machine, pause, run, journal, budget }: EnforcerParts,
+  { directory, machine, pause, run, journal, budget, lockout }: EnforcerParts,
 ): Enforcer {
   const { clock, log, root = '/', ownerDirectory = OWNER_DIRECTORY } = options;
   const service = findAgentService();
@@ -208,7 +236,19 @@ function createEnforcer(
       remediationsMax: options.limits?.remediationsMax,
     }),
     journal,
+    lockout,
   });
+}
+
+function systemNetwork(
+  { clock, searchPath, root = '/' }: ComplianceOptions,
+  directory: string,
+): HostNetwork {
+  if (isWindows || root !== '/') return NO_NETWORK;
+  const run = programRunner(clock, searchPath, (call) =>
+    runPrivileged({ ...call, outputBytesMax: OUTPUT_BYTES_MAX }, clock),
+  );
+  return hostNetwork((words) => run(words, NETWORK_MS), directory);
 }
 
 async function recover(enforcer: Enforcer, log: Log): Promise<void> {

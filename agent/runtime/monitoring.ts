@@ -22,6 +22,7 @@ import { type LoadFailureOf, loadFailures, NO_LOAD_FAILURE } from '@/agent/packs
 import type { Pack, PackError } from '@/agent/packs/pack-tree';
 import type { AgentEvents } from '@/agent/platform/agent-events';
 import type { RolledBackRevision } from '@/agent/uplink/pushed-packs/rolled-back-revision';
+import type { ServerReach } from '@/agent/uplink/server-reach';
 import type { Clock } from '@/common/base/clock';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
@@ -47,6 +48,8 @@ export interface MonitoringDeps {
   /** Programs that run outside the service's sandbox. */
   readonly privileged?: readonly string[] | undefined;
   readonly fleet: FleetRestrictions;
+  /** Confirms changes. Absent without a server. */
+  readonly server?: ServerReach | undefined;
   /** The nodes available to generators. */
   readonly nodes: KnownNodes;
   readonly drain?: InterruptionGuard;
@@ -160,6 +163,7 @@ export class Monitoring {
       ownerDirectory: deps.ownerDirectory,
       nodes: deps.nodes,
       drain: deps.drain,
+      server: deps.server,
       onEvents,
       onRun: (report, events, before) => {
         onEvents(events);

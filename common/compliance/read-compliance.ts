@@ -42,6 +42,8 @@ export interface RuleDefinition {
   readonly forEach?: string | undefined;
   /** Its new files stay if its change fails. */
   readonly keepOnFailure?: boolean | undefined;
+  /** Its changes stay if the host cannot reach the server afterwards. */
+  readonly keepOnDisconnect?: boolean | undefined;
   /** It neither waits for nor holds the steps with the same command. */
   readonly isIndependent?: boolean | undefined;
   /** At least one. The first whose condition is true defines the desired state. */
@@ -88,9 +90,10 @@ export const afterNames = z.preprocess(
   z.array(line.min(1).max(200), 'expected a name or a list of names').max(256),
 );
 
-/** The keys with which a rule or generator leaves the all-or-nothing change of its command. */
+/** The keys with which a rule or generator leaves an all-or-nothing change. */
 export const changeKeys = {
   keep_on_failure: z.preprocess(coerceBoolean, z.boolean()).optional(),
+  keep_on_disconnect: z.preprocess(coerceBoolean, z.boolean()).optional(),
   independent: z.preprocess(coerceBoolean, z.boolean()).optional(),
 };
 
@@ -209,7 +212,8 @@ function readRule(
   const read = (isTyped ? forms.typed : forms.keyed).safeParse(document);
   if (!read.success) return misplaced(definitionProblem(read.error, 'a rule', document), keys);
   const { name, title, why, if: condition = null, variables, environments, ...others } = read.data;
-  const { post_commands, after, for_each: forEach, keep_on_failure, independent, ...rest } = others;
+  const { post_commands, after, for_each: forEach, ...keyed } = others;
+  const { keep_on_failure, keep_on_disconnect, independent, ...rest } = keyed;
   const typed = isTyped ? (rest as Typed) : typeIn(rest);
   if (typeof typed === 'string') return misplaced({ path: [], message: typed }, keys);
   const { type, parameters } = typed;
@@ -224,6 +228,7 @@ function readRule(
     after,
     forEach,
     keepOnFailure: keep_on_failure,
+    keepOnDisconnect: keep_on_disconnect,
     isIndependent: independent,
     keys,
     environments: environments?.map((each, at) => ({

@@ -26,7 +26,8 @@ export const CAPABILITIES = {
   'agent-problems': 'alerts on pack files that do not load',
   'pack-impact': 'finding the nodes that a change affects',
   'ordered-rules': 'keys of rules, generators and parameters that are newer than version 0.3.0',
-  'independent-steps': 'keep_on_failure and independent in rules and generators',
+  'independent-steps':
+    'keep_on_failure, keep_on_disconnect and independent in rules and generators',
   'connection-samples': 'finding the clients of services',
   'zone-nodes': 'waiting for the key-value data of offline nodes',
   'zone-modules': 'the DNS and Raft switches of zones',

@@ -18,6 +18,7 @@ const FOR_EACH =
 const VARIABLES = 'Named expressions, available as {{variables.NAME}}.';
 const CHANGE_KEYS = {
   keep_on_failure: 'true keeps the new files if a command fails, instead of restoring them.',
+  keep_on_disconnect: 'true keeps the change even if the host cannot reach the server afterwards.',
   independent: 'true applies it without waiting for the other steps that have the same command.',
 };
 const POST_COMMANDS = 'Commands to run after a change, such as [[systemctl, reload, nginx]].';

@@ -21,6 +21,7 @@ import type { ChangeBudget } from '../safeguards/change-budget';
 import type { PauseSwitch } from '../safeguards/pause-switch';
 import type { ChangeAuthor, RemediationLoops } from '../safeguards/remediation-loops';
 import { isRestored, type StateView, withState } from './command-state';
+import type { LockoutGuard } from './lockout/lockout-guard';
 import { backUp } from './restore/back-up';
 import {
   type ChangeJournal,
@@ -50,6 +51,7 @@ export interface EnforcerDeps extends StateView {
   readonly budget: ChangeBudget;
   readonly loops: RemediationLoops;
   readonly journal: ChangeJournal;
+  readonly lockout: Pick<LockoutGuard, 'before' | 'holds'>;
 }
 
 /** Whether a change was made, or why not. */
@@ -72,7 +74,7 @@ type Author = Pick<JournalEntry, 'rule' | 'version' | 'type'>;
 
 /**
  * The only path by which rules change the host. Immediately before each change it checks the pause
- * switch, the allowlist and remediation loops, in that order.
+ * switch, the allowlist, undone lockouts and remediation loops, in that order.
  */
 export class Enforcer {
   readonly #deps: EnforcerDeps;
@@ -93,16 +95,23 @@ export class Enforcer {
       ...(sharedWith.length > 0 && { sharedWith: sharedWith.map(journalAuthor) }),
     };
     const approved = await approveChange(change, this.#deps.run);
-    const id = await this.#carryOut(approved, by, onBegin);
+    const rules = [author, ...sharedWith].map(({ rule }) => rule);
+    const record = await this.#deps.lockout.before(change, rules);
+    const id = await this.#carryOut(approved, by, (begun) => {
+      onBegin?.(begun);
+      record(begun);
+    });
     if (usesBudget || interruptedBy(change).length > 0) budget.record(change, clock.wallMs());
     return { is: 'made', id };
   }
 
   /** Why a change would be refused now. */
   refusal(change: Change, author: ChangeAuthor, ruleType: string | undefined): Hold | undefined {
-    const { loops, clock } = this.#deps;
+    const { loops, clock, lockout } = this.#deps;
     const forbidden = this.#forbidden(change, ruleType);
     if (forbidden !== undefined || ruleType === undefined) return forbidden;
+    const undone = lockout.holds.refusal(author);
+    if (undone !== undefined) return undone;
     const reason = loops.refusal(objectOf(change), author, clock.wallMs());
     return reason === undefined ? undefined : { code: 'loop', reason };
   }
@@ -178,8 +187,9 @@ export class Enforcer {
     this.#deps.loops.keepOnly(isLoaded);
   }
 
-  /** Clears detected remediation loops, so that their rules may make changes again. */
+  /** Clears detected remediation loops and lockouts, so that their rules may make changes again. */
   resetLoops(): void {
+    this.#deps.lockout.holds.release(() => true);
     this.#deps.loops.forget();
   }
 
@@ -200,6 +210,21 @@ export class Enforcer {
   /** Changes by rules, oldest first, except reverted ones. */
   changesSince(fromMs: number): readonly JournalEntry[] {
     return this.#deps.journal.since(fromMs);
+  }
+
+  /** See `ChangeJournal.unreverted`. */
+  unreverted(ids: readonly string[]): readonly JournalEntry[] {
+    return this.#deps.journal.unreverted(ids);
+  }
+
+  /** Records that a command's effect was restored by other means, so that no rollback names it. */
+  async markReverted({ id, change, before }: JournalEntry): Promise<void> {
+    const { journal, log } = this.#deps;
+    try {
+      journal.finish(await journal.begin({ rule: UNDO + id }, async () => ({ change, before })));
+    } catch (error) {
+      log.warn('failed to record a change', { id, reason: messageOf(error) });
+    }
   }
 
   gapsSince(fromMs: number): JournalGaps {

@@ -1,8 +1,9 @@
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import type { PlannedRule, RuleEvent } from '@/common/compliance/compliance';
+import type { PlannedRule, RuleEvent, RuleResult } from '@/common/compliance/compliance';
 import { ruleNote } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
+import { hashOfText } from '@/common/node/text-hash';
 import { describePlan } from '../planning/describe-plan';
 import {
   type FilePlace,
@@ -23,9 +24,11 @@ import {
   sharesCommand,
   withLinked,
 } from '../planning/related-files';
+import type { Hold } from '../planning/rule-outcome';
 import { definitionMark, type Step, stepKey } from '../planning/step';
 import { Safeguards } from '../safeguards/safeguards';
 import { AgentStopping } from './agent-stopping';
+import type { LockoutGuard } from './lockout/lockout-guard';
 import { ReloadChecks, type ServicePack } from './reload-checks';
 import { adoptEarlierChanges, keepForStoppedServices } from './restore/earlier-changes';
 import { restoreWithdrawn } from './restore/withdrawn-changes';
@@ -35,6 +38,7 @@ export interface PassQueueDeps extends PassDeps {
   readonly log: Log;
   /** Enforcement waits for this promise. */
   readonly ready: Promise<void>;
+  readonly lockout: LockoutGuard;
   /** Reports the restore of a change that its rule no longer completes. */
   readonly onWithdrawn: (kind: RuleKind, event: RuleEvent) => void;
 }
@@ -45,6 +49,11 @@ interface PassOptions extends Pick<PlanRequest, 'launched' | 'fixed'> {
   /** It runs while another pass waits for a program. */
   readonly isBeside?: boolean;
 }
+
+const UNCONFIRMED: Hold = {
+  code: 'pending',
+  reason: 'applied, but not confirmed yet by a new connection to the server',
+};
 
 /** Runs this host's passes one at a time, so that none inspects a partial change. */
 export class PassQueue {
@@ -64,6 +73,7 @@ export class PassQueue {
   constructor(deps: Omit<PassQueueDeps, 'isStopped' | 'reloadChecks'>) {
     this.deps = { ...deps, reloadChecks: new ReloadChecks(), isStopped: () => this.#isStopped };
     this.#tail = deps.ready;
+    if (deps.lockout.hasStoredWork) void this.exclusively(() => deps.lockout.recover());
     const adopted = adoptEarlierChanges(this.deps);
     if (adopted.length > 0) void this.exclusively(() => keepForStoppedServices(adopted, this.deps));
   }
@@ -75,6 +85,7 @@ export class PassQueue {
     packs: readonly (OrderedPack & ServicePack)[],
   ): void {
     const { states, reloadChecks } = this.deps;
+    const isReload = this.#stepKeys.has(kind);
     reloadChecks.load(packs);
     this.#order = fileOrder(packs);
     const keys = [...this.#order.keys()];
@@ -94,6 +105,15 @@ export class PassQueue {
       if (states.of(key).settled !== mark) states.update(key, { settled: undefined });
     if (this.isBusy) void this.exclusively(() => this.#restoreWithdrawn());
     else this.checkWithdrawn();
+    if (this.#stepKeys.size === RULE_KINDS.length) this.deps.lockout.rulesLoaded(isReload);
+  }
+
+  /** Changes with any rule, generator or parameter of a pack. */
+  packMark(pack: string): string {
+    const marks = this.#files
+      .filter((file) => file.pack.name === pack)
+      .flatMap((file) => file.compiled.rules.map((rule) => definitionMark(file, rule)));
+    return hashOfText(marks.join()).slice(0, 16);
   }
 
   /** Restores the open changes that no rule completes any more, after the current pass. */
@@ -163,6 +183,7 @@ export class PassQueue {
   /** Lets the current file change finish and starts no other. */
   stop(): void {
     this.#isStopped = true;
+    this.deps.lockout.stop();
   }
 
   /** What the next pass would do for these files; by default for all. */
@@ -178,11 +199,16 @@ export class PassQueue {
         const step = { pack: report.pack, rules: key, rule: name };
         const result = report.rules.find((rule) => rule.name === name);
         if (isPending || !result) return [{ ...step, code: 'pending', reason: 'being applied' }];
-        const { hold: code, reason } = result;
-        const text = code === 'manual' ? ruleNote(result) : reason;
-        return code === undefined ? [] : [{ ...step, code, reason: text }];
+        const hold = this.#holdOf(`${key}: ${name}`, result);
+        return hold === undefined ? [] : [{ ...step, ...hold }];
       }),
     );
+  }
+
+  #holdOf(key: string, result: RuleResult): Hold | undefined {
+    const { hold: code, reason } = result;
+    if (code !== undefined) return { code, reason: code === 'manual' ? ruleNote(result) : reason };
+    return this.deps.lockout.isUnconfirmed(key) ? UNCONFIRMED : undefined;
   }
 
   #forgetLoops(): void {
@@ -324,9 +350,10 @@ export class PassQueue {
       const wider = new Set(this.#withRelated(current));
       if (wider.size !== files.length || files.some((file) => !wider.has(file))) return [...wider];
     }
-    await new Pass(plan, safeguards, {
+    const pass = new Pass(plan, safeguards, {
       duringProgram: (work) => (options.isBeside ? work : this.#duringProgram(plan, work)),
-    }).run();
+    });
+    await this.deps.lockout.guard(plan.steps, () => pass.run());
     for (const file of files) {
       const own = plan.steps.filter((step) => step.file === file);
       if (own.length > 0) file.complete(own);

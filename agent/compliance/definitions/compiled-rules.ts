@@ -40,7 +40,7 @@ export interface CompiledRules {
 export interface CompiledRule {
   readonly definition: Pick<
     RuleDefinition,
-    'name' | 'title' | 'why' | 'after' | 'keepOnFailure' | 'isIndependent'
+    'name' | 'title' | 'why' | 'after' | 'keepOnFailure' | 'keepOnDisconnect' | 'isIndependent'
   >;
   readonly type: RuleType;
   /** A generator's output path, as defined. */

@@ -73,6 +73,7 @@ export function compileGenerator(
           name,
           why: '',
           keepOnFailure: read.keep_on_failure,
+          keepOnDisconnect: read.keep_on_disconnect,
           isIndependent: read.independent,
         },
         type: generatedFile,

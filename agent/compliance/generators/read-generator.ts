@@ -63,6 +63,7 @@ const originalForm = z
     partial_end: rest.partial_end,
     if_partial_missing: rest.if_partial_missing,
     keep_on_failure: rest.keep_on_failure,
+    keep_on_disconnect: rest.keep_on_disconnect,
     independent: rest.independent,
   }));
 

@@ -135,6 +135,8 @@ export interface CommandChange {
   readonly isFollowUp?: boolean;
   /** The command that reverts it, if any. */
   readonly back?: readonly string[];
+  /** A command that reverts it only after a lockout. */
+  readonly lockoutBack?: readonly string[];
   /** The state that it changes. It is reverted only while that is as the command left it. */
   readonly probe?: StateProbe;
   /** What the enforcer read with the probe. A state is absent if it could not be read. */

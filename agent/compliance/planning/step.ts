@@ -192,9 +192,13 @@ export class Step {
 
   /** A failed command must not bring back access that the rule has removed. */
   get keepsOnFailure(): boolean {
+    return this.rule.definition.keepOnFailure === true || this.isRemoval;
+  }
+
+  /** All of its items end access. */
+  get isRemoval(): boolean {
     const { length } = this.removals;
-    const isRemoval = length > 0 && length === this.resolved?.items.length;
-    return this.rule.definition.keepOnFailure === true || isRemoval;
+    return length > 0 && length === this.resolved?.items.length;
   }
 
   /** Files that a rule's own program has acted on cannot be restored alone. */

@@ -20,6 +20,8 @@ const COMMAND_MS = 90_000;
 /** A start is not reverted: the service may have been down by accident, and be in use now. */
 const REVERTED_BY: Partial<Record<ServiceVerb, ServiceVerb>> = { stop: 'start', disable: 'enable' };
 
+const UNDONE_BY: Partial<Record<ServiceVerb, ServiceVerb>> = { start: 'stop', enable: 'disable' };
+
 export const service = defineRuleType({
   name: 'service',
   summary: 'Manages a systemd, OpenRC, System V or Windows service.',
@@ -186,12 +188,15 @@ function commandsOf(verb: ServiceVerb, name: string, facts: ServiceFacts): Chang
   const opposite = REVERTED_BY[verb];
   const isRuntime = verb === 'disable' && facts.starts === 'enabled-runtime';
   const back = !isRuntime && opposite && facts.manager.commands(opposite, unit).at(-1);
+  const undoing = UNDONE_BY[verb];
+  const lockoutBack = undoing && facts.manager.commands(undoing, unit).at(-1);
   const probe = { is: interrupts ? 'running' : 'enabled', name: unit } as const;
   const command = { is: 'command', object, timeoutMs: COMMAND_MS, interrupts } as const;
   return facts.manager.commands(verb, unit).map((words) => ({
     ...command,
     words: isRuntime ? words.toSpliced(2, 0, '--runtime') : words,
     ...(back && { back, probe }),
+    ...(lockoutBack && { lockoutBack }),
   }));
 }
 

@@ -70,7 +70,7 @@ export class ComplianceRig {
   }
 
   /** Starts another run of the agent on the same host. */
-  start(fleet?: ComplianceOptions['fleet']) {
+  start(fleet?: ComplianceOptions['fleet'], more: Partial<ComplianceOptions> = {}) {
     const { clock, log, machine, keyValues } = this;
     const known = {
       groups: { static: () => [], all: () => this.groups },
@@ -97,6 +97,7 @@ export class ComplianceRig {
       onRun: (report, events) => {
         if (events.length > 0) this.told.push(report);
       },
+      ...more,
     });
   }
 

@@ -190,6 +190,12 @@ export class ChangeJournal {
     return this.#readable(ids).filter(({ rule }) => !rule.startsWith(UNDO));
   }
 
+  /** These changes, oldest first, except reverted and unreadable ones. */
+  unreverted(ids: readonly string[]): readonly JournalEntry[] {
+    const undone = this.#undoneIds();
+    return this.#readable(this.#ids().filter((id) => ids.includes(id) && !undone.has(id)));
+  }
+
   /** What `since` lacks. */
   gapsSince(fromMs: number): JournalGaps {
     const undone = this.#undoneIds();

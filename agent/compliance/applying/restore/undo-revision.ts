@@ -12,12 +12,14 @@ import type { VerificationDeps } from '../verify-services';
 import { hasFailed } from '../verify-services';
 import type { JournalEntry } from './change-journal';
 
-export interface UndoRevisionDeps extends VerificationDeps {
+export interface RepeatDeps extends VerificationDeps {
+  readonly enforcer: Pick<Enforcer, 'repeat' | 'startAgain'>;
+}
+
+export interface UndoRevisionDeps extends RepeatDeps {
   readonly clock: Clock;
-  readonly enforcer: Pick<
-    Enforcer,
-    'changesSince' | 'gapsSince' | 'revert' | 'repeat' | 'startAgain'
-  >;
+  readonly enforcer: RepeatDeps['enforcer'] &
+    Pick<Enforcer, 'changesSince' | 'gapsSince' | 'revert'>;
   /** All rule runners, including generators. */
   readonly keepers: readonly Pick<Compliance, 'enforcedRules'>[];
 }
@@ -27,13 +29,16 @@ const DISCARDED =
 const DAMAGED = "check the files that this revision's rules manage";
 
 /** The outcome of reverting one rule's changes. */
-interface Undoing {
-  type?: string;
-  readonly entries: JournalEntry[];
+export interface UndoOutcome {
   /** The IDs of the reverting changes. */
   readonly changes: string[];
   readonly done: string[];
   readonly left: string[];
+}
+
+interface Undoing extends UndoOutcome {
+  type?: string;
+  readonly entries: JournalEntry[];
 }
 
 /**
@@ -94,7 +99,7 @@ export async function undoRevision(
 }
 
 /** Other commands are reverted last, because a service or a mount reads the restored files. */
-function writesFiles({ change }: JournalEntry): boolean {
+export function writesFiles({ change }: JournalEntry): boolean {
   return change.is !== 'command' || change.target !== undefined;
 }
 
@@ -120,7 +125,7 @@ async function runAgain(
   }
 }
 
-async function repeat(entry: JournalEntry, deps: UndoRevisionDeps): Promise<Enforced> {
+export async function repeat(entry: JournalEntry, deps: RepeatDeps): Promise<Enforced> {
   const isDown = (name: string): Promise<boolean> =>
     deps.machine.service(name).then(hasFailed, () => false);
   const words = entry.change.is === 'command' ? entry.change.words : [];
@@ -133,8 +138,8 @@ async function repeat(entry: JournalEntry, deps: UndoRevisionDeps): Promise<Enfo
   return made;
 }
 
-async function attempt(
-  { changes, done, left }: Undoing,
+export async function attempt(
+  { changes, done, left }: UndoOutcome,
   text: string,
   act: () => Promise<Enforced | undefined>,
 ): Promise<void> {

@@ -67,7 +67,7 @@ export async function restoreWithdrawn(
   }
 }
 
-function namesOf(key: string): Pick<OpenChange, 'kind' | 'rules' | 'rule' | 'journalName'> {
+export function namesOf(key: string): Pick<OpenChange, 'kind' | 'rules' | 'rule' | 'journalName'> {
   const at = key.indexOf(': ');
   const [file, rule] = [key.slice(0, at), key.slice(at + 2)];
   const rules = parseGeneratorId(file) ?? file;
