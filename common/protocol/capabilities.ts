@@ -25,6 +25,7 @@ export const CAPABILITIES = {
   rotas: 'rotas in fallback alerting',
   'agent-problems': 'alerts on pack files that do not load',
   'pack-impact': 'finding the nodes that a change affects',
+  'renumbered-rollouts': 'receiving other edits as a canary of a rollout',
   'ordered-rules': 'keys of rules, generators and parameters that are newer than version 0.3.0',
   'independent-steps':
     'keep_on_failure, keep_on_disconnect and independent in rules and generators',

@@ -21,6 +21,7 @@ export interface NewRevision extends StoredRevision {
   readonly author: string;
   readonly reason: string;
   readonly createdMs: number;
+  readonly isInternal?: boolean;
 }
 
 /** The given revision, or by default the newest, which is empty for a new scope. */
@@ -54,7 +55,7 @@ export async function findChanged(
 /** The revision before this one; 0 if there is none. Numbers are skipped after a restore. */
 export async function findFormerNumber(sql: Sql, scope: string, number: number): Promise<number> {
   const { rows } = await sql.query<{ former: number | null }>(
-    'SELECT max(number) AS former FROM "PackRevision" WHERE scope = $1 AND number < $2',
+    'SELECT max(number) AS former FROM "PackRevision" WHERE scope = $1 AND number < $2 AND NOT "isInternal"',
     [scope, number],
   );
   return rows[0]?.former ?? 0;
@@ -161,11 +162,11 @@ export async function hasNodeAhead(sql: Sql, scope: string): Promise<boolean> {
 export async function addRevision(sql: Sql, revision: NewRevision): Promise<void> {
   const { scope, number, files, changed, author, reason, createdMs, source, sourced } = revision;
   await sql.query(
-    `INSERT INTO "PackRevision" (scope, number, files, changed, author, reason, "createdAt", source, sourced, "omitsMonitors")
-     VALUES ($1, $2, $3::jsonb, $4::jsonb, $5, $6, $7, $8, $9, true)`,
+    `INSERT INTO "PackRevision" (scope, number, files, changed, author, reason, "createdAt", source, sourced, "omitsMonitors", "isInternal")
+     VALUES ($1, $2, $3::jsonb, $4::jsonb, $5, $6, $7, $8, $9, true, $10)`,
     [
       ...[scope, number, JSON.stringify(files), JSON.stringify(changed)],
-      ...[author, reason, new Date(createdMs), source, sourced],
+      ...[author, reason, new Date(createdMs), source, sourced, revision.isInternal ?? false],
     ],
   );
 }
@@ -214,7 +215,7 @@ export async function listRevisions(
     `SELECT scope, number, author, reason, "createdAt", changed,
        jsonb_array_length(files) AS files
      FROM (SELECT * FROM "PackRevision" WHERE scope = $1 AND ($2::int4 IS NULL OR number < $2)
-           ORDER BY number DESC LIMIT $3) newest
+           AND NOT "isInternal" ORDER BY number DESC LIMIT $3) newest
      ORDER BY number DESC`,
     [scope, before, limit],
   );
