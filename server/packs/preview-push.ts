@@ -35,11 +35,13 @@ export function keepingManifests(draft: PackDraft, present: readonly string[]): 
 /**
  * Asks each node what a draft would change. Unresponsive nodes are distinguished from unchanged
  * ones.
+ * @param earlier replaces the draft for the nodes that run these revisions
  */
 export async function previewPush(
   { scope, base, changes }: PackDraft,
-  nodes: readonly Node[],
+  nodes: readonly (Node & Pick<PackNodeRow, 'revision'>)[],
   { ask }: RequestService,
+  earlier: ReadonlyMap<number, PackDraft> = new Map(),
 ): Promise<Pick<FleetPreview, 'answers' | 'silent'>> {
   const draft = { scope, base, changes: withoutMonitors(changes) };
   const length = draft.changes.reduce((sum, { text }) => sum + (text?.length ?? 0), 0);
@@ -54,7 +56,9 @@ export async function previewPush(
     for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
       const { nodeId, name } = node;
       try {
-        const response = await ask(nodeId, { ask: 'preview-packs', ...draft });
+        const own = earlier.get(node.revision) ?? draft;
+        const asked = { ...own, changes: withoutMonitors(own.changes) };
+        const response = await ask(nodeId, { ask: 'preview-packs', ...asked });
         const preview = packPreview.parse(response);
         const key = JSON.stringify(preview);
         const same = answers.get(key) ?? { nodes: [], preview };
