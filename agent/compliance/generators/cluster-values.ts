@@ -6,7 +6,6 @@ import { type KnownCluster, unknownMembers } from '@/agent/monitoring/expression
 import type { EnrolledMembers } from '@/agent/uplink/enrolled-members';
 import type { Clock } from '@/common/base/clock';
 import { defineFunction } from '@/common/expression/define-function';
-import { OperationError } from '@/common/expression/errors';
 import { templateLanguage } from '@/common/expression/jinja/template-language';
 import { variableScope } from '@/common/expression/jinja/variables';
 import { fromJson } from '@/common/expression/json';
@@ -15,6 +14,7 @@ import type { Scope } from '@/common/expression/scope';
 import { Missing, Unknown, type Value } from '@/common/expression/values';
 import type { MemberMetadata, MemberView } from '@/common/fleet/member';
 import { DRAINING_GROUP, withoutDraining } from '@/common/fleet/patch';
+import { DependencyError } from '../planning/rule-outcome';
 import { enrolledMembersFunction } from './enrolled-members-function';
 import { serviceMembersFunction } from './service-members-function';
 
@@ -140,7 +140,7 @@ export function generatorLanguage(
           (group === '' || metadata.groups.includes(group)),
       );
       if (found.length === 0 && if_none === 'raise') {
-        throw new OperationError(
+        throw new DependencyError(
           `no node ${group === '' ? '' : `in group ${group} `}is available.`,
         );
       }
