@@ -45,6 +45,9 @@ export interface CatalogOptions {
 /** The time for the members of the previous run to respond after a start. */
 export const REMEMBERED_MS = 30_000;
 
+/** For a member that serves nothing, so that a stopped agent is listed as dead sooner. */
+const IDLE_RESTART_GRACE_MS = 30_000;
+
 /** `unseen`: remembered from before this agent's start, and not suspected by anyone. */
 export function presenceOf(
   { state, metadata, accusations, sinceMs }: MemberView,
@@ -53,7 +56,9 @@ export function presenceOf(
   if (state !== 'dead') return state === 'left' ? 'down' : 'up';
   const ageMs = wallMs - sinceMs;
   if (accusations.length === 0) return ageMs < REMEMBERED_MS ? 'unseen' : 'down';
-  return metadata.isRestarting && ageMs < RESTART_GRACE_MS ? 'restarting' : 'down';
+  const isServing = metadata.services?.some(({ health }) => health === 'passing');
+  const graceMs = isServing ? RESTART_GRACE_MS : IDLE_RESTART_GRACE_MS;
+  return metadata.isRestarting && ageMs < graceMs ? 'restarting' : 'down';
 }
 
 /** Whether DNS and generated files treat the member as up. */
