@@ -23,7 +23,14 @@ export type EnrolledGap = 'no-server' | 'old-server' | 'not-received' | 'too-man
 
 const FIRST_LIST_MS = 3_000;
 
-const storedLists = z.array(z.tuple([z.string(), enrolledList]));
+const knownList = enrolledList.extend({
+  /** The kinds of members that the group has ever had, which distinguish an emptied list from a typo. */
+  seen: z.array(z.object({ zone: z.string(), isAssigned: z.boolean() })),
+});
+
+type KnownList = z.infer<typeof knownList>;
+
+const storedLists = z.array(z.tuple([z.string(), knownList]));
 
 /**
  * The server's lists of the groups that templates have asked for. They are stored, so that a
@@ -32,7 +39,7 @@ const storedLists = z.array(z.tuple([z.string(), enrolledList]));
 export class EnrolledMembers {
   readonly #deps: EnrolledMembersDeps;
   readonly #stored: StoredState<z.infer<typeof storedLists>>;
-  readonly #lists: Map<string, EnrolledList>;
+  readonly #lists: Map<string, KnownList>;
   /** The groups that were asked for during this run, each with the arrival of its first list. */
   readonly #asked = new Map<string, { readonly arrived: Promise<void>; signal(): void }>();
   #link: Pick<ServerLink, 'enrolledMembers'> | 'old-server' | undefined;
@@ -56,7 +63,7 @@ export class EnrolledMembers {
   }
 
   /** Waits briefly for a group that is new to this agent. */
-  async get(group: string): Promise<EnrolledList | EnrolledGap> {
+  async get(group: string): Promise<KnownList | EnrolledGap> {
     if (!this.#deps.hasServer()) return 'no-server';
     if (!this.#asked.has(group)) {
       if (this.#asked.size >= FOLLOWED_GROUPS_MAX) return 'too-many-groups';
@@ -97,10 +104,14 @@ export class EnrolledMembers {
     });
   }
 
-  #keep(group: string, list: EnrolledList): void {
+  #keep(group: string, { members }: EnrolledList): void {
+    const kinds = [...(this.#lists.get(group)?.seen ?? []), ...(members ?? [])].map(
+      ({ zone, isAssigned }) => [`${zone} ${isAssigned}`, { zone, isAssigned }] as const,
+    );
+    const list = { members, seen: [...new Map(kinds).values()] };
     if (JSON.stringify(list) !== JSON.stringify(this.#lists.get(group))) {
       this.#lists.set(group, list);
-      const isAsked = ([name]: [string, EnrolledList]): number => Number(this.#asked.has(name));
+      const isAsked = ([name]: [string, KnownList]): number => Number(this.#asked.has(name));
       const usedFirst = [...this.#lists].sort((one, other) => isAsked(other) - isAsked(one));
       this.#stored.write(usedFirst.slice(0, FOLLOWED_GROUPS_MAX));
     }

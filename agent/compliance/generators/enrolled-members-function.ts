@@ -11,6 +11,8 @@ import {
 } from '@/common/protocol/enrolled-members';
 import type { KnownNodes } from './cluster-values';
 
+type MemberKind = Pick<EnrolledMember, 'zone' | 'isAssigned'>;
+
 const ERRORS: Readonly<Record<Exclude<EnrolledGap, 'not-received'>, string>> = {
   'no-server': 'enrolled_members needs a server. Without one, use nodes.',
   'old-server': 'enrolled_members needs server version 0.5.0 or later.',
@@ -24,7 +26,12 @@ export function enrolledMembersFunction({ enrolled }: KnownNodes): ExpressionFun
     summary: 'The nodes that the server has enrolled in a group, whether they are up or down.',
     parameters: [
       { name: 'group', kind: 'text', help: 'Its name, such as app.' },
-      { name: 'min', kind: 'integer', default: 1, help: 'With fewer members, the file is kept.' },
+      {
+        name: 'min',
+        kind: 'integer',
+        default: null,
+        help: 'With fewer members, the file is kept. Default: 1 until the group has had a member.',
+      },
       { name: 'zone', kind: 'text', default: '', help: 'Filter by zone.' },
       {
         name: 'assigned_only',
@@ -37,11 +44,15 @@ export function enrolledMembersFunction({ enrolled }: KnownNodes): ExpressionFun
     examples: [],
     needs: 'host',
     async ask({ group, min, zone, assigned_only }) {
-      const all = await membersOf(group, enrolled);
-      if (all instanceof Unknown) return all;
-      const inZone = all.filter((member) => zone === '' || member.zone === zone);
-      const members = inZone.filter(({ isAssigned }) => isAssigned || !assigned_only);
-      if (members.length >= min) {
+      const list = await listOf(group, enrolled);
+      if (list instanceof Unknown) return list;
+      const isInZone = (member: MemberKind): boolean => zone === '' || member.zone === zone;
+      const isWanted = (member: MemberKind): boolean =>
+        isInZone(member) && (member.isAssigned || !assigned_only);
+      const members = list.members.filter(isWanted);
+      // The last member must lose its access too, but a wrong name must not lock everyone out.
+      const least = min ?? (list.seen.some(isWanted) ? 0 : 1);
+      if (members.length >= least) {
         return fromJson(
           members.map(({ isAssigned: _, ...member }) => ({
             ...member,
@@ -50,20 +61,20 @@ export function enrolledMembersFunction({ enrolled }: KnownNodes): ExpressionFun
         );
       }
       const hint =
-        inZone.length > members.length
+        list.members.filter(isInZone).length > members.length
           ? ' Nodes that only configure or detect the group do not count: assign it to them on the server.'
           : '';
       throw new OperationError(
-        `group ${group} has ${formatPlural(members.length, 'enrolled member')}, and the minimum is ${min}.${hint}`,
+        `group ${group} has ${formatPlural(members.length, 'enrolled member')}, and the minimum is ${least}.${hint}`,
       );
     },
   });
 }
 
-async function membersOf(
+async function listOf(
   group: string,
   enrolled: KnownNodes['enrolled'],
-): Promise<readonly EnrolledMember[] | Unknown> {
+): Promise<{ members: readonly EnrolledMember[]; seen: readonly MemberKind[] } | Unknown> {
   if (!followedGroup.safeParse(group).success)
     throw new OperationError('enrolled_members needs the name of a group.');
   const list = (await enrolled?.get(group)) ?? 'no-server';
@@ -72,5 +83,5 @@ async function membersOf(
   if (typeof list === 'string') throw new OperationError(ERRORS[list]);
   if (list.members === null)
     throw new OperationError(`group ${group} has too many members to list. Split it.`);
-  return list.members;
+  return { ...list, members: list.members };
 }
