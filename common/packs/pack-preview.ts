@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
 import { machineText } from '@/common/base/text';
 import { COMPLIANCE_STATES } from '@/common/compliance/compliance';
+import type { DeletedRules } from './deleted-rules';
 
 const name = machineText(400);
 const list = <Item extends z.ZodType>(item: Item) => z.array(item).max(500);
@@ -89,6 +90,8 @@ export interface FleetPreview {
   readonly storedFaults: readonly string[];
   /** Doubtful input that a push would accept. */
   readonly warnings: readonly string[];
+  /** Absent unless the draft deletes an enforced rule that leaves something. */
+  readonly deletedRules?: readonly DeletedRules[];
 }
 
 /** Whether the preview is complete and shows no change. */

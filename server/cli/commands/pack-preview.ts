@@ -7,6 +7,7 @@ import { detectorOutcome } from '@/common/packs/preview-findings';
 import type { ApiClient } from '@/server/api/console/console-client';
 import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../define-command';
+import { deletedRuleLines } from './deleted-rule-lines';
 import { fileLines, type PushPlan, planPush, replaceRefusal } from './pack-folder';
 
 interface Options extends LocationOptions, JsonOption {
@@ -74,6 +75,7 @@ function previewLines(
     ...fileLines(files),
     ...(patch ? ['', ...patch.split(/\r?\n/), ''] : []),
     ...linesOf(preview),
+    ...deletedRuleLines(preview.deletedRules),
     ...preview.warnings.map((warning) => `Warning: ${warning}`),
     ...preview.storedFaults.map((fault) => `Warning: already deployed: ${fault}`),
     ...(refusal === undefined ? [] : [`A push without --replace would be refused. ${refusal}`]),

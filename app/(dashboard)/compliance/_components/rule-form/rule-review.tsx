@@ -18,6 +18,7 @@ import {
   rolloutOf,
   WavesField,
 } from '@/app/(dashboard)/packs/revisions/_components/waves-field';
+import type { PackFileChange } from '@/common/packs/pack-revision';
 import type { RuleDraft } from '@/common/packs/rule-form';
 
 interface RuleReviewProps {
@@ -31,7 +32,8 @@ interface RuleReviewProps {
 /** What a drafted rule would do on each node, its YAML, and its deployment. */
 export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProps): ReactElement {
   const { scope, base, before } = draft;
-  const changes = [...draft.changes];
+  const [added, setAdded] = useState<readonly PackFileChange[]>([]);
+  const changes = [...draft.changes, ...added];
   const { packs } = useTRPC();
   const queries = useQueryClient();
   const mayDeploy = useHasGrant('enforce');
@@ -52,6 +54,11 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
   }, []);
   if (changes.length === 0) return <p>No changes.</p>;
 
+  function addRemoval(file: PackFileChange): void {
+    setAdded([...added, file]);
+    setWaves(waves || DEFAULT_WAVES);
+  }
+
   function submit(event: FormEvent): void {
     event.preventDefault();
     const follows = [...draft.follows];
@@ -61,7 +68,14 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
   return (
     <form ref={form} noValidate onSubmit={submit} className="flex flex-col gap-5">
       {note && <p className="text-ink-2">{note}</p>}
-      {mayDeploy && <PushPreview draft={{ scope, base, changes }} disabled={false} isAutomatic />}
+      {mayDeploy && (
+        <PushPreview
+          draft={{ scope, base, changes }}
+          disabled={false}
+          isAutomatic
+          onAdd={addRemoval}
+        />
+      )}
       <Disclosure summary="YAML">
         <div className="flex flex-col gap-3 pt-2">
           {changes.map(({ path, text }) => (

@@ -12,10 +12,11 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { formatPlural } from '@/common/base/format';
 import { modifiesHosts } from '@/common/packs/change-kind';
 import { conflictLine } from '@/common/packs/edits/merge-texts';
+import type { PackFileChange } from '@/common/packs/pack-revision';
 import { differenceOf, FileDifference } from '../../revisions/_components/file-difference';
 import { PushPreview } from '../../revisions/_components/push-preview';
 import { DEFAULT_WAVES, rolloutOf, WavesField } from '../../revisions/_components/waves-field';
-import { isConflict } from './draft-files';
+import { isConflict, withChange } from './draft-files';
 import type { Workspace } from './use-workspace';
 
 interface DeployCardProps {
@@ -57,6 +58,11 @@ export function DeployCard({ workspace, isRefused, onOpen }: DeployCardProps): R
   const push = { ...draft, reason: reason.trim(), rollout: rolloutOf(waves) };
   const isBlocked = conflicts.length > 0 || isRefused;
 
+  function add(file: PackFileChange): void {
+    change((files) => withChange(files, file, deployed));
+    onOpen(file.path);
+  }
+
   function submit(event: FormEvent): void {
     event.preventDefault();
     setTried(true);
@@ -67,7 +73,7 @@ export function DeployCard({ workspace, isRefused, onOpen }: DeployCardProps): R
     <Card title="Deploy" note={`${formatPlural(pending.length, 'file')} as one revision`}>
       <form onSubmit={submit} noValidate className="flex flex-col gap-4">
         <Changes workspace={workspace} />
-        <PushPreview draft={draft} disabled={isBlocked} />
+        <PushPreview draft={draft} disabled={isBlocked} onAdd={add} />
         <div className="grid items-start gap-4 sm:grid-cols-2">
           <TextField
             label="Reason"

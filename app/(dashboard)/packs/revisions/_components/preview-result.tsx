@@ -7,13 +7,19 @@ import { formatPlural } from '@/common/base/format';
 import { grouped } from '@/common/base/grouped';
 import { type FleetPreview, isNoChange } from '@/common/packs/pack-preview';
 import { type Outcome, previewFindings } from '@/common/packs/preview-findings';
+import { type AddFile, DeletedRulesNotice } from './deleted-rules-notice';
 
 const BOX = 'flex flex-col gap-2 rounded-md border border-line p-3';
 const NAMES_MAX = 8;
 
+interface PreviewResultProps {
+  readonly preview: FleetPreview;
+  readonly onAdd?: AddFile | undefined;
+}
+
 /** What a draft does to each definition, with the nodes grouped by result. */
-export function PreviewResult({ preview }: { readonly preview: FleetPreview }): ReactElement {
-  const { answers, silent, faults, warnings } = preview;
+export function PreviewResult({ preview, onAdd }: PreviewResultProps): ReactElement {
+  const { answers, silent, faults, warnings, deletedRules = [] } = preview;
   const unchanged = answers.flatMap((one) => (isNoChange(one.preview) ? one.nodes : []));
   return (
     <ul aria-label="Change preview" className="flex w-full flex-col gap-3 [overflow-wrap:anywhere]">
@@ -27,6 +33,11 @@ export function PreviewResult({ preview }: { readonly preview: FleetPreview }): 
           <WarningList warnings={warnings} />
         </li>
       )}
+      {deletedRules.map((deleted) => (
+        <li key={deleted.path} className={BOX}>
+          <DeletedRulesNotice {...deleted} onAdd={onAdd} />
+        </li>
+      ))}
       {previewFindings(preview).map(({ subject, outcomes }) => (
         <li key={subject} className={BOX}>
           <p className="font-medium">{subject}</p>

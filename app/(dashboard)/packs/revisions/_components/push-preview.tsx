@@ -4,6 +4,7 @@ import { Button } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { PackDraft } from '@/common/packs/pack-revision';
+import type { AddFile } from './deleted-rules-notice';
 import { PreviewResult } from './preview-result';
 
 interface PushPreviewProps {
@@ -11,10 +12,12 @@ interface PushPreviewProps {
   readonly disabled: boolean;
   /** Previews without a click, for a draft that no longer changes. */
   readonly isAutomatic?: boolean;
+  /** Adds an offered file to the draft. */
+  readonly onAdd?: AddFile | undefined;
 }
 
 /** Dry run of a push on each node. */
-export function PushPreview({ draft, disabled, isAutomatic = false }: PushPreviewProps) {
+export function PushPreview({ draft, disabled, isAutomatic = false, onAdd }: PushPreviewProps) {
   const { packs } = useTRPC();
   const asking = useMutation(packs.preview.mutationOptions());
   const { mutate } = asking;
@@ -30,7 +33,7 @@ export function PushPreview({ draft, disabled, isAutomatic = false }: PushPrevie
         {isAutomatic ? 'Preview again' : 'Preview changes'}
       </Button>
       <FormError>{asking.error?.message}</FormError>
-      {asking.data !== undefined && !isOld && <PreviewResult preview={asking.data} />}
+      {asking.data !== undefined && !isOld && <PreviewResult preview={asking.data} onAdd={onAdd} />}
     </div>
   );
 }

@@ -37,7 +37,7 @@ export function RuleActions({ reference, title }: RuleControlsProps): ReactEleme
     setChange({
       edit: { does: 'delete', ...reference },
       title: `Delete rule “${title}”`,
-      note: 'Changes that it made remain on the hosts.',
+      note: 'Deleting a rule does not undo its changes. To undo them, add the removal rule if the preview offers one.',
     });
   return (
     <>
