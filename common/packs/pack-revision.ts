@@ -171,8 +171,13 @@ export const packPush = validatedDraft.extend({
   source: machineText(200, 1).optional(),
   /** Deploy in waves. Default: all nodes at once. */
   rollout: rolloutPlan.optional(),
-  /** Secrets to store for the targets of the new revision. */
+  /** Secrets to store at once, for the targets of the new revision. */
   secrets: z.array(packSecret).max(200).optional(),
+  /**
+   * Secrets that each node receives with this revision, and that its rollback reverts. The push
+   * must have the scope `global`. Its `changes` may be empty.
+   */
+  stagedSecrets: z.array(packSecret).max(200).optional(),
 });
 
 export type PackPush = z.infer<typeof packPush>;
@@ -253,6 +258,8 @@ export interface TextDifference extends FileDifference {
   readonly after: string | null;
   /** In a rollback: what an older agent does not support. */
   readonly warning?: string;
+  /** It names a stored secret instead of a file, and its texts only describe the values. */
+  readonly isSecret?: boolean;
 }
 
 /** A node's applied and desired revisions. */

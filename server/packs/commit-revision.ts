@@ -43,6 +43,8 @@ export interface RevisionChange {
   readonly by: AuditAuthor;
   /** The revision that it is derived from. Default: the newest. */
   readonly parent?: number;
+  /** Allows a revision with the same files, as when it changes only secrets. */
+  readonly mayKeepFiles?: boolean;
   /** Builds the next revision's content. */
   next(sql: Sql, before: StoredRevision): Promise<NextRevision>;
   /** Records the shipped versions that the files are based on. */
@@ -71,7 +73,7 @@ export async function commitRevision(
   const files = checkedFiles(next.files);
   const changed = differencesOf(before.files, files);
   await change.check?.(changed, before, files);
-  if (changed.length === 0 && !(await hasNodeAhead(sql, scope))) {
+  if (changed.length === 0 && !change.mayKeepFiles && !(await hasNodeAhead(sql, scope))) {
     throw new AppError('INVALID', 'No changes to deploy.');
   }
   const number = await nextNumber(sql, scope);

@@ -53,11 +53,11 @@ export const revisionRouter = router({
     .input(editorDraft)
     .mutation(({ ctx, input }) => ctx.services.packDrafts.save(input, ctx.actor)),
 
-  /** Compare two revisions. Revision 0 is empty. */
+  /** Compare two revisions. Revision 0 is empty. `withSecrets` also names the secrets that differ. */
   differences: operatorProcedure
-    .input(ofScope.extend({ from: revision, to: revision }))
+    .input(ofScope.extend({ from: revision, to: revision, withSecrets: z.boolean().optional() }))
     .query(({ ctx, input }) =>
-      ctx.services.revisions.differences(input.scope, input.from, input.to),
+      ctx.services.revisions.differences(input.scope, input.from, input.to, input.withSecrets),
     ),
 
   /** List each node's applied and rejected revisions and its convergence, failures first. */
@@ -118,7 +118,7 @@ export const revisionRouter = router({
     .input(z.strictObject({ pack: packSecretKey.shape.pack.optional() }))
     .query(({ ctx, input }) => ctx.services.packSecrets.list(input.pack)),
 
-  /** Store a secret parameter for all nodes, a zone, a group or a node, bound to its current target. A replaced secret cannot be restored. */
+  /** Store a secret parameter for all nodes, a zone, a group or a node, bound to its current target. A replaced secret cannot be restored; for waves and rollbacks, use `stagedSecrets` of `packs.push`. */
   setSecret: operatorProcedure
     .input(packSecret)
     .mutation(({ ctx, input }) => ctx.services.packSecrets.set(input, ctx.actor)),
@@ -195,7 +195,7 @@ export const revisionRouter = router({
     .input(z.strictObject({ edit: ruleEdit }))
     .mutation(({ ctx, input }) => ctx.services.ruleForms.draft(input.edit)),
 
-  /** Deploy the files of an earlier revision. */
+  /** Deploy the files of an earlier revision, and the secrets that later revisions replaced. */
   restore: operatorProcedure.input(packRestore).mutation(async ({ ctx, input }) => ({
     revision: await ctx.services.revisions.restore(input, ctx.actor),
   })),

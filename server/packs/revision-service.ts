@@ -54,7 +54,8 @@ import { admit } from './rollouts/admit-push';
 import { commitBesideRollout } from './rollouts/commit-beside-rollout';
 import { addRollout, lockOpenRollout } from './rollouts/rollout-store';
 import type { FileSecretTools } from './secrets/file-secrets';
-import { saveSecret } from './secrets/secret-service';
+import { secretDifferences } from './secrets/replaced-secrets';
+import { planSecrets } from './secrets/revision-secrets';
 import { listNodes } from './status/node-status-queries';
 import { findOldAgentWarnings, withOldAgentWarnings } from './status/old-agent-queries';
 import { recheckNodes } from './status/recheck-nodes';
@@ -93,7 +94,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     files: (scope: string, number?: number) => filesWithTexts(database, scope, number),
 
     /** File differences between two revisions. */
-    async differences(scope: string, from: number, to: number): Promise<TextDifference[]> {
+    async differences(
+      scope: string,
+      from: number,
+      to: number,
+      withSecrets = false,
+    ): Promise<TextDifference[]> {
       const before = await revisionOf(database, scope, from);
       const after = await revisionOf(database, scope, to);
       const texts = await findTexts(database, hashesOf([...before.files, ...after.files]));
@@ -104,7 +110,10 @@ export function createRevisionService(deps: RevisionServiceDeps) {
         before: textIn(before, difference.path),
         after: textIn(after, difference.path),
       }));
-      return to < from ? withOldAgentWarnings(database, { scope, base: from }, files) : files;
+      return [
+        ...(to < from ? await withOldAgentWarnings(database, { scope, base: from }, files) : files),
+        ...(withSecrets ? await secretDifferences(database, scope, { from, to }) : []),
+      ];
     },
 
     /** Replaces the secrets of a computed edit with placeholders that can be pushed. */
@@ -221,7 +230,8 @@ async function filesWithTexts(sql: Sql, scope: string, wanted?: number) {
   return { revision: number, files, source, sourced };
 }
 
-interface Push extends Pick<PackPush, 'scope' | 'base' | 'reason' | 'rollout' | 'secrets'> {
+interface Push
+  extends Pick<PackPush, 'scope' | 'base' | 'reason' | 'rollout' | 'secrets' | 'stagedSecrets'> {
   readonly next: RevisionChange['next'];
   readonly mark?: NonNullable<RevisionChange['mark']>;
   /** The restored revision; null for new content. */
@@ -238,12 +248,13 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
   const committed = await database.transaction(async (sql) => {
     // The rollout driver takes these locks in the same order.
     const open =
-      rollout === undefined && wanted.former === null
+      rollout === undefined && wanted.former === null && !wanted.stagedSecrets?.length
         ? await lockOpenRollout(sql, scope)
         : undefined;
     await lockRevisions(sql);
     await checkZone(sql, scope);
     const state = await admit(sql, { ...wanted, isBesideRollout: open !== undefined }, nowMs);
+    const secrets = await planSecrets(sql, deps, wanted, by);
     const paths: string[] = [];
     const check: RevisionChange['check'] = async (changed, before, after) => {
       if (before.number !== base) throw overtaken(scope, base, before.number);
@@ -253,11 +264,13 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
     };
     const change = { scope, reason, author, by, next, check, ...(mark !== undefined && { mark }) };
     const beside = open && (await commitBesideRollout(sql, deps, open, change));
-    const revision = beside?.revision ?? (await commitRevision(sql, deps, change));
+    const revision =
+      beside?.revision ??
+      (await commitRevision(sql, deps, { ...change, mayKeepFiles: secrets.areChanged }));
     await checkParameters(sql, deps, scope, paths);
     await checkMonitorParents(sql, paths, { base, isRestore: wanted.former !== null });
     rejectFaults(wanted.faults);
-    for (const secret of wanted.secrets ?? []) await saveSecret(sql, deps, secret, by);
+    await secrets.save(revision);
     if (rollout !== undefined) {
       const who = { author, authorId: by.user.id, createdMs: nowMs };
       await addRollout(sql, { scope, revision, base, plan: rollout, state, ...who });

@@ -23,6 +23,12 @@ export const packSecret = packSecretKey.extend({
 
 export type PackSecret = z.infer<typeof packSecret>;
 
+/** The default reason of a revision that changes only secrets. */
+export function stagedReason(secrets: readonly PackSecretKey[]): string {
+  const names = secrets.map(({ pack, name }) => `${pack}.${name}`).join(', ');
+  return `Changed the ${secrets.length === 1 ? 'secret' : 'secrets'} ${names}`.slice(0, 500);
+}
+
 /** A secret without its value. */
 export interface PackSecretRow extends PackSecretKey {
   /** The scope with the node's name, such as `node db-1`. */

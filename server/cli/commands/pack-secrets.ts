@@ -1,13 +1,22 @@
 import { z } from 'zod';
 import { AppError } from '@/common/base/errors';
-import type { PackSecretRow } from '@/common/packs/parameters/pack-secret';
+import type { ValuesOf } from '@/common/node/cli/command';
+import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
+import {
+  type PackSecret,
+  type PackSecretRow,
+  stagedReason,
+} from '@/common/packs/parameters/pack-secret';
 import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
 import type { LocationOptions } from '../cli-locations';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
-import { flag, parameterScopeOption, SERVER_OPTIONS, text } from '../options';
+import { flag, parameterScopeOption, reasonOption, SERVER_OPTIONS, text } from '../options';
 import { readPackSecret } from '../pack-secret-input';
+import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
+import { PLAN_OPTIONS, planOf } from './rollout';
 
 const OPTIONS = { ...SERVER_OPTIONS, scope: parameterScopeOption };
+const WAVE_OPTIONS = { ...PLAN_OPTIONS, ...WAIT_OPTIONS, reason: reasonOption.optional() };
 const ARGUMENTS = {
   pack: z.string().describe('Pack name.'),
   name: z.string().describe('Name of the secret parameter, such as password.'),
@@ -17,7 +26,7 @@ export const SECRET_COMMANDS = [
   defineCommand({
     path: 'packs secrets set',
     summary:
-      'Store a secret parameter, read from standard input or a file. A replaced secret cannot be restored.',
+      'Store a secret parameter, read from standard input or a file. Without waves, a replaced secret cannot be restored.',
     options: {
       ...OPTIONS,
       file: text('file', 'File that contains the value. Default: standard input.').optional(),
@@ -27,13 +36,20 @@ export const SECRET_COMMANDS = [
       allowEmpty: flag(
         "Accept an empty value, for nodes that must not use a wider scope's secret.",
       ),
+      ...WAVE_OPTIONS,
     },
     arguments: ARGUMENTS,
-    async run({ options, arguments: { pack, name }, client, out }) {
+    async run(tools) {
+      const { options, client, out } = tools;
+      const { pack, name } = tools.arguments;
       const { scope, file = '-', binary, allowEmpty } = options;
       const { secret, notes } = await readPackSecret(file, binary);
       if (secret.value === '' && !allowEmpty)
         throw new AppError('INVALID', 'The value is empty. To store it anyway, add --allow-empty.');
+      if (planOf(options) !== undefined)
+        return deployInWaves(tools, options, { pack, name, scope, ...secret }, notes);
+      if (shouldWait(options) || options.reason !== undefined)
+        throw new AppError('INVALID', '--wait, --timeout and --reason need --waves.');
       const { packs } = client(options).api;
       const saved = await packs.setSecret.mutate({ pack, name, scope, ...secret });
       if (options.json) return out.json(saved);
@@ -80,6 +96,37 @@ export const SECRET_COMMANDS = [
     },
   }),
 ];
+
+/** Waves belong to the global revisions, whatever the scope of the secret. */
+async function deployInWaves(
+  tools: CliTools,
+  given: ValuesOf<typeof OPTIONS & typeof WAVE_OPTIONS>,
+  secret: PackSecret,
+  notes: readonly string[],
+): Promise<void> {
+  const scope = GLOBAL_SCOPE;
+  const options = { ...given, scope };
+  const { packs, rollouts } = tools.client(options).api;
+  // A token that cannot follow the deployment must not start it.
+  if (tools.remoteUrl && shouldWait(options)) await rollouts.list.query({ scope });
+  const [newest] = await packs.history.query({ scope });
+  const base = newest?.number ?? 0;
+  const { revision } = await packs.push.mutate({
+    scope,
+    base,
+    changes: [],
+    reason: given.reason ?? stagedReason([secret]),
+    rollout: planOf(options),
+    stagedSecrets: [secret],
+    skipValidation: true,
+  });
+  const lines = [
+    `Revision ${revision} deploys ${secret.pack}.${secret.name} for ${scopeLabel(secret.scope)} in waves. Progress: opsbro packs rollout status`,
+    `To undo this, run "opsbro packs rollout abort --reason Undo" or, after the rollout, "opsbro packs rollback ${base} --reason Undo".`,
+  ];
+  if (!options.json) for (const line of [...lines, ...notes]) tools.out.line(line);
+  await awaitDeployment(tools, options, { scope: secret.scope, revision, base });
+}
 
 /** Prints the settings of a scope that have no effect, and the secrets in its files. */
 export async function printPackWarnings(

@@ -154,17 +154,22 @@ async function rollback(
   const rollout = planOf(options);
   const [newest] = await api.packs.history.query({ scope });
   const base = newest?.number ?? 0;
-  const differences = await api.packs.differences.query({ scope, from: base, to: revision });
-  const files = differences.map(({ path, change }) => ({ path, change }));
+  const differences = await api.packs.differences.query({
+    scope,
+    from: base,
+    to: revision,
+    withSecrets: true,
+  });
+  const all = differences.map(({ path, change }) => ({ path, change }));
+  const files = all.filter((_, at) => !differences[at]?.isSecret);
   const warned = warnOfRollback(tools, options, differences);
   if (dryRun) {
     if (json) return tools.out.json({ scope, base, files, ...warned });
-    for (const line of files.length === 0 ? ['No changes.'] : fileLines(files))
-      tools.out.line(line);
+    for (const line of all.length === 0 ? ['No changes.'] : fileLines(all)) tools.out.line(line);
     return;
   }
   const pushed = await api.packs.restore.mutate({ scope, base, revision, reason, rollout });
-  printRevision(tools, options, { ...pushed, base, files }, `restored from ${revision}`);
+  printRevision(tools, options, { ...pushed, base, files: all }, `restored from ${revision}`);
   await awaitDeployment(tools, options, { scope, ...pushed, base, files, ...warned });
 }
 
@@ -173,10 +178,11 @@ function warnOfRollback(
   { out }: CliTools,
   { json }: Options,
   differences: readonly TextDifference[],
-): Pick<PushedRevision, 'warnings'> {
+): Pick<PushedRevision, 'warnings'> & { readonly secrets?: readonly string[] } {
   const warnings = differences.flatMap(({ warning }) => warning ?? []);
   if (!json) for (const warning of warnings) out.line(`Warning: ${warning}`);
-  return warnings.length > 0 ? { warnings } : {};
+  const secrets = differences.filter(({ isSecret }) => isSecret).map(({ path }) => path);
+  return { ...(warnings.length > 0 && { warnings }), ...(secrets.length > 0 && { secrets }) };
 }
 
 interface Deployed extends PushedRevision {

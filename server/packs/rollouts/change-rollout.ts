@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import type { SecretStore } from '@/server/access/secrets/secret-store';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -13,6 +14,7 @@ export interface ChangeTools {
   readonly timeline: TimelineService;
   readonly bus: Bus;
   readonly clock: Clock;
+  readonly secrets: SecretStore;
 }
 
 /** Timeline wording. */

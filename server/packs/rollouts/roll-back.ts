@@ -1,6 +1,8 @@
+import type { SecretStore } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import { type CommitTools, commitRevision, restoring } from '../commit-revision';
+import { findRestorable, restoreSecrets } from '../secrets/replaced-secrets';
 import type { StoredRollout } from './rollout-store';
 
 /** The reason for a rollback and its author. */
@@ -12,18 +14,23 @@ interface RollbackRequest {
 /**
  * Deploys the previous content to all nodes as a new revision, because agents reject older ones.
  */
-export function rollBack(
+export async function rollBack(
   sql: Sql,
-  tools: CommitTools,
-  { scope, base, revision }: Pick<StoredRollout, 'scope' | 'base' | 'revision'>,
+  tools: CommitTools & { readonly secrets: SecretStore },
+  { scope, base, revision, superseded }: StoredRollout,
   { reason, by }: RollbackRequest,
 ): Promise<number> {
   const former = base === 0 ? 'nothing' : `revision ${base}`;
-  return commitRevision(sql, tools, {
+  const number = await commitRevision(sql, tools, {
     scope,
     by,
     author: by === 'server' ? by : by.user.name,
     reason: `Rolled back to ${former} because ${revision} was stopped: ${reason}`,
     ...restoring(scope, base),
+    mayKeepFiles: true,
   });
+  // A change beside the rollout gives its base a number above the rollout's first one.
+  const restorable = await findRestorable(sql, scope, (superseded[0] ?? revision) - 1);
+  await restoreSecrets(sql, tools.secrets, restorable, number);
+  return number;
 }

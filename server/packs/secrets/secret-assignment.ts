@@ -1,5 +1,6 @@
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import type { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
+import type { PackSecretKey } from '@/common/packs/parameters/pack-secret';
 import { matchingScopes } from '@/common/packs/parameters/parameter-scope';
 import {
   changedTargets,
@@ -18,7 +19,7 @@ import {
   type PackNode,
   ZONE_LEVEL,
 } from '../parameter-queries';
-import { findPackUse, findTargetRevisions, type PackUse } from './secret-queries';
+import { findOpenRollout, findPackUse, findTargetRevisions, type PackUse } from './secret-queries';
 
 export const OWNER_PREFIX = 'pack:';
 /** The value for the previous destination, which a rollout or a rollback still needs. */
@@ -37,6 +38,38 @@ export async function listPackSecrets(sql: Sql, ownerPrefix: string): Promise<St
   }));
 }
 
+/** Followed by `FROM-UNTIL:PACK`, so that the encryption also authenticates the revisions. */
+export const REPLACED_OWNER_PREFIX = 'pack-replaced:';
+
+/**
+ * The value that a global revision replaced. Each secret has at most one. Without destinations, it
+ * records that the secret did not exist.
+ */
+export interface ReplacedSecret extends StoredSecret {
+  /** The first revision that had this value; 0 if it was stored outside revisions. */
+  readonly fromRevision: number;
+  /** The revision that replaced it. */
+  readonly untilRevision: number;
+}
+
+export async function listReplacedSecrets(sql: Sql): Promise<ReplacedSecret[]> {
+  return (await listSecrets(sql, { ownerPrefix: REPLACED_OWNER_PREFIX })).map((secret) => {
+    const [, from, until, pack = ''] = /:(\d+)-(\d+):(.*)$/.exec(secret.owner) ?? [];
+    const destinations = secretDestination.array().parse(JSON.parse(secret.binding));
+    return {
+      ...secret,
+      pack,
+      destinations,
+      fromRevision: Number(from),
+      untilRevision: Number(until),
+    };
+  });
+}
+
+export function isSameSecret(one: PackSecretKey, other: PackSecretKey): boolean {
+  return one.pack === other.pack && one.name === other.name && one.scope === other.scope;
+}
+
 export function bindingOf(destinations: readonly SecretDestination[]): string {
   return `[${[...new Set(destinations.map((each) => JSON.stringify(each)))].sort().join()}]`;
 }
@@ -51,14 +84,23 @@ export interface SecretAssignment {
   readonly reference?: { readonly list: string; readonly exists: boolean } | undefined;
 }
 
-/** @param only by default all active nodes */
+/**
+ * @param only by default all active nodes
+ * @param side treats all nodes as before or after their wave
+ */
 export async function assignSecrets(
   sql: Sql,
   only?: PackNode,
   draft?: DraftChanges,
+  side?: 'before' | 'after',
 ): Promise<SecretAssignment[]> {
   const stored = await listPackSecrets(sql, OWNER_PREFIX);
-  if (stored.length === 0) return [];
+  const beforeWave = await findSecretsBeforeWave(sql, stored);
+  if (stored.length === 0 && beforeWave === undefined) return [];
+  const secretsAt = (revision: number | undefined): readonly StoredSecret[] => {
+    const isBefore = side === undefined ? revision === beforeWave?.base : side === 'before';
+    return (isBefore && beforeWave?.secrets) || stored;
+  };
   const previous = await listPackSecrets(sql, PREVIOUS_OWNER_PREFIX);
   const deployed = new DeployedParameters(sql, draft);
   const nodes = only === undefined ? await findPackNodes(sql) : [only];
@@ -70,7 +112,7 @@ export async function assignSecrets(
     const ofZone = await findTargetRevisions(sql, scopeOfZone(zone), ids);
     for (const node of members) {
       const revisions = { global: ofGlobal.get(node.id), zone: ofZone.get(node.id) };
-      for (const secret of narrowest(stored, node)) {
+      for (const secret of narrowest(secretsAt(revisions.global), node)) {
         const layers = await deployed.layers(secret.pack, zone, revisions);
         const reference = referenceTo(secret.name, node, layers);
         assignments.push(
@@ -80,6 +122,20 @@ export async function assignSecrets(
     }
   }
   return assignments;
+}
+
+/** The secrets of the nodes that still run the base of a rollout; undefined unless it changes any. */
+async function findSecretsBeforeWave(
+  sql: Sql,
+  stored: readonly StoredSecret[],
+): Promise<{ readonly base: number; readonly secrets: readonly StoredSecret[] } | undefined> {
+  const all = await listReplacedSecrets(sql);
+  const rollout = all.length === 0 ? undefined : await findOpenRollout(sql, GLOBAL_SCOPE);
+  const replaced = all.filter(({ untilRevision }) => untilRevision === rollout?.firstRevision);
+  if (rollout === undefined || replaced.length === 0) return undefined;
+  const unchanged = stored.filter((one) => !replaced.some((other) => isSameSecret(one, other)));
+  const former = replaced.filter(({ destinations }) => destinations.length > 0);
+  return { base: rollout.base, secrets: [...unchanged, ...former] };
 }
 
 function referenceTo(

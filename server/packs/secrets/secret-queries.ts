@@ -83,6 +83,19 @@ export async function findTargetRevisions(
   return new Map(rows.map(({ id, revision }) => [id, revision]));
 }
 
+/** A change beside a rollout gives it, and its base, new numbers. */
+export async function findOpenRollout(
+  sql: Sql,
+  scope: string,
+): Promise<{ readonly base: number; readonly firstRevision: number } | undefined> {
+  const { rows } = await sql.query<{ base: number; firstRevision: number }>(
+    `SELECT base, COALESCE(superseded[1], revision) AS "firstRevision" FROM "PackRollout"
+     WHERE scope = $1 AND ${OPEN}`,
+    [scope],
+  );
+  return rows[0];
+}
+
 export interface RevisionId {
   readonly scope: string;
   readonly number: number;

@@ -31,6 +31,7 @@ import {
 } from '../parameter-queries';
 import { lockRevisions } from '../revision-store';
 import { listFileSecrets } from './file-secrets';
+import { forgetReplaced, keepReplaced } from './replaced-secrets';
 import {
   assignSecrets,
   bindingOf,
@@ -79,12 +80,15 @@ export function createPackSecretService(deps: PackSecretDeps): PackSecretService
 
     async remove({ pack, name, scope: typed }, by) {
       await database.transaction(async (sql) => {
+        // A concurrent rollback must not bring it back.
+        await lockRevisions(sql);
         const scope = storedScope(typed, await nodeOfScope(sql, typed));
         // The secret of a wider scope would replace it in its files.
         const bound = (await listPackSecrets(sql, OWNER_PREFIX))
           .filter((each) => each.pack === pack && each.name === name && each.scope === scope)
           .flatMap(({ destinations }) => destinations);
         authoriseFiles(bound, by, deps.clock.wallMs());
+        await forgetReplaced(sql, secrets, { pack, name, scope });
         await secrets.delete(sql, { owner: PREVIOUS_OWNER_PREFIX + pack, name, scope });
         if ((await secrets.delete(sql, { owner: OWNER_PREFIX + pack, name, scope })) === 0) {
           throw new AppError(
@@ -106,12 +110,13 @@ export function createPackSecretService(deps: PackSecretDeps): PackSecretService
 
 /**
  * Binds a secret to the targets of the newest revisions, in the caller's transaction.
+ * @param revision the global revision that deploys it, and whose rollback reverts it
  * @throws {AppError} NOT_FOUND for an unknown secret or scope; INVALID for an invalid value
  */
 export async function saveSecret(
   sql: Sql,
   { clock, secrets, audit }: Pick<PackSecretDeps, 'clock' | 'secrets' | 'audit'>,
-  { pack, name, scope: typed, ...given }: PackSecret,
+  { pack, name, scope: typed, revision, ...given }: PackSecret & { readonly revision?: number },
   by: Actor,
 ): Promise<SavedSecret> {
   const value = storedValue(`${pack}.${name}`, given);
@@ -134,6 +139,7 @@ export async function saveSecret(
     bound.push(destinationOf(name, layers.definitions, values, files));
   }
   authoriseFiles(bound, by, clock.wallMs());
+  await recordReplaced(sql, secrets, { pack, name, scope }, revision);
   const secret = { owner: OWNER_PREFIX + pack, name, scope, binding: bindingOf(bound) };
   const before = (await secrets.list(sql, secret)).find(
     (each) => each.name === name && each.scope === scope,
@@ -149,6 +155,20 @@ export async function saveSecret(
   return after;
 }
 
+/** A value that is replaced at once may have leaked, so no rollback brings an earlier one back. */
+async function recordReplaced(
+  sql: Sql,
+  secrets: SecretStore,
+  key: PackSecretKey,
+  revision: number | undefined,
+): Promise<void> {
+  if (revision === undefined) await forgetReplaced(sql, secrets, key);
+  else if (!(await keepReplaced(sql, secrets, key, revision))) {
+    const message = `The server cannot decrypt the current value of ${key.pack}.${key.name}, so it could not roll back. Store the secret without waves.`;
+    throw new AppError('CONFLICT', message);
+  }
+}
+
 function storedValue(
   label: string,
   { value, encoding }: Pick<PackSecret, 'value' | 'encoding'>,
@@ -159,7 +179,11 @@ function storedValue(
 }
 
 /** A secret that rules write changes hosts, like the rules' other parameters. */
-function authoriseFiles(bound: readonly SecretDestination[], by: Actor, nowMs: number): void {
+export function authoriseFiles(
+  bound: readonly SecretDestination[],
+  by: Actor,
+  nowMs: number,
+): void {
   if (bound.every(({ files }) => files === undefined)) return;
   const call = { path: 'packs.setSecret', type: 'mutation' } as const;
   authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, nowMs);

@@ -6,7 +6,7 @@ import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import { conflictLine } from '@/common/packs/edits/merge-texts';
-import type { PackEditDraft } from '@/common/packs/pack-revision';
+import { GLOBAL_SCOPE, type PackEditDraft } from '@/common/packs/pack-revision';
 import { FileText } from '../../editor/_components/file-text';
 import { differenceOf, FileDifference } from '../../revisions/_components/file-difference';
 import { PushPreview } from '../../revisions/_components/push-preview';
@@ -68,11 +68,13 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, onClose }: DraftForm
   }));
   const isOpen = changes.some(({ text }) => conflictLine(text ?? '') > 0);
   const isReady = changes.length > 0 && !isOpen && reason.trim() !== '';
+  const isStaged = scope === GLOBAL_SCOPE && rolloutOf(waves) !== undefined;
 
   function submit(event: FormEvent) {
     event.preventDefault();
     const push = { scope, base, changes, follows: [...follows], reason: reason.trim() };
-    if (isReady) saving.mutate({ ...push, secrets, rollout: rolloutOf(waves) });
+    const values = isStaged ? { stagedSecrets: secrets } : { secrets };
+    if (isReady) saving.mutate({ ...push, ...values, rollout: rolloutOf(waves) });
   }
 
   return (
@@ -109,7 +111,8 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, onClose }: DraftForm
       )}
       {secrets.map(({ name }) => (
         <p key={name}>
-          The secret <code className="font-mono">{name}</code> is encrypted and stored separately.
+          The secret <code className="font-mono">{name}</code> is encrypted and stored separately.{' '}
+          {isStaged ? 'Each node receives it in its wave.' : 'It applies at once.'}
         </p>
       ))}
       <TextField

@@ -1,13 +1,15 @@
 'use client';
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { choiceOf, type ScopeChoice, ScopeFields } from '@/app/_components/thresholds/scope-fields';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { ParameterField } from '@/common/packs/edits/parameter-fields';
-import type { PackSecret } from '@/common/packs/parameters/pack-secret';
+import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
+import { type PackSecret, stagedReason } from '@/common/packs/parameters/pack-secret';
 import { splitScope } from '@/common/packs/parameters/parameter-scope';
+import { rolloutOf, WavesField } from '../../revisions/_components/waves-field';
 import type { RequestedEdit } from './pack-levels';
 import { ParameterInput, textOfParameter, writtenParameter } from './parameter-input';
 
@@ -46,14 +48,11 @@ export function ParametersDialog({
     .filter(isStored)
     .map((field) => ({ pack, name: field.name, scope, value: textOf(field) }));
   const isSecretsOnly = secrets.length > 0 && secrets.length === changed.length;
-  const setSecret = useMutation(packs.setSecret.mutationOptions({ gcTime: 0 }));
-  const storing = useMutation({
-    mutationFn: (all: readonly PackSecret[]) =>
-      Promise.all(all.map((secret) => setSecret.mutateAsync(secret))),
-    onSuccess: onClose,
-    gcTime: 0,
-  });
+  const [waves, setWaves] = useState('');
+  const storing = useStoreSecrets(waves, onClose);
   const { isPending, error } = isSecretsOnly ? storing : validation;
+
+  const saveLabel = rolloutOf(waves) === undefined ? 'Save' : 'Deploy';
 
   function submit(event: FormEvent) {
     event.preventDefault();
@@ -71,7 +70,7 @@ export function ParametersDialog({
     <Dialog title={`Parameters of ${pack}`} onClose={onClose}>
       <DialogForm
         onSubmit={submit}
-        does={isSecretsOnly ? 'Save' : 'Continue'}
+        does={isSecretsOnly ? saveLabel : 'Continue'}
         saving={{ isPending, error: fields.error ?? error }}
         disabled={changed.length === 0}
         onCancel={onClose}
@@ -95,9 +94,41 @@ export function ParametersDialog({
             onChange={(text) => setTexts({ ...texts, [field.name]: text })}
           />
         ))}
+        {isSecretsOnly && (
+          <>
+            <WavesField waves={waves} onChange={setWaves} />
+            <p className="text-small text-ink-3">
+              Only a gradual rollout keeps the previous value for a rollback.
+            </p>
+          </>
+        )}
       </DialogForm>
     </Dialog>
   );
+}
+
+/** Stores secrets at once or, with waves, deploys them as a global revision. */
+function useStoreSecrets(waves: string, onSuccess: () => void) {
+  const { packs } = useTRPC();
+  const queries = useQueryClient();
+  const setSecret = useMutation(packs.setSecret.mutationOptions({ gcTime: 0 }));
+  const push = useMutation(packs.push.mutationOptions({ gcTime: 0 }));
+  async function store(secrets: PackSecret[]): Promise<unknown> {
+    const rollout = rolloutOf(waves);
+    if (rollout === undefined) return Promise.all(secrets.map((one) => setSecret.mutateAsync(one)));
+    const scope = GLOBAL_SCOPE;
+    const [newest] = await queries.fetchQuery(
+      packs.history.queryOptions({ scope }, { staleTime: 0 }),
+    );
+    const draft = { scope, base: newest?.number ?? 0, changes: [], skipValidation: true };
+    return push.mutateAsync({
+      ...draft,
+      reason: stagedReason(secrets),
+      rollout,
+      stagedSecrets: secrets,
+    });
+  }
+  return useMutation({ mutationFn: store, onSuccess, gcTime: 0 });
 }
 
 function choiceOfScope(scope: string): ScopeChoice {

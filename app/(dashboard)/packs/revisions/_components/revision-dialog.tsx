@@ -22,7 +22,9 @@ interface RevisionDialogProps extends RevisionComparison {
 /** A revision's changes, or the effect of rolling back to it. */
 export function RevisionDialog({ scope, from, to, onClose }: RevisionDialogProps) {
   const { packs } = useTRPC();
-  const differences = useQuery(packs.differences.queryOptions({ scope, from, to }));
+  const differences = useQuery(
+    packs.differences.queryOptions({ scope, from, to, withSecrets: true }),
+  );
   const rollBack = to === 0 ? 'Roll back to no deployed files' : `Roll back to revision ${to}`;
   const [reason, setReason] = useState(rollBack);
   const saving = useMutation(packs.restore.mutationOptions({ onSuccess: onClose }));
