@@ -29,10 +29,11 @@ export function servicePeers(
   });
   const members = findMembers(catalog, (service) => service.name === name);
   const serving = members.filter(({ excludedBy, isDraining }) => !excludedBy && !isDraining);
+  const drained = members.filter(({ isDraining }) => isDraining);
   return {
     ids: members.map(({ node }) => node.member.id),
     canTakeOver: serving.length > 0,
-    isAnyDrained: members.some(({ isDraining }) => isDraining),
-    drainedMax: Math.max(1, Math.floor((serving.length + 1) / 10)),
+    isAnyDrained: drained.length > 0,
+    drainedMax: Math.max(1, Math.floor((serving.length + drained.length + 1) / 10)),
   };
 }
