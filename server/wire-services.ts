@@ -53,6 +53,7 @@ import { createCollectorStore } from './monitoring/collectors/collector-store';
 import { DeployedMonitors } from './monitors/deployed-monitors';
 import { openMonitorsModule } from './monitors/monitors-module';
 import { ParentFeed } from './monitors/parents/parent-feed';
+import { OnDemandProber } from './monitors/services/on-demand-prober';
 import { authoriseNodeChanges } from './packs/effects/authorise-effects';
 import { createFormWriter } from './packs/form-writer';
 import { createCustomCheckService } from './packs/forms/custom-check-service';
@@ -167,7 +168,10 @@ export async function wireServices(given: WireDeps): Promise<WiredServices> {
   const topic = (name: string) => ({ ...shared, log: log.part(name) });
 
   const zones = await openZoneModule(topic('zones'));
-  const packs = await openPacksModule(topic('packs'));
+  const packs = await openPacksModule({
+    ...topic('packs'),
+    memberProber: new OnDemandProber(shared),
+  });
   const access = openAccessModule({ ...base, scopes: scopesOf(appRouter._def.procedures) });
   const nodes = openNodeModule({
     ...topic('nodes'),

@@ -54,6 +54,8 @@ interface DeployedNode {
   readonly isLive: boolean;
   /** A rollout has not reached it yet. */
   readonly awaitsWave: boolean;
+  /** Its agent is too old to receive an edit that was made beside a rollout. */
+  readonly isPinned?: boolean;
   readonly outstanding: OutstandingReport | null;
 }
 
@@ -96,6 +98,7 @@ export function convergenceOf({
   problem,
   isLive,
   awaitsWave,
+  isPinned,
   outstanding,
 }: DeployedNode): NodeConvergence {
   const of = (
@@ -108,6 +111,8 @@ export function convergenceOf({
   if (status === 'pending')
     return of('waiting', 'revision', problem || 'The latest revision has not been loaded yet.');
   if (awaitsWave) return of('waiting', 'wave', 'The rollout has not reached this node yet.');
+  if (isPinned)
+    return of('waiting', 'wave', 'This older agent gets the latest edit when the rollout ends.');
   if (outstanding === null)
     return of('unknown', 'old-agent', 'The agent does not report convergence. Upgrade it.');
   const { steps, total } = outstanding;
@@ -119,4 +124,17 @@ export function convergenceOf({
     reason: `${stepText(first)}${total > 1 ? ` (and ${total - 1} more)` : ''}`,
     steps: steps.slice(0, LISTED_MAX),
   };
+}
+
+/** A node whose rules lack another host's service waits while other nodes are still converging. */
+export function withDependenciesAwaited<
+  Node extends { readonly isLive: boolean; readonly convergence: NodeConvergence },
+>(nodes: readonly Node[]): readonly Node[] {
+  if (!nodes.some(({ isLive, convergence }) => isLive && convergence.state === 'waiting'))
+    return nodes;
+  return nodes.map((node) =>
+    node.convergence.code === 'dependency'
+      ? { ...node, convergence: { ...node.convergence, state: 'waiting' } }
+      : node,
+  );
 }

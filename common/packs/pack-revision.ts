@@ -6,6 +6,7 @@ import type { PackEdited } from './edits/pack-edit';
 import type { NodeConvergence } from './node-convergence';
 import { packSecret } from './parameters/pack-secret';
 import { rolloutPlan } from './rollout';
+import type { NodeService } from './service-health';
 
 /** Per-revision limit, enforced by agents. */
 const REVISION_FILES_MAX = 1_500;
@@ -281,6 +282,8 @@ export interface PackNodeRow {
   readonly isLive: boolean;
   /** Whether its enforced rules and generators are compliant on the newest revision. */
   readonly convergence: NodeConvergence;
+  /** The health of its services. Absent from servers before 0.5.0. */
+  readonly services?: readonly NodeService[];
 }
 
 export function differencesOf(

@@ -4,8 +4,17 @@ import {
   type HealthSignal,
   worseSignals,
 } from '@/common/monitoring/health-signals';
+import { impactKind, UNKNOWN_IMPACT } from './pack-impact';
 import type { RolloutNodeState, RolloutPlan, RolloutState } from './rollout';
+import type { MemberProbe } from './service-health';
 import { selectWave, type WaveNode } from './wave-selection';
+
+export interface RolloutSignal extends HealthSignal {
+  /** The revision adds this check or service, so its failure may show an older problem. */
+  readonly isNew?: boolean;
+}
+
+export type NewFailure = Pick<HealthSignal, 'key' | 'text'>;
 
 /** The server's current view of a node. */
 export interface ObservedNode extends Pick<WaveNode, 'impact' | 'roles'> {
@@ -20,7 +29,7 @@ export interface ObservedNode extends Pick<WaveNode, 'impact' | 'roles'> {
   /** The rejection reason, or the error of a revision being retried. */
   readonly refusal: string;
   readonly groups: ReadonlySet<string>;
-  readonly signs: readonly HealthSignal[];
+  readonly signs: readonly RolloutSignal[];
 }
 
 export interface RolloutNode {
@@ -33,6 +42,13 @@ export interface RolloutNode {
   readonly known: Baseline;
   /** The earlier number of this rollout that the node keeps until the rollout ends. */
   readonly pinned?: number | null;
+  /** It may have applied the revision, even if it went offline without reporting that. */
+  readonly isSent?: boolean;
+  /** The probes of its services that succeeded just before it was sent the revision. */
+  readonly probes?: readonly MemberProbe[];
+  readonly newFailures?: readonly NewFailure[];
+  /** The checks that were edited beside the rollout since then. `linux.*` is a whole pack. */
+  readonly editedChecks?: readonly string[];
 }
 
 /** The state needed to resume a rollout after any interruption. */
@@ -111,8 +127,12 @@ function evaluateNode(
       return become(node, ['expired', ''], nowMs);
     case 'handed':
       return become(node, takes(node, seen, node.pinned ?? rollout.revision, nowMs), nowMs);
-    case 'taken':
-      return become(node, status(node, seen, nowMs), nowMs);
+    case 'taken': {
+      const newFailures = worseThanBefore(node, seen)
+        .filter(({ isNew, isSure }) => isNew && isSure)
+        .map(({ key, text }) => ({ key, text }));
+      return become({ ...node, newFailures }, status(node, seen, rollout.plan, nowMs), nowMs);
+    }
     default:
       return node;
   }
@@ -141,18 +161,40 @@ function takes(
   return ['failed', `online, but did not apply the revision within five minutes${detail}`];
 }
 
+/** An edited check counts as a new one, because its failure may be the edit's. */
+function worseThanBefore(
+  { known, editedChecks = [] }: RolloutNode,
+  { signs }: ObservedNode,
+): RolloutSignal[] {
+  const isEdited = (key: string): boolean =>
+    editedChecks.some((check) =>
+      check.endsWith('*')
+        ? key.startsWith(`check:${check.slice(0, -1)}`)
+        : key === `check:${check}`,
+    );
+  return worseSignals(known, signs, 'ok').map((signal) =>
+    isEdited(signal.parent ?? signal.key) ? { ...signal, isNew: true } : signal,
+  );
+}
+
 /** A node's health on the revision. */
 function status(
-  { known, sinceMs }: RolloutNode,
-  { presence, signs }: ObservedNode,
+  node: RolloutNode,
+  seen: ObservedNode,
+  { pauseOnNewFailure }: RolloutPlan,
   nowMs: number,
 ): Status {
+  const { presence, signs } = seen;
   if (presence === 'gone') return ['failed', 'stopped reporting after applying the revision'];
   if (presence === 'unsure') return ['taken', 'no recent reports'];
-  const fresh = worseSignals(known, signs, 'ok');
+  // A new failure that is about to pause the rollout holds the wave until it is confirmed.
+  const fresh = worseThanBefore(node, seen).filter(
+    ({ isNew, isSure, rank }) =>
+      !isNew || (pauseOnNewFailure && !isSure && rank < RANK_OF_NO_RESULT),
+  );
   const worse = fresh.find(({ isSure }) => isSure);
   if (worse !== undefined) return ['failed', worse.text];
-  const isWaitedFor = nowMs - sinceMs < FIRST_RESULT_MS_MAX;
+  const isWaitedFor = nowMs - node.sinceMs < FIRST_RESULT_MS_MAX;
   const doubt =
     signs.find(({ isAhead }) => isAhead) ??
     fresh.find(({ rank }) => rank < RANK_OF_NO_RESULT || isWaitedFor);
@@ -161,6 +203,37 @@ function status(
 
 /** Rank of a check without a result, the least severe signal. */
 export const RANK_OF_NO_RESULT = 4;
+
+/** Pauses for a check that fails on its first node, so that resuming accepts it on later ones. */
+export function pausedByNewFailure(
+  before: Rollout,
+  after: Rollout,
+  observed: ReadonlyMap<string, ObservedNode>,
+): Rollout {
+  if (after.state !== 'running' || !after.plan.pauseOnNewFailure) return after;
+  const shown = new Set(
+    before.nodes.flatMap(({ newFailures = [] }) => newFailures.map(({ key }) => key)),
+  );
+  for (const { nodeId, newFailures = [] } of after.nodes) {
+    const failure = newFailures.find(({ key }) => !shown.has(key));
+    if (failure === undefined) continue;
+    const name = observed.get(nodeId)?.name ?? nodeId;
+    const reason = `paused, because a new check or service fails on ${name}: ${failure.text}`;
+    return { ...after, state: 'paused', reason };
+  }
+  return after;
+}
+
+/** Whether the current wave has applied a revision that affects none of its online nodes. */
+export function isUnaffectedWave(
+  { state, reason, wave, nodes }: Rollout,
+  observed: ReadonlyMap<string, ObservedNode>,
+): boolean {
+  const isUnaffected = ({ nodeId, state: own }: RolloutNode): boolean =>
+    own === 'taken' && impactKind(observed.get(nodeId)?.impact ?? UNKNOWN_IMPACT) === 'none';
+  const sent = nodes.filter((node) => node.wave === wave && node.isSent);
+  return state === 'running' && reason === '' && sent.every(isUnaffected);
+}
 
 /** Whether the next wave is due, or the end. */
 export function isDue({ state, wave, heldMs, plan }: Rollout): boolean {
@@ -219,5 +292,5 @@ function enter(seen: ObservedNode, wave: number, nowMs: number): RolloutNode {
 
 function markSent(node: RolloutNode, { signs }: ObservedNode, nowMs: number): RolloutNode {
   const known = baselineOf(signs);
-  return { ...node, state: 'handed', sinceMs: nowMs, reason: NOT_APPLIED, known };
+  return { ...node, state: 'handed', sinceMs: nowMs, reason: NOT_APPLIED, known, isSent: true };
 }

@@ -36,6 +36,8 @@ export const rolloutPlan = z
       .default(5 * MINUTE_MS),
     /** How long to wait for an offline node. Nodes that return later are updated unmonitored. */
     offlineTimeoutMs: offlineTimeoutMs.optional(),
+    /** Pause when a check or service that the revision adds fails on an updated node. */
+    pauseOnNewFailure: z.boolean().exactOptional(),
     /** The stored name of `offlineTimeoutMs`. */
     awayMs: offlineTimeoutMs.default(15 * MINUTE_MS),
   })
@@ -47,7 +49,7 @@ export const rolloutPlan = z
 export type RolloutPlan = z.infer<typeof rolloutPlan>;
 
 /**
- * `undone`: rolled back, automatically or manually. All states but `done` and `undone` are open,
+ * `undone`: stopped, automatically or manually; each node confirms its own rollback. All states but `done` and `undone` are open,
  * and a scope has at most one open rollout.
  */
 export const ROLLOUT_STATES = ['waiting', 'running', 'paused', 'done', 'undone'] as const;
@@ -78,6 +80,12 @@ export interface RolloutNodeRow {
   readonly sinceMs: number;
   /** Why it failed or is pending; otherwise empty. */
   readonly reason: string;
+  /** The failing checks and services that the revision adds. They cause no rollback. */
+  readonly newFailures: readonly string[];
+  /** Null unless the node was sent a revision that was then stopped. */
+  readonly rollback: 'confirmed' | 'unconfirmed' | null;
+  /** Why the rollback is not confirmed; otherwise empty. */
+  readonly rollbackReason: string;
 }
 
 /** The prefix of an agent's report on changes reverted by a rollback. */
@@ -121,6 +129,10 @@ export interface RolloutView {
   readonly changedMs: number;
   /** Number of nodes in scope. */
   readonly fleet: number;
+  /** How many of them have reported that they run the revision. */
+  readonly applied: number;
+  /** How many nodes have not confirmed the rollback. */
+  readonly unconfirmedRollbacks: number;
   readonly nodes: readonly RolloutNodeRow[];
   /** Rule changes reverted by a rollback. */
   readonly undoings: readonly RolloutUndoing[];

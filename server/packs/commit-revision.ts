@@ -45,6 +45,8 @@ export interface RevisionChange {
   readonly parent?: number;
   /** Allows a revision with the same files, as when it changes only secrets. */
   readonly mayKeepFiles?: boolean;
+  /** Another revision of the same action stands for it in the history and the audit log. */
+  readonly isInternal?: boolean;
   /** Builds the next revision's content. */
   next(sql: Sql, before: StoredRevision): Promise<NextRevision>;
   /** Records the shipped versions that the files are based on. */
@@ -65,7 +67,7 @@ export interface RevisionChange {
 export async function commitRevision(
   sql: Sql,
   { audit, clock }: CommitTools,
-  { scope, reason, author, by, ...change }: RevisionChange,
+  { scope, reason, author, by, isInternal = false, ...change }: RevisionChange,
 ): Promise<number> {
   await lockRevisions(sql);
   const before = await revisionOf(sql, scope, change.parent);
@@ -77,10 +79,11 @@ export async function commitRevision(
     throw new AppError('INVALID', 'No changes to deploy.');
   }
   const number = await nextNumber(sql, scope);
-  const made = { author, reason, createdMs: clock.wallMs() };
+  const made = { author, reason, createdMs: clock.wallMs(), isInternal };
   const marked = (await change.mark?.(sql, changed)) ?? changed;
   const from = { source: next.source, sourced: next.sourced ?? number };
   await addRevision(sql, { scope, number, files, changed: marked, ...made, ...from });
+  if (isInternal) return number;
   await audit.record(sql, {
     by,
     action: 'packs.push',

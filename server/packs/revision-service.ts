@@ -21,6 +21,7 @@ import {
   type ValidatedDraft,
 } from '@/common/packs/pack-revision';
 import { serverFileWarnings } from '@/common/packs/server-file-warnings';
+import type { MemberProber } from '@/common/packs/service-health';
 import { validateText } from '@/common/packs/validate-text';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -52,13 +53,15 @@ import {
 } from './revision-store';
 import { admit } from './rollouts/admit-push';
 import { commitBesideRollout } from './rollouts/commit-beside-rollout';
-import { addRollout, lockOpenRollout } from './rollouts/rollout-store';
+import { draftsDuringRollout } from './rollouts/draft-during-rollout';
+import { addRollout, lockOpenRollout, revisionFor } from './rollouts/rollout-store';
 import type { FileSecretTools } from './secrets/file-secrets';
 import { secretDifferences } from './secrets/replaced-secrets';
 import { planSecrets } from './secrets/revision-secrets';
 import { listNodes } from './status/node-status-queries';
 import { findOldAgentWarnings, withOldAgentWarnings } from './status/old-agent-queries';
 import { recheckNodes } from './status/recheck-nodes';
+import { withServices } from './status/service-health-queries';
 import { findUnmatchedSettings } from './status/unmatched-settings';
 import {
   type DraftFaults,
@@ -74,6 +77,7 @@ export interface RevisionServiceDeps extends FileSecretTools, DraftValidationDep
   readonly bus: Bus;
   readonly clock: Clock;
   readonly requests: RequestService;
+  readonly memberProber: MemberProber;
   /** The packs shipped with this server. */
   readonly shipped: () => PackTexts;
 }
@@ -140,10 +144,16 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       findUnmatchedSettings(database, scope, (await filesWithTexts(database, scope)).files),
 
     /** Each node's revision of a scope, failures first. */
-    nodes: (scope: string) => listNodes(database, scope, deps.clock.wallMs()),
+    nodes: async (scope: string): Promise<readonly PackNodeRow[]> =>
+      withServices(database, await listNodes(database, scope, deps.clock.wallMs())),
 
-    recheck: async (scope: string): Promise<PackNodeRow[]> =>
-      recheckNodes(await listNodes(database, scope, deps.clock.wallMs()), deps.requests),
+    /** Runs the nodes' rules again, then probes their services. */
+    async recheck(scope: string): Promise<PackNodeRow[]> {
+      const listed = await listNodes(database, scope, deps.clock.wallMs());
+      const nodes = await recheckNodes(listed, deps.requests);
+      const probes = await deps.memberProber.probe(nodes.map(({ nodeId }) => nodeId));
+      return withServices(database, nodes, probes);
+    },
 
     /**
      * Previews a push on the agents' current data.
@@ -158,14 +168,14 @@ export function createRevisionService(deps: RevisionServiceDeps) {
         faults: [...(await dryRunFaults(deps, draft, by)), ...faults],
         storedFaults,
         warnings,
-        ...(await previewPush(forNodes, nodes, deps.requests)),
+        ...(await previewOnNodes(deps, forNodes, nodes)),
       };
     },
 
     /** The nodes' own previews, for a caller that reveals only the names of rules. */
     async askNodes(draft: PackDraft): Promise<Pick<FleetPreview, 'answers' | 'silent'>> {
       const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
-      return previewPush(await draftForNodes(database, draft), nodes, deps.requests);
+      return previewOnNodes(deps, await draftForNodes(database, draft), nodes);
     },
 
     /** Validates a draft as a node would, without revealing node data. */
@@ -181,10 +191,12 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       ...asked
     }: PackDraft & { readonly nodeId: string; readonly path: string }) {
       const draft = await maskDraft(database, deps, asked);
+      const { revision } = await revisionFor(database, draft.scope, nodeId);
+      const earlier = await draftsDuringRollout(database, draft, [revision]);
       const response = await deps.requests.ask(nodeId, {
         ask: 'explain-draft',
         ...asked,
-        ...draft,
+        ...(earlier.get(revision) ?? draft),
       });
       return parseResponse(response, readExplanationParts);
     },
@@ -263,10 +275,9 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
       await authoriseRevision(sql, { scope, before: before.files, after }, by);
     };
     const change = { scope, reason, author, by, next, check, ...(mark !== undefined && { mark }) };
-    const beside = open && (await commitBesideRollout(sql, deps, open, change));
-    const revision =
-      beside?.revision ??
-      (await commitRevision(sql, deps, { ...change, mayKeepFiles: secrets.areChanged }));
+    const revision = await (open
+      ? commitBesideRollout(sql, deps, open, change)
+      : commitRevision(sql, deps, { ...change, mayKeepFiles: secrets.areChanged }));
     await checkParameters(sql, deps, scope, paths);
     await checkMonitorParents(sql, paths, { base, isRestore: wanted.former !== null });
     rejectFaults(wanted.faults);
@@ -275,10 +286,10 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
       const who = { author, authorId: by.user.id, createdMs: nowMs };
       await addRollout(sql, { scope, revision, base, plan: rollout, state, ...who });
     }
-    return beside ?? { revision, changeRevision: revision };
+    return revision;
   });
-  await announceRevision(deps, { scope, number: committed.changeRevision, author, reason });
-  return committed.revision;
+  await announceRevision(deps, { scope, number: committed, author, reason });
+  return committed;
 }
 
 /** Reads the stored files only if a change is invalid without them. */
@@ -369,6 +380,16 @@ async function draftForNodes(sql: Sql, draft: PackDraft): Promise<PackDraft> {
     draft,
     files.map(({ path }) => path),
   );
+}
+
+/** During a rollout, the nodes run different revisions. */
+async function previewOnNodes(
+  { database, requests }: RevisionServiceDeps,
+  draft: PackDraft,
+  nodes: readonly PackNodeRow[],
+): Promise<Pick<FleetPreview, 'answers' | 'silent'>> {
+  const running = nodes.map(({ revision }) => revision);
+  return previewPush(draft, nodes, requests, await draftsDuringRollout(database, draft, running));
 }
 
 function overtaken(scope: string, base: number, present: number): AppError {

@@ -292,6 +292,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'rollouts.abort': 'operator',
   'rollouts.approve': 'operator',
   'rollouts.edit': 'operator',
+  'rollouts.finish': 'operator',
   'rollouts.list': 'viewer',
   'rollouts.pause': 'operator',
   'rollouts.policy': 'viewer',

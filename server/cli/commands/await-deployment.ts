@@ -2,9 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MINUTE_MS } from '@/common/base/duration';
 import { AppError, messageOf } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
+import { grouped } from '@/common/base/grouped';
 import type { NodeConvergence } from '@/common/packs/node-convergence';
 import type { PackNodeRow } from '@/common/packs/pack-revision';
 import { isOpen, type RolloutView } from '@/common/packs/rollout';
+import { confirmedText } from '@/common/packs/rollout-text';
+import { isUnhealthy, serviceText } from '@/common/packs/service-health';
 import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../define-command';
 import { ExitError } from '../exit-error';
@@ -16,6 +19,7 @@ export const WAIT_OPTIONS = {
   wait: flag(
     'Wait until all nodes have converged. Exits 3 if one is blocked, and 4 if one is unconfirmed.',
   ),
+  healthy: flag('Also require healthy services. Implies --wait. Exits 5 if one is not.'),
   timeout: duration(
     'Time limit. Implies --wait. Default: 10m, plus twice the hold of each wave.',
   ).optional(),
@@ -24,6 +28,7 @@ export const WAIT_OPTIONS = {
 interface Options extends LocationOptions, JsonOption, PlanOptions {
   readonly scope: string;
   readonly wait: boolean;
+  readonly healthy: boolean;
   readonly timeout?: number | undefined;
 }
 
@@ -36,14 +41,20 @@ interface Progress {
 const LOAD_MS = 30_000;
 const FIRST_RUN_MS = 5_000;
 const TIMEOUT_MS = 10 * MINUTE_MS;
+/** With `--wait`, what may still follow once no node is converging. */
+const ROLLBACK_MS = 30_000;
+const DEPENDENCY_MS = 90_000;
+const SERVICE_START_MS = 2 * MINUTE_MS;
+const RECHECK_MS = 5_000;
 const POLL_MS = 250;
 const SLOW_POLL_MS = 1_000;
 const LISTED_MAX = 20;
 const EXIT_BLOCKED = 3;
 const EXIT_UNCONFIRMED = 4;
+const EXIT_UNHEALTHY = 5;
 
-export function shouldWait({ wait, timeout }: Pick<Options, 'wait' | 'timeout'>): boolean {
-  return wait || timeout !== undefined;
+export function shouldWait(options: Pick<Options, 'wait' | 'healthy' | 'timeout'>): boolean {
+  return options.wait || options.healthy || options.timeout !== undefined;
 }
 
 /**
@@ -64,17 +75,23 @@ export async function awaitDeployment<Result extends { readonly revision: number
     throw pollFailure(tools, result.revision, error);
   } finally {
     // A script needs the saved revision even if the server has stopped responding.
-    if (options.json) tools.out.json({ ...result, nodes: progress?.nodes });
+    if (options.json)
+      tools.out.json({ ...result, nodes: progress?.nodes, rollout: progress?.rollout });
   }
   const { nodes, rollout } = progress;
-  if (rollout?.state === 'undone')
-    throw new AppError(
-      'CONFLICT',
-      `Revision ${rollout.revision} was rolled back: ${rollout.reason}`,
-    );
-  if (!options.json && nodes.length > 0) for (const line of linesOf(nodes)) tools.out.line(line);
+  if (rollout?.state === 'undone') throw new AppError('CONFLICT', rollbackText(rollout));
+  if (!options.json && nodes.length > 0)
+    for (const line of [...linesOf(nodes), ...newFailureLines(rollout)]) tools.out.line(line);
   requireApplied(nodes);
   if (shouldWait(options)) requireConverged(progress);
+  if (options.healthy) requireHealthy(nodes);
+}
+
+function rollbackText(rollout: RolloutView): string {
+  const { revision, reason, unconfirmedRollbacks } = rollout;
+  return unconfirmedRollbacks > 0
+    ? `Revision ${revision} was stopped, with its ${confirmedText(rollout)}: ${reason}`
+    : `Revision ${revision} was rolled back: ${reason}`;
 }
 
 /** A pipeline must not mistake a lost connection or an expired token for a refused push. */
@@ -102,24 +119,76 @@ async function poll(
       own && ((await rollouts()).find(({ createdMs }) => createdMs === own.createdMs) ?? own),
     nodes: await api.packs.nodes.query({ scope }),
   });
+  const isFinal = (reported: Progress): boolean =>
+    waits && !isBusy(reported, waits, 0) && graceMs(reported, false) === 0;
   const confirm = async (reported: Progress): Promise<Progress> =>
-    waits && !isBusy(reported, waits, 0)
+    isFinal(reported)
       ? { ...reported, nodes: await api.packs.recheck.mutate({ scope }) }
       : reported;
+  const isOver = endDetector(options, limitMs);
+  const show = (progress: Progress): void => {
+    if (waits && !options.json) out.step(waitingText(progress));
+  };
   for (;;) {
     const progress = await confirm(await read());
     const elapsedMs = clock.nowMs() - startMs;
-    if (elapsedMs >= limitMs || !isBusy(progress, waits, elapsedMs)) {
+    if (isOver(progress, elapsedMs)) {
       out.done();
       return progress;
     }
-    if (waits && !options.json) out.step(waitingText(progress));
-    await sleep(pollMs(elapsedMs));
+    show(progress);
+    await sleep(isFinal(progress) ? RECHECK_MS : pollMs(elapsedMs));
   }
+}
+
+/** @returns a test, to be called with each result in turn, of whether the wait is over */
+function endDetector(
+  options: Options,
+  limitMs: number,
+): (progress: Progress, elapsedMs: number) => boolean {
+  const waits = shouldWait(options);
+  let settled = { dependents: 0, sinceMs: 0 };
+  return (progress, elapsedMs) => {
+    const isActive = isBusy(progress, waits, elapsedMs);
+    // Each host that gets its service may be the one that the next waits for.
+    const dependents = progress.nodes.filter(isDependent).length;
+    if (isActive || dependents !== settled.dependents) settled = { dependents, sinceMs: elapsedMs };
+    const mayChange = waits && elapsedMs - settled.sinceMs < graceMs(progress, options.healthy);
+    return elapsedMs >= limitMs || !(isActive || mayChange);
+  };
+}
+
+/** How long the result may still improve after the last node has stopped converging. */
+function graceMs({ nodes, rollout }: Progress, needsHealth: boolean): number {
+  if (rollout?.state === 'undone') {
+    const live = new Set(nodes.filter(({ isLive }) => isLive).map(({ nodeId }) => nodeId));
+    const mayConfirm = rollout.nodes.some(
+      ({ nodeId, rollback }) => rollback === 'unconfirmed' && live.has(nodeId),
+    );
+    return mayConfirm ? ROLLBACK_MS : 0;
+  }
+  const others = nodes.filter((node) => !isDependent(node));
+  if (isStalled(rollout) || inState(others, 'blocked').length > 0) return 0;
+  // A service is announced some time after its host has converged.
+  if (others.length < nodes.length) return DEPENDENCY_MS;
+  return needsHealth && unhealthyLines(nodes).length > 0 ? SERVICE_START_MS : 0;
+}
+
+function isDependent({ convergence }: PackNodeRow): boolean {
+  return convergence.code === 'dependency';
+}
+
+/** A new failure has paused it, as the push asked for. */
+function isStalled(rollout: RolloutView | undefined): rollout is RolloutView & { state: 'paused' } {
+  if (rollout?.state !== 'paused' || !rollout.plan.pauseOnNewFailure) return false;
+  return rollout.nodes.some(({ newFailures }) => newFailures.length > 0);
 }
 
 function waitingText({ nodes, rollout }: Progress): string {
   if (rollout?.state === 'waiting') return `Waiting for approval of revision ${rollout.revision}`;
+  if (rollout?.state === 'undone') return 'Waiting for the nodes to confirm the rollback';
+  if (inState(nodes, 'converged').length === nodes.length && !isOpen(rollout?.state ?? 'done'))
+    return 'Waiting for healthy services';
   return `Waiting for convergence: ${countsOf(nodes)}`;
 }
 
@@ -140,6 +209,7 @@ function isBusy({ nodes, rollout }: Progress, waits: boolean, elapsedMs: number)
         (code === 'revision' && atMs !== null) || (code === 'pending' && elapsedMs < FIRST_RUN_MS),
     );
   }
+  if (isStalled(rollout)) return false;
   if (rollout !== undefined && rollout.state !== 'done') return isOpen(rollout.state);
   const canConverge = inState(nodes, 'blocked').length === 0;
   return inState(nodes, 'waiting').some(({ isLive }) => isLive || canConverge);
@@ -160,18 +230,57 @@ function linesOf(nodes: readonly PackNodeRow[]): string[] {
   const applied = nodes.filter(
     ({ status, convergence }) => status === 'applied' && convergence.code !== 'wave',
   );
-  const pending = nodes.length - applied.length - nodes.filter(hasFailed).length;
-  const rest = pending === 0 ? '' : `; no response from ${pending} yet`;
+  const later = nodes.filter(({ convergence }) => convergence.code === 'wave').length;
+  const pending = nodes.length - applied.length - later - nodes.filter(hasFailed).length;
+  const rest = [
+    later > 0 ? `; ${later} waiting for the rollout` : '',
+    pending > 0 ? `; no response from ${pending} yet` : '',
+  ].join('');
   return [
     `Applied on ${applied.length} of ${formatPlural(nodes.length, 'node')}${rest}.`,
     `Convergence: ${countsOf(nodes)}.`,
-    ...nodes
-      .slice(0, LISTED_MAX)
-      .map(({ name, convergence: { state, code, reason } }) =>
-        code === null ? `  ${name}: ${state}` : `  ${name}: ${state} (${code}): ${reason}`,
-      ),
+    ...servicesSummary(nodes),
+    ...nodes.slice(0, LISTED_MAX).map(nodeLine),
     ...(nodes.length > LISTED_MAX ? ['  For all nodes, run "opsbro packs nodes".'] : []),
   ];
+}
+
+function nodeLine({
+  name,
+  convergence: { state, code, reason },
+  services = [],
+}: PackNodeRow): string {
+  const status = code === null ? state : `${state} (${code}): ${reason}`;
+  return `  ${name}: ${[status, ...services.map(serviceText)].join('; ')}`;
+}
+
+function servicesSummary(nodes: readonly PackNodeRow[]): string[] {
+  const counts = grouped(
+    nodes.flatMap(({ services = [] }) => services),
+    ({ health }) => health,
+  );
+  const parts = [...counts].map(([health, { length }]) => `${length} ${health}`);
+  return parts.length === 0 ? [] : [`Services: ${parts.join(', ')}.`];
+}
+
+function newFailureLines(rollout: RolloutView | undefined): string[] {
+  return (rollout?.nodes ?? [])
+    .flatMap(({ name, newFailures = [] }) => newFailures.map((text) => `Warning: ${name}: ${text}`))
+    .slice(0, LISTED_MAX);
+}
+
+function unhealthyLines(nodes: readonly PackNodeRow[]): string[] {
+  return nodes.flatMap(({ name, services = [] }) =>
+    services.filter(isUnhealthy).map((service) => `  ${name}: ${serviceText(service)}`),
+  );
+}
+
+function requireHealthy(nodes: readonly PackNodeRow[]): void {
+  if (nodes.some(({ services }) => services === undefined))
+    throw new ExitError(EXIT_UNCONFIRMED, 'The server does not report service health. Upgrade it.');
+  const lines = unhealthyLines(nodes).slice(0, LISTED_MAX);
+  const summary = 'All nodes have converged, but not every service is healthy:';
+  if (lines.length > 0) throw new ExitError(EXIT_UNHEALTHY, [summary, ...lines].join('\n'));
 }
 
 function hasFailed({ status, isLive, problem }: PackNodeRow): boolean {
@@ -188,6 +297,10 @@ function requireApplied(nodes: readonly PackNodeRow[]): void {
 
 function requireConverged({ nodes, rollout }: Progress): void {
   const message = `The revision is saved, but has not converged: ${countsOf(nodes) || 'the scope has no nodes'}.`;
+  if (isStalled(rollout)) {
+    const next = 'Run "opsbro packs rollout resume" or "abort".';
+    throw new ExitError(EXIT_BLOCKED, `Revision ${rollout.revision} is ${rollout.reason}\n${next}`);
+  }
   if (inState(nodes, 'blocked').length > 0) throw new ExitError(EXIT_BLOCKED, message);
   if (rollout !== undefined && isOpen(rollout.state))
     throw new ExitError(

@@ -82,7 +82,7 @@ export const PACK_COMMANDS = [
   }),
   defineCommand({
     path: 'packs nodes',
-    summary: 'Show active and rejected revisions, and convergence, by node.',
+    summary: 'Show active and rejected revisions, convergence and service health, by node.',
     options: SCOPED_OPTIONS,
     arguments: {},
     run: (given) => nodes(given, given.options),
@@ -255,10 +255,12 @@ async function nodes(tools: CliTools, options: Options): Promise<void> {
   const rows = await tools.client(options).api.packs.nodes.query({ scope });
   if (json) return tools.out.json(rows);
   tools.out.table(
-    ['node', 'status', 'active', 'rejected', 'convergence', 'reason'],
-    rows.map(({ name, status, revision, refused, convergence }) => [
+    ['node', 'status', 'active', 'rejected', 'convergence', 'services', 'reason'],
+    rows.map(({ name, status, revision, refused, convergence, services = [] }) => [
       ...[name, status, revision === 0 ? 'none' : String(revision)],
-      ...[refused === 0 ? '' : String(refused), convergence.state, convergence.reason],
+      ...[refused === 0 ? '' : String(refused), convergence.state],
+      services.map((service) => `${service.name} ${service.health}`).join(', '),
+      [convergence.reason, ...services.map(({ reason }) => reason)].filter(Boolean).join('; '),
     ]),
   );
 }

@@ -1,16 +1,16 @@
-import { formatDuration } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import type { ValuesOf } from '@/common/node/cli/command';
 import {
-  isOpen,
   ROLLOUT_STATE_LABELS,
+  type RolloutNodeRow,
   type RolloutNodeState,
   type RolloutPlan,
   type RolloutView,
   rolloutPlan,
 } from '@/common/packs/rollout';
+import { confirmedText, holdText } from '@/common/packs/rollout-text';
 import { type CliTools, defineCommand } from '../define-command';
-import { duration, reasonOption, revisionArgument, SCOPED_OPTIONS, text } from '../options';
+import { duration, flag, reasonOption, revisionArgument, SCOPED_OPTIONS, text } from '../options';
 
 const NODE_STATE_LABELS: Readonly<Record<RolloutNodeState, string>> = {
   failed: 'failed',
@@ -29,6 +29,7 @@ export const PLAN_OPTIONS = {
   waves: text('list', 'Waves, such as "1, 10%, all" or "zone:lyon, linux & !db, all".').optional(),
   hold: duration('Time that nodes must stay healthy before the next wave.').optional(),
   offlineTimeout: duration('Time to wait for offline nodes.').optional(),
+  pauseOnNewFailure: flag('Pause when a new check or service fails on a canary. Implies waves.'),
   away: duration('Alias of --offline-timeout.').optional(),
 };
 
@@ -57,6 +58,16 @@ export const ROLLOUT_COMMANDS = [
     arguments: {},
     async run({ options, ...tools }) {
       await tools.client(options).api.rollouts.resume.mutate({ scope: options.scope });
+      await status(tools, options);
+    },
+  }),
+  defineCommand({
+    path: 'packs rollout finish',
+    summary: 'Deploy to all remaining nodes now, without further waves or automatic rollback.',
+    options: SCOPED_OPTIONS,
+    arguments: {},
+    async run({ options, ...tools }) {
+      await tools.client(options).api.rollouts.finish.mutate({ scope: options.scope });
       await status(tools, options);
     },
   }),
@@ -105,15 +116,17 @@ export const ROLLOUT_COMMANDS = [
  * @param before supplies the values of omitted options
  */
 export function planOf(
-  { waves, hold, offlineTimeout, away = offlineTimeout }: PlanOptions,
+  { waves, hold, offlineTimeout, away = offlineTimeout, pauseOnNewFailure }: PlanOptions,
   before: Partial<RolloutPlan> = {},
 ): RolloutPlan | undefined {
-  if (waves === undefined && hold === undefined && away === undefined) return undefined;
+  if ([waves, hold, away].every((value) => value === undefined) && !pauseOnNewFailure)
+    return undefined;
   const { data, error } = rolloutPlan.safeParse({
     ...before,
     ...(waves !== undefined && { waves: waves.split(',') }),
     ...(hold !== undefined && { holdMs: hold }),
     ...(away !== undefined && { awayMs: away }),
+    ...(pauseOnNewFailure && { pauseOnNewFailure }),
   });
   if (data !== undefined) return data;
   const [issue] = error.issues;
@@ -131,20 +144,27 @@ async function status({ client, out }: CliTools, options: Options): Promise<void
   if (last.reason !== '') out.line(last.reason);
   out.table(
     ['wave', 'node', 'state', 'reason'],
-    last.nodes.map(({ wave, name, state, reason }) => [
-      String(wave),
-      name,
-      last.state === 'undone' && state === 'taken' ? 'rolled back' : NODE_STATE_LABELS[state],
-      reason,
+    last.nodes.map((node) => [
+      String(node.wave),
+      node.name,
+      stateOf(node),
+      [node.rollbackReason, node.reason, ...(node.newFailures ?? [])].filter(Boolean).join('; '),
     ]),
   );
   for (const { name, rule, text } of last.undoings) out.line(`${name}: ${rule}: ${text}`);
 }
 
-function summaryOf({ revision, scope, state, wave, plan, heldMs, ...rest }: RolloutView): string {
-  const reached = `${rest.nodes.length} of ${rest.fleet} nodes`;
-  const what = `Revision ${revision} of ${scope} is ${ROLLOUT_STATE_LABELS[state]}: ${reached}`;
-  if (!isOpen(state) || wave === 0) return `${what}.`;
-  const held = `healthy for ${formatDuration(heldMs)} of ${formatDuration(plan.holdMs)}`;
-  return `${what}, wave ${wave} (${plan.waves[wave - 1] ?? 'all'}) of ${plan.waves.join(', ')}; ${held}.`;
+function stateOf({ state, rollback }: RolloutNodeRow): string {
+  if (rollback === 'unconfirmed') return 'rollback not confirmed';
+  if (rollback !== 'confirmed') return NODE_STATE_LABELS[state];
+  return state === 'failed' ? 'failed, rolled back' : 'rolled back';
+}
+
+function summaryOf(rollout: RolloutView): string {
+  const { revision, scope, state, wave, plan, unconfirmedRollbacks } = rollout;
+  const label = unconfirmedRollbacks > 0 ? 'stopped' : ROLLOUT_STATE_LABELS[state];
+  const what = `Revision ${revision} of ${scope} is ${label}: ${confirmedText(rollout)}`;
+  const hold = holdText(rollout);
+  if (hold === '') return `${what}.`;
+  return `${what}, wave ${wave} (${plan.waves[wave - 1] ?? 'all'}) of ${plan.waves.join(', ')}; ${hold}.`;
 }

@@ -186,6 +186,6 @@ function failingPauseMs({ response, count }: ResponseRun, isAlike: boolean): num
   return count === 1 ? CONFIRM_MS : DENIED_WINDOW_MS / DENIED_MAX;
 }
 
-export function isHttp({ request }: ProbePath): boolean {
+export function isHttp({ request }: Pick<ProbePath, 'request'>): boolean {
   return request === 'http' || request === 'https';
 }

@@ -38,6 +38,26 @@ export async function findProbedMembers(sql: Sql): Promise<readonly ProbedMember
   return rows;
 }
 
+/** A role with a port, on one node. */
+export interface ListeningMember extends Pick<ProbedMember, 'nodeId' | 'roleId' | 'service'> {
+  readonly endpoints: NonNullable<RoleDescriptor['endpoints']>;
+  readonly probes: ProbedMember['probes'] | null;
+  readonly isDetected: boolean;
+}
+
+export async function findListeningMembers(
+  sql: Sql,
+  nodeIds: readonly string[],
+): Promise<readonly ListeningMember[]> {
+  const { rows } = await sql.query<ListeningMember>(
+    `SELECT "nodeId", key AS "roleId", coalesce(json ->> 'name', key) AS service,
+       json -> 'endpoints' AS endpoints, json -> 'probes' AS probes, json ? 'isDetected' AS "isDetected"
+     FROM "NodeDocument" WHERE kind = 'role' AND json ? 'endpoints' AND "nodeId" = ANY($1::text[])`,
+    [nodeIds],
+  );
+  return rows;
+}
+
 /** The admitted nodes with an agent, in an order that spreads the probes over them. */
 export async function findFleetNodes(sql: Sql, nowMs: number): Promise<readonly FleetNode[]> {
   const { rows } = await sql.query<FleetNode>(

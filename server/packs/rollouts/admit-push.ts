@@ -39,6 +39,6 @@ export async function admit(
 }
 
 export function rolloutConflict({ revision, scope }: StoredRollout): AppError {
-  const message = `Revision ${revision} for ${scope} is being rolled out. Wait for it to finish, or abort it in Packs → Deployments or with "opsbro packs rollout abort". Until then, only monitoring changes to other files can be deployed.`;
+  const message = `Revision ${revision} for ${scope} is being rolled out. Wait for it to finish, or end it now in Packs → Deployments or with "opsbro packs rollout finish" or "abort". Until then, only monitoring changes to other files can be deployed.`;
   return new AppError('CONFLICT', message);
 }

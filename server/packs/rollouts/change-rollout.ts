@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import { isOpen } from '@/common/packs/rollout';
 import type { SecretStore } from '@/server/access/secrets/secret-store';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -21,7 +22,8 @@ export interface ChangeTools {
 const WORDS = {
   pause: 'paused',
   resume: 'resumed',
-  abort: 'rolled back',
+  abort: 'started the rollback of',
+  finish: 'skipped the remaining waves of',
   approve: 'approved',
   edit: 'changed the waves of',
 } as const;
@@ -44,7 +46,7 @@ interface Asked {
  * @throws {AppError} NOT_FOUND if there is none
  */
 export async function changeRollout(
-  { database, audit, bus, timeline }: ChangeTools,
+  { database, audit, bus, timeline, clock }: ChangeTools,
   { scope, act, by }: Asked,
   make: MakeChange,
 ): Promise<void> {
@@ -53,7 +55,10 @@ export async function changeRollout(
     if (before === undefined) {
       throw new AppError('NOT_FOUND', `No rollout is in progress for ${scope}.`);
     }
-    const after = { ...before, ...(await make(before, sql)) };
+    const made = await make(before, sql);
+    // An ended rollout keeps the time of its end.
+    const lookedMs = isOpen(made.state ?? before.state) ? before.lookedMs : clock.wallMs();
+    const after = { ...before, ...made, lookedMs };
     await saveRollout(sql, before, after);
     await audit.record(sql, {
       by,
@@ -66,6 +71,7 @@ export async function changeRollout(
     return after;
   });
   bus.publish({ kind: 'packs', scope });
+  if (changed.state === 'undone') bus.publish({ kind: 'alerts', what: 'outside', id: '' });
   const text = `${WORDS[act]} revision ${changed.revision} of the packs for ${scope}`;
   const kind = 'configuration-pushed';
   await timeline.record({ kind, nodeId: null, actor: by.user.name, text });

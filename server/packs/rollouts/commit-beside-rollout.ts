@@ -1,6 +1,7 @@
 import { modifiesHosts } from '@/common/packs/change-kind';
-import { differencesOf, type FileDifference } from '@/common/packs/pack-revision';
+import { differencesOf, type RevisionFile } from '@/common/packs/pack-revision';
 import { packOfParameters } from '@/common/packs/parameters/parameter-overrides';
+import type { RolloutNode } from '@/common/packs/rollout-progress';
 import type { Sql } from '@/server/db/database';
 import {
   type CommitTools,
@@ -8,21 +9,24 @@ import {
   type RevisionChange,
   revisionOf,
 } from '../commit-revision';
-import { findChanged, listRevisions, type StoredRevision } from '../revision-store';
+import { findChanged, findTexts, type StoredRevision } from '../revision-store';
 import { findRulePacks } from '../rule-packs';
+import { findActiveRevisions } from '../secrets/secret-queries';
+import { shippedPacks } from '../shipped-packs';
 import { rolloutConflict } from './admit-push';
-import { rebaseRollout, type StoredRollout } from './rollout-store';
-
-export interface CommittedChange {
-  /** The newest revision. */
-  readonly revision: number;
-  /** The revision that has the change's reason and author in the history. */
-  readonly changeRevision: number;
-}
+import {
+  changesOnlyThresholds,
+  type EditedFile,
+  editedChecks,
+  type PackSources,
+} from './edited-checks';
+import { firstRevisionOf, rebaseRollout, type StoredRollout, saveRollout } from './rollout-store';
 
 /**
  * Deploys a monitoring change while a rollout is open. Agents accept only higher revision numbers,
- * so this commits two revisions: the rollout's base with the change, then its target with the change.
+ * so this commits two revisions: the rollout's base with the change, which the history omits, and
+ * then its target with the change.
+ * @returns the newest revision
  * @throws {AppError} CONFLICT if the change can modify hosts or overlaps with the rollout
  */
 export async function commitBesideRollout(
@@ -30,39 +34,82 @@ export async function commitBesideRollout(
   tools: CommitTools,
   rollout: StoredRollout,
   { check, ...change }: RevisionChange,
-): Promise<CommittedChange> {
+): Promise<number> {
   const { scope } = rollout;
   const target = await revisionOf(sql, scope);
   const next = await change.next(sql, target);
-  const changed = differencesOf(target.files, next.files);
-  await check?.(changed, target, next.files);
-  const inFlight = await findChanged(sql, scope, rollout.revision);
+  await check?.(differencesOf(target.files, next.files), target, next.files);
+  const inFlight = await findChanged(sql, scope, firstRevisionOf(rollout));
   const rulePacks = await findRulePacks(sql);
-  const isRelated = ({ path }: FileDifference) =>
-    modifiesHosts(path, rulePacks) || inFlight.some((file) => dependsOn(path, file.path));
-  if (changed.some(isRelated)) throw rolloutConflict(rollout);
+  const checks: string[] = [];
+  for (const file of await editedFiles(sql, target.files, next.files)) {
+    const sources = await sourcesOf(sql, packOfParameters(file.path));
+    const isMonitoring =
+      !modifiesHosts(file.path, rulePacks) || changesOnlyThresholds(file, sources);
+    if (!isMonitoring || inFlight.some(({ path }) => dependsOn(file.path, path)))
+      throw rolloutConflict(rollout);
+    checks.push(...editedChecks(file, sources));
+  }
 
   const onBase = async (_: Sql, parent: StoredRevision) => ({
     ...parent,
     files: (await change.next(sql, parent)).files,
   });
-  const [original] = await listRevisions(sql, { scope, before: null, limit: 1 });
-  const base = await commitRevision(sql, tools, { ...change, parent: rollout.base, next: onBase });
-  const revision = await commitRevision(sql, tools, {
-    scope,
-    by: 'server',
-    author: rollout.author,
-    reason: original?.reason ?? '',
-    next: async () => next,
-  });
-  // An agent reverts only the host changes made since it applied its current revision.
+  const internal = { ...change, parent: rollout.base, next: onBase, isInternal: true };
+  const base = await commitRevision(sql, tools, internal);
+  const newest = { ...change, parent: target.number, next: async () => next };
+  const revision = await commitRevision(sql, tools, newest);
+  const nodes = rollout.nodes.map((node) => excusing(node, checks));
+  await saveRollout(sql, rollout, { ...rollout, nodes });
+  // An older agent reverts only the host changes made since it applied its current revision.
   const pinsNodes = inFlight.some(({ path }) => modifiesHosts(path, rulePacks));
   await rebaseRollout(sql, rollout, { base, revision, pinsNodes });
-  return { revision, changeRevision: base };
+  return revision;
 }
 
 /** Every file of a pack may depend on the pack's manifest and parameters. */
 function dependsOn(path: string, other: string): boolean {
   const [pack] = path.split('/', 1);
   return [path, `${pack}/pack.yaml`].includes(other) || packOfParameters(other) === pack;
+}
+
+/** A check that fails because of the edit must not roll back the rollout. */
+function excusing(node: RolloutNode, checks: readonly string[]): RolloutNode {
+  if (!node.isSent || checks.length === 0) return node;
+  return { ...node, editedChecks: [...new Set([...(node.editedChecks ?? []), ...checks])] };
+}
+
+async function editedFiles(
+  sql: Sql,
+  before: readonly RevisionFile[],
+  after: readonly RevisionFile[],
+): Promise<EditedFile[]> {
+  const paths = differencesOf(before, after).map(({ path }) => path);
+  const isRead = (path: string): boolean => paths.includes(path) && !!packOfParameters(path);
+  const was = new Map(await textsOf(sql, before, isRead));
+  const is = new Map(await textsOf(sql, after, isRead));
+  return paths.map((path) => ({ path, before: was.get(path) ?? '', after: is.get(path) ?? '' }));
+}
+
+/** A pack's built-in files, and its deployed ones in every scope. */
+async function sourcesOf(sql: Sql, pack: string | undefined): Promise<PackSources> {
+  if (pack === undefined) return [];
+  const isOwn = (path: string): boolean => path.startsWith(`${pack}/`);
+  const sources = [...shippedPacks()].filter(([path]) => isOwn(path));
+  for (const { scope, number } of await findActiveRevisions(sql))
+    sources.push(...(await textsOf(sql, (await revisionOf(sql, scope, number)).files, isOwn)));
+  return sources;
+}
+
+async function textsOf(
+  sql: Sql,
+  files: readonly RevisionFile[],
+  isWanted: (path: string) => boolean,
+): Promise<[path: string, text: string][]> {
+  const wanted = files.filter(({ path }) => isWanted(path));
+  const texts = await findTexts(
+    sql,
+    wanted.map(({ sha256 }) => sha256),
+  );
+  return wanted.map(({ path, sha256 }) => [path, texts.get(sha256) ?? '']);
 }

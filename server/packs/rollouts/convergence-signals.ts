@@ -1,4 +1,4 @@
-import type { HoldCode } from '@/common/compliance/convergence';
+import type { HoldCode, OutstandingStep } from '@/common/compliance/convergence';
 import type { HealthSignal } from '@/common/monitoring/health-signals';
 import { type OutstandingReport, stepText } from '@/common/packs/node-convergence';
 
@@ -12,6 +12,14 @@ export interface ConvergenceGate {
 /** The agent will make these changes, so their effect must be observed even in the last wave. */
 const IMMINENT: readonly HoldCode[] = ['pending', 'slot', 'budget', 'interruption'];
 
+export function isImminent({ code }: OutstandingStep): boolean {
+  return IMMINENT.includes(code);
+}
+
+export function stepKey({ rules, rule }: OutstandingStep): string {
+  return `step:${rules}.${rule}`;
+}
+
 /**
  * Signals that hold a wave without rolling it back. Steps of a changed pack restart the observation
  * period. Those of other packs hold it only if they are new.
@@ -22,10 +30,8 @@ export function convergenceSignals(
 ): HealthSignal[] {
   if (report === null) return [];
   const signals = report.steps
-    .filter(({ code }) => !gate?.isLastWave || IMMINENT.includes(code))
-    .map((step) =>
-      signal(`step:${step.rules}.${step.rule}`, stepText(step), gate?.packs.has(step.pack)),
-    );
+    .filter((step) => !gate?.isLastWave || isImminent(step))
+    .map((step) => signal(stepKey(step), stepText(step), gate?.packs.has(step.pack)));
   if (report.total > report.steps.length && gate?.packs.size && !gate.isLastWave)
     signals.push(signal('steps', `${report.total} rules are outstanding`, true));
   return signals;

@@ -6,12 +6,14 @@ import {
   WAITS_FOR_DRAIN,
   WAITS_FOR_TURN,
 } from '@/common/compliance/compliance';
+import type { OutstandingStep } from '@/common/compliance/convergence';
 import { STALE_AFTER_MS } from '@/common/fleet/node';
 import {
   type CheckHealth,
   checkSignals,
   type HealthSignal,
 } from '@/common/monitoring/health-signals';
+import type { RoleDescriptor } from '@/common/monitoring/role';
 import type { OutstandingReport } from '@/common/packs/node-convergence';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import { type ObservedNode, RANK_OF_NO_RESULT } from '@/common/packs/rollout-progress';
@@ -22,6 +24,7 @@ import { HAS_AGENT, isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { unsupportedText } from '../status/problem-text';
 import { findUnsupportedSettings } from '../status/unsupported-setting-queries';
 import { type ConvergenceGate, convergenceSignals } from './convergence-signals';
+import { roleSignal } from './service-signals';
 
 export interface Observed {
   readonly scope: string;
@@ -33,14 +36,22 @@ export interface Observed {
   readonly gate?: ConvergenceGate;
 }
 
+export type ObservedRole = Pick<RoleDescriptor, 'id' | 'name' | 'health' | 'reason' | 'isDraining'>;
+
+/** A node with the reports from which `ServiceWatch` derives further signals. */
+export interface ReportingNode extends ObservedNode {
+  readonly steps: readonly OutstandingStep[];
+  readonly definedRoles: readonly ObservedRole[];
+}
+
 /** The grace period for a generator that is waiting for its first collector values. */
 const FIRST_VALUES_MS = 60_000;
 
 /** Node status, in an order that spreads the first waves across the fleet. */
-export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly ObservedNode[]> {
+export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly ReportingNode[]> {
   const { scope, nodeIds = null, nowMs } = asked;
   const { rows } = await sql.query<
-    Omit<ObservedNode, 'groups' | 'signs'> & {
+    Omit<ReportingNode, 'groups' | 'signs' | 'steps' | 'roles'> & {
       memberOf: string[];
       zone: string;
       outstanding: OutstandingReport | null;
@@ -49,8 +60,10 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
     `SELECT "Node".id AS "nodeId", name, "memberOf", ${ZONE_OF_NODE} AS zone,
        COALESCE(taken.revision, 0) AS revision, COALESCE(taken.refused, 0) AS refused,
        COALESCE(taken.reason, '') AS refusal, taken.outstanding,
-       (SELECT COALESCE(jsonb_object_agg(key, json ->> 'health' = 'passing'), '{}') FROM "NodeDocument" doc
-        WHERE doc."nodeId" = "Node".id AND ${isDefinedRoleSql('doc')}) AS roles,
+       (SELECT COALESCE(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('id', key, 'name', json -> 'name',
+          'health', json -> 'health', 'reason', json -> 'reason', 'isDraining', json -> 'isDraining'))), '[]')
+        FROM "NodeDocument" doc
+        WHERE doc."nodeId" = "Node".id AND ${isDefinedRoleSql('doc')}) AS "definedRoles",
        CASE WHEN ${isLiveSql({ staleBefore: '$2' })} THEN 'here'
             WHEN "lastReportAt" IS NULL OR "silentToldAt" IS NOT NULL OR ${isGone('dead')}
               OR ${isGone('left')} THEN 'gone'
@@ -68,10 +81,15 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
   return rows.map(({ memberOf, zone, outstanding, ...node }) => ({
     ...node,
     groups: new Set([...memberOf, scopeOfZone(zone)]),
+    steps: outstanding?.steps ?? [],
+    roles: Object.fromEntries(
+      node.definedRoles.map(({ id, health }) => [id, health === 'passing']),
+    ),
     signs: [
       ...(signs.get(node.nodeId) ?? []),
       ...(unsupported.get(node.nodeId) ?? []).map(unsupportedSignal),
       ...convergenceSignals(outstanding, asked.gate),
+      ...node.definedRoles.map(roleSignal),
     ],
   }));
 }

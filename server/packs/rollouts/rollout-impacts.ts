@@ -13,6 +13,7 @@ import type { RequestService } from '@/server/platform/requests/request-service'
 import { revisionOf } from '../commit-revision';
 import { keepingManifests, PARALLEL_MAX, TEXT_LENGTH_MAX } from '../preview-push';
 import { findTexts } from '../revision-store';
+import { findSecretImpacts } from '../secrets/secret-impacts';
 import type { StoredRollout } from './rollout-store';
 
 interface Response {
@@ -23,11 +24,17 @@ interface Response {
 
 /** Which nodes a rollout affects, according to their agents. A restarted server asks again. */
 export class RolloutImpacts {
-  readonly revision: number;
   readonly #responses = new Map<string, Response>();
+  #isMeasured = false;
+  #changesSecrets = false;
 
-  constructor(revision: number) {
-    this.revision = revision;
+  get changesSecrets(): boolean {
+    return this.#changesSecrets;
+  }
+
+  /** False if the change has neither a secret nor a file that agents could evaluate. */
+  get isMeasured(): boolean {
+    return this.#isMeasured || this.#changesSecrets;
   }
 
   of(nodeId: string): PackImpact {
@@ -60,9 +67,12 @@ export class RolloutImpacts {
   ): Promise<void> {
     const forward = await changesBetween(database, scope, base, revision);
     const reverse = await changesBetween(database, scope, revision, base);
+    const ofSecrets = await findSecretImpacts(database, scope, superseded[0] ?? revision);
+    this.#changesSecrets = ofSecrets !== undefined;
     const impactOn = async (node: ObservedNode): Promise<PackImpact> => {
       const changes = [revision, ...superseded].includes(node.revision) ? reverse : forward;
       if (changes.every(({ path }) => fileRole(path) === 'manifest')) return NO_IMPACT;
+      this.#isMeasured = true;
       const length = changes.reduce((sum, { text }) => sum + (text?.length ?? 0), 0);
       if (length > TEXT_LENGTH_MAX) return UNKNOWN_IMPACT;
       const response = await requests
@@ -74,12 +84,19 @@ export class RolloutImpacts {
     const work = async (): Promise<void> => {
       for (const node of queue)
         this.#responses.set(node.nodeId, {
-          impact: await impactOn(node),
+          impact: joined(await impactOn(node), ofSecrets?.(node.nodeId) ?? NO_IMPACT),
           context: contextOf(node),
         });
     };
     await Promise.all(Array.from({ length: PARALLEL_MAX }, work));
   }
+}
+
+function joined(one: PackImpact, other: PackImpact): PackImpact {
+  return {
+    files: [...one.files, ...other.files],
+    isUncertain: one.isUncertain || other.isUncertain,
+  };
 }
 
 function contextOf({ revision, groups }: ObservedNode): string {
@@ -92,7 +109,8 @@ function fileRole(path: string): string {
   return roleOf(path.slice(path.indexOf('/') + 1)).is;
 }
 
-async function changesBetween(
+/** The changes to the files that agents load. */
+export async function changesBetween(
   sql: Sql,
   scope: string,
   from: number,

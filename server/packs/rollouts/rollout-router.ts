@@ -29,6 +29,13 @@ export const rolloutRouter = router({
     .input(ofScope)
     .mutation(({ ctx, input }) => ctx.services.rollouts.resume(input.scope, ctx.actor)),
 
+  /** Deploy a rollout to all remaining nodes now, without further waves or automatic rollback. */
+  finish: operatorProcedure
+    .input(ofScope.extend({ revision: z.number().int().min(1).optional() }))
+    .mutation(({ ctx, input }) =>
+      ctx.services.rollouts.finish(input.scope, input.revision, ctx.actor),
+    ),
+
   /** Abort a rollout and roll back to the previous revision. */
   abort: operatorProcedure
     .input(ofScope.extend({ reason: why }))

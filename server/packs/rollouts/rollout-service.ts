@@ -6,7 +6,7 @@ import {
   type RolloutState,
   type RolloutView,
 } from '@/common/packs/rollout';
-import type { RolloutPolicyChange } from '@/common/packs/rollout-policy';
+import { frozenBy, type RolloutPolicyChange } from '@/common/packs/rollout-policy';
 import type { Actor } from '@/server/platform/actor';
 import { authoriseRules } from '../authorise-rules';
 import { revisionOf } from '../commit-revision';
@@ -19,7 +19,13 @@ import {
   type RolloutAction,
 } from './change-rollout';
 import { rollBack } from './roll-back';
-import { lockPolicy, readPolicy, type StoredRollout, savePolicy } from './rollout-store';
+import {
+  firstRevisionOf,
+  lockPolicy,
+  readPolicy,
+  type StoredRollout,
+  savePolicy,
+} from './rollout-store';
 import { viewRollouts } from './rollout-view-queries';
 
 /** What the approver reviewed. */
@@ -40,7 +46,8 @@ export function createRolloutService(deps: ChangeTools) {
     changeRollout(deps, { scope, act, by }, make);
   return {
     /** The newest first. */
-    list: (scope: string): Promise<readonly RolloutView[]> => viewRollouts(database, scope, SHOWN),
+    list: (scope: string): Promise<readonly RolloutView[]> =>
+      viewRollouts(database, scope, SHOWN, clock.wallMs()),
 
     /** Stops deploying to more nodes. Failures still trigger a rollback. */
     pause: (scope: string, by: Actor) =>
@@ -53,6 +60,23 @@ export function createRolloutService(deps: ChangeTools) {
       change(scope, 'resume', by, (rollout) => {
         requireState(rollout, 'paused');
         return { state: 'running', reason: '' };
+      }),
+
+    /**
+     * Deploys to all remaining nodes at once. Nothing is rolled back automatically afterwards.
+     * @param seen the revision that the user saw, under any of its numbers
+     */
+    finish: (scope: string, seen: number | undefined, by: Actor) =>
+      change(scope, 'finish', by, async (rollout, sql) => {
+        requireFinishable(rollout, seen);
+        const policy = await readPolicy(sql);
+        if (policy.needsApproval && rollout.authorId === by.user.id) {
+          const message = 'These waves are approved. Only another user can skip them.';
+          throw new AppError('FORBIDDEN', message);
+        }
+        const frozen = frozenBy(policy, clock.wallMs());
+        if (frozen !== undefined) throw new AppError('CONFLICT', `Packs are ${frozen}.`);
+        return { state: 'done', reason: `finished early by ${by.user.name}` };
       }),
 
     /** Rolls back the nodes that have it. */
@@ -81,7 +105,7 @@ export function createRolloutService(deps: ChangeTools) {
         if (rollout.authorId === by.user.id) {
           throw new AppError('FORBIDDEN', 'You cannot approve your own push.');
         }
-        const changed = await findChanged(sql, scope, revision);
+        const changed = await findChanged(sql, scope, firstRevisionOf(rollout));
         authoriseRules(changed, by, clock.wallMs(), await packsWithRules(sql));
         const before = (await revisionOf(sql, scope, rollout.base)).files;
         const after = (await revisionOf(sql, scope, revision)).files;
@@ -126,6 +150,15 @@ function changePolicy(
     const target = { target: 'packs:policy', targetName: 'deployment policy' };
     await audit.record(sql, { by, action: 'rollout.policy', ...target, before, after: policy });
   });
+}
+
+function requireFinishable({ state, revision, superseded }: StoredRollout, seen = revision): void {
+  if (![...superseded, revision].includes(seen)) {
+    const message = `The current rollout is revision ${revision}, not ${seen}. Review it first.`;
+    throw new AppError('CONFLICT', message);
+  }
+  if (state === 'waiting')
+    throw new AppError('CONFLICT', `A second user must approve revision ${revision} first.`);
 }
 
 function requireState({ state, revision }: StoredRollout, wanted: RolloutState): void {

@@ -1,6 +1,7 @@
 import type { RolloutPlan, RolloutState } from '@/common/packs/rollout';
 import { type RolloutPolicy, rolloutPolicy } from '@/common/packs/rollout-policy';
 import type { Rollout, RolloutNode } from '@/common/packs/rollout-progress';
+import type { Capability } from '@/common/protocol/capabilities';
 import { UNDONE_MAX } from '@/common/protocol/pack-deployments';
 import type { Sql } from '@/server/db/database';
 
@@ -13,6 +14,11 @@ export interface StoredRollout extends Rollout {
   readonly createdMs: number;
   /** Earlier numbers of this rollout. */
   readonly superseded: readonly number[];
+}
+
+/** The revision that started a rollout, which has its reason and its changed files. */
+export function firstRevisionOf({ superseded, revision }: StoredRollout): number {
+  return superseded[0] ?? revision;
 }
 
 type Row = Omit<StoredRollout, 'nodes' | 'createdMs' | 'lookedMs'> & {
@@ -78,7 +84,8 @@ async function withNodes(
   const { rows } = await sql.query<
     Omit<RolloutNode, 'sinceMs'> & { readonly revision: number; readonly since: Date }
   >(
-    `SELECT revision, "nodeId", wave, state, since, reason, known, pinned FROM "PackRolloutNode"
+    `SELECT revision, "nodeId", wave, state, since, reason, known, pinned, "isSent", probes,
+       "newFailures", "editedChecks" FROM "PackRolloutNode"
      WHERE scope = $1 AND revision = ANY($2::int4[]) ORDER BY wave, "nodeId"`,
     [scope, rollouts.map(({ revision }) => revision)],
   );
@@ -111,13 +118,18 @@ export async function saveRollout(
   const changed = nodes.filter((node) => known.get(node.nodeId) !== JSON.stringify(node));
   if (changed.length === 0) return;
   await sql.query(
-    `INSERT INTO "PackRolloutNode" (scope, revision, "nodeId", wave, state, since, reason, known)
+    `INSERT INTO "PackRolloutNode" (scope, revision, "nodeId", wave, state, since, reason, known,
+       "isSent", probes, "newFailures", "editedChecks")
      SELECT $1, $2, one."nodeId", one.wave, one.state, to_timestamp(one."sinceMs" / 1000.0),
-       one.reason, one.known
+       one.reason, one.known, one."isSent" IS TRUE, COALESCE(one.probes, '[]'),
+       COALESCE(one."newFailures", '[]'), COALESCE(one."editedChecks", '[]')
      FROM jsonb_to_recordset($3::jsonb)
-       AS one("nodeId" text, wave int4, state text, "sinceMs" float8, reason text, known jsonb)
+       AS one("nodeId" text, wave int4, state text, "sinceMs" float8, reason text, known jsonb,
+         "isSent" bool, probes jsonb, "newFailures" jsonb, "editedChecks" jsonb)
      ON CONFLICT (scope, revision, "nodeId") DO UPDATE SET state = excluded.state,
        since = excluded.since, reason = excluded.reason, known = excluded.known,
+       "isSent" = excluded."isSent", probes = excluded.probes, "newFailures" = excluded."newFailures",
+       "editedChecks" = excluded."editedChecks",
        pinned = CASE WHEN excluded.state <> 'queued' THEN "PackRolloutNode".pinned END`,
     [scope, revision, JSON.stringify(changed)],
   );
@@ -126,7 +138,7 @@ export async function saveRollout(
 interface Rebase {
   readonly base: number;
   readonly revision: number;
-  /** Whether updated nodes keep their revision until the rollout ends. */
+  /** Whether updated nodes with an older agent keep their revision until the rollout ends. */
   readonly pinsNodes: boolean;
 }
 
@@ -139,8 +151,9 @@ export async function rebaseRollout(
   if (pinsNodes) {
     await sql.query(
       `UPDATE "PackRolloutNode" SET pinned = COALESCE(pinned, revision)
-       WHERE scope = $1 AND revision = $2 AND state IN ('handed', 'taken')`,
-      [scope, former],
+       WHERE scope = $1 AND revision = $2 AND state IN ('handed', 'taken') AND "nodeId" IN
+         (SELECT id FROM "Node" WHERE (capabilities ? $3) IS NOT TRUE)`,
+      [scope, former, 'renumbered-rollouts' satisfies Capability],
     );
   }
   await sql.query(
@@ -158,6 +171,19 @@ export async function findRollbacks(sql: Sql, sinceMs: number): Promise<readonly
     [new Date(sinceMs)],
   );
   return (await Promise.all(rows.map((row) => withNodes(sql, row.scope, [row])))).flat();
+}
+
+/** @returns false if another server has recorded it first */
+export async function saveRollbackConfirmed(
+  sql: Sql,
+  { scope, revision, nodeId }: { scope: string; revision: number; nodeId: string },
+): Promise<boolean> {
+  const { rows } = await sql.query(
+    `UPDATE "PackRolloutNode" SET "isRolledBack" = true
+     WHERE scope = $1 AND revision = $2 AND "nodeId" = $3 AND NOT "isRolledBack" RETURNING 1`,
+    [scope, revision, nodeId],
+  );
+  return rows.length > 0;
 }
 
 export interface DeployTarget {

@@ -3,6 +3,7 @@ import {
   convergenceOf,
   type NodeConvergence,
   type OutstandingReport,
+  withDependenciesAwaited,
 } from '@/common/packs/node-convergence';
 import { GLOBAL_SCOPE, type PackNodeRow, scopeOfZone } from '@/common/packs/pack-revision';
 import type { ScopeApplied } from '@/common/protocol/pack-deployments';
@@ -30,7 +31,8 @@ const CONVERGENCE_ORDER: readonly NodeConvergence['state'][] = [
 ];
 
 interface StoredNode extends Omit<PackNodeRow, 'atMs' | 'status' | 'problem' | 'convergence'> {
-  readonly awaitsWave: boolean;
+  readonly isBehind: boolean;
+  readonly isForAll: boolean;
   readonly outstanding: OutstandingReport | null;
 }
 
@@ -44,7 +46,7 @@ export async function listNodes(
     `SELECT "Node".id AS "nodeId", name, COALESCE(packs.revision, 0) AS revision,
        COALESCE(refused, 0) AS refused, COALESCE(reason, '') AS reason, at, outstanding,
        target.revision < (SELECT COALESCE(max(number), 0) FROM "PackRevision" WHERE scope = $1)
-         AND target."isForAll" AS "awaitsWave",
+         AS "isBehind", target."isForAll",
        target.revision AS desired, (${isLiveSql({ staleBefore: '$4' })}) IS TRUE AS "isLive"
      FROM "Node" LEFT JOIN "NodePacks" packs ON packs."nodeId" = "Node".id AND packs.scope = $1
        CROSS JOIN LATERAL (${deployTargetSql('"Node".id')}) target
@@ -59,7 +61,7 @@ export async function listNodes(
     shortfalls.set(node.id, [...(shortfalls.get(node.id) ?? []), problem]);
   for (const { nodeId, text } of await findLoadErrors(sql, scope))
     shortfalls.set(nodeId, [...(shortfalls.get(nodeId) ?? []), text]);
-  return rows
+  const nodes = rows
     .map(({ at, ...node }) => ({
       ...node,
       atMs: at?.getTime() ?? null,
@@ -71,11 +73,12 @@ export async function listNodes(
         .join(' ')
         .trim(),
     }))
-    .map(({ awaitsWave, outstanding, ...node }) => ({
-      ...node,
-      convergence: convergenceOf({ ...node, awaitsWave, outstanding }),
-    }))
-    .sort(
+    .map(({ isBehind, isForAll, outstanding, ...node }) => {
+      const place = { awaitsWave: isBehind && isForAll, isPinned: isBehind && !isForAll };
+      return { ...node, convergence: convergenceOf({ ...node, ...place, outstanding }) };
+    });
+  return withDependenciesAwaited(nodes)
+    .toSorted(
       (a, b) =>
         STATUS_ORDER.indexOf(a.status) - STATUS_ORDER.indexOf(b.status) ||
         CONVERGENCE_ORDER.indexOf(a.convergence.state) -

@@ -11,9 +11,9 @@ export const OPERATIONS = {
   revision: operations({
     api: `packs.push, packs.restore, packs.setThresholds, packs.removeCheck, packs.saveWatch,
       packs.removeWatch, packs.removeService, hostAccess.endRemoval, monitors.save, monitors.remove, monitors.removeMany,
-      monitors.setPaused, rollouts.abort`,
+      monitors.setPaused, rollouts.abort, rollouts.finish`,
     server: `packs push, packs rollback, packs set, packs parameters set, packs promote,
-      packs delete, packs update, packs rollout abort, devices thresholds`,
+      packs delete, packs update, packs rollout abort, packs rollout finish, devices thresholds`,
   }),
   /** The replaced files are kept beside the new ones. */
   copy: operations({

@@ -6,9 +6,12 @@ import {
   LEGACY_WAITS_FOR_TURN,
   WAITS_FOR_TURN,
 } from '@/common/compliance/compliance';
+import { outstandingReport } from '@/common/packs/node-convergence';
 import { rolledBackText } from '@/common/packs/rollout';
 import { addRuleEvents } from '@/server/compliance/rule-event-store';
 import type { Database } from '@/server/db/database';
+import { OnDemandProber } from '@/server/monitors/services/on-demand-prober';
+import { saveApplied } from '@/server/packs/node-packs-store';
 import { listRevisions } from '@/server/packs/revision-store';
 import { RolloutDriver } from '@/server/packs/rollouts/rollout-driver';
 import { revisionFor, rolledBackBefore } from '@/server/packs/rollouts/rollout-store';
@@ -45,7 +48,7 @@ afterAll(() => server?.[Symbol.asyncDispose]());
 beforeEach(async () => {
   await server.database.query('DELETE FROM "NodeCheck"');
   await server.database.query('DELETE FROM "PackRollout"');
-  await server.database.query('UPDATE "NodePacks" SET outstanding = NULL');
+  await server.database.query(`UPDATE "NodePacks" SET outstanding = NULL, refused = 0`);
   await server.as(admin).rollouts.setPolicy({});
 });
 
@@ -53,7 +56,9 @@ beforeEach(async () => {
 function look(database: Database = server.database, bus = createBus()): Promise<void> {
   const { audit, timeline, requests } = server.services;
   const log = new QuietLog();
-  return new RolloutDriver({ database, audit, timeline, clock, log, bus, requests }).look();
+  const memberProber = new OnDemandProber({ database, clock, ask: requests.ask });
+  const deps = { database, audit, timeline, clock, log, bus, requests, memberProber };
+  return new RolloutDriver(deps).look();
 }
 
 /** Advances time while all nodes report and apply their revisions. */
@@ -443,6 +448,87 @@ test.each([
   expect(await last()).toMatchObject({ state: 'done' });
 });
 
+/** A node's pack status, followed by its next report. */
+async function reportPacks(nodeId: string, status: object, steps: object[] = []): Promise<void> {
+  const scopes = [{ scope, revision: 0, refused: 0, reason: '', ...status }];
+  const outstanding = outstandingReport.parse({ total: steps.length, steps });
+  await saveApplied(server.database, nodeId, { scopes, outstanding }, clock.wallMs());
+}
+
+/** Aborts a rollout of rules after its first wave was sent. */
+async function abortSent(): Promise<{ revision: number; nodeId: string }> {
+  const revision = await pushFile('linux/detectors/sent.yaml', detector(`D${++texts}`), PLAN);
+  await pass(LOOK);
+  await server.as(olga).rollouts.abort({ scope, reason: 'Wrong' });
+  return { revision, nodeId: (await last())?.nodes[0]?.nodeId ?? '' };
+}
+
+const stepOf = (pack: string, code: string) => [{ pack, rules: 'a', rule: 'b', code, reason: '' }];
+
+const NOT_RESTORED = /not reported the restored revision/;
+
+// The numbers are relative to the stopped revision.
+test.each([
+  ['still runs the revision', { runs: 0 }, NOT_RESTORED],
+  ['has reported nothing since it was sent', { runs: -1 }, NOT_RESTORED],
+  ['rejects the restored revision', { runs: 0, rejects: 1 }, NOT_RESTORED],
+  ['is applying the restored rules', { runs: 1, steps: stepOf('linux', 'pending') }, /converged/],
+  ['fails to apply them', { runs: 1, steps: stepOf('linux', 'failed') }, /converged/],
+  ['has only a failing rule of another pack', { runs: 1, steps: stepOf('other', 'failed') }, /^$/],
+  ['rejected the stopped revision', { runs: -1, rejects: 0 }, /^$/],
+])('the rollback of a node that %s', async (_, { runs, rejects, steps }, reason) => {
+  const { revision, nodeId } = await abortSent();
+  const refused = rejects === undefined ? 0 : revision + rejects;
+  await reportPacks(nodeId, { revision: revision + runs, refused }, steps);
+  await look();
+  const isConfirmed = reason.test('');
+  expect(await last()).toMatchObject({
+    unconfirmedRollbacks: isConfirmed ? 0 : 1,
+    nodes: [{ rollback: isConfirmed ? 'confirmed' : 'unconfirmed' }],
+  });
+  expect((await last())?.nodes[0]?.rollbackReason).toMatch(reason);
+  await reportPacks(nodeId, { revision: revision + 1 });
+});
+
+test('a confirmed rollback stays confirmed when a later revision has work to do', async () => {
+  const { revision, nodeId } = await abortSent();
+  await reportPacks(nodeId, { revision: revision + 1 });
+  await look();
+  await reportPacks(nodeId, { revision: await push(null) }, stepOf('linux', 'pending'));
+  expect(await last()).toMatchObject({ unconfirmedRollbacks: 0 });
+});
+
+test('an unconfirmed rollback alerts for longer than an hour, until its node is revoked', async () => {
+  const { nodeId } = await abortSent();
+  const setAdmission = (admission: string) =>
+    server.database.query('UPDATE "Node" SET admission = $2 WHERE id = $1', [nodeId, admission]);
+  expect(await findProblems(server.database, clock.wallMs())).toEqual([]);
+  const laterMs = clock.wallMs() + 120 * MINUTE;
+  const alerts = await findProblems(server.database, laterMs);
+  expect(alerts).toMatchObject([{ title: expect.stringMatching(/not confirmed on web-\d+$/) }]);
+  await setAdmission('revoked');
+  // It ends without a recovery.
+  expect(await findProblems(server.database, laterMs, '', alerts)).toEqual([]);
+  expect(await last()).toMatchObject({ unconfirmedRollbacks: 1 });
+  await setAdmission('active');
+});
+
+test('a rollout cannot be finished past an approval or a freeze', async () => {
+  const finish = (who: User) => server.as(who).rollouts.finish({ scope });
+  await server.as(admin).rollouts.setPolicy({ needsApproval: true });
+  const revision = await push();
+  await expect(finish(oleg)).rejects.toThrow(/must approve/);
+  await server.as(oleg).rollouts.approve({ scope, revision });
+  await expect(finish(olga)).rejects.toThrow(/Only another user/);
+  const freeze = { name: 'Sale', startsMs: clock.wallMs(), durationMs: MINUTE, recurrence: null };
+  await server.as(admin).rollouts.setPolicy({ freezes: [freeze] });
+  await expect(finish(oleg)).rejects.toThrow(/frozen by “Sale”/);
+  await server.as(admin).rollouts.setPolicy({});
+  await finish(oleg);
+  expect(await last()).toMatchObject({ state: 'done', applied: 0, fleet: 10 });
+  expect(await revisionFor(server.database, scope, 'n1')).toMatchObject({ revision });
+});
+
 test('an unrelated edit is deployed during a rollout and survives its rollback, which alerts', async () => {
   const [risky, check] = ['linux/detectors/risky.yaml', 'linux/checks/unrelated.yaml'];
   const first = await pushFile(risky, detector('Risky'), PLAN);
@@ -455,14 +541,17 @@ test('an unrelated edit is deployed during a rollout and survives its rollback, 
 
   const revision = await pushFile(check, 'summary: Unrelated\npassive: true\n');
   const history = await listRevisions(server.database, { scope, before: null, limit: 2 });
-  expect(history.map(({ reason }) => reason)).toEqual([risky, check]);
+  expect(history.map(({ reason }) => reason)).toEqual([check, risky]);
   const entries = await server.as(viewer).timeline.list({ limit: 20 });
-  expect(entries.map(({ text }) => text)).toContain(`${check} (revision ${revision - 1})`);
+  expect(entries.map(({ text }) => text)).toContain(`${check} (revision ${revision})`);
   await pass(LOOK);
   expect(await last()).toMatchObject({ state: 'running', revision, wave: 1, why: risky });
   expect(await pathsFor(other)).toContain(check);
   expect(await pathsFor(other)).not.toContain(risky);
+  // Its agent is too old to undo a rollout that has had several numbers.
   expect(await revisionFor(server.database, scope, canary)).toMatchObject({ revision: first });
+  const nodes = await server.as(viewer).packs.nodes({ scope });
+  expect(nodes.find(({ nodeId }) => nodeId === canary)?.convergence.reason).toMatch(/older agent/);
 
   await turnRed(canary);
   await pass(LOOK);
@@ -470,7 +559,14 @@ test('an unrelated edit is deployed during a rollout and survives its rollback, 
   expect(await pathsFor(canary)).not.toContain(risky);
   expect(await rolledBackBefore(server.database, scope, await newest())).toEqual([revision, first]);
   expect(await findProblems(server.database, clock.wallMs())).toMatchObject([
-    { check: 'packs.rollback', text: expect.stringContaining('linux.memory is critical') },
+    {
+      check: 'packs.rollback',
+      text: expect.stringMatching(/is being rolled back.*memory is crit/),
+    },
+  ]);
+  await reportPacks(canary, { revision: await newest() });
+  expect(await findProblems(server.database, clock.wallMs())).toMatchObject([
+    { text: expect.stringContaining('was rolled back') },
   ]);
   expect(await findProblems(server.database, clock.wallMs() + 61 * MINUTE)).toEqual([]);
 });
