@@ -172,10 +172,10 @@ export class ShopStory {
       const revision = await this.#deploy(`Release ${BROKEN_RELEASE}`, files, rollout);
       this.#showRollout('is broken, and is being deployed to its canary');
       const { state } = await until('the rollout', async () => {
-        /** @type {{ revision: number, state: string }[]} */
+        /** @type {{ revision: number, state: string, unconfirmedRollbacks: number }[]} */
         const all = await this.#api.query('rollouts.list', { scope });
         const ended = all.filter((one) => one.state === 'done' || one.state === 'undone');
-        return ended.find((one) => one.revision === revision);
+        return ended.find((one) => one.revision === revision && !one.unconfirmedRollbacks);
       });
       this.#showRollout(state === 'undone' ? 'was rolled back' : undefined);
     } finally {

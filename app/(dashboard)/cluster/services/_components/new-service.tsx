@@ -9,6 +9,7 @@ import {
   useState,
 } from 'react';
 import { GroupSetField } from '@/app/_components/group-set-field';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { Button } from '@/app/_components/ui/button';
 import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
@@ -99,6 +100,7 @@ function NewServiceDialog({ onSaved, onClose }: NewServiceDialogProps): ReactEle
         note={isComplete ? undefined : 'Enter a name, and a port from 1 to 65535.'}
         onCancel={onClose}
       >
+        <RolloutNotice subject="A new service" />
         <TextField
           label="Name"
           placeholder="shop"

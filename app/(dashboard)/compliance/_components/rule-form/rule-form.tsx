@@ -2,6 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { type FormEvent, type ReactElement, useState } from 'react';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { FormError } from '@/app/_components/ui/form-error';
@@ -76,6 +77,7 @@ export function RuleForm(props: RuleFormProps): ReactElement {
     <div className="grid items-start gap-4 lg:grid-cols-2">
       <Card title={type.name} note={type.summary}>
         <form noValidate onSubmit={submit} className="flex flex-col gap-5">
+          <RolloutNotice subject="A rule" />
           <TextField
             label="Rule name"
             name="title"

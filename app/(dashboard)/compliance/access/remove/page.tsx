@@ -1,6 +1,7 @@
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { PermissionNotice } from '@/app/_components/missing-permission';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
@@ -43,6 +44,7 @@ export default async function RemoveAccessPage({
         note="Deploys enforced rules to all Linux nodes, including those that join later."
       />
       <PermissionNotice grant="enforce" action="Removing access" />
+      <RolloutNotice subject="A removal" />
       <RemovalForm account={account} keys={offered} selected={key === undefined ? [] : [key]} />
     </>
   );

@@ -1,6 +1,7 @@
 'use client';
 import { useMutation } from '@tanstack/react-query';
 import { type FormEvent, useEffect, useState } from 'react';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -87,6 +88,7 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, onClose }: DraftForm
       note={isOpen ? 'Resolve the merge conflicts between <<<<<<< and >>>>>>>.' : undefined}
       onCancel={onClose}
     >
+      {waves.trim() !== '' && <RolloutNotice scope={scope} subject="A change in waves" />}
       {changes.length === 0 && <p>No changes.</p>}
       {notes.map((note) => (
         <p key={note} className="text-ink-2 [overflow-wrap:anywhere]">

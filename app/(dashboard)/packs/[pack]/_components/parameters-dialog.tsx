@@ -1,6 +1,7 @@
 'use client';
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { choiceOf, type ScopeChoice, ScopeFields } from '@/app/_components/thresholds/scope-fields';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
@@ -75,6 +76,10 @@ export function ParametersDialog({
         disabled={changed.length === 0}
         onCancel={onClose}
       >
+        <RolloutNotice
+          scope={choice.kind === 'zone' && !scope.endsWith(':') ? scope : 'global'}
+          subject="A parameter that a rule reads"
+        />
         <ScopeFields
           choice={choice}
           thresholds={{ zones, hasItems: false, hasMounts: false, isOfDevices: false }}

@@ -3,6 +3,7 @@ import { Plus } from 'lucide-react';
 import { parseAsString, useQueryStates } from 'nuqs';
 import { type ReactElement, useState } from 'react';
 import { PermissionNotice } from '@/app/_components/missing-permission';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { FormError } from '@/app/_components/ui/form-error';
 import { PageHeader } from '@/app/_components/ui/page-header';
@@ -71,6 +72,10 @@ export function PackEditor(props: PackEditorProps): ReactElement {
             </Button>
           </>
         }
+      />
+      <RolloutNotice
+        scope={scope}
+        subject="Rules, generators, detectors, services and the files of the rollout"
       />
       {hasRules && (
         <PermissionNotice grant="enforce" action="Previewing and deploying rules and generators" />

@@ -2,13 +2,13 @@ import Link from 'next/link';
 import { Card } from '@/app/_components/ui/card';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { grouped } from '@/common/base/grouped';
 import { type NodeConvergence, stepText } from '@/common/packs/node-convergence';
 import type { PackNodeRow } from '@/common/packs/pack-revision';
+import { isUnhealthy, type NodeService } from '@/common/packs/service-health';
 
 interface NodeRevisionsProps {
   readonly nodes: readonly PackNodeRow[];
-  /** The desired revision. */
-  readonly present: number;
 }
 
 const STATES = {
@@ -18,20 +18,28 @@ const STATES = {
   unknown: { kind: 'unknown', word: 'Unknown' },
 } as const;
 
-/** Counts converged nodes and lists the others with a reason. */
-export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
+const HEALTH_KINDS = { passing: 'ok', failing: 'critical', unknown: 'unknown' } as const;
+
+/** Counts converged nodes and passing services, and lists the other nodes with a reason. */
+export function NodeRevisions({ nodes }: NodeRevisionsProps) {
+  const converged = nodes.filter(({ convergence }) => convergence.state === 'converged');
   const others = nodes.filter(
-    ({ revision, convergence }) => revision !== present || convergence.state !== 'converged',
+    ({ convergence, services = [] }) =>
+      convergence.state !== 'converged' || services.some(isUnhealthy),
   );
   return (
-    <Card flush title="Nodes" note={`${nodes.length - others.length} of ${nodes.length} converged`}>
+    <Card flush title="Nodes" note={`${converged.length} of ${nodes.length} converged`}>
+      <ServiceSummary services={nodes.flatMap(({ services = [] }) => services)} />
       {others.length === 0 ? (
         <p className="p-4 text-ink-2">
           {nodes.length === 0 ? 'No nodes in this scope.' : 'All nodes run the deployed revision.'}
         </p>
       ) : (
-        <Table caption="Nodes that have not converged" className="cards-on-phones">
-          <TableHead columns={['Node', 'Status', 'Running', 'Reason']} />
+        <Table
+          caption="Nodes that have not converged or have an unhealthy service"
+          className="cards-on-phones"
+        >
+          <TableHead columns={['Node', 'Status', 'Services', 'Running', 'Reason']} />
           <tbody>
             {others.map((node) => (
               <tr key={node.nodeId}>
@@ -46,12 +54,24 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
                 <Td label="Status">
                   <Status {...STATES[node.convergence.state]} />
                 </Td>
+                <Td label="Services">
+                  <div className="flex flex-wrap gap-x-3 gap-y-1">
+                    {node.services?.map(({ name, health }) => (
+                      <Status key={name} kind={HEALTH_KINDS[health]} word={`${name} ${health}`} />
+                    ))}
+                  </div>
+                </Td>
                 <Td label="Running" className="whitespace-nowrap">
                   {node.revision === 0 ? 'none' : `revision ${node.revision}`}
                   {node.status === 'partial' && ', partly applied'}
                 </Td>
                 <Td className="[overflow-wrap:anywhere]">
                   <Reason {...node.convergence} />
+                  {node.services?.filter(isUnhealthy).map(({ name, reason }) => (
+                    <span key={name} className="block">
+                      {reason}
+                    </span>
+                  ))}
                 </Td>
               </tr>
             ))}
@@ -59,6 +79,33 @@ export function NodeRevisions({ nodes, present }: NodeRevisionsProps) {
         </Table>
       )}
     </Card>
+  );
+}
+
+function ServiceSummary({ services }: { readonly services: readonly NodeService[] }) {
+  if (services.length === 0) return null;
+  return (
+    <ul aria-label="Services" className="flex flex-wrap gap-x-5 gap-y-1 border-b border-line p-4">
+      {[...grouped(services, ({ name }) => name)].map(([name, members]) => {
+        const passing = members.filter(({ health }) => health === 'passing').length;
+        const isFailing = members.some(({ health }) => health === 'failing');
+        const kind = passing === members.length ? 'ok' : 'unknown';
+        return (
+          <li key={name}>
+            <Link
+              href={`/cluster/services/${encodeURIComponent(name)}`}
+              prefetch={false}
+              className="hover:underline"
+            >
+              <Status
+                kind={isFailing ? 'critical' : kind}
+                word={`${name}: ${passing} of ${members.length} passing`}
+              />
+            </Link>
+          </li>
+        );
+      })}
+    </ul>
   );
 }
 

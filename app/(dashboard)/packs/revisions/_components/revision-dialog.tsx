@@ -1,6 +1,7 @@
 'use client';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
@@ -57,6 +58,7 @@ export function RevisionDialog({ scope, from, to, onClose }: RevisionDialogProps
           saving.mutate({ scope, revision: to, base: from, reason });
         }}
       >
+        <RolloutNotice scope={scope} subject="An earlier revision" />
         {files}
         <TextField
           label="Reason"

@@ -92,7 +92,7 @@ export function RevisionView({ scope, scopes, mayChange, mayFreeze, ...first }: 
       {files.data !== undefined && files.data.sourced > 0 && (
         <SourceNote scope={scope} {...files.data} />
       )}
-      <NodeRevisions nodes={nodes.data} present={present} />
+      <NodeRevisions nodes={nodes.data} />
       <PolicyCard first={first.policy} mayChange={mayFreeze} />
       <RevisionHistory rows={history.data} onShow={mayChange ? setShown : undefined} />
       {shown !== undefined && <RevisionDialog scope={scope} {...shown} onClose={close} />}

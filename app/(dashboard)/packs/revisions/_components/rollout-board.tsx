@@ -4,6 +4,7 @@ import Link from 'next/link';
 import { type ReactNode, useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
+import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { FormError } from '@/app/_components/ui/form-error';
@@ -12,13 +13,14 @@ import { Status, type StatusKind } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
-import { formatDuration } from '@/common/base/duration';
+import { formatPlural } from '@/common/base/format';
 import {
   isOpen,
   type RolloutState,
   type RolloutUndoing,
   type RolloutView,
 } from '@/common/packs/rollout';
+import { confirmedText, holdText } from '@/common/packs/rollout-text';
 import { RolloutNodes } from './rollout-nodes';
 
 interface RolloutBoardProps {
@@ -36,12 +38,15 @@ const LOOKS: Readonly<Record<RolloutState, { readonly kind: StatusKind; readonly
     undone: { kind: 'critical', word: 'Rolled back' },
   };
 
+const UNCONFIRMED = { kind: 'critical', word: 'Rollback not confirmed' } as const;
+
 /** Rollout progress by wave, and what blocks it. */
 export function RolloutBoard({ rollout, mayChange, onChange }: RolloutBoardProps) {
-  const { revision, state, reason, plan, nodes, fleet, heldMs, wave } = rollout;
-  const isHeld = state === 'running' && wave > 0;
+  const { revision, state, reason, plan, nodes, heldMs, unconfirmedRollbacks } = rollout;
+  const look = unconfirmedRollbacks > 0 ? UNCONFIRMED : LOOKS[state];
+  const progress = [confirmedText(rollout), heldMs > 0 && holdText(rollout)].filter(Boolean);
   return (
-    <Card flush title={`Rollout of revision ${revision}`} note={<Status {...LOOKS[state]} />}>
+    <Card flush title={`Rollout of revision ${revision}`} note={<Status {...look} />}>
       <div className="flex flex-col gap-3 p-4">
         {reason !== '' && <p className="[overflow-wrap:anywhere]">{reason}</p>}
         <ol className="grid gap-2 sm:grid-cols-2 lg:grid-cols-4">
@@ -49,12 +54,7 @@ export function RolloutBoard({ rollout, mayChange, onChange }: RolloutBoardProps
             <WaveTile key={plan.waves.slice(0, index + 1).join()} rollout={rollout} index={index} />
           ))}
         </ol>
-        <p className="text-small text-ink-3">
-          {nodes.length} of {fleet} nodes reached.
-          {isHeld &&
-            heldMs > 0 &&
-            ` Healthy for ${formatDuration(heldMs)} of ${formatDuration(plan.holdMs)}.`}
-        </p>
+        <p className="text-small text-ink-3 first-letter:uppercase">{progress.join('; ')}.</p>
         {mayChange && isOpen(state) && <RolloutActions rollout={rollout} onChange={onChange} />}
       </div>
       <RolloutNodes nodes={nodes} isUndone={state === 'undone'} />
@@ -65,11 +65,15 @@ export function RolloutBoard({ rollout, mayChange, onChange }: RolloutBoardProps
 
 function WaveTile({ rollout, index }: { readonly rollout: RolloutView; readonly index: number }) {
   const { wave, plan, heldMs, nodes, state } = rollout;
-  const reached = nodes.filter((node) => node.wave === index + 1).length;
+  const own = nodes.filter((node) => node.wave === index + 1);
+  const applied = own.filter((node) => node.state === 'taken').length;
   const isOver = index + 1 < wave || state === 'done';
   const percent = index + 1 === wave && !isOver ? (heldMs / plan.holdMs) * 100 : 0;
-  const laterText = state === 'undone' ? 'not reached' : 'pending';
-  const text = index < wave ? `${reached} reached` : laterText;
+  const ownText =
+    state === 'undone' ? formatPlural(own.length, 'node') : `${applied} of ${own.length} applied`;
+  const emptyText = isOver ? 'skipped' : 'pending';
+  const laterText = state === 'undone' && !isOver ? 'not reached' : emptyText;
+  const text = own.length > 0 ? ownText : laterText;
   return (
     <li className="flex flex-col gap-1.5 rounded-md border border-line p-2.5">
       <span className="flex justify-between gap-2">
@@ -85,7 +89,9 @@ function RolloutActions({ rollout, onChange }: Omit<RolloutBoardProps, 'mayChang
   const { rollouts } = useTRPC();
   const { scope, revision, state, plan } = rollout;
   const [isAborted, setIsAborted] = useState(false);
+  const [isFinishing, setIsFinishing] = useState(false);
   const done = { onSuccess: onChange };
+  const finish = useMutation(rollouts.finish.mutationOptions(done));
   const pause = useMutation(rollouts.pause.mutationOptions(done));
   const resume = useMutation(rollouts.resume.mutationOptions(done));
   const approve = useMutation(rollouts.approve.mutationOptions(done));
@@ -97,6 +103,23 @@ function RolloutActions({ rollout, onChange }: Omit<RolloutBoardProps, 'mayChang
       {state === 'paused' && <Button onClick={() => resume.mutate({ scope })}>Resume</Button>}
       {state === 'waiting' && (
         <Button onClick={() => approve.mutate({ scope, revision, plan })}>Approve</Button>
+      )}
+      {state !== 'waiting' && <Button onClick={() => setIsFinishing(true)}>Finish now</Button>}
+      {isFinishing && (
+        <ConfirmDialog
+          title="Finish now"
+          does="Finish now"
+          harmless
+          busy={finish.isPending}
+          error={finish.error?.message}
+          onConfirm={() => finish.mutate({ scope, revision })}
+          onClose={() => setIsFinishing(false)}
+        >
+          <p>
+            All remaining nodes receive revision {revision} at once. From then on, a failure no
+            longer rolls it back automatically.
+          </p>
+        </ConfirmDialog>
       )}
       <Button variant="danger" onClick={() => setIsAborted(true)}>
         Roll back

@@ -25,17 +25,29 @@ interface RolloutNodesProps {
   readonly isUndone: boolean;
 }
 
-/** After a rollback, a row is a record and no longer the node's status. */
-const ROLLED_BACK_LOOKS: typeof LOOKS = {
-  ...LOOKS,
-  failed: { kind: 'revoked', word: 'Failed with this revision' },
-  taken: { kind: 'revoked', word: 'Rolled back' },
-};
+/** After a confirmed rollback, a row is a record and no longer the node's status. */
+function lookOf(node: RolloutNodeRow, isUndone: boolean): (typeof LOOKS)[RolloutNodeState] {
+  const { state, rollback, newFailures } = node;
+  if (rollback === 'unconfirmed') return { kind: 'critical', word: 'Rollback not confirmed' };
+  if (rollback === 'confirmed')
+    return {
+      kind: 'revoked',
+      word: state === 'failed' ? 'Failed with this revision' : 'Rolled back',
+    };
+  if (isUndone) return { kind: 'stale', word: 'Offline, not sent' };
+  const isFailing = state === 'taken' && newFailures.length > 0;
+  return isFailing ? { kind: 'warning', word: 'Applied, with a new failure' } : LOOKS[state];
+}
+
+/** Unconfirmed rollbacks and new failures are shown even in a large fleet. */
+function place({ state, rollback, newFailures }: RolloutNodeRow): number {
+  if (rollback === 'unconfirmed') return -1;
+  return state === 'taken' && newFailures.length > 0 ? 1 : ROLLOUT_NODE_STATES.indexOf(state);
+}
 
 /** Nodes that the rollout has reached, failing first. */
 export function RolloutNodes({ nodes, isUndone }: RolloutNodesProps) {
   if (nodes.length === 0) return null;
-  const place = ({ state }: RolloutNodeRow) => ROLLOUT_NODE_STATES.indexOf(state);
   const sorted = [...nodes].sort((a, b) => place(a) - place(b) || a.wave - b.wave);
   const left = sorted.length - SHOWN_MAX;
   return (
@@ -43,23 +55,29 @@ export function RolloutNodes({ nodes, isUndone }: RolloutNodesProps) {
       <Table caption="Rollout nodes" className="border-t border-line">
         <TableHead columns={['Node', 'Wave', 'State']} />
         <tbody>
-          {sorted.slice(0, SHOWN_MAX).map(({ nodeId, name, wave, state, reason }) => (
-            <tr key={nodeId}>
+          {sorted.slice(0, SHOWN_MAX).map((node) => (
+            <tr key={node.nodeId}>
               <RowTh>
-                <Link href={`/nodes/${nodeId}`} className="font-medium hover:underline">
-                  {name}
+                <Link href={`/nodes/${node.nodeId}`} className="font-medium hover:underline">
+                  {node.name}
                 </Link>
               </RowTh>
-              <Td className="tabular-nums">{wave}</Td>
+              <Td className="tabular-nums">{node.wave}</Td>
               <Td className="[overflow-wrap:anywhere]">
-                <Status {...(isUndone ? ROLLED_BACK_LOOKS : LOOKS)[state]} />
-                {reason !== '' && <span className="block text-small text-ink-3">{reason}</span>}
+                <Status {...lookOf(node, isUndone)} />
+                {[node.rollbackReason, node.reason, ...node.newFailures]
+                  .filter(Boolean)
+                  .map((text) => (
+                    <span key={text} className="block text-small text-ink-3">
+                      {text}
+                    </span>
+                  ))}
               </Td>
             </tr>
           ))}
         </tbody>
       </Table>
-      {left > 0 && <p className="p-4 text-ink-3">Applied on {left} more.</p>}
+      {left > 0 && <p className="p-4 text-ink-3">And {left} more.</p>}
     </>
   );
 }

@@ -24,7 +24,9 @@ export function WavesField({ waves, onChange }: WavesFieldProps) {
 }
 
 /** Undefined deploys to all nodes at once. The server validates the waves. */
-export function rolloutOf(waves: string): { readonly waves: string[] } | undefined {
+export function rolloutOf(
+  waves: string,
+): { readonly waves: string[]; readonly pauseOnNewFailure: true } | undefined {
   if (waves.trim() === '') return undefined;
-  return { waves: waves.split(',').map((wave) => wave.trim()) };
+  return { waves: waves.split(',').map((wave) => wave.trim()), pauseOnNewFailure: true };
 }

@@ -2,6 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import { type ReactElement, useState } from 'react';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { Button } from '@/app/_components/ui/button';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { useMayEdit } from '@/app/_lib/role';
@@ -36,6 +37,7 @@ export function RemoveService({ name }: { readonly name: string }): ReactElement
           onConfirm={() => removal.mutate({ name })}
           onClose={() => setIsOpen(false)}
         >
+          <RolloutNotice />
           <p>Its DNS name stops resolving. You can roll this back under Deployments.</p>
         </ConfirmDialog>
       )}

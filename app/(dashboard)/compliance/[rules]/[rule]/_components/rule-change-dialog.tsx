@@ -2,6 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { type ReactElement, useEffect } from 'react';
 import { PermissionNotice } from '@/app/_components/missing-permission';
+import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { Skeleton } from '@/app/_components/ui/skeleton';
@@ -30,6 +31,7 @@ export function RuleChangeDialog(props: RuleChangeDialogProps): ReactElement {
     <Dialog title={title} onClose={onClose} className="sm:max-w-3xl">
       <div className="flex flex-col gap-4 p-4">
         <PermissionNotice grant="enforce" action="Changing a rule" />
+        <RolloutNotice />
         {data === undefined && error === null && <Skeleton className="h-32" />}
         <FormError>{error?.message ?? (faults || undefined)}</FormError>
         {data && !faults && (
