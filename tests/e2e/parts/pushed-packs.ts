@@ -169,6 +169,29 @@ test('backtested values are deployed to all nodes', async () => {
   expect(faults).toEqual([]);
 });
 
+test('an open rollout shows a failing new check, is announced in forms, and can be finished', async () => {
+  const scope = 'global';
+  const [newest] = await api.packs.history.query({ scope });
+  const text = 'summary: New\ncritical_if: 2 > 1\ninterval: 1s\nattempts: 1\n';
+  const { revision } = await api.packs.push.mutate({
+    ...{ scope, base: newest?.number ?? 0, reason: 'A new check' },
+    changes: [{ path: 'linux/checks/always.yaml', text }],
+    rollout: { waves: ['1', 'all'], holdMs: 3_600_000 },
+  });
+  const { page, faults } = await open('/cluster/services');
+  await page.getByRole('button', { name: 'New service' }).first().click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByText(`until the rollout of revision ${revision} ends`).waitFor();
+  await dialog.getByRole('link', { name: 'Deployments' }).click();
+  const board = page.getByRole('region', { name: `Rollout of revision ${revision}` });
+  await board.getByText('Applied, with a new failure').waitFor();
+  await board.getByText(/^linux\.always is critical/).waitFor();
+  await board.getByRole('button', { name: 'Finish now' }).click();
+  await dialog.getByRole('button', { name: 'Finish now' }).click();
+  await board.getByText(/^finished early by/).waitFor();
+  expect(faults).toEqual([]);
+});
+
 /** Changes a threshold at the local level of the host, as a user would. */
 function setParameter(name: string, value: number): void {
   const words = ['packs', 'parameters', 'set', 'linux', name, String(value)];
