@@ -11,9 +11,9 @@ export const OPERATIONS = {
   revision: operations({
     api: `packs.push, packs.restore, packs.setThresholds, packs.removeCheck, packs.saveWatch,
       packs.removeWatch, packs.removeService, hostAccess.endRemoval, monitors.save, monitors.remove, monitors.removeMany,
-      monitors.setPaused, rollouts.abort, rollouts.finish`,
+      monitors.setPaused, rollouts.abort`,
     server: `packs push, packs rollback, packs set, packs parameters set, packs promote,
-      packs delete, packs update, packs rollout abort, packs rollout finish, devices thresholds`,
+      packs delete, packs update, packs rollout abort, devices thresholds`,
   }),
   /** The replaced files are kept beside the new ones. */
   copy: operations({
@@ -84,7 +84,7 @@ export const OPERATIONS = {
       devices.test, enrolment.create, enrolment.approve, lab.evaluate, metrics.write,
       metrics.copyHistory, monitors.import, monitors.test, packs.preview, packs.check, packs.mask,
       packs.explain, packs.recheck, packs.edit, packs.draftRule, packs.createCheck, packs.createService, rollouts.pause, rollouts.resume,
-      rollouts.approve, silences.create, statusPage.createIncident, tokens.create,
+      rollouts.approve, rollouts.finish, silences.create, statusPage.createIncident, tokens.create,
       users.invite, users.resetLink, users.unlock, zones.create`,
     server: `status, setup-link, audit verify, check, move, copy-samples, users create-admin,
       users list, users reset-link, users unlock, tokens create, tokens list, tokens scopes,
@@ -94,7 +94,7 @@ export const OPERATIONS = {
       devices list, devices add, devices ports, packs preview, packs history, packs nodes,
       packs overload, packs copy, packs parameters get, packs secrets list, packs record,
       packs policy show, packs policy freeze, packs rollout status, packs rollout pause,
-      packs rollout resume, packs rollout approve, patch pending, patch runs, patch show,
+      packs rollout resume, packs rollout approve, packs rollout finish, patch pending, patch runs, patch show,
       compliance export, compliance pause, compliance resume, compliance status, config export,
       dashboards import, report availability`,
     agent: `agent follow-log, agent info, agent join, agent list-follow-log, agent modules state,
