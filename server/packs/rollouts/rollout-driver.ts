@@ -19,6 +19,7 @@ import { waveSize } from '@/common/packs/wave';
 import type { Sql } from '@/server/db/database';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import { findChanged } from '../revision-store';
+import { findChangedSecrets } from '../secrets/secret-impacts';
 import { shippedPacks } from '../shipped-packs';
 import type { ChangeTools } from './change-rollout';
 import { confirmRollbacks } from './confirm-rollbacks';
@@ -176,7 +177,8 @@ async function decide(
     .filter(({ path }) => modifiesHosts(path))
     .flatMap(({ path }) => path.split('/', 1));
   const isLastWave = (await countFleet(sql, before.scope, nodeIds)) === 0;
-  const gate = { packs: new Set(packs), isLastWave };
+  const secrets = await findChangedSecrets(sql, before.scope, firstRevisionOf(before));
+  const gate = { packs: new Set([...packs, ...secrets.map(({ pack }) => pack)]), isLastWave };
   const touched = withNewFindings(
     services.observe(before.nodes, await observeNodes(sql, { ...asked, nodeIds, gate })),
     changed,
