@@ -74,7 +74,9 @@ class Member {
     };
     const sync = async (): Promise<string> => waitsFor;
     const views = (): MemberView[] => members.map(({ view }) => view);
-    this.drain.start(new DrainPeers({ clock: own, peers, members: views, lists: () => false, sync }));
+    this.drain.start(
+      new DrainPeers({ clock: own, peers, members: views, lists: () => false, sync }),
+    );
   }
 
   /** Asks every second, as a held rule does. @returns whether it was admitted in time */
