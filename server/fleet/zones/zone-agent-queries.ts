@@ -13,8 +13,8 @@ export interface ZoneAgent {
   readonly isLive: boolean;
   /** It lacks the capability `zone-modules`. */
   readonly isTooOld: boolean;
-  /** It has the capability `enrolled-members`, and so can leave its cluster on request. */
-  readonly canLeave: boolean;
+  /** Null before its first session. */
+  readonly capabilities: readonly string[] | null;
   readonly applied: ModulesApplied | null;
 }
 
@@ -23,7 +23,7 @@ export async function listZoneAgents(sql: Sql, nowMs: number): Promise<readonly 
   const { rows } = await sql.query<ZoneAgent>(
     `SELECT id, name, ${ZONE_OF_NODE} AS zone, ${isLiveSql({ staleBefore: '$1' })} AS "isLive",
        NOT coalesce(capabilities ? 'zone-modules', true) AS "isTooOld",
-       coalesce(capabilities ? 'enrolled-members', false) AS "canLeave", "zoneModules" AS applied
+       capabilities, "zoneModules" AS applied
      FROM "Node" WHERE admission = 'active' AND ${HAS_AGENT} ORDER BY "enrolledAt", id`,
     [new Date(nowMs - STALE_AFTER_MS)],
   );

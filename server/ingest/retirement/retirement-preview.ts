@@ -3,6 +3,7 @@ import { grouped } from '@/common/base/grouped';
 import type { HeldSecret, RetirementPreview } from '@/common/fleet/retirement';
 import { decideMembers } from '@/common/fleet/service-members';
 import type { ServiceMoveEffect } from '@/common/fleet/zone-move';
+import { lacks } from '@/common/protocol/capabilities';
 import { listChannels } from '@/server/alerting/channels/channel-store';
 import { findNotifiers } from '@/server/alerting/fallback/notifier-store';
 import type { Database, Sql } from '@/server/db/database';
@@ -29,7 +30,8 @@ export async function previewRetirement(
   const node = agents.find(({ id }) => id === nodeId);
   if (node === undefined) throw await refusalFor(database, nodeId);
   const { name, zone, isLive } = node;
-  const voter = isImmediate || !node.canLeave ? { ...node, isLive: false } : node;
+  const resigns = !isImmediate && !lacks(node.capabilities, 'enrolled-members');
+  const voter = resigns ? node : { ...node, isLive: false };
   const [raft, services, secrets] = await Promise.all([
     previewRevokedVoter(deps, node, voter, agents),
     findServedServices(database, nodeId, clock.wallMs()),

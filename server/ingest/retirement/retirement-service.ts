@@ -190,10 +190,7 @@ async function confirmLists(deps: RetirementDeps, nodeId: string): Promise<Retir
   const { database, clock, ask } = deps;
   const withDns = (await listZoneAgents(database, clock.wallMs()))
     .filter(({ applied }) => applied?.dns.state === 'running')
-    .map((agent): GeneratorNode => {
-      const capabilities = agent.canLeave ? null : [];
-      return { id: agent.id, name: agent.name, capabilities, isGone: !agent.isLive };
-    });
+    .map((agent): GeneratorNode => ({ ...agent, isGone: !agent.isLive }));
   const all = [...withDns, ...(await findGeneratorNodes(database))];
   const readers = [...new Map(all.map((node) => [node.id, node])).values()];
   if (readers.length === 0)

@@ -20,7 +20,7 @@ function agent(
   more: Partial<ZoneAgent> = {},
 ): ZoneAgent {
   return {
-    ...{ id, name: id, zone: 'lan', isLive: true, isTooOld: false, canLeave: true },
+    ...{ id, name: id, zone: 'lan', isLive: true, isTooOld: false, capabilities: null },
     applied: { zone: 'lan', gossip: RUNNING, dns: OFF, raft: RUNNING, raftZones: [], ...applied },
     ...more,
   };
