@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { PackLevel } from '@/common/base/pack';
 import { machineText } from '@/common/base/text';
 import { MONITORS_MAX, withoutMonitors } from '@/common/monitoring/monitor-path';
+import type { DeletedRules } from './deleted-rules';
 import type { PackEdited } from './edits/pack-edit';
 import type { NodeConvergence } from './node-convergence';
 import { packSecret } from './parameters/pack-secret';
@@ -147,6 +148,8 @@ export interface PackDraftCheck {
 
 export interface PushedRevision {
   readonly revision: number;
+  /** Absent unless it deletes an enforced rule that leaves something on the hosts. */
+  readonly deletedRules?: readonly DeletedRules[];
   /** Doubtful input that was accepted. Absent if there is none. */
   readonly warnings?: readonly string[];
 }

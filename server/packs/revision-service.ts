@@ -40,6 +40,7 @@ import {
   revisionOf,
 } from './commit-revision';
 import { authoriseRevision } from './effects/authorise-effects';
+import { findDeletedRules } from './forms/rule-removal';
 import { checkMonitorParents } from './monitor-parents';
 import { checkParameters, maskDraft, saveSecretFiles } from './parameter-changes';
 import { keepingManifests, previewPush } from './preview-push';
@@ -169,6 +170,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
         storedFaults,
         warnings,
         ...(await previewOnNodes(deps, forNodes, nodes)),
+        ...(await findDeletedRules(database, draft)),
       };
     },
 
@@ -215,6 +217,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      */
     async push({ follows, source, ...wanted }: PackPush, by: Actor): Promise<PushedRevision> {
       const { faults, warnings } = await faultsOf(deps, wanted);
+      const deleted = await findDeletedRules(database, wanted);
       const filesAfter = nextFiles(deps, wanted.changes, by);
       const next = async (sql: Sql, before: StoredRevision) => ({
         ...(source === undefined ? before : { source, sourced: null }),
@@ -223,7 +226,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       const mark = (sql: Sql, changed: readonly FileDifference[]) =>
         markOrigins(sql, changed, { follows, shipped: deps.shipped() });
       const revision = await push(deps, by, { ...wanted, next, mark, faults, former: null });
-      return { revision, ...(warnings.length > 0 && { warnings }) };
+      return { revision, ...deleted, ...(warnings.length > 0 && { warnings }) };
     },
 
     /** Restores earlier files as a new revision, because history is append-only. They are not validated again. */

@@ -9,6 +9,7 @@ import type { PackDraft, PushedRevision, TextDifference } from '@/common/packs/p
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
 import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
+import { deletedRuleLines } from './deleted-rule-lines';
 import { fileLines, type PlannedFile, planPush, replaceRefusal, scopeFlag } from './pack-folder';
 import { previewFolder } from './pack-preview';
 import { printPackWarnings } from './pack-secrets';
@@ -193,11 +194,12 @@ interface Deployed extends PushedRevision {
 function printRevision(
   { out }: CliTools,
   { json, scope, ...plan }: PushOptions | RollbackOptions,
-  { revision, base, files, warnings }: Deployed,
+  { revision, base, files, warnings, deletedRules }: Deployed,
   what: string,
 ): void {
   if (json) return;
   for (const warning of warnings ?? []) out.line(`Warning: ${warning}`);
+  for (const line of deletedRuleLines(deletedRules)) out.line(line);
   const hasWaves = planOf(plan) !== undefined;
   const next = hasWaves ? 'Progress: opsbro packs rollout status' : 'Status: opsbro packs nodes';
   out.line(`Revision ${revision} of ${scope}, ${what}. ${next}`);

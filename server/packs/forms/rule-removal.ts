@@ -4,7 +4,7 @@ import type { RuleDefinition, RuleEnvironment } from '@/common/compliance/read-c
 import { RULE_MODES_FILE, type RuleModeEntry } from '@/common/compliance/rule-modes';
 import type { DeletedRules } from '@/common/packs/deleted-rules';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
-import { GLOBAL_SCOPE, type PackDraft } from '@/common/packs/pack-revision';
+import { GLOBAL_SCOPE, type PackDraft, type PushedRevision } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { textsOf } from '../pack-editor';
 import { shippedPacks } from '../shipped-packs';
@@ -25,11 +25,12 @@ interface Declaration {
 export async function findDeletedRules(
   sql: Sql,
   { scope, changes }: PackDraft,
-): Promise<DeletedRules[]> {
-  if (!changes.some(({ path }) => /^[^/]+\/(?:compliance|generators)\//.test(path))) return [];
+): Promise<Pick<PushedRevision, 'deletedRules'>> {
+  if (!changes.some(({ path }) => /^[^/]+\/(?:compliance|generators)\//.test(path))) return {};
   const lower = scope === GLOBAL_SCOPE ? [] : (await textsOf(sql, GLOBAL_SCOPE)).texts;
   const { texts } = await textsOf(sql, scope);
-  return deletedRules(new Map([...shippedPacks(), ...lower]), texts, changes);
+  const found = deletedRules(new Map([...shippedPacks(), ...lower]), texts, changes);
+  return found.length === 0 ? {} : { deletedRules: found };
 }
 
 /**

@@ -1,3 +1,5 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { RULE_TYPE_NAMES } from '@/agent/compliance/definitions/rule-types';
@@ -6,6 +8,7 @@ import type { DeletedRules } from '@/common/packs/deleted-rules';
 import { NO_HOST_DEFINITIONS } from '@/common/packs/pack-validation';
 import { DESCRIBED_TYPES } from '@/server/packs/forms/rule-leftovers';
 import { deletedRules } from '@/server/packs/forms/rule-removal';
+import { runServerCommand, startConsoleRig, writeTexts } from '../../support/console-rig';
 
 const SITE = 'shop/compliance/site.yaml';
 const KEY =
@@ -172,4 +175,22 @@ test('the removal applies only where the rule was enforced', () => {
     `(not (is_in_group('debian'))) and ${enforced}`,
     `(is_in_group('debian')) and ${enforced}`,
   ]);
+});
+
+test('a preview and a push print what stays, and the rule file that removes it', async () => {
+  await using rig = await startConsoleRig();
+  const folder = join(rig.data, 'packs-folder');
+  const packs = (...words: string[]) => runServerCommand(rig.data, ['packs', ...words, folder]);
+  writeTexts(folder, {
+    'shop/pack.yaml': 'name: shop\nversion: 1.0.0\nsummary: Shop.\n',
+    [SITE]: file([LINE]),
+  });
+  expect((await packs('push', '--reason', 'Add')).stdout).not.toContain('stays on the hosts');
+  rmSync(join(folder, SITE));
+  for (const words of [['preview'], ['push', '--reason', 'Delete']]) {
+    const { code, stdout } = await packs(...words);
+    expect(code).toBe(0);
+    expect(stdout).toContain(`this stays on the hosts where ${SITE} was applied`);
+    expect(stdout).toMatch(/add shop\/compliance\/remove-site.yaml:\n.*present: false/s);
+  }
 });
