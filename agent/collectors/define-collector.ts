@@ -1,4 +1,5 @@
 import type { PackService } from '@/common/base/pack-service';
+import type { AccountInventory } from '@/common/fleet/host-account';
 import type { AgentView } from './agent-view';
 import type { CollectorMemory } from './collector-memory';
 import type { Host } from './host';
@@ -98,6 +99,8 @@ export interface CollectorHeader<S> {
   readonly shape: S;
   /** For one of the pack's `service.programs` whose reload command succeeds with invalid files. */
   readonly prepareReload?: (process: ReloadedProcess) => Promise<ReloadVerification | undefined>;
+  /** Lets a preview ask who could log in to a host with other files. */
+  readonly readAccounts?: (host: Host, signal: AbortSignal) => Promise<AccountInventory>;
 }
 
 export interface Collector extends CollectorHeader<Spec> {

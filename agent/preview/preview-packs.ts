@@ -1,3 +1,5 @@
+import type { Host } from '@/agent/collectors/host';
+import type { Step } from '@/agent/compliance/planning/step';
 import type { Draft } from '@/agent/packs/pack-store';
 import type { PackTree } from '@/agent/packs/pack-tree';
 import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
@@ -6,9 +8,12 @@ import type { PackFileChange } from '@/common/packs/pack-revision';
 import { type CheckPreviewDeps, previewChecks } from './preview-checks';
 import { previewDetectors } from './preview-detectors';
 import { previewRules, type RulePreviewDeps } from './preview-rules';
+import { previewSshLockout } from './preview-ssh-lockout';
 
 export interface PreviewDeps extends CheckPreviewDeps, RulePreviewDeps {
   readonly present: PackTree;
+  /** For finding out who could log in afterwards. */
+  readonly host?: Host | undefined;
   /** May inspect the host, so it is used only for rules that are already loaded. */
   readonly ownEvaluator?: RulePreviewDeps['evaluator'];
 }
@@ -32,7 +37,16 @@ export async function previewPacks(
     ({ path }) => path === `${path.split('/')[0]}/${RULE_MODES_FILE}`,
   );
   const evaluator = (isOnlyModes && deps.ownEvaluator) || deps.evaluator;
-  const rules = await previewRules(deps.present.packs, tree.packs, touched, { ...deps, evaluator });
+  const steps: Step[] = [];
+  const rules = await previewRules(deps.present.packs, tree.packs, touched, {
+    ...deps,
+    evaluator,
+    onDrafted: (found) => steps.push(...found),
+  });
+  const { host, present, passes } = deps;
+  const { scratchDirectory } = passes.deps.machine;
+  const sshLockout =
+    host && (await previewSshLockout(steps, { host, packs: present.packs, scratchDirectory }));
   const detectors = await previewDetectors(before, after, deps);
   const movesGroups =
     changes.some(({ path }) => /^[^/]+\/roles\//.test(path)) ||
@@ -45,6 +59,7 @@ export async function previewPacks(
     ...(detectors.length > 0 && { detectors: detectors.slice(0, ITEMS_MAX) }),
     checks: checks.slice(0, ITEMS_MAX),
     rules: rules.slice(0, ITEMS_MAX),
+    ...(sshLockout && { sshLockout }),
     unknown: [...doubts, ...unknown].slice(0, ITEMS_MAX),
   };
 }

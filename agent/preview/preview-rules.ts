@@ -9,6 +9,7 @@ import { describePlan } from '@/agent/compliance/planning/describe-plan';
 import { fileOrder, reportedId } from '@/agent/compliance/planning/file-order';
 import type { PlanRequest } from '@/agent/compliance/planning/plan';
 import { enforcedRules } from '@/agent/compliance/planning/related-files';
+import type { Step } from '@/agent/compliance/planning/step';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import type { Pack } from '@/agent/packs/pack-tree';
 import { clipped } from '@/common/base/text';
@@ -19,6 +20,8 @@ import { RenderedTemplates } from './rendered-templates';
 export interface RulePreviewDeps extends Pick<OpenCompliance, 'passes'> {
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
   readonly nodes: KnownNodes;
+  /** Receives the inspected steps of the draft. */
+  readonly onDrafted?: (steps: readonly Step[]) => void;
 }
 
 const DIFF_LENGTH = 8_000;
@@ -38,7 +41,7 @@ export async function previewRules(
     (file) => touched.has(file.pack.name) && mayRemoveAccess(file),
   );
   const was = await planned(present, { touched, hasRemoval }, deps);
-  const will = await planned(drafted, { touched, hasRemoval }, deps);
+  const will = await planned(drafted, { touched, hasRemoval }, deps, deps.onDrafted);
   return [...new Set([...will.keys(), ...was.keys()])].flatMap((key): PreviewedRule[] => {
     const [one, other] = [was.get(key), will.get(key)];
     if (textOf(one) === textOf(other)) return [];
@@ -129,12 +132,18 @@ async function planned(
   { all, order }: Pick<PlanRequest, 'all' | 'order'>,
   { touched, hasRemoval }: { touched: ReadonlySet<string | undefined>; hasRemoval: boolean },
   { evaluator, passes }: RulePreviewDeps,
+  onSteps?: (steps: readonly Step[]) => void,
 ): Promise<ReadonlyMap<string, PlannedRule>> {
   const own = [...order.values()].filter(({ pack }) => touched.has(pack));
   const keys = new Set(own.flatMap(({ key, after }) => [key, ...after]));
   const files = all.filter((file) => keys.has(file.key) || (hasRemoval && mayRestoreAccess(file)));
   const ids = new Map(files.map(({ key, compiled }) => [key, compiled.id]));
-  const plan = await describePlan({ files, all, order }, files, { ...passes.deps, evaluator });
+  const plan = await describePlan(
+    { files, all, order },
+    files,
+    { ...passes.deps, evaluator },
+    onSteps,
+  );
   return new Map(
     plan.map((rule) => [
       `${rule.rules} ${rule.name}`,

@@ -3,6 +3,7 @@ import { RESULT_STATES } from '@/common/base/check-state';
 import { machineText } from '@/common/base/text';
 import { COMPLIANCE_STATES } from '@/common/compliance/compliance';
 import type { DeletedRules } from './deleted-rules';
+import { sshLockout } from './ssh-lockout';
 
 const name = machineText(400);
 const list = <Item extends z.ZodType>(item: Item) => z.array(item).max(500);
@@ -61,6 +62,7 @@ export const packPreview = z.object({
   detectors: list(previewedDetector).exactOptional(),
   checks: list(previewedCheck),
   rules: list(previewedRule),
+  sshLockout: sshLockout.exactOptional(),
   /** Effects that cannot be predicted, with reasons. */
   unknown: list(machineText(1_000)),
 });

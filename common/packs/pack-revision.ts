@@ -175,6 +175,8 @@ export const packPush = validatedDraft.extend({
   source: machineText(200, 1).optional(),
   /** Deploy in waves. Default: all nodes at once. */
   rollout: rolloutPlan.optional(),
+  /** Refuses, instead of warning, if no administrator could log in to a node afterwards. */
+  refuseSshLockout: z.boolean().optional(),
   /** Secrets to store at once, for the targets of the new revision. */
   secrets: z.array(packSecret).max(200).optional(),
   /**

@@ -22,6 +22,7 @@ import {
 } from '@/common/packs/pack-revision';
 import { serverFileWarnings } from '@/common/packs/server-file-warnings';
 import type { MemberProber } from '@/common/packs/service-health';
+import { sshLockoutWarnings } from '@/common/packs/ssh-lockout';
 import { validateText } from '@/common/packs/validate-text';
 import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -59,6 +60,7 @@ import { addRollout, lockOpenRollout, revisionFor } from './rollouts/rollout-sto
 import type { FileSecretTools } from './secrets/file-secrets';
 import { secretDifferences } from './secrets/replaced-secrets';
 import { planSecrets } from './secrets/revision-secrets';
+import { findSshLockouts, mayAffectLogins } from './ssh-lockouts';
 import { listNodes } from './status/node-status-queries';
 import { findOldAgentWarnings, withOldAgentWarnings } from './status/old-agent-queries';
 import { recheckNodes } from './status/recheck-nodes';
@@ -165,11 +167,13 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
       const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
       const forNodes = await draftForNodes(database, await maskDraft(database, deps, draft));
+      const allFaults = [...(await dryRunFaults(deps, draft, by)), ...faults];
+      const previews = await previewOnNodes(deps, forNodes, nodes);
       return {
-        faults: [...(await dryRunFaults(deps, draft, by)), ...faults],
+        faults: allFaults,
         storedFaults,
-        warnings,
-        ...(await previewOnNodes(deps, forNodes, nodes)),
+        warnings: [...sshLockoutWarnings(previews.answers), ...warnings],
+        ...previews,
         ...(await findDeletedRules(database, draft)),
       };
     },
@@ -216,7 +220,9 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * @throws {AppError} CONFLICT after a concurrent push; INVALID for an invalid file
      */
     async push({ follows, source, ...wanted }: PackPush, by: Actor): Promise<PushedRevision> {
-      const { faults, warnings } = await faultsOf(deps, wanted);
+      const { faults, ...found } = await faultsOf(deps, wanted);
+      const lockouts = faults.length > 0 ? [] : await lockoutWarnings(deps, wanted, by);
+      const warnings = [...lockouts, ...found.warnings];
       const deleted = await findDeletedRules(database, wanted);
       const filesAfter = nextFiles(deps, wanted.changes, by);
       const next = async (sql: Sql, before: StoredRevision) => ({
@@ -293,6 +299,26 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
   });
   await announceRevision(deps, { scope, number: committed, author, reason });
   return committed;
+}
+
+async function lockoutWarnings(
+  deps: RevisionServiceDeps,
+  { scope, base, changes, refuseSshLockout = false }: Omit<PackPush, 'follows'>,
+  by: Actor,
+): Promise<string[]> {
+  const { database, clock } = deps;
+  const draft = { scope, base, changes };
+  if (!mayAffectLogins(draft, (await filesWithTexts(database, scope)).files)) return [];
+  const ruled = await packsWithRules(database);
+  try {
+    authoriseRules(changes, by, clock.wallMs(), ruled);
+  } catch {
+    // The push repeats this for the files that differ.
+    return [];
+  }
+  const forNodes = await draftForNodes(database, await maskDraft(database, deps, draft));
+  const nodes = await listNodes(database, scope, clock.wallMs());
+  return findSshLockouts(nodes, (some) => previewOnNodes(deps, forNodes, some), refuseSshLockout);
 }
 
 /** Reads the stored files only if a change is invalid without them. */

@@ -1,7 +1,8 @@
 import type { Membership } from '@/agent/cluster/gossip/membership';
+import type { Host } from '@/agent/collectors/host';
 import type { SampleStore } from '@/agent/metrics/sample-store';
 import type { AgentEvaluators } from '@/agent/monitoring/expression/agent-evaluators';
-import { type ProbeHost, runProbeBatch } from '@/agent/monitoring/probes/run-probe';
+import { runProbeBatch } from '@/agent/monitoring/probes/run-probe';
 import { findPack } from '@/agent/packs/find-in-pack';
 import type { PackTree } from '@/agent/packs/pack-tree';
 import { hostEvents } from '@/agent/platform/host-events/host-events';
@@ -32,7 +33,7 @@ export interface CreateRequestHandlersDeps {
   readonly monitoring: Monitoring;
   readonly store?: SampleStore | undefined;
   readonly zone: () => string;
-  readonly host?: ProbeHost;
+  readonly host?: Host;
   /** With the restricted evaluator. */
   readonly operations: Operations;
   /** Set only if packs come from a server. */
@@ -82,6 +83,7 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
         previewPacks(asked.changes, draft, {
           ...around,
           present: packs(),
+          host: deps.host,
           ownEvaluator: evaluators.own,
         }),
       );

@@ -15,11 +15,15 @@ import { Plan, type PlanRequest } from './plan';
 import { postCommand } from './post-command';
 import type { Step } from './step';
 
-/** The plan of a pass for the files in `shown`, regardless of their mode. It changes nothing. */
+/**
+ * The plan of a pass for the files in `shown`, regardless of their mode. It changes nothing.
+ * @param onSteps receives their inspected steps
+ */
 export async function describePlan(
   request: PlanRequest,
   shown: readonly LoadedRules[],
   deps: PassDeps,
+  onSteps?: (steps: readonly Step[]) => void,
 ): Promise<readonly PlannedRule[]> {
   await using plan = new Plan({ ...request, isPreview: true }, deps);
   await plan.inspect();
@@ -30,6 +34,7 @@ export async function describePlan(
     if (hold !== undefined) step.hold(hold);
   }
   const steps = plan.steps.filter(({ file }) => shown.includes(file));
+  onSteps?.(steps);
   const enforced = steps.filter(({ isEnforced, resolved }) => isEnforced && resolved !== undefined);
   const commands = commandOrder(
     new Map(enforced.map((step) => [step, step.planned.length > 0 ? step.commands : step.owed])),

@@ -133,7 +133,7 @@ export function otherSourcesOf(
   ];
 }
 
-function mayLogIn({ keyLogin, passwordLogin }: HostAccount): boolean {
+export function mayLogIn({ keyLogin, passwordLogin }: HostAccount): boolean {
   return keyLogin !== 'no' || passwordLogin !== 'no';
 }
 
@@ -141,7 +141,8 @@ function isTouched({ name, keys }: HostAccount, { accounts, fingerprints }: Remo
   return accounts.includes(name) || keys.some((key) => fingerprints.includes(key.fingerprint));
 }
 
-function staysAdmin(account: HostAccount, { accounts, fingerprints }: Removed): boolean {
+/** Whether it is an administrator who can certainly log in after a removal. */
+export function staysAdmin(account: HostAccount, { accounts, fingerprints }: Removed): boolean {
   if (account.admin !== 'yes' || accounts.includes(account.name)) return false;
   const keepsKey = account.keys.some(
     ({ fingerprint, isRestricted, isUsable = !isRestricted }) =>

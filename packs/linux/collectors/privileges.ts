@@ -41,6 +41,7 @@ export default defineCollector({
       'The item grants, and below it each change that added grants: name, text.',
     ),
   },
+  readAccounts: accountInventory,
   async collect({ host, memory, agent, signal }) {
     if (host.platform !== 'linux' || !host.exists('/etc/passwd'))
       return notEligible('/etc/passwd not found');

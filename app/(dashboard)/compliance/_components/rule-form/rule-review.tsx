@@ -13,6 +13,7 @@ import {
   FileDifference,
 } from '@/app/(dashboard)/packs/revisions/_components/file-difference';
 import { PushPreview } from '@/app/(dashboard)/packs/revisions/_components/push-preview';
+import { useLockoutConfirmation } from '@/app/(dashboard)/packs/revisions/_components/use-lockout-confirmation';
 import {
   DEFAULT_WAVES,
   rolloutOf,
@@ -48,6 +49,7 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
       },
     }),
   );
+  const { refuseSshLockout, field } = useLockoutConfirmation(saving, changes);
   const form = useRef<HTMLFormElement>(null);
   useEffect(() => {
     form.current?.scrollIntoView({ block: 'nearest' });
@@ -62,7 +64,15 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
   function submit(event: FormEvent): void {
     event.preventDefault();
     const follows = [...draft.follows];
-    saving.mutate({ scope, base, changes, follows, reason, rollout: rolloutOf(waves) });
+    saving.mutate({
+      scope,
+      base,
+      changes,
+      follows,
+      reason,
+      rollout: rolloutOf(waves),
+      refuseSshLockout,
+    });
   }
 
   return (
@@ -94,6 +104,7 @@ export function RuleReview({ draft, note, onDeployed, ...first }: RuleReviewProp
       />
       <WavesField waves={waves} onChange={setWaves} />
       <FormError>{saving.error?.message}</FormError>
+      {field}
       <DialogFooter>
         {!mayDeploy && (
           <span className="text-small text-ink-3">This needs the “Enforce rules” permission.</span>

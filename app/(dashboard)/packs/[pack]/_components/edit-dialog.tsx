@@ -11,6 +11,7 @@ import { GLOBAL_SCOPE, type PackEditDraft } from '@/common/packs/pack-revision';
 import { FileText } from '../../editor/_components/file-text';
 import { differenceOf, FileDifference } from '../../revisions/_components/file-difference';
 import { PushPreview } from '../../revisions/_components/push-preview';
+import { useLockoutConfirmation } from '../../revisions/_components/use-lockout-confirmation';
 import { DEFAULT_WAVES, rolloutOf, WavesField } from '../../revisions/_components/waves-field';
 import type { RequestedEdit } from './pack-levels';
 
@@ -67,6 +68,7 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, onClose }: DraftForm
     path,
     text: text === null ? null : (texts[path] ?? text),
   }));
+  const { refuseSshLockout, field } = useLockoutConfirmation(saving, changes);
   const isOpen = changes.some(({ text }) => conflictLine(text ?? '') > 0);
   const isReady = changes.length > 0 && !isOpen && reason.trim() !== '';
   const isStaged = scope === GLOBAL_SCOPE && rolloutOf(waves) !== undefined;
@@ -75,7 +77,7 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, onClose }: DraftForm
     event.preventDefault();
     const push = { scope, base, changes, follows: [...follows], reason: reason.trim() };
     const values = isStaged ? { stagedSecrets: secrets } : { secrets };
-    if (isReady) saving.mutate({ ...push, ...values, rollout: rolloutOf(waves) });
+    if (isReady) saving.mutate({ ...push, ...values, rollout: rolloutOf(waves), refuseSshLockout });
   }
 
   return (
@@ -128,6 +130,7 @@ function DraftForm({ draft, wanted: { edit, secrets = [] }, onClose }: DraftForm
       />
       <WavesField waves={waves} onChange={setWaves} />
       <PushPreview draft={{ scope, base, changes }} disabled={changes.length === 0 || isOpen} />
+      {field}
     </DialogForm>
   );
 }

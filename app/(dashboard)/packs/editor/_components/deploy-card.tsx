@@ -15,6 +15,7 @@ import { conflictLine } from '@/common/packs/edits/merge-texts';
 import type { PackFileChange } from '@/common/packs/pack-revision';
 import { differenceOf, FileDifference } from '../../revisions/_components/file-difference';
 import { PushPreview } from '../../revisions/_components/push-preview';
+import { useLockoutConfirmation } from '../../revisions/_components/use-lockout-confirmation';
 import { DEFAULT_WAVES, rolloutOf, WavesField } from '../../revisions/_components/waves-field';
 import { isConflict, withChange } from './draft-files';
 import type { Workspace } from './use-workspace';
@@ -49,6 +50,7 @@ export function DeployCard({ workspace, isRefused, onOpen }: DeployCardProps): R
       },
     }),
   );
+  const { refuseSshLockout, field } = useLockoutConfirmation(saving, draft.changes);
   if (pending.length === 0) return null;
   const conflicts = pending.filter(
     (file) => isConflict(file, deployed) || conflictLine(file.text ?? '') > 0,
@@ -66,7 +68,7 @@ export function DeployCard({ workspace, isRefused, onOpen }: DeployCardProps): R
   function submit(event: FormEvent): void {
     event.preventDefault();
     setTried(true);
-    if (!isBlocked && push.reason !== '') saving.mutate(push);
+    if (!isBlocked && push.reason !== '') saving.mutate({ ...push, refuseSshLockout });
   }
 
   return (
@@ -88,6 +90,7 @@ export function DeployCard({ workspace, isRefused, onOpen }: DeployCardProps): R
           <WavesField waves={waves} onChange={setWaves} />
         </div>
         <FormError>{saving.error?.message}</FormError>
+        {field}
         <div className="flex flex-wrap items-center gap-3">
           <Button type="submit" variant="primary" busy={saving.isPending} disabled={isBlocked}>
             Deploy
