@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { VERSION } from '@/common/base/version';
 import { openConsoleServer } from '@/server/api/console/console-server';
 import { quietLog } from '../../support/test-database';
+import type { RootKind } from './debian-root';
 import { sh, startHost, type TestHost } from './host';
 import { type HostsServer, startHostsServer } from './hosts-server';
 import { openNetwork } from './network';
@@ -39,7 +40,7 @@ export class Website implements AsyncDisposable {
     ];
   }
 
-  async boot(networkId: number): Promise<void> {
+  async boot(networkId: number, kind: RootKind = 'website'): Promise<void> {
     await must(
       ...['openssl', 'req', '-x509', '-newkey', 'rsa:2048', '-noenc', '-subj', '/CN=lb-1'],
       ...['-keyout', this.pem, '-out', this.pem],
@@ -50,7 +51,7 @@ export class Website implements AsyncDisposable {
     const network = this.#own(await openNetwork(networkId));
     this.#serverAddress = network.address;
     for (const name of Object.keys(GROUPS)) {
-      const host = this.#own(await startHost({ network, name, kind: 'website', hasNode: false }));
+      const host = this.#own(await startHost({ network, name, kind, hasNode: false }));
       this.hosts.push(host);
       await sh(host, `echo '127.0.1.1 ${name}' >>/etc/hosts; : >/etc/resolv.conf`);
     }
