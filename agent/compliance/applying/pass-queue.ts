@@ -1,6 +1,6 @@
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import type { PlannedRule, RuleEvent, RuleResult } from '@/common/compliance/compliance';
+import type { PlannedRule, RuleEvent } from '@/common/compliance/compliance';
 import { ruleNote } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
 import { hashOfText } from '@/common/node/text-hash';
@@ -24,7 +24,6 @@ import {
   sharesCommand,
   withLinked,
 } from '../planning/related-files';
-import type { Hold } from '../planning/rule-outcome';
 import { definitionMark, type Step, stepKey } from '../planning/step';
 import { Safeguards } from '../safeguards/safeguards';
 import { AgentStopping } from './agent-stopping';
@@ -49,11 +48,6 @@ interface PassOptions extends Pick<PlanRequest, 'launched' | 'fixed'> {
   /** It runs while another pass waits for a program. */
   readonly isBeside?: boolean;
 }
-
-const UNCONFIRMED: Hold = {
-  code: 'pending',
-  reason: 'applied, but not confirmed yet by a new connection to the server',
-};
 
 /** Runs this host's passes one at a time, so that none inspects a partial change. */
 export class PassQueue {
@@ -142,6 +136,12 @@ export class PassQueue {
     return this.#tail;
   }
 
+  /** The host has changed outside a pass, so no earlier result counts as converged. */
+  invalidate(): void {
+    for (const file of this.#files.filter(isEnforcing)) file.isPending = true;
+    void this.recheck();
+  }
+
   /**
    * Runs a file at an operator's request.
    * @param fixed the only rule to run, which is then enforced
@@ -193,22 +193,24 @@ export class PassQueue {
 
   /** The enforced rules that are not compliant. It is empty once the host has converged. */
   outstanding(): readonly OutstandingStep[] {
-    return this.#files.flatMap((file) =>
+    const own = this.#files.flatMap((file) =>
       enforcedRules(file).flatMap(({ definition: { name } }): OutstandingStep[] => {
         const { key, report, isPending } = file;
         const step = { pack: report.pack, rules: key, rule: name };
         const result = report.rules.find((rule) => rule.name === name);
         if (isPending || !result) return [{ ...step, code: 'pending', reason: 'being applied' }];
-        const hold = this.#holdOf(`${key}: ${name}`, result);
-        return hold === undefined ? [] : [{ ...step, ...hold }];
+        const { hold: code, reason } = result;
+        const text = code === 'manual' ? ruleNote(result) : reason;
+        return code === undefined ? [] : [{ ...step, code, reason: text }];
       }),
     );
-  }
-
-  #holdOf(key: string, result: RuleResult): Hold | undefined {
-    const { hold: code, reason } = result;
-    if (code !== undefined) return { code, reason: code === 'manual' ? ruleNote(result) : reason };
-    return this.deps.lockout.isUnconfirmed(key) ? UNCONFIRMED : undefined;
+    const keys = new Set(own.map(({ rules, rule }) => `${rules}: ${rule}`));
+    return [
+      ...own,
+      ...this.deps.lockout
+        .outstanding()
+        .filter(({ rules, rule }) => !keys.has(`${rules}: ${rule}`)),
+    ];
   }
 
   #forgetLoops(): void {

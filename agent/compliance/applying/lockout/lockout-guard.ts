@@ -3,6 +3,7 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { MINUTE_MS } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import type { OutstandingStep } from '@/common/compliance/convergence';
 import type { Change } from '../../planning/change';
 import type { Step } from '../../planning/step';
 import type { PauseSwitch } from '../../safeguards/pause-switch';
@@ -26,6 +27,7 @@ export interface LockoutGuardDeps {
     readonly isBusy: boolean;
     exclusively<Result>(work: () => Promise<Result>): Promise<Result>;
     recheck(): Promise<void>;
+    invalidate(): void;
     packMark(pack: string): string;
   };
   readonly undo: (changes: readonly StepChange[]) => Promise<Undone['steps']>;
@@ -33,6 +35,7 @@ export interface LockoutGuardDeps {
   readonly onUndone: (undone: Undone) => void;
 }
 
+const UNCONFIRMED = 'applied, but not confirmed yet by a new connection to the server';
 const CONFIRM_MS = 2 * MINUTE_MS;
 /** A command may return just before its change takes effect. */
 const SETTLE_MS = 1_000;
@@ -137,8 +140,14 @@ export class LockoutGuard {
     return () => undefined;
   }
 
-  isUnconfirmed(key: string): boolean {
-    return this.#deps.store.state.unconfirmed.some((change) => change.key === key);
+  /** The steps with unconfirmed changes, even if their rules have been removed. */
+  outstanding(): OutstandingStep[] {
+    const waiting = this.#deps.store.state.unconfirmed.filter(needsConfirmation);
+    return [...new Map(waiting.map(({ key, pack }) => [key, pack]))].map(([key, pack]) => {
+      const at = key.indexOf(': ');
+      const [rules, rule] = [key.slice(0, at), key.slice(at + 2)];
+      return { pack, rules, rule, code: 'pending', reason: UNCONFIRMED };
+    });
   }
 
   /** While earlier changes are unconfirmed, they may be why the server is not connected. */
@@ -211,10 +220,7 @@ export class LockoutGuard {
     // A pass that the undo waits for may correct the cause.
     const known = passes().isBusy ? undefined : error;
     // A fleet pause must not keep a host locked out. A pause on the host is its owner's decision.
-    const isUndone = await passes().exclusively(() =>
-      pause.despiteFleetPause(() => this.#undo(known)),
-    );
-    if (isUndone) void passes().recheck();
+    await passes().exclusively(() => pause.despiteFleetPause(() => this.#undo(known)));
     return false;
   }
 
@@ -251,17 +257,14 @@ export class LockoutGuard {
     if (isReleased || decided.length > 0) void passes().recheck();
   }
 
-  /**
-   * @param known the error of a probe since the last pass
-   * @returns whether anything was undone
-   */
-  async #undo(known: string | undefined): Promise<boolean> {
+  /** @param known the error of a probe since the last pass */
+  async #undo(known: string | undefined): Promise<void> {
     const { store, pause, log, undo, clock } = this.#deps;
     const { state } = store;
-    if (this.#isStopped || pause.reason() !== undefined) return false;
+    if (this.#isStopped || pause.reason() !== undefined) return;
     state.undoing ??= known ?? (await this.#confirm());
     const error = state.undoing;
-    if (error === undefined) return false;
+    if (error === undefined) return;
     store.save();
     log.warn('undoing changes, because the server is not reachable after them', { reason: error });
     const steps = await undo(state.unconfirmed);
@@ -274,10 +277,10 @@ export class LockoutGuard {
     });
     store.save();
     this.#verifyUntilMs = clock.nowMs() + RECOVERY_MS;
+    this.#deps.passes().invalidate();
     this.#deps.onUndone(undone);
     // A rollback or a correction may have arrived over the open connection.
     this.rulesLoaded(false);
-    return true;
   }
 }
 

@@ -81,7 +81,9 @@ export class PassRecord {
     const listsMembers = file.compiled.listsMembers === true;
     const record: StepChange = {
       ...{ key, pack, route, rule: author.rule, version: author.version },
-      ...{ ids: [], network: {}, affectsNetwork: false, starts: 0 },
+      // Its commands may activate files that an earlier pass wrote.
+      ids: step.restorable,
+      ...{ network: {}, affectsNetwork: false, starts: 0 },
       packMark: packMark(pack),
       listsMembers,
       // A drain launches the generators that list members, too.

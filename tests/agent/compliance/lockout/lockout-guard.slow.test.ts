@@ -87,6 +87,46 @@ describe('a lockout', () => {
     expect(rig.outstanding().firewall).toMatch(CAUSE);
   });
 
+  test.each([
+    ['before', 'its command', 0],
+    ['after', 'its command', 0],
+    ['before', 'the command of the undo', 60],
+    ['after', 'the command of the undo', 60],
+  ] as const)('is undone despite a crash %s %s', async (moment, _command, seconds) => {
+    await deploy(rig.firewall('good'));
+    rig.deploy({ generators: rig.firewall('cut') });
+    await rig.wait(seconds);
+    rig.crashInCommand(moment);
+    await rig.wait(270);
+    expect([rig.crashes, rig.kernel, ...rig.files('firewall')]).toEqual([1, 'good', 'good']);
+    expect(rig.outstanding().firewall).toMatch(CAUSE);
+  });
+
+  test('by a first ruleset is undone despite a crash before the network was read', async () => {
+    rig.crashInCommand('after');
+    await deploy(rig.firewall('cut'));
+    await rig.wait(200);
+    expect([rig.crashes, rig.kernel]).toEqual([1, 'open']);
+  });
+
+  test('keeps a host from converging after its rule is deleted, and is still undone', async () => {
+    rig.keepsSession = true;
+    await cutOff();
+    await deploy({});
+    expect(rig.outstanding().firewall).toMatch(/^pending/);
+    await rig.wait(130);
+    expect(rig.kernel).toBe('good');
+    expect(rig.outstanding()).toEqual({});
+  });
+
+  test('is never reported as converged, not even between the undo and the next pass', async () => {
+    await cutOff();
+    const reported = [];
+    rig.onEvents = () => reported.push(Object.keys(rig.outstanding()));
+    await rig.wait(140);
+    expect(reported).toEqual([['firewall']]);
+  });
+
   test('is undone by an agent that restarts every 20 seconds', async () => {
     await cutOff();
     for (let run = 0; run < 7; run++) {

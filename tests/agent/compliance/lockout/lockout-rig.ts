@@ -1,3 +1,4 @@
+import { existsSync, renameSync, rmSync } from 'node:fs';
 import { SiteRig } from '../pass/site-rig';
 
 /**
@@ -6,16 +7,27 @@ import { SiteRig } from '../pass/site-rig';
  */
 export class LockoutRig extends SiteRig {
   readonly loadFirewall = [this.machine.at('/bin/load-firewall')];
+  /** Those of undos. */
   readonly events = [];
+  readonly statusEvents = [];
   isServerUp = true;
   /** An open session can outlive a firewall change. */
   keepsSession = false;
   fleetPause: string | undefined;
   probes = 0;
+  crashes = 0;
+  onEvents: (() => void) | undefined;
 
   constructor() {
     super();
-    const script = `#!/bin/sh\ncd ${this.machine.root}\ntext=$(cat etc/firewall) && printf %s "$text" >kernel\n`;
+    const script = `#!/bin/sh
+cd ${this.machine.root}
+snapshot() { if [ -e "crash-$1" ]; then rm "crash-$1"; mkdir crashed; cp -a data etc kernel crashed; fi; }
+snapshot before
+text=$(cat etc/firewall) && printf %s "$text" >kernel; code=$?
+snapshot after
+exit $code
+`;
     this.machine.put('/bin/load-firewall', script, 0o755);
     this.machine.put('/kernel', 'open');
     this.open = this.#start();
@@ -47,6 +59,11 @@ export class LockoutRig extends SiteRig {
     this.loadPack();
   }
 
+  /** The agent will crash when its firewall command next begins or ends. `wait` restarts it. */
+  crashInCommand(moment: 'before' | 'after') {
+    this.machine.put(`/crash-${moment}`, '');
+  }
+
   /** The kernel loses its state, and loads the firewall's file if there is one. */
   reboot() {
     return this.restartAgent(() =>
@@ -60,7 +77,18 @@ export class LockoutRig extends SiteRig {
       await this.clock.advance(5_000);
       do await this.open.passes.settled();
       while (await new Promise((resolve) => setImmediate(() => resolve(this.open.passes.isBusy))));
+      if (existsSync(this.machine.at('/crashed'))) await this.restartAgent(() => this.#rewind());
     }
+  }
+
+  /** Discards what the agent did after its crash. */
+  #rewind() {
+    for (const name of ['/data', '/etc', '/kernel']) {
+      rmSync(this.machine.at(name), { recursive: true });
+      renameSync(this.machine.at(`/crashed${name}`), this.machine.at(name));
+    }
+    rmSync(this.machine.at('/crashed'), { recursive: true });
+    this.crashes++;
   }
 
   #start() {
@@ -71,7 +99,11 @@ export class LockoutRig extends SiteRig {
       onChange: () => undefined,
     };
     return this.start(fleet, {
-      onEvents: (events) => this.events.push(...events),
+      onEvents: (events) => {
+        this.events.push(...events);
+        this.onEvents?.();
+      },
+      onRun: (_report, events) => this.statusEvents.push(...events),
       server: {
         route: () => (this.isServerUp && (!this.isCut || this.keepsSession) ? 'direct' : undefined),
         probe: async () => {
