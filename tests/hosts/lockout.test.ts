@@ -53,6 +53,19 @@ describe.skipIf(!canRunHosts)('changes that lock a host out', () => {
     return nodes.map(({ name, convergence: one }) => `${name} ${one.state} ${one.reason}`).sort();
   }
 
+  /** Lets ada log in to web-1 with a key. */
+  async function resetLogin(): Promise<void> {
+    rules('ssh', 'web-1', [{ directory: { directory: '/etc/ssh' } }]);
+    await push('--wait');
+    await sh(
+      site.hosts[0],
+      `rm -f /etc/ssh/sshd_config.d/* /etc/ssh/ada.keys; cd /home/ada; install -d -o ada -m 700 .ssh
+      echo '${site.publicKey}' | install -o ada -m 600 /dev/stdin .ssh/authorized_keys
+      systemctl reset-failed; systemctl restart ssh; opsbro compliance resume`,
+    );
+    await expect.poll(async () => (await site.canAdminister('ada'))[0]).toBe(true);
+  }
+
   beforeAll(async () => {
     site = new Website();
     await site.boot(189, 'rules');
@@ -106,15 +119,7 @@ describe.skipIf(!canRunHosts)('changes that lock a host out', () => {
     ],
     ['a stopped sshd', () => [{ service: { service: 'ssh', running: false } }], false],
   ])('a preview and a push predict the login after %s', async (name, listOf, canLogIn) => {
-    rules('ssh', 'web-1', [{ directory: { directory: '/etc/ssh' } }]);
-    await push('--wait');
-    await sh(
-      site.hosts[0],
-      `rm -f /etc/ssh/sshd_config.d/* /etc/ssh/ada.keys; cd /home/ada; install -d -o ada -m 700 .ssh
-      echo '${site.publicKey}' | install -o ada -m 600 /dev/stdin .ssh/authorized_keys
-      systemctl reset-failed; systemctl restart ssh; opsbro compliance resume`,
-    );
-    await expect.poll(async () => (await site.canAdminister('ada'))[0]).toBe(true);
+    await resetLogin();
     const list = listOf(site.publicKey).map((rule, at) => ({ name: `${name} ${at}`, ...rule }));
     rules('ssh', 'web-1', list);
     const outputs = [(await packs('preview', site.packs)).output, await push('--wait')];
@@ -127,6 +132,24 @@ describe.skipIf(!canRunHosts)('changes that lock a host out', () => {
     expect((await site.canAdminister('ada'))[0]).toBe(canLogIn);
   });
 
+  test('the dashboard’s push is refused until the lockout is confirmed', async () => {
+    await resetLogin();
+    const { packs: api } = server.admin();
+    const { revision: base } = await api.files({ scope: 'global' });
+    const text = JSON.stringify({
+      summary: 'x',
+      mode: 'enforce',
+      rules: [sshd({ DenyUsers: 'ada' })],
+    });
+    const changes = [{ path: 'base/compliance/deny.yaml', text }];
+    const wanted = { scope: 'global', base, changes, reason: 'Test', refuseSshLockout: true };
+    await expect(api.push(wanted)).rejects.toMatchObject({
+      message: expect.stringContaining('SSH lockout on web-1:'),
+      cause: { reasonCode: 'ssh-lockout' },
+    });
+    expect((await api.files({ scope: 'global' })).revision).toBe(base);
+  });
+
   test('each host undoes its lockout, also after a crash or a reboot', async () => {
     const [killed, rebooted, routed] = site.hosts;
     const table = (hook: string, rule: string): string =>
@@ -136,7 +159,10 @@ describe.skipIf(!canRunHosts)('changes that lock a host out', () => {
     const reload = { post_commands: ['systemctl reload nftables'] };
     rules('ssh', 'web-1', [
       service,
-      { ...file(`flush ruleset\n${table('input', 'accept')}`), ...reload },
+      {
+        ...file(`flush ruleset\n${table('input', 'ct state established accept; accept')}`),
+        ...reload,
+      },
     ]);
     await sh(rebooted, 'rm /etc/nftables.conf');
     await push('--wait');
@@ -153,12 +179,12 @@ describe.skipIf(!canRunHosts)('changes that lock a host out', () => {
     ).split(':')[0];
     rules('route', 'lb-1', [{ route: { to: `${serverAddress}/32`, device: 'lo' } }]);
     await push();
-    const isChanged = async () => (await site.onEach(state)).map((now, at) => now !== before[at]);
-    await expect.poll(isChanged).toEqual([true, true, true]);
-    await expect.poll(() => sh(rebooted, 'systemctl is-active nftables || :')).toBe('active');
     await expect
       .poll(convergence)
       .toContainEqual(expect.stringMatching(/^web-1 waiting .*not confirmed/));
+    const isChanged = async () => (await site.onEach(state)).map((now, at) => now !== before[at]);
+    await expect.poll(isChanged).toEqual([true, true, true]);
+    await expect.poll(() => sh(rebooted, 'systemctl is-active nftables || :')).toBe('active');
     await sh(killed, 'systemctl kill --signal KILL --kill-whom main opsbro-agent');
     await rebooted.reboot();
     expect(await sh(rebooted, 'nft list ruleset')).toContain('policy drop');
