@@ -334,3 +334,39 @@ test('a multi-line secret is stored with its target, withheld from another, and 
   await secrets.waitFor({ state: 'detached' });
   expect(faults).toEqual([]);
 });
+
+test('a secret is changed in waves, and its rollout is rolled back', async () => {
+  const key = { pack: 'redis', name: 'password', scope: 'global' };
+  await api.packs.setSecret.mutate({ ...key, value: 'hunter1' });
+  const [stored] = await api.packs.secrets.query({ pack: 'redis' });
+  const { page, faults } = await open('/packs/redis');
+  const dialog = page.getByRole('dialog');
+  await page.getByRole('button', { name: 'Replace' }).click();
+  await dialog.getByLabel('password', { exact: true }).fill('hunter2');
+  await dialog.getByLabel('Gradual rollout').fill('1, all');
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  await dialog.waitFor({ state: 'detached' });
+
+  await load(page, `${launched.url}/packs/revisions`);
+  const row = page.getByRole('row', { name: /Changed the secret redis\.password/ });
+  await row.getByRole('button', { name: 'Changes' }).click();
+  await dialog.getByText('changed secret redis.password for all nodes').waitFor();
+  expect(await page.content()).not.toContain('hunter');
+  await page.keyboard.press('Escape');
+  // No node uses Redis, so the rollout needs no hold.
+  await until(
+    () => api.rollouts.list.query({ scope: 'global' }),
+    ([rollout]) => rollout?.state === 'done',
+  );
+  await page
+    .getByRole('button', { name: /^Roll back to/ })
+    .first()
+    .click();
+  await dialog.getByText(/\+ \(before revision \d+\)/).waitFor();
+  await dialog.getByRole('button', { name: 'Roll back' }).click();
+  await dialog.waitFor({ state: 'detached' });
+  const [restored] = await api.packs.secrets.query({ pack: 'redis' });
+  expect(restored?.updatedBy).toBe(stored?.updatedBy);
+  await api.packs.removeSecret.mutate(key);
+  expect(faults).toEqual([]);
+});
