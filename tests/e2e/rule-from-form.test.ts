@@ -100,4 +100,23 @@ describe.runIf(process.getuid?.() === 0)('a rule from the form', () => {
     ]);
     expect(faults).toEqual([]);
   });
+
+  test('is deleted together with the line that it left', async () => {
+    await consoleApi(currentSite().launched).rollouts.finish.mutate({ scope: 'global' });
+    const { page, faults } = await goTo(currentSite(), rulePage);
+    const dialog = page.getByRole('dialog');
+    await open(page.getByRole('button', { name: 'Delete', exact: true }), dialog);
+    await dialog.getByText(`the line “debug=false” in ${allowed}`).waitFor();
+    await dialog.getByText(/^Removal rule:/).click();
+    expect(await faultsInEveryLook(page)).toEqual([]);
+    await dialog.getByRole('button', { name: 'Add the removal rule' }).click();
+    await dialog.getByRole('list', { name: 'Change preview' }).getByText('-debug=false').waitFor();
+    await dialog.getByRole('button', { name: 'Deploy' }).click();
+    await page.waitForURL(/\/compliance$/);
+    await until(
+      async () => readFileSync(allowed, 'utf8'),
+      (text) => text === '',
+    );
+    expect(faults).toEqual([]);
+  });
 });
