@@ -1,6 +1,6 @@
 'use client';
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import { type FormEvent, useState } from 'react';
+import { type FormEvent, Fragment, useState } from 'react';
 import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { choiceOf, type ScopeChoice, ScopeFields } from '@/app/_components/thresholds/scope-fields';
 import { Dialog } from '@/app/_components/ui/dialog';
@@ -92,21 +92,22 @@ export function ParametersDialog({
           <p>This pack has no parameters that can be set from the server.</p>
         )}
         {fields.data?.map((field) => (
-          <ParameterInput
-            key={`${scope} ${field.name}`}
-            field={field}
-            text={textOf(field)}
-            onChange={(text) => setTexts({ ...texts, [field.name]: text })}
-          />
+          <Fragment key={`${scope} ${field.name}`}>
+            <ParameterInput
+              field={field}
+              text={textOf(field)}
+              onChange={(text) => setTexts({ ...texts, [field.name]: text })}
+            />
+            {isSecretsOnly && field === changed.at(-1) && (
+              <div className="flex flex-col gap-1">
+                <WavesField waves={waves} onChange={setWaves} />
+                <p className="text-small text-ink-3">
+                  Only a gradual rollout keeps the previous value for a rollback.
+                </p>
+              </div>
+            )}
+          </Fragment>
         ))}
-        {isSecretsOnly && (
-          <>
-            <WavesField waves={waves} onChange={setWaves} />
-            <p className="text-small text-ink-3">
-              Only a gradual rollout keeps the previous value for a rollback.
-            </p>
-          </>
-        )}
       </DialogForm>
     </Dialog>
   );
