@@ -46,7 +46,13 @@ const FILES: Record<string, object | string> = {
   },
   // The hosts share the test machine's CPU.
   'linux/pack.yaml': { name: 'linux', version: '1.0.0', summary: 'Linux' },
-  'linux/parameters.yaml': { check_overrides: ['cpu enabled=false', 'load-average enabled=false'] },
+  'linux/parameters.yaml': {
+    check_overrides: {
+      type: 'strings',
+      help: 'Overrides.',
+      default: ['cpu enabled=false', 'load-average enabled=false'],
+    },
+  },
   'shop/pack.yaml': { name: 'shop', version: '1.0.0', summary: 'Shop' },
   'shop/roles/app.yaml': {
     summary: 'Shop',
