@@ -88,7 +88,10 @@ export async function awaitDeployment<Result extends { readonly revision: number
 }
 
 function rollbackText(rollout: RolloutView): string {
-  const { revision, reason, unconfirmedRollbacks } = rollout;
+  const { revision, unconfirmedRollbacks, undoings } = rollout;
+  const left = undoings.filter(({ isLeft }) => isLeft).slice(0, LISTED_MAX);
+  const lines = left.map(({ name, rule, text }) => `A change remains on ${name}: ${rule}: ${text}`);
+  const reason = [rollout.reason, ...lines].join('\n');
   return unconfirmedRollbacks > 0
     ? `Revision ${revision} was stopped, with its ${confirmedText(rollout)}: ${reason}`
     : `Revision ${revision} was rolled back: ${reason}`;
