@@ -25,7 +25,8 @@ export type RetirementRequest = z.infer<typeof retirementRequest>;
 /** A credential that the server sends to a node. */
 export type HeldSecret =
   | { readonly kind: 'pack'; readonly pack: string; readonly name: string; readonly scope: string }
-  | { readonly kind: 'channel'; readonly name: string };
+  /** A device is named by its address. */
+  | { readonly kind: 'channel' | 'monitor' | 'device'; readonly name: string };
 
 /** What a zone loses with a node. `services` has only those that the node serves. */
 export interface RetirementPreview extends Pick<MovePreview, 'isLive' | 'raft' | 'services'> {
@@ -57,9 +58,15 @@ export function retirementLines({ zone, raft, services }: RetirementPreview): Mo
   return worstFirst([raftLine(raft, zone), ...services.map((each) => serviceLine(each, zone))]);
 }
 
-/** `ledger.password (group:app)` */
+const KIND_TEXTS = {
+  channel: 'notification channel',
+  monitor: 'credentials of the monitor',
+  device: 'SNMP credentials for',
+} as const;
+
+/** `shop.password (group:app)` */
 export function heldSecretText(secret: HeldSecret): string {
   return secret.kind === 'pack'
     ? `${secret.pack}.${secret.name} (${secret.scope})`
-    : `notification channel ${secret.name}`;
+    : `${KIND_TEXTS[secret.kind]} ${secret.name}`;
 }

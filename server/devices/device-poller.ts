@@ -7,6 +7,7 @@ import {
 } from '@/common/monitoring/devices/device-reading';
 import type { SnmpCredentials, SnmpTarget } from '@/common/monitoring/devices/snmp-target';
 import { lacks } from '@/common/protocol/capabilities';
+import { ReceivedSecrets } from '@/server/fleet/nodes/received-secret-store';
 import { NodeSelector, type ProbingDeps } from '@/server/monitors/node-selector';
 import type { ProbingNode } from '@/server/monitors/probing-node-queries';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
@@ -21,6 +22,7 @@ const TIMEOUT_MS = POLL_LIMITS.durationMs + 5_000;
 export class DevicePoller {
   readonly #deps: ProbingDeps;
   readonly #selector: NodeSelector;
+  readonly #received: ReceivedSecrets;
   /** Finds the nodes that support SNMPv1 in a fleet with many older agents. */
   readonly #version1Selector: NodeSelector;
   /** By address: the node that last got a response. */
@@ -28,6 +30,7 @@ export class DevicePoller {
 
   constructor(deps: ProbingDeps) {
     this.#deps = deps;
+    this.#received = new ReceivedSecrets(deps);
     this.#selector = new NodeSelector(deps, 'devices');
     this.#version1Selector = new NodeSelector(deps, 'device-overrides');
   }
@@ -73,6 +76,7 @@ export class DevicePoller {
     if (isOlder(node) && target.credentials.version === '1')
       return noPoller(`The agent on ${name} does not support SNMPv1. Upgrade it.`);
     const request = { ask: 'poll-device', target, ...(!isOlder(node) && { device }) } as const;
+    await this.#received.record(id, [{ kind: 'device', name: target.address }]);
     try {
       const response = await this.#deps.ask(id, request, { timeoutMs: TIMEOUT_MS });
       const result = parseResponse(response, bySchema(pollResult));

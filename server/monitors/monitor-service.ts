@@ -47,7 +47,10 @@ export function createMonitorService(deps: MonitorServiceDeps): MonitorService {
         ...monitorWarnings(probed),
         ...(probed.type === 'http' ? encodingWarnings(probed, values) : []),
       ];
-      return { ...(await prober.run(probed, values)), ...(warnings.length > 0 && { warnings }) };
+      return {
+        ...(await prober.run(probed, values, name)),
+        ...(warnings.length > 0 && { warnings }),
+      };
     },
 
     async findImported(token) {

@@ -51,6 +51,7 @@ export function openMonitorsModule(given: MonitorsModuleDeps): {
       parts.prober.run(
         await parts.monitorSecrets.withEncoding(name, definition),
         await parts.monitorSecrets.resolve({ name, definition }),
+        name,
       ),
   });
   job.start();

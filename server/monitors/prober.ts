@@ -7,6 +7,7 @@ import { capabilityFor, probeOf } from '@/common/monitoring/probe-request';
 import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
 import type { ServiceProbe } from '@/common/monitoring/service-probe';
 import { CAPABILITIES, lacks } from '@/common/protocol/capabilities';
+import { ReceivedSecrets } from '@/server/fleet/nodes/received-secret-store';
 import { NodeSelector, type ProbingDeps } from './node-selector';
 import { noResult, ProbeQueue } from './probe-queue';
 import type { ProbingNode } from './probing-node-queries';
@@ -24,14 +25,17 @@ const SELECTIONS_MAX = 3;
 export class Prober {
   readonly #deps: ProbingDeps;
   readonly #queue: ProbeQueue;
+  readonly #received: ReceivedSecrets;
   readonly #rankings = new Map<string, NodeRanking>();
 
   constructor(deps: ProbingDeps) {
     this.#deps = deps;
+    this.#received = new ReceivedSecrets(deps);
     this.#queue = new ProbeQueue(deps.ask);
   }
 
-  async run(monitor: ProbedMonitor, secrets: ProbeSecrets = {}): Promise<MonitorResult> {
+  /** @param name of the monitor, to record which nodes receive its secrets */
+  async run(monitor: ProbedMonitor, secrets: ProbeSecrets = {}, name = ''): Promise<MonitorResult> {
     const probe = probeOf(monitor, secrets);
     const ranking = this.#rankingFor(monitor, probe);
     const results = new Map<string, NodeProbeResult>();
@@ -40,6 +44,8 @@ export class Prober {
     for (let round = 0; round < SELECTIONS_MAX; round++) {
       nodes = await ranking.selector.select(monitor, [...ranking.preferred]);
       const untried = nodes.filter(({ id }) => !results.has(id));
+      if (Object.keys(secrets).length > 0)
+        for (const { id } of untried) await this.#received.record(id, [{ kind: 'monitor', name }]);
       await Promise.all(
         untried.map(async (node) => results.set(node.id, await this.#probe(node, probe, ranking))),
       );

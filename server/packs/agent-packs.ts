@@ -8,6 +8,7 @@ import type {
   PacksApplied,
 } from '@/common/protocol/pack-deployments';
 import type { SecretStore } from '@/server/access/secrets/secret-store';
+import { ReceivedSecrets } from '@/server/fleet/nodes/received-secret-store';
 import type { Bus } from '@/server/platform/live/bus';
 import {
   DeploymentSigner,
@@ -52,6 +53,7 @@ const ANSWER_LENGTH_MAX = 300_000;
 export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
   const { database, bus, clock } = deps;
   const signer = new DeploymentSigner(deps);
+  const received = new ReceivedSecrets(deps);
 
   async function planOf(receiver: PackReceiver, node: PackNode): Promise<NodePlan> {
     const global = (await signer.find(GLOBAL_SCOPE, receiver))?.order ?? null;
@@ -63,6 +65,11 @@ export function createAgentPacks(deps: AgentPacksDeps): AgentPacks {
   async function configOf({ node, assignments, deployments }: NodePlan): Promise<NodeDeployments> {
     if (!node.isSupported) return deployments;
     const secrets = await revealNodeSecrets(database, deps.secrets, assignments);
+    const sent = secrets.filter(({ value }) => value !== null);
+    await received.record(
+      node.id,
+      sent.map(({ pack, name, scope }) => ({ kind: 'pack', pack, name, scope })),
+    );
     return {
       ...deployments,
       node: { id: node.id, name: node.name, groups: node.groups.toSorted(), secrets },

@@ -110,6 +110,18 @@ describe.skipIf(!hasSnmpTools)('an SNMP device', { timeout: 180_000 }, () => {
     }
   });
 
+  test('is listed, like the channel, among the secrets of a node that is retired', async () => {
+    const previews = [...members.values()].map(({ uplink: { nodeId: id } }) =>
+      api().nodes.previewRetirement({ nodeId: id }),
+    );
+    expect((await Promise.all(previews)).flatMap(({ secrets }) => secrets)).toEqual(
+      expect.arrayContaining([
+        { kind: 'device', name: device.address },
+        { kind: 'channel', name: 'ops' },
+      ]),
+    );
+  });
+
   test('does not send its stored community to another address or node', async () => {
     for (const change of [{ address: '127.0.0.1:9' }, { nodes: ['web-1'] }, { group: 'dmz' }]) {
       const input = { nodeId, address: device.address, ...change };

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { heldSecretText } from '@/common/fleet/retirement';
 import { type ConsoleRig, startConsoleRig } from '../support/console-rig';
 import { runDirectory } from '../support/leaks/temporary-directory';
 import { admin } from '../support/test-server';
@@ -147,6 +148,20 @@ describe.runIf(process.getuid?.() === 0)('a secret in waves', { timeout: 300_000
     await abort();
     await have('old', 'old');
     expect((await api().packs.secrets({})).map((row) => row.scope)).toEqual([scope]);
+  });
+
+  test('a retirement lists what a node has received, even if it no longer applies', async () => {
+    await set('new', '--scope', 'group:one', ...HELD);
+    await have('new', 'old');
+    await abort();
+    await have('old', 'old');
+    const { rows } = await api().nodes.list({});
+    const previews = rows.map(({ id }) => api().nodes.previewRetirement({ nodeId: id }));
+    const lists = (await Promise.all(previews)).map(({ secrets }) => secrets.map(heldSecretText));
+    expect(lists.map((texts) => texts.join(', ')).sort()).toEqual([
+      ...['', '', 'shop.key (global)'],
+      'shop.key (global), shop.key (group:one)',
+    ]);
   });
 
   test('its rollback needs the enforce grant, and a second change must wait', async () => {

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { messageOf } from '@/common/base/errors';
 import type { FallbackConfig } from '@/common/protocol/fallback-config';
+import { ReceivedSecrets } from '@/server/fleet/nodes/received-secret-store';
 import { Mailbox } from '@/server/platform/live/mailbox';
 import {
   FallbackConfigCache,
@@ -32,6 +33,7 @@ interface Follower {
 export class FallbackConfigFeed {
   readonly #deps: FallbackConfigCacheDeps;
   readonly #cache: FallbackConfigCache;
+  readonly #received: ReceivedSecrets;
   readonly #followers = new Set<Follower>();
   #listening: AbortController | undefined;
   #pausedUntilMs = 0;
@@ -39,6 +41,7 @@ export class FallbackConfigFeed {
   constructor(deps: FallbackConfigCacheDeps) {
     this.#deps = deps;
     this.#cache = new FallbackConfigCache(deps);
+    this.#received = new ReceivedSecrets(deps);
   }
 
   /** Streams a node's configuration until `signal` aborts. */
@@ -47,7 +50,15 @@ export class FallbackConfigFeed {
     const follower: Follower = { nodeId, send: (config) => mailbox.put('', config) };
     using _ = this.#enlist(follower);
     push(follower, await this.#cache.read(this.#deps.clock.nowMs()));
-    for await (const config of mailbox) yield* config;
+    for await (const configs of mailbox) {
+      const channels = configs.flatMap((config) => config.channels);
+      // `flush` does not wait for the database.
+      void this.#received.record(
+        nodeId,
+        channels.map(({ name }) => ({ kind: 'channel', name })),
+      );
+      yield* configs;
+    }
   }
 
   /** Pushes the current configuration without the usual delay. */

@@ -53,7 +53,7 @@ export const RETIRE_COMMAND: Command = defineCommand({
 });
 
 function secretLines(secrets: readonly HeldSecret[]): string[] {
-  if (secrets.length === 0) return ['No stored secret is assigned to this node.'];
+  if (secrets.length === 0) return ['This node has received no stored secret.'];
   const names = secrets.map((secret) => `  ${heldSecretText(secret)}`);
-  return ['Rotate these secrets, which stay on the host:', ...names];
+  return ['Rotate these secrets, which the host has received:', ...names];
 }

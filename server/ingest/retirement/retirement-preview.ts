@@ -1,16 +1,19 @@
 import { AppError } from '@/common/base/errors';
 import { grouped } from '@/common/base/grouped';
-import type { HeldSecret, RetirementPreview } from '@/common/fleet/retirement';
+import { type HeldSecret, heldSecretText, type RetirementPreview } from '@/common/fleet/retirement';
 import { decideMembers } from '@/common/fleet/service-members';
 import type { ServiceMoveEffect } from '@/common/fleet/zone-move';
+import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import { lacks } from '@/common/protocol/capabilities';
 import { listChannels } from '@/server/alerting/channels/channel-store';
 import { findNotifiers } from '@/server/alerting/fallback/notifier-store';
 import type { Database, Sql } from '@/server/db/database';
+import { listReceivedSecrets } from '@/server/fleet/nodes/received-secret-store';
 import { type MovePreviewDeps, previewRevokedVoter } from '@/server/fleet/zones/move-preview';
 import { listZoneAgents } from '@/server/fleet/zones/zone-agent-queries';
 import { findCandidates } from '@/server/monitoring/roles/service-queries';
 import { findPackNodes } from '@/server/packs/parameter-queries';
+import { listFileSecrets } from '@/server/packs/secrets/file-secrets';
 import { assignSecrets, withNeed } from '@/server/packs/secrets/secret-assignment';
 import { nodeOfId } from '../node-identity-queries';
 
@@ -66,20 +69,26 @@ export async function findServedServices(
   });
 }
 
-/** Includes a secret whose need the node has not reported, because it may have an earlier value. */
+/**
+ * What the node was sent, and what applies to it now, because servers before 0.5.0 kept no record.
+ * This includes a secret whose need it has not reported, and those written in its pack files.
+ */
 async function findHeldSecrets(database: Database, nodeId: string): Promise<HeldSecret[]> {
   const [node] = await findPackNodes(database, nodeId);
   const assigned = node ? await withNeed(database, await assignSecrets(database, node)) : [];
+  const scopes = [GLOBAL_SCOPE, scopeOfZone(node?.zone ?? '')];
+  const inPacks = [
+    ...assigned.filter(({ isNeeded }) => isNeeded !== false).map(({ secret }) => secret),
+    ...(await listFileSecrets(database)).filter(({ scope }) => scopes.includes(scope)),
+  ];
   const isNotifier = (await findNotifiers(database)).has(nodeId);
   const channels = isNotifier ? await listChannels(database) : [];
-  return [
-    ...assigned
-      .filter(({ isNeeded }) => isNeeded !== false)
-      .map(
-        ({ secret: { pack, name, scope } }): HeldSecret => ({ kind: 'pack', pack, name, scope }),
-      ),
+  const all: HeldSecret[] = [
+    ...inPacks.map(({ pack, name, scope }): HeldSecret => ({ kind: 'pack', pack, name, scope })),
     ...channels
       .filter(({ isOn }) => isOn)
       .map(({ name }): HeldSecret => ({ kind: 'channel', name })),
+    ...(await listReceivedSecrets(database, nodeId)),
   ];
+  return [...new Map(all.map((secret) => [heldSecretText(secret), secret])).values()];
 }

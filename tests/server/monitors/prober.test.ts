@@ -3,6 +3,7 @@ import { AppError } from '@/common/base/errors';
 import { monitorDefinition, type ProbedMonitor } from '@/common/monitoring/monitor';
 import { PROBE_TYPES } from '@/common/monitoring/probe-types';
 import { CAPABILITIES } from '@/common/protocol/capabilities';
+import { listReceivedSecrets } from '@/server/fleet/nodes/received-secret-store';
 import { Prober } from '@/server/monitors/prober';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
@@ -48,6 +49,14 @@ async function addLiveNodes(ids: readonly string[]): Promise<void> {
     [ids, new Date(clock.wallMs() + 24 * HOUR_MS)],
   );
 }
+
+test('only the node that gets a monitor’s secrets is recorded as holding them', async () => {
+  await prober.run(monitor, {}, 'plain');
+  await addLiveNodes(['web-2']);
+  await prober.run(monitor, { password: 'hunter2' }, 'shop');
+  expect(await listReceivedSecrets(database, 'web-1')).toEqual([{ kind: 'monitor', name: 'shop' }]);
+  expect(await listReceivedSecrets(database, 'web-2')).toEqual([]);
+});
 
 test('a monitor keeps its probing node when nodes that cannot probe join', async () => {
   await prober.run(monitor);

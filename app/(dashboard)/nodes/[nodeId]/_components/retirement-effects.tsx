@@ -44,10 +44,10 @@ export function HeldSecrets({
   readonly secrets: readonly HeldSecret[];
 }): ReactElement {
   if (secrets.length === 0)
-    return <p className="text-ink-2">No stored secret is assigned to this node.</p>;
+    return <p className="text-ink-2">This node has received no stored secret.</p>;
   return (
     <div>
-      <p>Rotate these secrets, which stay on the host:</p>
+      <p>Rotate these secrets, which the host has received:</p>
       <ul aria-label="Secrets to rotate" className="list-disc pl-5">
         {secrets.map(heldSecretText).map((text) => (
           <li key={text}>{text}</li>
