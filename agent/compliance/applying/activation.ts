@@ -21,6 +21,13 @@ import { hasFailed, ServiceCrash } from './verify-services';
 const RESTORED = '; the previous files were restored';
 const KEEP_HINT = '; to keep the new files, set keep_on_failure: true';
 
+/** Whether a step runs a program that may use the service that this command reloads or restarts. */
+function mayNeed(step: Step, words: readonly string[]): boolean {
+  const hasOwn = step.commands.some((own) => !controlsService(own) && !isPreparation(own));
+  const runsProgram = hasOwn || (step.runsProgram && !step.startsService);
+  return runsProgram && (step.isDue || step.isOpen) && !step.hasCommand(words);
+}
+
 /** Runs the commands of a pass, and restores the files of a change that cannot be completed. */
 export class Activation {
   readonly #plan: Plan;
@@ -75,14 +82,13 @@ export class Activation {
     });
   }
 
-  /** Runs the commands of the independent rules before a step, except reloads and restarts. */
+  /** Runs the commands of the independent rules before a step. A reload waits, unless it is needed. */
   async runIndependent(step: Step): Promise<void> {
-    await this.#runAll(
-      (owner) =>
-        owner.isIndependent &&
-        !controlsService(owner.owed[0] ?? []) &&
-        dependsOn(step, owner, this.#plan),
-    );
+    await this.#runAll((owner) => {
+      const [words = []] = owner.owed;
+      const isReady = !controlsService(words) || mayNeed(step, words);
+      return owner.isIndependent && isReady && dependsOn(step, owner, this.#plan);
+    });
   }
 
   /** Runs each remaining command once. */
@@ -256,6 +262,7 @@ export class Activation {
     // The change stays open, and is restored if its command fails again after the pause.
     if (deps.pause.reason() !== undefined) return;
     const change = this.#changeOf(owners);
+    const orderHint = this.#orderHint(owners);
     const note = await this.#restore(change);
     const isRestored = note !== '';
     const hasCrashed = owners.some((step) => this.#crashed.has(step));
@@ -265,9 +272,20 @@ export class Activation {
     const remark = isUnrelated ? ', but the command fails with them too' : '';
     for (const step of change) {
       const hint = note.startsWith(RESTORED) && !step.keepsFiles ? KEEP_HINT : '';
-      step.hold({ code: 'failed', reason: reason + note + remark + hint });
+      step.hold({ code: 'failed', reason: reason + note + remark + (orderHint || hint) });
     }
     recordFailure(change, { isRestored, needsRecovery, isDisruptive }, deps);
+  }
+
+  /** A failed command may need the restart of an earlier rule, which runs last. */
+  #orderHint([failed]: readonly Step[]): string {
+    if (failed === undefined || controlsService(failed.owed[0] ?? [])) return '';
+    for (const earlier of this.#plan.steps.filter((one) => dependsOn(failed, one, this.#plan))) {
+      const words = earlier.owed.find((one) => controlsService(one) && !failed.hasCommand(one));
+      if (words !== undefined)
+        return `; if the command needs "${words.join(' ')}" first, set independent: true on the rule "${earlier.rule.definition.name}"`;
+    }
+    return '';
   }
 
   /** These steps, and the open ones that share a command with them or depend on them. */

@@ -301,6 +301,26 @@ test("an independent rule's command precedes the next rule, but its reload is sh
   expect([rig.files('c'), rig.calls()]).toEqual([['old'], ['reload new new']]);
 });
 
+const NEEDS_NEW = 'grep -q new ../loaded && touch done';
+
+test.each([
+  ['a post-command', () => write('c', 'new', { post_commands: [shell(NEEDS_NEW)] })],
+  ['a command rule', () => ({ command: { run: shell(NEEDS_NEW), creates: '/etc/done' } })],
+])("an independent rule's restart precedes %s that needs it", async (_, later) => {
+  const first = write('a', 'new', { post_commands: [rig.restart], independent: true });
+  rig.deploy({ rules: { web: [first, write('d', 'new'), later()] } });
+  await rig.wait();
+  expect([rig.files('done'), rig.calls()]).toEqual([[''], ['restart new old']]);
+  expect(rig.outstanding()).toEqual({});
+});
+
+test('a command that fails before an earlier restart names the key that orders them', async () => {
+  const later = write('c', 'new', { post_commands: [shell(NEEDS_NEW)] });
+  rig.deploy({ rules: { web: [write('a', 'new', { post_commands: [rig.restart] }), later] } });
+  await rig.wait();
+  expect(rig.outstanding().c).toMatch(/restart web" first, set independent: true on the rule "a"$/);
+});
+
 const HOME_LINK = { symlink: { link: '/home/app', target: '/srv' } };
 const CHECKOUT = { directory: '/home/app', url: '/repository', commit: '0'.repeat(40) };
 
