@@ -28,6 +28,8 @@ export async function describePlan(
   await using plan = new Plan({ ...request, isPreview: true }, deps);
   await plan.inspect();
   const safeguards = new Safeguards(plan);
+  // A slot only delays a step, so the rules that need it are planned after it.
+  for (const step of plan.steps) if (step.result.hold === 'slot') step.retry();
   for (const step of plan.steps.filter(({ isDue }) => isDue)) {
     applyDependencies(step, plan);
     const hold = step.isDue ? safeguards.overBudget(step, false) : undefined;
