@@ -1,7 +1,9 @@
+import { AppError } from '@/common/base/errors';
 import { modifiesHosts } from '@/common/packs/change-kind';
 import { differencesOf, type RevisionFile } from '@/common/packs/pack-revision';
 import { packOfParameters } from '@/common/packs/parameters/parameter-overrides';
 import type { RolloutNode } from '@/common/packs/rollout-progress';
+import { UNDONE_MAX } from '@/common/protocol/pack-deployments';
 import type { Sql } from '@/server/db/database';
 import {
   type CommitTools,
@@ -39,6 +41,12 @@ export async function commitBesideRollout(
   const target = await revisionOf(sql, scope);
   const next = await change.next(sql, target);
   await check?.(differencesOf(target.files, next.files), target, next.files);
+  // Agents could no longer find where the changes of a rollback began.
+  if (rollout.superseded.length >= UNDONE_MAX - 1)
+    throw new AppError(
+      'CONFLICT',
+      `${UNDONE_MAX - 1} other changes were deployed during this rollout, which is the limit. Finish or abort it first.`,
+    );
   const inFlight = await findChanged(sql, scope, firstRevisionOf(rollout));
   const rulePacks = await findRulePacks(sql);
   const checks: string[] = [];

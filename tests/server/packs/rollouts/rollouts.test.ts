@@ -529,6 +529,17 @@ test('a rollout cannot be finished past an approval or a freeze', async () => {
   expect(await revisionFor(server.database, scope, 'n1')).toMatchObject({ revision });
 });
 
+test('a rollout refuses more edits than its rollback can name', async () => {
+  const first = await pushFile('linux/detectors/long.yaml', detector('Long'), PLAN);
+  await pass(2 * LOOK);
+  const edit = (count: number) =>
+    pushFile('linux/checks/often.yaml', `summary: Edit ${count}\npassive: true\n`);
+  for (let count = 1; count < 50; count++) await edit(count);
+  await expect(edit(50)).rejects.toThrow('Finish or abort it first');
+  await server.as(olga).rollouts.abort({ scope, reason: 'Enough' });
+  expect(await rolledBackBefore(server.database, scope, await newest())).toContain(first);
+}, 120_000);
+
 test('an unrelated edit is deployed during a rollout and survives its rollback, which alerts', async () => {
   const [risky, check] = ['linux/detectors/risky.yaml', 'linux/checks/unrelated.yaml'];
   const first = await pushFile(risky, detector('Risky'), PLAN);
