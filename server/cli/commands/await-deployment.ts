@@ -254,7 +254,7 @@ function nodeLine({
   services = [],
 }: PackNodeRow): string {
   const status = code === null ? state : `${state} (${code}): ${reason}`;
-  return `  ${name}: ${[status, ...services.map(serviceText)].join('; ')}`;
+  return `  ${name}: ${[services.length > 0 ? status.replace(/\.$/, '') : status, ...services.map(serviceText)].join('; ')}`;
 }
 
 function servicesSummary(nodes: readonly PackNodeRow[]): string[] {

@@ -223,7 +223,7 @@ function secretDefinition(
   throw new AppError(
     'NOT_FOUND',
     secrets.length === 0
-      ? `Pack ${pack} not found, or it has no secret parameters.`
+      ? `Pack ${pack} not found, or it has no secret parameters. Deploy the pack before you store its secret.`
       : `${name} is not a secret of the pack ${pack}; expected ${secrets.join(' or ')}.`,
   );
 }
