@@ -1,5 +1,12 @@
 /** Why an enforced rule is not compliant yet, although the agent will continue by itself. */
-export const WAITING_CODES = ['pending', 'slot', 'budget', 'interruption', 'unknown'] as const;
+export const WAITING_CODES = [
+  'pending',
+  'slot',
+  'budget',
+  'interruption',
+  'verifying',
+  'unknown',
+] as const;
 
 /** Why an enforced rule needs an operator. `dependency`: or a service on another host. */
 export const BLOCKED_CODES = [

@@ -73,6 +73,8 @@ export class ChangeDrain implements InterruptionGuard {
   #askedMs = 0;
   /** Counts the admitted requests, so that each is followed by a new verification. */
   #admitted = 0;
+  /** The admitted request after which the service is being checked. */
+  #checked = -1;
   /** Set by `stop` and `release`. */
   #ending: 'stopped' | 'released' | undefined;
 
@@ -144,7 +146,13 @@ export class ChangeDrain implements InterruptionGuard {
   outstanding(): readonly OutstandingStep[] {
     const isFailing = this.#roles().some(({ health }) => health === 'failing');
     if (this.#drain === undefined || !this.#isDraining || !this.#isReady || isFailing) return [];
-    return [{ ...this.#drain.step, code: 'pending', reason: 'drained until its service passes' }];
+    // A rollout probes the service only once the change is over.
+    const code = this.#isChecking ? 'verifying' : 'pending';
+    return [{ ...this.#drain.step, code, reason: 'drained until its service passes' }];
+  }
+
+  get #isChecking(): boolean {
+    return this.#phase === 'verifying' && this.#checked === this.#admitted;
   }
 
   get #isReady(): boolean {
@@ -282,6 +290,8 @@ export class ChangeDrain implements InterruptionGuard {
     for (let verified = -1; verified !== this.#admitted && this.#ending === undefined; ) {
       verified = this.#admitted;
       await monitoring.enforcement.passes.settled();
+      this.#checked = verified;
+      this.#deps.onChange();
       const check = new ReturnCheck({ clock, host, runner, monitoring }, this.#drain?.stops ?? {});
       const isOver = async (): Promise<boolean> =>
         verified !== this.#admitted || (await check.hasPassed());

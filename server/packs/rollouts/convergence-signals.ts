@@ -10,7 +10,7 @@ export interface ConvergenceGate {
 }
 
 /** The agent will make these changes, so their effect must be observed even in the last wave. */
-const IMMINENT: readonly HoldCode[] = ['pending', 'slot', 'budget', 'interruption'];
+const IMMINENT: readonly HoldCode[] = ['pending', 'slot', 'budget', 'interruption', 'verifying'];
 
 export function isImminent({ code }: OutstandingStep): boolean {
   return IMMINENT.includes(code);

@@ -115,7 +115,8 @@ export class ServiceWatch {
   #periodOf({ nodeId, steps, definedRoles }: ReportingNode): QuietPeriod {
     const isDraining = definedRoles.some((role) => role.isDraining);
     const isChanging = steps.some(
-      (step) => step.code === 'pending' || (isDraining && isImminent(step)),
+      (step) =>
+        step.code === 'pending' || (isDraining && isImminent(step) && step.code !== 'verifying'),
     );
     const mark = steps.map(({ rules, rule, code }) => `${rules} ${rule} ${code}`).join();
     const known = this.#periods.get(nodeId);
