@@ -17,10 +17,12 @@ import type {
   PackFileValidators,
   PackTemplate,
 } from './pack-tree';
-import { type PackFileVersion, readPackFile } from './read-pack-file';
+import { fileInputs, type ParseCache } from './parse-cache';
+import { type PackFileContext, type PackFileVersion, readPackFile } from './read-pack-file';
 
 interface Laying {
   readonly memory: LastGoodCache;
+  readonly cache: ParseCache;
   readonly validators: PackFileValidators;
   readonly node?: NodeSettings | undefined;
   readonly isOnHosts?: IsOnHosts | undefined;
@@ -121,8 +123,9 @@ function layKind(
   kind: PackFileKind,
   pack: string,
   files: readonly FileAt[],
-  { memory, validators, faults, warnings, isOnHosts }: Laying,
+  laying: Laying,
 ): PackFile[] {
+  const { validators, faults, warnings, isOnHosts } = laying;
   const versions = new Map<string, PackFileVersion[]>();
   for (const { entry, level, isOriginal, isPushed, role } of files) {
     if (role.is !== 'definition' || role.kind !== kind) continue;
@@ -135,7 +138,7 @@ function layKind(
       isPushed,
       validator: validators[kind],
     };
-    const { read, ...problems } = readPackFile(entry, memory, around);
+    const { read, ...problems } = readCached(entry, around, laying);
     const located = (message: string): PackError => ({ pack, level, path: entry.path, message });
     faults.push(...problems.faults.map(located));
     warnings.push(
@@ -155,6 +158,19 @@ function layKind(
       );
   }
   return inForce.sort(byName);
+}
+
+/** Parsing a large built-in pack again for one deployed parameter would delay gossip. */
+function readCached(
+  entry: PackEntry,
+  around: PackFileContext,
+  { memory, cache }: Laying,
+): ReturnType<typeof readPackFile> {
+  const { level, kind, isOriginal } = around;
+  const parse = () => readPackFile(entry, memory, around);
+  return level === 'core'
+    ? cache.reuse([fileInputs(entry, level), kind, isOriginal], parse)
+    : parse();
 }
 
 /** Such as `compliance/a.yaml` beside `installors/a.yaml`, which define the same name. */

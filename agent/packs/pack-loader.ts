@@ -56,7 +56,7 @@ export function loadPackTree({
     const { pack, ...problems } = cache.reuse([own.map(inputsOf), node], () => {
       const errors = { faults: [] as PackError[], warnings: [] as PackError[] };
       return {
-        pack: overlayPack(name, own, { memory, validators, node, isOnHosts, ...errors }),
+        pack: overlayPack(name, own, { memory, cache, validators, node, isOnHosts, ...errors }),
         ...errors,
       };
     });

@@ -2,13 +2,21 @@ import { createHash } from 'node:crypto';
 import type { PackLevel } from '@/common/base/pack';
 import type { PackEntry } from './pack-source';
 
+interface Entry {
+  readonly result: unknown;
+  /** The keys of the results that it was built from, such as those of a pack's files. */
+  readonly inner: readonly string[];
+}
+
 /**
  * Parse results of the previous load. They are the objects of the active packs, so keeping them
  * costs almost no memory.
  */
 export class ParseCache {
-  readonly #previous: ReadonlyMap<string, unknown>;
-  readonly #used = new Map<string, unknown>();
+  readonly #previous: ReadonlyMap<string, Entry>;
+  readonly #used = new Map<string, Entry>();
+  /** Collects the keys that the parse in progress reuses. */
+  #inner: string[] = [];
 
   /** The previous cache is only read, so a draft cannot displace the active packs. */
   constructor(previous?: ParseCache) {
@@ -24,9 +32,25 @@ export class ParseCache {
     parse: () => Result,
   ): Result {
     const key = createHash('sha256').update(JSON.stringify(inputs)).digest('base64');
-    const result = (this.#previous.get(key) as Result | undefined) ?? parse();
-    if (result.faults.length === 0) this.#used.set(key, result);
+    const entry = this.#previous.get(key) ?? this.#parse(parse);
+    this.#inner.push(key);
+    const result = entry.result as Result;
+    if (result.faults.length === 0) this.#used.set(key, entry);
+    for (const inner of entry.inner) {
+      const kept = this.#previous.get(inner);
+      if (kept !== undefined) this.#used.set(inner, kept);
+    }
     return result;
+  }
+
+  #parse(parse: () => unknown): Entry {
+    const outer = this.#inner;
+    this.#inner = [];
+    try {
+      return { result: parse(), inner: this.#inner };
+    } finally {
+      this.#inner = outer;
+    }
   }
 
   /** A copy that releases the results of the previous load. */
