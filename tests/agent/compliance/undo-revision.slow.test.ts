@@ -58,6 +58,17 @@ test("a removed rule's changes are rolled back once, and its service is reloaded
   expect(await undo(sinceMs)).toEqual([]);
 });
 
+test('a rollback names what a command rule ran, although the rule stays', async () => {
+  const done = '/srv/migrated';
+  const migration = `summary: x\nmode: enforce\nrules:\n  - command: {run: [touch, ${rig.machine.at(done)}], creates: ${done}}\n`;
+  const sinceMs = rig.clock.wallMs();
+  rig.load({ migration });
+  await rig.run('migration');
+  expect(await undo(sinceMs)).toMatchObject([
+    { to: 'error', text: expect.stringMatching(/cannot be undone automatically: it ran "touch /) },
+  ]);
+});
+
 test('a service that was restarted a moment ago is restarted once more, and once for all rules', async () => {
   const said = rig.machine.at('/ran');
   rig.machine.put(

@@ -69,7 +69,7 @@ export async function undoRevision(
     ...newest.filter(writesFiles),
     ...newest.filter((one) => !writesFiles(one)),
   ]) {
-    if (!isRemoved(entry)) continue;
+    if (!isRemoved(entry) && !isLastingCommand(entry, packs)) continue;
     const undoing = undoingOf(entry.rule);
     undoing.entries.push(entry);
     if (entry.type === undefined) continue;
@@ -96,6 +96,11 @@ export async function undoRevision(
     const to = left.length > 0 ? 'error' : 'not-eligible';
     return { rules, rule, atMs, text, changes, from: 'fixed', to };
   });
+}
+
+/** A command rule that stays, such as a migration for each release, does not revert what it ran. */
+function isLastingCommand({ type, rule }: JournalEntry, packs: readonly string[]): boolean {
+  return type === 'command' && packs.includes(packOf(rule));
 }
 
 /** Other commands are reverted last, because a service or a mount reads the restored files. */
