@@ -321,6 +321,12 @@ export class PassQueue {
     return withLinked(files, this.#files, (file, other) => isRelated(file, other, this.#order));
   }
 
+  /** A reload can settle an audit that could not prove a setting, and changes no watched file. */
+  #auditUnknown(): void {
+    for (const file of this.#files.filter((each) => !this.#changesHost(each)))
+      if (file.report.rules.some(({ state }) => state === 'unknown')) void this.#audit(file);
+  }
+
   /** Never rejects. */
   async #run(files: readonly PassFile[], options: PassOptions): Promise<void> {
     if (this.#isStopped) return;
@@ -360,6 +366,8 @@ export class PassQueue {
       const own = plan.steps.filter((step) => step.file === file);
       if (own.length > 0) file.complete(own);
     }
+    if (plan.steps.some((step) => step.state === 'fixed' && step.commands.length > 0))
+      this.#auditUnknown();
     return undefined;
   }
 }

@@ -301,6 +301,26 @@ test("an independent rule's command precedes the next rule, but its reload is sh
   expect([rig.files('c'), rig.calls()]).toEqual([['old'], ['reload new new']]);
 });
 
+test('an audit that is unknown runs again after a reload', async () => {
+  const audit = {
+    mode: 'audit',
+    interval: '1h',
+    if: '{{parameters.missing}}',
+    rules: [write('c', 'x')],
+  };
+  const deploy = (text: string) =>
+    rig.deploy({ rules: { audit, web: [write('a', text, { post_commands: [rig.reload] })] } });
+  deploy('1');
+  await rig.wait(120);
+  const auditedMs = () => rig.open.compliance.reports()[0].rules[0].atMs;
+  const before = auditedMs();
+  expect(rig.open.compliance.reports()[0].state).toBe('unknown');
+  rig.machine.put('/etc/a', 'edited');
+  await rig.open.compliance.run('web');
+  await rig.open.passes.settled();
+  expect(auditedMs()).toBeGreaterThan(before);
+});
+
 const NEEDS_NEW = 'grep -q new ../loaded && touch done';
 
 test.each([
