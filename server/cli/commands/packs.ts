@@ -258,11 +258,13 @@ async function nodes(tools: CliTools, options: Options): Promise<void> {
   if (json) return tools.out.json(rows);
   tools.out.table(
     ['node', 'status', 'active', 'rejected', 'convergence', 'services', 'reason'],
-    rows.map(({ name, status, revision, refused, convergence, services = [] }) => [
+    rows.map(({ name, status, revision, refused, isLive, convergence, services = [] }) => [
       ...[name, status, revision === 0 ? 'none' : String(revision)],
       ...[refused === 0 ? '' : String(refused), convergence.state],
       services.map((service) => `${service.name} ${service.health}`).join(', '),
-      [convergence.reason, ...services.map(({ reason }) => reason)].filter(Boolean).join('; '),
+      [convergence.reason, ...(isLive ? services : []).map(({ reason }) => reason)]
+        .filter(Boolean)
+        .join('; '),
     ]),
   );
 }

@@ -8,8 +8,8 @@ import { namesText } from '@/common/patching/patch-gaps';
 import type { Sql } from '@/server/db/database';
 import type { ProblemContext, ProblemSource } from '@/server/platform/problem-source';
 import { findPendingRollbacks, type PendingRollback } from './pending-rollback-queries';
-import { findRollbacks } from './rollout-store';
-import { revertedChangesOf } from './rollout-view-queries';
+import { findRollbacks, type StoredRollout } from './rollout-store';
+import { reasonsOf, revertedChangesOf } from './rollout-view-queries';
 
 /** A rollback is an event, so its alert resolves by itself. */
 const ROLLBACK_ALERT_MS = 3_600_000;
@@ -37,6 +37,7 @@ export const rollbackProblems: ProblemSource = {
       const title = `Revision ${numberOf(rollout)} ${verb}${rest}`;
       const lines = [
         `${title}. ${reason}`,
+        await originText(sql, rollout),
         ...left
           .slice(0, REMAINING_CHANGES_SHOWN)
           .map(({ name, rule, text }) => `${name}: ${rule}: ${clipped(text, 400)}`),
@@ -65,6 +66,11 @@ export const rollbackProblems: ProblemSource = {
       : undefined;
   },
 };
+
+async function originText(sql: Sql, { scope, revision, author }: StoredRollout): Promise<string> {
+  const reason = (await reasonsOf(sql, scope)).get(revision) ?? '';
+  return `Deployed by ${author}: ${clipped(reason, 200)}`;
+}
 
 async function findUnconfirmed(sql: Sql, nowMs: number): Promise<PendingRollback[]> {
   return (await findPendingRollbacks(sql, nowMs)).filter(
@@ -96,7 +102,9 @@ function unconfirmedProblems(
 
 function subjectOf(id: string, scope: string, origin: string) {
   const link = `${origin}/packs/revisions?scope=${encodeURIComponent(scope)}`;
-  return { ...externalSubject(id, checkOf('rollback')), ...(origin !== '' && { link }) };
+  // Each has its own alert, so that its title and its recovery are its own.
+  const causes = [`external:${id}`];
+  return { ...externalSubject(id, checkOf('rollback')), causes, ...(origin !== '' && { link }) };
 }
 
 function idOf({ scope, revision }: PendingRollback): string {

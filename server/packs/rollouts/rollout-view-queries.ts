@@ -111,7 +111,8 @@ export async function revertedChangesOf(
   return rows;
 }
 
-async function reasonsOf(sql: Sql, scope: string): Promise<ReadonlyMap<number, string>> {
+/** The reasons of a scope's newest rollouts, by revision. */
+export async function reasonsOf(sql: Sql, scope: string): Promise<ReadonlyMap<number, string>> {
   const { rows } = await sql.query<{ number: number; reason: string }>(
     `SELECT rollout.revision AS number, revision.reason FROM "PackRevision" revision
      JOIN "PackRollout" rollout ON rollout.scope = revision.scope

@@ -640,6 +640,7 @@ test('the alert of a rollback names the remaining changes of each host', async (
   await report('n3', 'b');
   const second = await alert();
   expect(second.text.split('\n').slice(1)).toEqual([
+    'Deployed by Olga: Ours',
     'web-1: shop.web: a: a remains',
     'web-3: shop.web: b: b remains',
   ]);
