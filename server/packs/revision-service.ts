@@ -41,7 +41,7 @@ import {
   revisionOf,
 } from './commit-revision';
 import { authoriseRevision } from './effects/authorise-effects';
-import { findDeletedRules } from './forms/rule-removal';
+import { findDeletedRules, withLeftoverWarnings } from './forms/rule-removal';
 import { checkMonitorParents } from './monitor-parents';
 import { checkParameters, maskDraft, saveSecretFiles } from './parameter-changes';
 import { keepingManifests, previewPush } from './preview-push';
@@ -118,7 +118,7 @@ export function createRevisionService(deps: RevisionServiceDeps) {
         after: textIn(after, difference.path),
       }));
       return [
-        ...(to < from ? await withOldAgentWarnings(database, { scope, base: from }, files) : files),
+        ...(to < from ? await withRollbackWarnings(database, { scope, base: from }, files) : files),
         ...(withSecrets ? await secretDifferences(database, scope, { from, to }) : []),
       ];
     },
@@ -240,6 +240,14 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       return push(deps, by, { ...wanted, ...restoring(wanted.scope, revision), former: revision });
     },
   };
+}
+
+async function withRollbackWarnings(
+  sql: Sql,
+  target: Pick<PackDraft, 'scope' | 'base'>,
+  files: readonly TextDifference[],
+): Promise<TextDifference[]> {
+  return withLeftoverWarnings(sql, target, await withOldAgentWarnings(sql, target, files));
 }
 
 async function filesWithTexts(sql: Sql, scope: string, wanted?: number) {

@@ -4,7 +4,12 @@ import type { RuleDefinition, RuleEnvironment } from '@/common/compliance/read-c
 import { RULE_MODES_FILE, type RuleModeEntry } from '@/common/compliance/rule-modes';
 import type { DeletedRules } from '@/common/packs/deleted-rules';
 import type { PackTexts } from '@/common/packs/edits/pack-edit';
-import { GLOBAL_SCOPE, type PackDraft, type PushedRevision } from '@/common/packs/pack-revision';
+import {
+  GLOBAL_SCOPE,
+  type PackDraft,
+  type PushedRevision,
+  type TextDifference,
+} from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { textsOf } from '../pack-editor';
 import { shippedPacks } from '../shipped-packs';
@@ -19,6 +24,28 @@ interface Declaration {
   readonly file: DeclaredFile;
   readonly rule: RuleDefinition;
   readonly environment: RuleEnvironment;
+}
+
+interface ShortenedFile {
+  readonly path: string;
+  readonly was: DeclaredFile;
+  readonly lost: readonly Declaration[];
+}
+
+/** Warns of what the newer rules leave on the hosts, because this rollback only deploys files. */
+export async function withLeftoverWarnings(
+  sql: Sql,
+  target: Pick<PackDraft, 'scope' | 'base'>,
+  files: readonly TextDifference[],
+): Promise<TextDifference[]> {
+  const changes = files.map(({ path, after }) => ({ path, text: after }));
+  const { deletedRules: found = [] } = await findDeletedRules(sql, { ...target, changes });
+  return files.map((file) => {
+    const texts = found.find(({ path }) => path === file.path)?.leftovers.map(({ text }) => text);
+    if (texts === undefined) return file;
+    const own = `${file.path}: the rollback leaves this on the hosts: ${texts.join('; ')}. Deploy a rule that changes or removes it.`;
+    return { ...file, warning: [file.warning, own].filter(Boolean).join(' ') };
+  });
 }
 
 /** Call before the draft is pushed. */
@@ -53,9 +80,15 @@ export function deletedRules(
   const shortened = changes.flatMap(({ path }) => {
     const was = readDeclarations(path, before.get(path) ?? null);
     const will = readDeclarations(path, after.get(path) ?? null);
-    const isLost = ({ name }: RuleDefinition): boolean =>
-      will?.rules.every((rule) => rule.name !== name) ?? false;
-    return was?.rules.some(isLost) ? [{ path, was }] : [];
+    if (was === undefined || will === undefined) return [];
+    const kept = declarationsIn(will);
+    // An edit can drop a part of a rule, such as one of its settings.
+    const lost = declarationsIn(was).filter(
+      ({ rule, thing }) =>
+        will.rules.every(({ name }) => name !== rule.name) ||
+        kept.every((other) => !overlaps(other.thing, thing)),
+    );
+    return lost.length > 0 ? [{ path, was, lost }] : [];
   });
   if (shortened.length === 0) return [];
   const remaining = [...after].flatMap(([path, text]) => {
@@ -66,7 +99,7 @@ export function deletedRules(
       ? []
       : declarationsIn(file);
   });
-  return shortened.flatMap(({ path, was }) => describe(path, was, remaining, { before, after }));
+  return shortened.flatMap((shorter) => describe(shorter, remaining, { before, after }));
 }
 
 function declarationsIn(file: DeclaredFile): Declaration[] {
@@ -93,13 +126,12 @@ function hasModes(texts: PackTexts, path: string, file: DeclaredFile): boolean {
 }
 
 function describe(
-  path: string,
-  file: DeclaredFile,
+  { path, was: file, lost }: ShortenedFile,
   remaining: readonly Declaration[],
   { before, after }: Readonly<Record<'before' | 'after', PackTexts>>,
 ): DeletedRules[] {
   const modes = modesOf(before, path, file);
-  const left = declarationsIn(file).flatMap((one) => {
+  const left = lost.flatMap((one) => {
     const enforcedIf = enforcementConditions(one, modes);
     if (enforcedIf === undefined || isRemoval(one.rule.type, one.environment.parameters)) return [];
     if (remaining.some((other) => removes(other, one.thing))) return [];

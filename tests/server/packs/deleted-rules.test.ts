@@ -132,6 +132,44 @@ test.each<[string, Parameters<typeof deleted>]>([
   expect(deleted(...given)).toEqual([]);
 });
 
+test.each<[string, object, object]>([
+  [
+    'the sshd setting AllowUsers',
+    { sshd: { settings: { Port: 22, AllowUsers: 'a' } } },
+    { sshd: { settings: { Port: 23 } } },
+  ],
+  ['the package jq', { package: { packages: ['git', 'jq'] } }, { package: { packages: ['git'] } }],
+  [
+    'the file /etc/a',
+    { 'file-content': { file: '/etc/a', content: '' } },
+    { 'file-content': { file: '/etc/b', content: '' } },
+  ],
+  [
+    'the line “a” in /etc/a',
+    { 'file-line': { file: '/etc/a', line: 'a' } },
+    { 'file-line': { file: '/etc/a', line: 'b' } },
+  ],
+  ['the account ada', { user: { name: 'ada' } }, { user: { name: 'bob' } }],
+])('an edit of a rule leaves %s', (text, before, after) => {
+  expect(textsOf(deleted({ [SITE]: file([before]) }, { [SITE]: file([after]) }))).toEqual([text]);
+});
+
+test('a rollback warns of the setting that it leaves on the hosts', async () => {
+  await using rig = await startConsoleRig();
+  const folder = join(rig.data, 'packs-folder');
+  const packs = (...words: string[]) => runServerCommand(rig.data, ['packs', ...words]);
+  for (const settings of [{ Port: 22 }, { Port: 22, AllowUsers: 'adda' }]) {
+    writeTexts(folder, {
+      'shop/pack.yaml': 'name: shop\nversion: 1.0.0\nsummary: Shop.\n',
+      [SITE]: file([{ sshd: { settings } }]),
+    });
+    expect((await packs('push', folder, '--reason', 'Change')).stdout).not.toContain('Warning');
+  }
+  expect((await packs('rollback', '1', '--reason', 'Undo')).stdout).toContain(
+    `Warning: ${SITE}: the rollback leaves this on the hosts: the sshd setting AllowUsers.`,
+  );
+});
+
 test('of two unnamed rules, the deleted one is found although the names shift', () => {
   const [first, second] = ['a', 'b'].map((name) => ({ user: { name } }));
   const found = deleted({ [SITE]: file([first, second]) }, { [SITE]: file([second]) });
