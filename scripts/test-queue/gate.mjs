@@ -22,6 +22,7 @@ export const GATE_PATHS = [
   'tests/simulation/gossip.test.ts',
   'tests/simulation/raft.test.ts',
   'tests/simulation/patch-runs.test.ts',
+  'tests/simulation/lockout.test.ts',
   'tests/common/alerting/engine/invariants.slow.test.ts',
   'tests/server/metrics/storage/sample-store-crash.slow.test.ts',
   'tests/hosts/coordination.test.ts',
