@@ -110,7 +110,8 @@ asRoot(
     await expect.poll(() => read('app'), WAIT).toBe('# list\na 192.0.2.1\n');
     await fleet.end(second);
 
-    rmSync(join(directory, 'enrolled-members.json'));
+    // A starting agent would show its stored status for a minute.
+    for (const name of ['enrolled-members.json', 'generators.json']) rmSync(join(directory, name));
     const third = await fleet.join('db', { directory, ...withoutPacks() });
     await expect.poll(() => reasonOf(third, 'app'), WAIT).toMatch(/^unknown: .*has not sent/);
     expect(read('app')).toBe('# list\na 192.0.2.1\n');

@@ -21,6 +21,7 @@ const AGENT_DEMANDS: Readonly<Record<string, 'stranger' | 'agent'>> = {
   desired: 'agent',
   enforcement: 'agent',
   enrol: 'stranger',
+  enrolledMembers: 'agent',
   open: 'stranger',
   orders: 'agent',
   packTexts: 'agent',

@@ -200,7 +200,7 @@ test('a restarted agent stays drained until its service passes, or its owner ret
     one.drain.stop();
     one.start();
     await clock.advance(60_000);
-    expect(one.drain.outstanding()).toMatchObject([{ rules: 'site.app', code: 'pending' }]);
+    expect(one.drain.outstanding()).toMatchObject([{ rules: 'site.app', code: 'verifying' }]);
     if (end === 'release') one.drain.release();
     else one.role.health = end;
     await clock.advance(10_000);

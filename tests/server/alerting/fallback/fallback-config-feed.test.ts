@@ -11,7 +11,7 @@ test.each([
   [30_000_000, 300],
 ])('after %i bytes to each of 100 nodes, a change arrives in %i s', async (bytes, seconds) => {
   const [clock, bus, stop] = [new FakeClock(), createBus(), new AbortController()];
-  let edition = { config: 0, text: '' };
+  let edition = { config: { id: 0, channels: [] }, text: '' };
   const read = vi.spyOn(FallbackConfigCache.prototype, 'read').mockResolvedValue(() => edition);
   onTestFinished(() => {
     stop.abort();
@@ -21,10 +21,10 @@ test.each([
   const feed = new FallbackConfigFeed({ clock, bus });
   const received = [];
   Array.from({ length: 100 }, async (_, node) => {
-    for await (const config of feed.follow(String(node), stop.signal)) received[node] = config;
+    for await (const config of feed.follow(String(node), stop.signal)) received[node] = config.id;
   });
   async function change(config: number, waitMs: number) {
-    edition = { config, text: String(config).repeat(bytes) };
+    edition = { config: { id: config, channels: [] }, text: String(config).repeat(bytes) };
     bus.publish({ kind: 'alerts', what: 'incident', id: '1' });
     await pass(waitMs);
   }
