@@ -11,7 +11,7 @@ const KINDS: readonly MoveLine['kind'][] = ['critical', 'warning', 'ok'];
 /** The effects of a move, worst first. */
 export function moveLines(preview: MovePreview): MoveLine[] {
   const { from, to, targetHasGossip, isLive, raft, services } = preview;
-  if (preview.refusal) return [{ kind: 'critical', text: preview.refusal }];
+  if (preview.warning) return [{ kind: 'critical', text: preview.warning }];
   const lines = [raftLine(raft, from), ...services.map((service) => serviceLine(service, from))];
   if (!targetHasGossip) {
     const text = `Gossip is off in ${to}. No peer will monitor this node or discover its services, and it cannot report through a relay.`;

@@ -28,6 +28,6 @@ export interface MovePreview {
   /** Null if the node is no voter; `unknown` if it may be one, but no agent responded. */
   readonly raft: RaftMoveEffect | 'unknown' | null;
   readonly services: readonly ServiceMoveEffect[];
-  /** Why the move would be refused, if it would. */
-  readonly refusal?: string;
+  /** Why the agent would not follow the move, if it would not. */
+  readonly warning?: string;
 }

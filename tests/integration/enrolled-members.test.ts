@@ -133,7 +133,7 @@ test('a node keeps its address while its agent starts, until its gossip is off',
   expect(await report({ addresses: [], isLone: true })).toEqual([]);
 });
 
-test('a node whose host sets its zone can be moved only to that zone', async () => {
+test('moving a node whose host sets another zone warns that its agent stays', async () => {
   await using server = await startTestServer();
   await using fleet = new SmallFleet(server);
   const { zones, nodes } = server.as(admin);
@@ -141,10 +141,13 @@ test('a node whose host sets its zone can be moved only to that zone', async () 
   const { agent } = await fleet.join('web-1', withoutPacks());
   const { nodeId } = agent.info();
   await agent.cluster.setZone('paris');
-  const refusal = async () => (await zones.previewMove({ nodeId, zone: 'lyon' })).refusal;
-  await expect.poll(refusal, WAIT).toContain('its local configuration sets the zone paris');
-  await zones.moveNode({ nodeId, zone: 'paris' });
-  for (const zone of ['lyon', 'default'])
-    await expect(zones.moveNode({ nodeId, zone })).rejects.toMatchObject({ code: 'CONFLICT' });
-  expect((await nodes.find({ nodeId })).zone).toBe('paris');
+  const stays = 'stays in zone paris, which its local configuration sets';
+  const warning = async () => (await zones.previewMove({ nodeId, zone: 'lyon' })).warning;
+  await expect.poll(warning, WAIT).toContain(stays);
+  expect(await zones.moveNode({ nodeId, zone: 'paris' })).toEqual({});
+  for (const zone of ['default', 'lyon', 'lyon'])
+    expect((await zones.moveNode({ nodeId, zone })).warning).toContain(stays);
+  expect((await nodes.find({ nodeId })).zone).toBe('lyon');
+  const events = await server.as(admin).timeline.list({ limit: 20 });
+  expect(events.map(({ text }) => text).join()).toContain('to lyon on the server only');
 });

@@ -37,8 +37,8 @@ export async function previewMove(
   const node = agents.find(({ id }) => id === nodeId);
   const preview = { from, to, targetHasGossip: target.hasGossip, isLive: node?.isLive ?? false };
   if (node === undefined || from === to) return { ...preview, raft: null, services: [] };
-  const refusal = fixedZoneRefusal(node, to);
-  if (refusal !== undefined) return { ...preview, raft: null, services: [], refusal };
+  const warning = fixedZoneWarning(node, to);
+  if (warning !== undefined) return { ...preview, raft: null, services: [], warning };
   const others = agents.filter(({ id, zone }) => zone === from && id !== nodeId);
   const isManaged = zones.some(({ name, hasRaft }) => name === from && hasRaft);
   const [status, services] = await Promise.all([
@@ -50,13 +50,13 @@ export async function previewMove(
   return { ...preview, raft, services };
 }
 
-/** The server's records would follow the move, and the agent would not. */
-export function fixedZoneRefusal(
+/** The server's records follow the move, and the agent does not. */
+export function fixedZoneWarning(
   { name, applied }: Pick<ZoneAgent, 'name' | 'applied'>,
   to: string,
 ): string | undefined {
   if (applied?.isZoneFixed !== true || applied.zone === to) return undefined;
-  return `${name} cannot be moved, because its local configuration sets the zone ${applied.zone}. Remove the setting zone on the host, restart the agent and try again.`;
+  return `The agent of ${name} stays in zone ${applied.zone}, which its local configuration sets. To complete the move, remove the setting zone on the host and restart the agent.`;
 }
 
 /**

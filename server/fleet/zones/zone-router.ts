@@ -63,7 +63,7 @@ export const zoneRouter = router({
     .input(move)
     .query(({ ctx, input }) => ctx.services.zones.previewMove(input.nodeId, input.zone)),
 
-  /** Move a node to another zone and replace its keys. */
+  /** Move a node to another zone and replace its keys. Warns if the host sets its own zone. */
   moveNode: provenAdminProcedure
     .input(move)
     .mutation(({ ctx, input }) => ctx.services.zones.moveNode(input.nodeId, input.zone, ctx.actor)),

@@ -11,7 +11,7 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import type { AuthoriseNodeChanges } from '../nodes/node-change';
-import { fixedZoneRefusal, type MovePreviewDeps, previewMove } from './move-preview';
+import { fixedZoneWarning, type MovePreviewDeps, previewMove } from './move-preview';
 import { planRaft } from './raft-creation';
 import { switchStatus } from './switch-status';
 import { listZoneAgents } from './zone-agent-queries';
@@ -136,17 +136,18 @@ function treeChanges(deps: ZoneServiceDeps) {
       });
     },
 
-    /** @throws {AppError} NOT_FOUND for an unknown node or zone; CONFLICT if the host sets its zone */
-    async moveNode(nodeId: string, name: string, by: Actor): Promise<void> {
-      const text = await database.transaction(async (sql) => {
+    /** @throws {AppError} NOT_FOUND for an unknown node or zone */
+    async moveNode(nodeId: string, name: string, by: Actor): Promise<{ warning?: string }> {
+      const { text, warning } = await database.transaction(async (sql) => {
         found(await listZones(sql), name);
         return moveNode(sql, deps, { nodeId, zone: name, by });
       });
-      if (text === undefined) return;
-      bus.publish({ kind: 'zones', nodeId });
-      bus.publish({ kind: 'node', nodeId });
-      const actor = by.user.name;
-      await deps.timeline.record({ kind: 'node-edited', nodeId, actor, text });
+      if (text !== undefined) {
+        bus.publish({ kind: 'zones', nodeId });
+        bus.publish({ kind: 'node', nodeId });
+        await deps.timeline.record({ kind: 'node-edited', nodeId, actor: by.user.name, text });
+      }
+      return warning === undefined ? {} : { warning };
     },
   };
 }
@@ -308,18 +309,17 @@ function target(name: string) {
   return { target: `zone:${name}`, targetName: name };
 }
 
-/** @returns the timeline text; undefined if the node is already in the zone */
+/** @returns no timeline text if the node is already in the zone */
 async function moveNode(
   sql: Sql,
   { audit, authoriseNodeChanges }: ZoneServiceDeps,
   { nodeId, zone, by }: { readonly nodeId: string; readonly zone: string; readonly by: Actor },
-): Promise<string | undefined> {
+): Promise<{ readonly text?: string; readonly warning: string | undefined }> {
   const rows = await lockNodeZone(sql, nodeId);
   const [node] = rows;
   if (node === undefined) throw new AppError('NOT_FOUND', `Node ${nodeId} not found.`);
-  if (node.before === zone) return undefined;
-  const refusal = fixedZoneRefusal(node, zone);
-  if (refusal !== undefined) throw new AppError('CONFLICT', refusal);
+  const warning = fixedZoneWarning(node, zone);
+  if (node.before === zone) return { warning };
   await authoriseNodeChanges(sql, [{ zone: node.before, newZone: zone, cluster: CLUSTER }], by);
   await saveNodeZone(sql, nodeId, zone === DEFAULT_ZONE ? '' : zone);
   await audit.record(sql, {
@@ -330,5 +330,6 @@ async function moveNode(
     before: { zone: node.before },
     after: { zone },
   });
-  return `was moved from zone ${node.before} to ${zone}`;
+  const text = `was moved from zone ${node.before} to ${zone}`;
+  return { text: warning === undefined ? text : `${text} on the server only. ${warning}`, warning };
 }
