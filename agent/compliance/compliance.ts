@@ -25,7 +25,7 @@ import { type LoadedRules, loadedRules } from './definitions/loaded-rules';
 import { FileWatch } from './inspection/file-watch';
 import { enforcedRules, hasConverged, isEnforcing, type PassFile } from './planning/related-files';
 import { outcome, type RuleOutcome } from './planning/rule-outcome';
-import { definitionMark, type Step } from './planning/step';
+import { fileMark, type Step } from './planning/step';
 import type { RuleStateStore } from './rule-state-store';
 import { isCorrection, slotWaitMs } from './safeguards/safeguards';
 
@@ -340,7 +340,7 @@ export class Compliance {
 
   #entryOf(loaded: LoadedRules, report: ComplianceReport, known: Entry | undefined): Entry {
     const { clock, passes } = this.#deps;
-    const isSame = known !== undefined && markOf(known) === markOf(loaded);
+    const isSame = known !== undefined && fileMark(known) === fileMark(loaded);
     const loadedMs = clock.nowMs();
     // An unchanged file joins the correction, because its change may have failed with the other.
     const isCorrected = isCorrection(loaded.pack.name, passes.deps);
@@ -466,10 +466,6 @@ export class Compliance {
     const state = worstOf(rules);
     return { id, pack, level, path, summary, mode, intervalMs, state, sinceMs, rules };
   }
-}
-
-function markOf(file: LoadedRules): string {
-  return file.compiled.rules.map((rule) => definitionMark(file, rule)).join();
 }
 
 function outcomeOf({

@@ -220,9 +220,10 @@ export class Monitoring {
       .map(({ name }) => name);
   }
 
-  /** Drains the host if reverting a revision would interrupt a service. */
+  /** Stops a revision's changes, and drains the host if reverting them would interrupt a service. */
   prepareUndo(undone: RolledBackRevision): Promise<void> {
     const { enforcer, passes } = this.enforcement;
+    passes.withdraw(undone.packs);
     return drainForUndo(undone, { ...passes.deps, enforcer });
   }
 

@@ -114,7 +114,8 @@ export class Activation {
       else step.hold({ code, reason: text + note + independenceHint(step, cause, this.#plan) });
     }
     const needsRecovery = note !== '' && !(await this.#repeat(change));
-    recordFailure(change, { isRestored: note !== '', needsRecovery }, this.#plan.deps);
+    if (needsRecovery || cause.superseded === undefined)
+      recordFailure(change, { isRestored: note !== '', needsRecovery }, this.#plan.deps);
   }
 
   /** Repeats the commands of restored steps that failed with the previous files too. */
@@ -144,9 +145,20 @@ export class Activation {
       );
       const next = nextCommand(new Map(owing.map((step) => [step, step.owed])));
       if (next === undefined) return count > 0;
+      if (await this.#abandonSuperseded(next.owners)) continue;
       await this.#activate(next);
       await this.#revisitAfter(next);
     }
+  }
+
+  /** No service may load the files of a revision that was replaced during the pass. */
+  async #abandonSuperseded(owners: readonly Step[]): Promise<boolean> {
+    const step = owners.find((one) => one.isOpen && !one.keepsOnFailure && one.superseded);
+    const hold = step?.superseded;
+    if (!step || !hold || this.#plan.deps.pause.reason() !== undefined) return false;
+    step.hold(hold);
+    await this.abandon(step);
+    return true;
   }
 
   /** A command may build or overwrite a file that a later rule manages, which must then follow it. */

@@ -80,6 +80,8 @@ async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold
   const { enforcer, states, clock } = plan.deps;
   await plan.invalidate();
   if (writesFile(change)) requireRunning(plan.deps);
+  const { superseded } = step;
+  if (superseded !== undefined && !isFollowUp(change)) return superseded;
   const made = await enforcer.make(change, step.author, {
     ruleType: step.rule.type.name,
     usesBudget: !step.isRequested && step.failure === undefined,
@@ -95,6 +97,10 @@ async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold
   step.changeIds.push(made.id);
   if (step.isChanged) states.markDeployed(step.pack, clock.wallMs());
   return undefined;
+}
+
+function isFollowUp(change: Change): boolean {
+  return change.is === 'command' && change.isFollowUp === true;
 }
 
 /** A change stays open while its service is stopped, and must not fill the disk meanwhile. */

@@ -4,6 +4,7 @@ import type { PlannedRule, RuleEvent } from '@/common/compliance/compliance';
 import { ruleNote } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
 import { hashOfText } from '@/common/node/text-hash';
+import type { LoadedRules } from '../definitions/loaded-rules';
 import { describePlan } from '../planning/describe-plan';
 import {
   type FilePlace,
@@ -24,7 +25,7 @@ import {
   sharesCommand,
   withLinked,
 } from '../planning/related-files';
-import { definitionMark, type Step, stepKey } from '../planning/step';
+import { definitionMark, fileMark, type Step, stepKey } from '../planning/step';
 import { Safeguards } from '../safeguards/safeguards';
 import { AgentStopping } from './agent-stopping';
 import type { LockoutGuard } from './lockout/lockout-guard';
@@ -57,6 +58,7 @@ export class PassQueue {
   /** The keys of the loaded steps. */
   readonly #stepKeys = new Map<RuleKind, ReadonlySet<string>>();
   readonly #due = new Set<string>();
+  readonly #withdrawn = new WeakSet<LoadedRules>();
   readonly #audits = new Map<string, { readonly file: PassFile; readonly run: Promise<void> }>();
   #tail: Promise<void>;
   #queued = 0;
@@ -64,8 +66,13 @@ export class PassQueue {
   #waiting: { readonly plan: Plan; meanwhile: Promise<void> } | undefined;
   #isStopped = false;
 
-  constructor(deps: Omit<PassQueueDeps, 'isStopped' | 'reloadChecks'>) {
-    this.deps = { ...deps, reloadChecks: new ReloadChecks(), isStopped: () => this.#isStopped };
+  constructor(deps: Omit<PassQueueDeps, 'isStopped' | 'isSuperseded' | 'reloadChecks'>) {
+    this.deps = {
+      ...deps,
+      reloadChecks: new ReloadChecks(),
+      isStopped: () => this.#isStopped,
+      isSuperseded: ({ file, isChanged }) => this.#isSuperseded(file, isChanged),
+    };
     this.#tail = deps.ready;
     if (deps.lockout.hasStoredWork) void this.exclusively(() => deps.lockout.recover());
     const adopted = adoptEarlierChanges(this.deps);
@@ -100,6 +107,11 @@ export class PassQueue {
     if (this.isBusy) void this.exclusively(() => this.#restoreWithdrawn());
     else this.checkWithdrawn();
     if (this.#stepKeys.size === RULE_KINDS.length) this.deps.lockout.rulesLoaded(isReload);
+  }
+
+  /** Holds the changes of these packs until their rollback is loaded. */
+  withdraw(packs: readonly string[]): void {
+    for (const file of this.#files) if (packs.includes(file.pack.name)) this.#withdrawn.add(file);
   }
 
   /** Changes with any rule, generator or parameter of a pack. */
@@ -211,6 +223,14 @@ export class PassQueue {
         .outstanding()
         .filter(({ rules, rule }) => !keys.has(`${rules}: ${rule}`)),
     ];
+  }
+
+  #isSuperseded(file: LoadedRules, isChanged: boolean): boolean {
+    const loaded = this.#files.find(({ key }) => key === file.key);
+    if (loaded === undefined || (loaded !== file && fileMark(loaded) !== fileMark(file)))
+      return true;
+    // Generated files must follow the drain that the rollback waits for.
+    return this.#withdrawn.has(loaded) && (isChanged || file.kind !== 'generators');
   }
 
   #forgetLoops(): void {

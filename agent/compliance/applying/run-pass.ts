@@ -78,6 +78,8 @@ export class Pass {
     this.#plan.reach(step);
     this.#markSecretFiles(step);
     applyDependencies(step, this.#plan);
+    const superseded = step.isDue ? step.superseded : undefined;
+    if (superseded !== undefined) step.hold(superseded);
     const overBudget = step.isDue ? this.#safeguards.overBudget(step, true) : undefined;
     if (overBudget !== undefined) step.hold(overBudget);
     const draining = step.isDue ? await this.#safeguards.awaitingDrain(step) : undefined;

@@ -5,7 +5,7 @@ import type { FollowUps } from '../applying/follow-ups';
 import type { PendingCommands } from '../applying/pending-commands';
 import type { ReloadChecks } from '../applying/reload-checks';
 import type { StoredSteps } from '../applying/stored-steps';
-import type { WaiverOf } from '../definitions/loaded-rules';
+import type { LoadedRules, WaiverOf } from '../definitions/loaded-rules';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeBudget } from '../safeguards/change-budget';
 import type { InterruptionGuard } from '../safeguards/interruption';
@@ -40,6 +40,8 @@ export interface PassDeps {
   readonly kinds: Readonly<Record<RuleKind, KindState>>;
   /** Whether the agent is stopping. */
   readonly isStopped: () => boolean;
+  /** Whether a step's file was edited or removed since its pass began, or is being rolled back. */
+  readonly isSuperseded: (step: { file: LoadedRules; isChanged: boolean }) => boolean;
   /** Disables enforcement, regardless of each file's mode. */
   readonly auditOnly?: boolean;
 }

@@ -37,6 +37,7 @@ const HOLDS: Partial<Record<RuleOutcome['state'], Hold['code']>> = {
 };
 
 const OWED = 'a post-change command is pending, but the rules are now audit-only';
+const SUPERSEDED: Hold = { code: 'pending', reason: 'another revision replaces this change' };
 
 export function stepKey({ key }: LoadedRules, { definition }: CompiledRule): string {
   return `${key}: ${definition.name}`;
@@ -44,6 +45,10 @@ export function stepKey({ key }: LoadedRules, { definition }: CompiledRule): str
 
 export function definitionMark({ settingsMark }: LoadedRules, { version }: CompiledRule): string {
   return `${version} ${settingsMark}`;
+}
+
+export function fileMark(file: LoadedRules): string {
+  return file.compiled.rules.map((rule) => definitionMark(file, rule)).join();
 }
 
 export function ruleConsumers({ environments }: CompiledRule): readonly string[] {
@@ -223,6 +228,11 @@ export class Step {
     return this.isManual || (this.isChanged && this.failure?.isDisruptive !== true);
   }
 
+  /** What holds it once its definition is out of date. A pass with the new one follows. */
+  get superseded(): Hold | undefined {
+    return this.#deps.isSuperseded(this) ? SUPERSEDED : undefined;
+  }
+
   get runsProgram(): boolean {
     return this.planned.some((change) => change.is === 'command');
   }
@@ -334,7 +344,8 @@ export class Step {
   }
 
   hold({ code, reason }: Hold, state?: RuleOutcome['state']): void {
-    const usual = isFailure(code) ? 'error' : 'drifted';
+    const waiting = code === 'pending' ? 'unknown' : 'drifted';
+    const usual = isFailure(code) ? 'error' : waiting;
     this.#update('hold', { state: state ?? usual, reason, hold: code });
   }
 
