@@ -1,7 +1,11 @@
 // Covers: agent/patching, agent/compliance
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test, vi } from 'vitest';
 import { canRunHosts } from './support/can-run-hosts';
 import { sh } from './support/host';
+import { PackageArchive } from './support/package-archive';
 import { Shop } from './support/shop';
 
 const WAIT = { timeout: 180_000, interval: 500 };
@@ -57,6 +61,45 @@ describe.skipIf(!canRunHosts)('two members behind HAProxy without retries', () =
     await shop.server.admin().rollouts.abort({ scope: 'global', reason: 'Not now' });
     await serves('v2');
   });
+
+  test("another pack's script and package upgrade that restart the service lose no request", async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'opsbro-archive-'));
+    const archive = await PackageArchive.open(join(directory, 'site'), join(directory, 'gpg'));
+    for (const version of ['1', '2'])
+      await archive.publish('shop-lib', version, { postinst: 'systemctl restart shop' });
+    await archive.close();
+    for (const host of shop.members) {
+      cpSync(join(directory, 'site'), join(host.root, 'srv/site'), { recursive: true });
+      await sh(host, 'echo "deb [trusted=yes] file:/srv/site ./" >/etc/apt/sources.list');
+    }
+    rmSync(directory, { recursive: true });
+    const starts = () =>
+      Promise.all(shop.members.map((host) => sh(host, 'systemctl show -P InvocationID shop')));
+    for (const rule of [
+      {
+        command: {
+          run: ['sh', '-c', 'systemctl restart shop; touch /srv/ran'],
+          creates: '/srv/ran',
+        },
+      },
+      { package: { packages: ['shop-lib'], version: '1' } },
+      { package: { packages: ['shop-lib'], version: '2' } },
+    ]) {
+      const before = await starts();
+      const file = { summary: 'Base', if: "is_in_group('app')", mode: 'enforce' };
+      await shop.deploy(
+        { release: 'v2' },
+        { ...WAVES, waves: ['all'] },
+        {
+          'base/pack.yaml': { name: 'base', version: '1.0.0', summary: 'Base' },
+          'base/compliance/base.yaml': { ...file, rules: [{ name: 'Base', ...rule }] },
+        },
+      );
+      await rolloutEnds('done');
+      expect((await starts()).filter((id) => before.includes(id))).toEqual([]);
+    }
+    await serves('v2');
+  }, 400_000);
 
   test('a member whose agent is killed during its drain returns', async () => {
     await shop.deploy({ release: 'v4' });

@@ -124,6 +124,8 @@ export interface CommandChange {
   readonly okCodes?: readonly number[] | 'any';
   /** It stops a service that was running, if only for a moment. */
   readonly interrupts?: boolean;
+  /** It may restart any service, or stop one for good, as a script or a package can. */
+  readonly mayInterrupt?: 'restart' | 'stop';
   /** Other services that it stops: `service b` for `systemctl restart a b`. */
   readonly alsoStops?: readonly string[];
   /** The command comes from the rule's author and must be allowlisted individually. */

@@ -4,12 +4,20 @@ const COMMAND_MS = 60_000;
 const INTERRUPTIONS = ['restart', 'try-restart', 'condrestart', 'stop'];
 const RELOADS = ['reload', 'force-reload', 'reload-or-restart', 'try-reload-or-restart'];
 const PACKAGE_MANAGERS = /(?:^|\/)(?:apt|apt-get|dnf|yum|zypper|apk|pacman)$/;
+/** These load or test configuration, or set permissions, and stop no service. */
+const HARMLESS = [
+  /^systemctl (?:-q |--quiet )?(?:daemon-reload|reset-failed|start|enable|unmask|is-active)(?: |$)/,
+  /^(?:nft|ip6?tables-restore|sysctl|ldconfig|newaliases|postmap|locale-gen)(?: |$)/,
+  /^(?:update-ca-certificates|update-ca-trust|restorecon|chmod|chown|mkdir|touch)(?: |$)/,
+  /^(?:nginx (?:-t|-s reload)|sshd -t|haproxy -c|apache2?ctl (?:configtest|graceful))(?: |$)/,
+  /^apt(?:-get)? update$/,
+];
 
 /** A command that runs after a change. One that restarts services counts as their interruption. */
 export function postCommand(words: readonly string[]): CommandChange {
   const command = { is: 'command', words, timeoutMs: COMMAND_MS, isFollowUp: true } as const;
   const [first, ...others] = servicesOf(words, INTERRUPTIONS).map((name) => `service ${name}`);
-  if (first === undefined) return { ...command, object: words.join(' ') };
+  if (first === undefined) return { ...command, object: words.join(' '), ...unknownEffect(words) };
   const alsoStops = others.length > 0 && { alsoStops: others };
   return { ...command, object: first, interrupts: true, ...alsoStops };
 }
@@ -34,6 +42,15 @@ export function consumersOf(words: readonly string[]): readonly string[] {
 
 export function controlsService(words: readonly string[]): boolean {
   return servicesOf(words, [...INTERRUPTIONS, ...RELOADS]).length > 0;
+}
+
+/** Marks a command whose effect on services is unknown, such as a script or a container engine. */
+export function unknownEffect(words: readonly string[]): Pick<CommandChange, 'mayInterrupt'> {
+  const [program = '', ...rest] = words;
+  const line = [program.split('/').at(-1), ...rest].join(' ');
+  const isKnown = servicesOf(words, [...INTERRUPTIONS, 'reload']).length > 0;
+  if (isKnown || HARMLESS.some((pattern) => pattern.test(line))) return {};
+  return { mayInterrupt: words.includes('stop') ? 'stop' : 'restart' };
 }
 
 /** The services of a plain reload, which fails unless they are running. */

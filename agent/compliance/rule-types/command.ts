@@ -3,6 +3,7 @@ import { splitArguments } from '@/common/monitoring/plugin-arguments';
 import { presenceClaims } from '../definitions/claims';
 import { COMPLIANT, defineRuleType } from '../definitions/define-rule-type';
 import { path, yesOrNo } from '../definitions/parameter-schemas';
+import { unknownEffect } from '../planning/post-command';
 
 const COMMAND_MS = 600_000;
 
@@ -34,7 +35,14 @@ export const command = defineRuleType({
     return {
       differences: [{ what: creates, expected: is(present), found: is(isThere) }],
       changes: [
-        { is: 'command', object: creates, words: run, timeoutMs: COMMAND_MS, isFree: true },
+        {
+          is: 'command',
+          object: creates,
+          words: run,
+          timeoutMs: COMMAND_MS,
+          isFree: true,
+          ...unknownEffect(run),
+        },
       ],
     };
   },

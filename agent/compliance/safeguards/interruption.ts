@@ -4,8 +4,8 @@ import type { Step } from '../planning/step';
 
 /** A system service that a change restarts or stops. */
 export interface Interruption {
-  /** Its name for the service manager, such as `nginx`. */
-  readonly unit: string;
+  /** Its name for the service manager, such as `nginx`. Absent if it may be any service. */
+  readonly unit?: string;
   readonly isStop: boolean;
   readonly pack: string;
   /** The rule file or generator, and the rule. */
@@ -33,11 +33,21 @@ export function interruptingChanges({ planned, commands }: Step): readonly Chang
   return [...planned, ...commands.map(postCommand)].filter((one) => interruptedBy(one).length > 0);
 }
 
+/** The restarts and stops that a step names. */
 export function interruptionsOf(step: Step): readonly Interruption[] {
+  return possibleInterruptionsOf(step).filter(({ unit }) => unit !== undefined);
+}
+
+/** Also those that its packages and scripts may cause. */
+export function possibleInterruptionsOf(step: Step): readonly Interruption[] {
   const author = { pack: step.pack, rules: step.file.key, rule: step.rule.definition.name };
-  return [...step.planned, ...step.commands.map(postCommand)].flatMap((change) =>
+  const all = [...step.planned, ...step.commands.map(postCommand)].flatMap((change) =>
     interruptionsBy(change, author),
   );
+  // A list that follows the cluster must not wait for a drain, which would change such lists again.
+  const followsCluster =
+    step.file.kind === 'generators' && !step.isChanged && !step.hasSameDesiredState;
+  return followsCluster || step.isRemoval ? all.filter(({ unit }) => unit !== undefined) : all;
 }
 
 /** Also recognises a restart that a `command` rule runs. */
@@ -46,10 +56,9 @@ export function interruptionsBy(
   author: Pick<Interruption, 'pack' | 'rules' | 'rule'>,
 ): readonly Interruption[] {
   if (change.is !== 'command') return [];
-  const isStop = change.words.includes('stop');
-  return interruptedBy(change.interrupts ? change : postCommand(change.words)).map((object) => ({
-    ...author,
-    unit: object.replace(/^service /, ''),
-    isStop,
-  }));
+  const { words, interrupts, mayInterrupt } = change;
+  if (mayInterrupt !== undefined) return [{ ...author, isStop: mayInterrupt === 'stop' }];
+  const isStop = words.includes('stop');
+  const named = interruptedBy(interrupts ? change : postCommand(words));
+  return named.map((object) => ({ ...author, unit: object.replace(/^service /, ''), isStop }));
 }

@@ -7,7 +7,7 @@ import type { Plan } from '../planning/plan';
 import { postCommand } from '../planning/post-command';
 import type { Hold } from '../planning/rule-outcome';
 import type { Step } from '../planning/step';
-import { interruptingChanges, interruptionsOf } from './interruption';
+import { interruptingChanges, possibleInterruptionsOf } from './interruption';
 
 /** A further change of a pack within this time corrects or completes the previous one. */
 const CORRECTION_MS = 10 * MINUTE_MS;
@@ -72,7 +72,7 @@ export class Safeguards {
   }
 
   /**
-   * Drains the host before the first step of a change that interrupts a service, so that no file
+   * Drains the host before the first step of a change that may interrupt a service, so that no file
    * of that change waits for its command meanwhile.
    */
   async awaitingDrain(step: Step): Promise<Hold | undefined> {
@@ -82,7 +82,7 @@ export class Safeguards {
       step.commands.length > 0 && step.isChanged && other.isChanged && other.pack === step.pack;
     const later = steps.filter((other) => other.isDue && isSameDeployment(other));
     const change = new Set([step, ...partnersOf(step, this.#plan), ...later]);
-    const interruptions = [...change].flatMap(interruptionsOf);
+    const interruptions = [...change].flatMap(possibleInterruptionsOf);
     if (interruptions.length === 0 || (await deps.drain.request(interruptions))) return undefined;
     return { code: 'slot', reason: WAITS_FOR_DRAIN };
   }

@@ -19,12 +19,13 @@ export interface Affected {
 
 /**
  * The services that a unit provides: those with its name, those on whose port its program listens,
- * and the roles that the pack of the change defines.
+ * and the roles that the pack of the change defines. Without a unit, all are affected.
  */
 export async function findAffected(
   { unit, pack }: Interruption,
   { host, machine, services }: AffectedServicesDeps,
 ): Promise<Affected> {
+  if (unit === undefined) return { isDown: false, services };
   const facts = await machine.service(unit).catch(() => undefined);
   const ports = services.length > 0 ? await listeningPorts(facts?.process?.pid ?? 0, host) : [];
   const name = unit.replace(/@.*|\.(?:service|socket)$/, '');

@@ -174,20 +174,27 @@ export class ChangeDrain implements InterruptionGuard {
     const stops: Drain['stops'] = {};
     for (const interruption of new Map(all.map((one) => [one.unit, one])).values()) {
       const { isDown, services } = await this.#affectedBy(interruption);
-      for (const role of services)
-        if (await this.#needsDrain(role, isDown, peers)) stops[role.id] = interruption.isStop;
+      const replaceable = services.filter((role) => this.#isReplaceable(role, isDown));
+      // Most detected services, such as sshd, have members that do not replace each other.
+      const doubtful = replaceable.filter(
+        ({ id, isDetected }) => isDetected && this.#drain?.stops[id] === undefined,
+      );
+      const isAnyListed = await peers.isListed(doubtful.map(serviceName));
+      for (const role of replaceable)
+        if (
+          !doubtful.includes(role) ||
+          (isAnyListed && (await peers.isListed([serviceName(role)])))
+        )
+          stops[role.id] = interruption.isStop;
     }
     return stops;
   }
 
   /** A failing member has no clients, and a lone one has no substitute. */
-  async #needsDrain(role: RoleDescriptor, isDown: boolean, peers: DrainPeers): Promise<boolean> {
-    const isKnown = this.#drain?.stops[role.id] !== undefined;
-    if (isKnown && this.#isReady) return true;
+  #isReplaceable(role: RoleDescriptor, isDown: boolean): boolean {
+    if (this.#drain?.stops[role.id] !== undefined && this.#isReady) return true;
     const { canTakeOver, isAnyDrained } = this.#peersOf(role);
-    if (isDown || role.health !== 'passing' || !(canTakeOver || isAnyDrained)) return false;
-    // Most detected services, such as sshd, have members that do not replace each other.
-    return !role.isDetected || isKnown || peers.isListed([serviceName(role)]);
+    return !isDown && role.health === 'passing' && (canTakeOver || isAnyDrained);
   }
 
   #roles(): readonly RoleDescriptor[] {

@@ -9,6 +9,8 @@ import { CHANGING_GROUP } from '@/common/fleet/patch';
 
 const DRAIN_TOPIC = 'drain';
 const PARALLEL_MAX = 16;
+/** Each script of a pass would otherwise ask the whole zone again. */
+const UNLISTED_MS = 10_000;
 
 const drainRequest = z.discriminatedUnion('ask', [
   /** The response is the peer's own ticket, or null. */
@@ -44,6 +46,8 @@ export class DrainPeers {
   readonly #deps: DrainPeersDeps;
   /** The last request of each member for this host's generated files. */
   readonly #syncs = new Map<string, Sync>();
+  /** When the zone last had no list of a service. */
+  readonly #unlistedMs = new Map<string, number>();
   #ticket: number | null = null;
   #highestTicket = 0;
 
@@ -80,12 +84,18 @@ export class DrainPeers {
   }
 
   /** Whether a generated file in the zone lists the members of one of these services. */
-  async isListed(services: readonly string[]): Promise<boolean> {
+  async isListed(names: readonly string[]): Promise<boolean> {
+    const { clock } = this.#deps;
+    const services = names.filter(
+      (name) =>
+        clock.nowMs() - (this.#unlistedMs.get(name) ?? Number.NEGATIVE_INFINITY) >= UNLISTED_MS,
+    );
+    if (services.length === 0) return false;
     let isListed = false;
     await mapConcurrently(PARALLEL_MAX, this.#reachable(), async ({ id }) => {
-      if (!isListed && (await this.#ask(id, { ask: 'lists', services: [...services] })) === true)
-        isListed = true;
+      if (!isListed && (await this.#ask(id, { ask: 'lists', services })) === true) isListed = true;
     });
+    if (!isListed) for (const name of services) this.#unlistedMs.set(name, clock.nowMs());
     return isListed;
   }
 

@@ -142,6 +142,13 @@ test("another pack's unrelated unit needs no drain", async () => {
   expect(await one.ask(1, { ...RESTART, unit: 'cron', pack: 'base' })).toBe(true);
 });
 
+test("another pack's script or package may interrupt any service", async () => {
+  const [one] = create(2);
+  expect(await one.ask(1, { ...RESTART, unit: undefined, pack: 'base' })).toBe(false);
+  await clock.advance(1_000);
+  expect(drained()).toEqual(['a']);
+});
+
 test('a failed release stays out and holds the others, but not forever', async () => {
   const [one, two] = create(3);
   await one.ask(60);

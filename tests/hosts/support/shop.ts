@@ -141,13 +141,18 @@ export class Shop implements AsyncDisposable {
     await Promise.all([...this.members, this.balancer].map(install));
   }
 
-  async deploy(values: { release?: string; settings?: string }, rollout?: Waves): Promise<void> {
+  /** @param more further files, by their path */
+  async deploy(
+    values: { release?: string; settings?: string },
+    rollout?: Waves,
+    more: Record<string, object> = {},
+  ): Promise<void> {
     this.#parameters = { ...this.#parameters, ...values };
     const parameters = Object.entries(this.#parameters).map(([name, value]) => [
       name,
       { type: 'string', default: value, help: 'A value.' },
     ]);
-    const files = { ...FILES, 'shop/parameters.yaml': Object.fromEntries(parameters) };
+    const files = { ...FILES, ...more, 'shop/parameters.yaml': Object.fromEntries(parameters) };
     const changes = Object.entries(files).map(([path, value]) => ({
       path,
       text: typeof value === 'string' ? value : JSON.stringify(value),

@@ -7,7 +7,7 @@ import type { Enforcer } from '../enforcer';
 /** A rollback must not wait for long, whatever the other members do. */
 const DRAIN_MS_MAX = 3 * MINUTE_MS;
 
-/** Drains the host if the revision restarted a service, because its rollback does so again. */
+/** Drains the host if the revision may have restarted a service, because its rollback does so again. */
 export async function drainForUndo(
   { sinceMs, packs }: RolledBackRevision,
   deps: Pick<PassDeps, 'drain' | 'pause'> & { readonly enforcer: Pick<Enforcer, 'changesSince'> },
@@ -16,6 +16,8 @@ export async function drainForUndo(
   if (drain === undefined || pause.reason() !== undefined) return;
   const interruptions = enforcer
     .changesSince(sinceMs)
+    // A rollback repeats the commands after a change, but reverts no package or command rule.
+    .filter(({ change }) => change.is === 'command' && (change.isFollowUp || !change.mayInterrupt))
     .flatMap(({ change, rule: author }) => {
       const [rules = '', rule = ''] = author.split(': ');
       return interruptionsBy(change, { pack: rules.split('.', 1).join(), rules, rule });

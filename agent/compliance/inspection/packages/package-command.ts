@@ -37,6 +37,7 @@ export function packageCommand(
     object: `package ${packages.join(', ')}`,
     words: [...(manager.limitRemovals?.(base, removable) ?? base), ...targets],
     okCodes,
+    mayInterrupt: action === 'remove' ? 'stop' : 'restart',
     timeoutMs: PACKAGE_COMMAND_MS * Math.min(packages.length, 6),
     ...(simulation && { simulation }),
   };

@@ -151,6 +151,43 @@ test('a reload needs no drain, and a restart by a command rule does', async () =
   expect(rig.outstanding()).toEqual({ restart: `slot: ${WAITS_FOR_DRAIN}` });
 });
 
+test.each([
+  ['a script', () => [rig.machine.at('/bin/deploy')]],
+  ['a shell', () => ['sh', '-c', rig.restart.join(' ')]],
+  ['another program that runs systemctl', () => ['env', ...rig.restart]],
+  ['a reload that may restart', () => [rig.systemctl, 'reload-or-restart', 'web']],
+  ['a signal', () => [rig.systemctl, 'kill', 'web']],
+])('%s waits for a drain, in a rule, a command rule or a generator', async (_, words) => {
+  guard.mayInterrupt = false;
+  rig.deploy({
+    rules: {
+      one: [write('a', 'a', { post_commands: [words()] })],
+      two: [{ name: 'run', command: { run: words(), creates: '/never' } }],
+    },
+    generators: { b: { text: 'b', command: words() } },
+  });
+  await rig.wait();
+  expect(rig.files('a', 'b')).toEqual(['old', 'old']);
+  expect(Object.values(rig.outstanding())).toEqual(Array(3).fill(`slot: ${WAITS_FOR_DRAIN}`));
+});
+
+test('a list that follows the cluster runs its script without a drain', async () => {
+  const command = ['env', ...rig.reload];
+  rig.deploy({ generators: { b: { text: RELEASE, command } } });
+  await rig.wait();
+  guard.mayInterrupt = false;
+  rig.keyValues.store.put('release', 'v2');
+  await rig.wait(10);
+  expect([rig.files('b'), guard.isActive]).toEqual([['v2'], false]);
+});
+
+test('a command that stops no service needs no drain', async () => {
+  guard.mayInterrupt = false;
+  rig.deploy({ generators: { b: { text: 'b', command: [rig.systemctl, 'daemon-reload'] } } });
+  await rig.wait();
+  expect([rig.files('b'), guard.isActive]).toEqual([['b'], false]);
+});
+
 test("an operator's request returns the result after the drain", async () => {
   await deploy();
   guard.mayInterrupt = false;
