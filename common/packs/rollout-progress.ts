@@ -280,8 +280,13 @@ export function release(rollout: Rollout, fleet: readonly ObservedNode[], nowMs:
     };
   }
   const offline = rollout.nodes.filter(({ state }) => state === 'queued').length;
-  if (offline === 0) return { ...rollout, state: 'done', reason: '' };
+  if (offline === 0) return { ...rollout, state: 'done', reason: untestedText(rollout) };
   return { ...rollout, reason: `applied on all online nodes; waiting for ${offline} offline` };
+}
+
+function untestedText({ nodes }: Rollout): string {
+  if (nodes.length === 0 || nodes.some(({ state }) => state !== 'expired')) return '';
+  return 'ended untested, because every node stayed offline; each gets the revision when it returns, without a wave';
 }
 
 function enter(seen: ObservedNode, wave: number, nowMs: number): RolloutNode {

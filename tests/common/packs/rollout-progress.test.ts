@@ -204,6 +204,14 @@ test('an offline node is queued, deploys on return and does not block indefinite
   expect(states).toEqual({ n0: 'taken', n1: 'expired', n2: 'taken' });
 });
 
+test('a rollout whose nodes all stay offline says that it tested nothing', async () => {
+  const fleet = new Fleet(2, { waves: ['all'], holdMs: MINUTE, awayMs: 10 * MINUTE });
+  for (const name of ['n0', 'n1']) fleet.change(name, { presence: 'gone' });
+  await fleet.run(15 * MINUTE);
+  expect(fleet.rollout.state).toBe('done');
+  expect(fleet.rollout.reason).toMatch(/^ended untested, because every node stayed offline/);
+});
+
 test('server downtime does not count as observation time', async () => {
   const fleet = new Fleet(10);
   await fleet.run(MINUTE);

@@ -38,12 +38,20 @@ const LOOKS: Readonly<Record<RolloutState, { readonly kind: StatusKind; readonly
     undone: { kind: 'critical', word: 'Rolled back' },
   };
 
-const UNCONFIRMED = { kind: 'critical', word: 'Rollback not confirmed' } as const;
+function lookOf(rollout: RolloutView): (typeof LOOKS)[RolloutState] {
+  const { state, applied, fleet, unconfirmedRollbacks } = rollout;
+  if (unconfirmedRollbacks > 0) return { kind: 'critical', word: 'Rollback not confirmed' };
+  if (state !== 'done' || applied >= fleet) return LOOKS[state];
+  return {
+    kind: 'stale',
+    word: `Ended, not confirmed on ${formatPlural(fleet - applied, 'node')}`,
+  };
+}
 
 /** Rollout progress by wave, and what blocks it. */
 export function RolloutBoard({ rollout, mayChange, onChange }: RolloutBoardProps) {
-  const { revision, state, reason, plan, nodes, heldMs, unconfirmedRollbacks } = rollout;
-  const look = unconfirmedRollbacks > 0 ? UNCONFIRMED : LOOKS[state];
+  const { revision, state, reason, plan, nodes, heldMs } = rollout;
+  const look = lookOf(rollout);
   const progress = [confirmedText(rollout), heldMs > 0 && holdText(rollout)].filter(Boolean);
   return (
     <Card flush title={`Rollout of revision ${revision}`} note={<Status {...look} />}>
