@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import type { User } from '@/common/admin/user';
 import { isOpen, type RolloutView } from '@/common/packs/rollout';
 import { confirmedText } from '@/common/packs/rollout-text';
+import { saveServiceClients } from '@/server/monitoring/roles/service-client-store';
 import { findProblems } from '../support/problems';
 import { admin, startTestServer, type TestServer, viewer } from '../support/test-server';
 import { SmallFleet } from './small-fleet';
@@ -31,6 +32,11 @@ const application = createServer((request, response) => {
   if (isDown) return void request.socket.destroy();
   const status = deployed().startsWith('broken') ? 500 : 200;
   response.writeHead(request.method === 'GET' ? status : 501).end();
+});
+
+/** A service on another node that needs the application. */
+const front = createServer((_, response) => {
+  response.writeHead(deployed() === 'rejects clients' ? 500 : 200).end();
 });
 
 let server: TestServer;
@@ -88,15 +94,23 @@ beforeAll(async () => {
   writeFileSync(releaseFile, '1', { mode: 0o644 });
   await new Promise<void>((resolve) => application.listen(0, '127.0.0.1', resolve));
   const { port } = application.address() as AddressInfo;
+  await new Promise<void>((resolve) => front.listen(0, '127.0.0.1', resolve));
   server = await startTestServer();
   fleet = new SmallFleet(server);
   const allowlist = `enforce: [file-content]\nfiles: [${directory}/]\n`;
   writeFileSync(join(fleet.owner, 'allowlist.yaml'), allowlist);
   await joinCanary();
-  for (const name of ['db', 'lb']) await fleet.add(name);
+  await fleet.add('db');
+  (await fleet.join('lb', {})).agent.groups.setConfigured(['lb']);
   await push({
     'pack.yaml': { name: 'shop', version: '1.0.0', summary: 'Shop' },
     'roles/app.yaml': { summary: 'Shop', group: 'app', name: 'shop', port },
+    'roles/front.yaml': {
+      summary: 'Front',
+      group: 'lb',
+      name: 'front',
+      port: front.address().port,
+    },
     'checks/limit.yaml': check('5 > {{parameters.limit}}'),
     ...limit(9),
     ...release('1'),
@@ -115,6 +129,7 @@ afterAll(async () => {
   await fleet?.[Symbol.asyncDispose]();
   await server?.[Symbol.asyncDispose]();
   application.close();
+  front.close();
   rmSync(directory, { recursive: true, force: true });
 });
 
@@ -130,6 +145,22 @@ test(
     expect((await last()).reason).toMatch(/^app: shop responds on port \d+ with HTTP 500$/);
     expect(deployed()).toBe(before);
     await expect.poll(timeline, WAIT).toMatch(/for global was rolled back on app$/m);
+  },
+  PATIENCE_MS,
+);
+
+test(
+  'a change that keeps its own service up, but breaks a client outside the wave, is rolled back',
+  async () => {
+    const before = deployed();
+    const lb = (await nodes()).find(({ name }) => name === 'lb');
+    await saveServiceClients(server.database, [{ ...lb, roleId: 'shop.app' }], Date.now());
+    await push(release('rejects clients'), SECOND);
+    await expect
+      .poll(last, WAIT)
+      .toMatchObject({ state: 'undone', nodes: [{ name: 'app', rollback: 'confirmed' }] });
+    expect((await last()).reason).toMatch(/^app: on its client lb, front responds .* HTTP 500$/);
+    expect(deployed()).toBe(before);
   },
   PATIENCE_MS,
 );

@@ -13,18 +13,18 @@ import {
   checkSignals,
   type HealthSignal,
 } from '@/common/monitoring/health-signals';
-import type { RoleDescriptor } from '@/common/monitoring/role';
 import type { OutstandingReport } from '@/common/packs/node-convergence';
 import { GLOBAL_SCOPE, scopeOfZone } from '@/common/packs/pack-revision';
 import { type ObservedNode, RANK_OF_NO_RESULT } from '@/common/packs/rollout-progress';
 import type { Sql } from '@/server/db/database';
-import { checkDefinitionSql, isDefinedRoleSql } from '@/server/db/document-sql';
+import { checkDefinitionSql } from '@/server/db/document-sql';
 import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT, isGone, isLiveSql } from '@/server/fleet/nodes/status-sql';
 import { unsupportedText } from '../status/problem-text';
 import { findUnsupportedSettings } from '../status/unsupported-setting-queries';
+import { definedRolesSql, findClientNodes, type ObservedRole } from './client-queries';
 import { type ConvergenceGate, convergenceSignals } from './convergence-signals';
-import { roleSignal } from './service-signals';
+import { clientRoleSignals, roleSignal } from './service-signals';
 
 export interface Observed {
   readonly scope: string;
@@ -35,8 +35,6 @@ export interface Observed {
   readonly nowMs: number;
   readonly gate?: ConvergenceGate;
 }
-
-export type ObservedRole = Pick<RoleDescriptor, 'id' | 'name' | 'health' | 'reason' | 'isDraining'>;
 
 /** A node with the reports from which `ServiceWatch` derives further signals. */
 export interface ReportingNode extends ObservedNode {
@@ -60,10 +58,7 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
     `SELECT "Node".id AS "nodeId", name, "memberOf", ${ZONE_OF_NODE} AS zone,
        COALESCE(taken.revision, 0) AS revision, COALESCE(taken.refused, 0) AS refused,
        COALESCE(taken.reason, '') AS refusal, taken.outstanding,
-       (SELECT COALESCE(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('id', key, 'name', json -> 'name',
-          'health', json -> 'health', 'reason', json -> 'reason', 'isDraining', json -> 'isDraining'))), '[]')
-        FROM "NodeDocument" doc
-        WHERE doc."nodeId" = "Node".id AND ${isDefinedRoleSql('doc')}) AS "definedRoles",
+       ${definedRolesSql('"Node".id')} AS "definedRoles",
        CASE WHEN ${isLiveSql({ staleBefore: '$2' })} THEN 'here'
             WHEN "lastReportAt" IS NULL OR "silentToldAt" IS NOT NULL OR ${isGone('dead')}
               OR ${isGone('left')} THEN 'gone'
@@ -78,6 +73,9 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
   const found = [...(await findCheckSignals(sql, nodeIds)), ...(await findRuleSignals(sql, asked))];
   for (const { nodeId, ...sign } of found) signs.get(nodeId)?.push(sign);
   const unsupported = await findUnsupportedSettings(sql, scope);
+  // A revision that changes no host cannot harm a client.
+  const isHarmless = asked.gate?.packs.size === 0;
+  const clients = isHarmless ? undefined : await findClientNodes(sql, nodeIds, nowMs);
   return rows.map(({ memberOf, zone, outstanding, ...node }) => ({
     ...node,
     groups: new Set([...memberOf, scopeOfZone(zone)]),
@@ -90,6 +88,7 @@ export async function observeNodes(sql: Sql, asked: Observed): Promise<readonly 
       ...(unsupported.get(node.nodeId) ?? []).map(unsupportedSignal),
       ...convergenceSignals(outstanding, asked.gate),
       ...node.definedRoles.map(roleSignal),
+      ...(clients?.get(node.nodeId) ?? []).flatMap(clientRoleSignals),
     ],
   }));
 }

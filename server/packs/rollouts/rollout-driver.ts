@@ -22,6 +22,7 @@ import { findChanged } from '../revision-store';
 import { findChangedSecrets } from '../secrets/secret-impacts';
 import { shippedPacks } from '../shipped-packs';
 import type { ChangeTools } from './change-rollout';
+import { findClientNodes } from './client-queries';
 import { confirmRollbacks } from './confirm-rollbacks';
 import { checkOfFile } from './edited-checks';
 import { observeNodes } from './node-health-queries';
@@ -109,9 +110,14 @@ export class RolloutDriver {
       if (isOpen(step.after.state)) services.probeDue(step.after.nodes);
       if (steps === 0 && step.missing.length > 0)
         await impacts.request(this.#deps, step.before, step.missing);
-      else if (step.unprobed.length > 0) await services.takeBaselines(step.unprobed);
+      else if (step.unprobed.length > 0) await this.#takeBaselines(services, step.unprobed);
       else return;
     }
+  }
+
+  async #takeBaselines(services: ServiceWatch, nodeIds: readonly string[]): Promise<void> {
+    const { database, clock } = this.#deps;
+    await services.takeBaselines(nodeIds, await findClientNodes(database, nodeIds, clock.wallMs()));
   }
 
   #memoryOf(rollout: StoredRollout): RolloutMemory {
@@ -260,6 +266,7 @@ function wordsOf(before: Rollout, after: Rollout): string | undefined {
   if (after.state === 'paused' && before.state !== 'paused') return `was ${after.reason}`;
   if (after.state === 'done') {
     const applied = after.nodes.filter(({ state }) => state === 'taken').length;
+    if (applied === 0 && after.reason !== '') return after.reason;
     return `passed its waves: ${applied} of ${formatPlural(after.nodes.length, 'node')} applied it`;
   }
   if (after.wave === before.wave) return undefined;

@@ -1,18 +1,24 @@
 import { rankOf } from '@/common/base/check-counts';
 import { MINUTE_MS } from '@/common/base/duration';
+import { grouped } from '@/common/base/grouped';
 import type { RoleDescriptor } from '@/common/monitoring/role';
 import { RANK_OF_NO_RESULT, type RolloutSignal } from '@/common/packs/rollout-progress';
 import { type MemberProbe, probeText } from '@/common/packs/service-health';
+import type { ClientNode } from './client-queries';
 
 /** A failure that a restart may also cause. It is confirmed once it has lasted `confirmMs`. */
 export interface TimedSignal extends RolloutSignal {
-  readonly confirmMs?: number;
+  readonly confirmMs?: number | undefined;
+  /** Set if it concerns a service of this client of the node. */
+  readonly clientId?: string;
 }
 
 /** For a service that is down, since it may still be starting. */
 export const START_MS = 2 * MINUTE_MS;
 /** For a service that runs, but responds with an error or is cut off from other nodes. */
 const ERROR_MS = 10_000;
+/** A client needs time to reconnect after a restart. */
+const CLIENT_ERROR_MS = 30_000;
 /** A service may respond with these while it, or its backend, is starting. */
 const STARTING = /^HTTP 50[234]$/;
 
@@ -36,6 +42,33 @@ export function roleSignal({
     text: `the service ${name} is ${health}${reason ? `: ${reason}` : ''}`,
     ...(health === 'failing' && { confirmMs: START_MS }),
   };
+}
+
+/** A drained client is being changed by something else. */
+export function clientRoleSignals({ nodeId, name, definedRoles }: ClientNode): TimedSignal[] {
+  return definedRoles
+    .filter(({ health, isDraining }) => health !== 'unknown' && !isDraining)
+    .map((role) => ofClient(roleSignal(role), nodeId, name));
+}
+
+/** The probes of a node's clients that are worse than before its change. */
+export function clientProbeSignals(
+  before: readonly MemberProbe[],
+  after: readonly MemberProbe[] | undefined,
+): TimedSignal[] {
+  return [...grouped(before, ({ memberId }) => memberId)].flatMap(([clientId, own]) => {
+    // A client that has gone offline must not hold the wave.
+    const repeated = after?.filter(({ memberId, response }) => memberId === clientId && response);
+    return probeSignals(own, repeated).map((signal) => ({
+      ...ofClient(signal, clientId, own[0]?.nodeName ?? clientId),
+      ...(signal.confirmMs === ERROR_MS && { confirmMs: CLIENT_ERROR_MS }),
+    }));
+  });
+}
+
+function ofClient(signal: TimedSignal, clientId: string, name: string): TimedSignal {
+  const text = `on its client ${name}, ${signal.text}`;
+  return { ...signal, clientId, text, key: `${signal.key}:client:${clientId}` };
 }
 
 /** Whether a later probe can show that a change has made it worse. */
@@ -88,7 +121,7 @@ function isWorse({ response, isDeclared }: MemberProbe, before: MemberProbe | un
   return response === 'error' || response === 'none' || (response === 'unsafe' && isDeclared);
 }
 
-function keyOf({ roleId, request, nodeId }: MemberProbe): string {
+export function keyOf({ roleId, request, nodeId }: MemberProbe): string {
   return `probe:${roleId}:${request}:${nodeId}`;
 }
 

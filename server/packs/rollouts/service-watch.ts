@@ -5,9 +5,17 @@ import { grouped } from '@/common/base/grouped';
 import type { Log } from '@/common/base/log';
 import type { ObservedNode, Rollout, RolloutNode } from '@/common/packs/rollout-progress';
 import type { MemberProbe, MemberProber } from '@/common/packs/service-health';
+import type { ClientNode } from './client-queries';
 import { isImminent } from './convergence-signals';
 import type { ReportingNode } from './node-health-queries';
-import { isBaseline, probeSignals, START_MS, type TimedSignal } from './service-signals';
+import {
+  clientProbeSignals,
+  isBaseline,
+  keyOf,
+  probeSignals,
+  START_MS,
+  type TimedSignal,
+} from './service-signals';
 
 export interface ServiceWatchDeps {
   readonly clock: Clock;
@@ -32,8 +40,9 @@ const CLOSE_WATCH_MS = MINUTE_MS;
 const PROBE_INTERVAL_MS = 30_000;
 
 /**
- * Compares the services of one rollout's nodes before and after their change. Failures count only
- * while a node is not changing. Timers are in memory, so a server restart can only lengthen them.
+ * Compares the services of one rollout's nodes, and of their clients, before and after their change.
+ * Failures count only while a node is not changing. Timers are in memory, so a server restart can
+ * only lengthen them.
  */
 export class ServiceWatch {
   readonly #deps: ServiceWatchDeps;
@@ -45,11 +54,21 @@ export class ServiceWatch {
     this.#deps = deps;
   }
 
-  /** Probes the nodes that are about to be sent the revision. */
-  async takeBaselines(nodeIds: readonly string[]): Promise<void> {
-    const probes = (await this.#deps.memberProber.probe(nodeIds)).filter(isBaseline);
+  /** Probes the nodes that are about to be sent the revision, and their clients. */
+  async takeBaselines(
+    nodeIds: readonly string[],
+    clients: ReadonlyMap<string, readonly ClientNode[]>,
+  ): Promise<void> {
+    const clientsOf = (id: string): string[] => (clients.get(id) ?? []).map(({ nodeId }) => nodeId);
+    const probed = [...new Set([...nodeIds, ...nodeIds.flatMap(clientsOf)])];
+    const probes = (await this.#deps.memberProber.probe(probed)).filter(isBaseline);
     const byMember = grouped(probes, ({ memberId }) => memberId);
-    this.#baselines = new Map(nodeIds.map((id) => [id, byMember.get(id) ?? []]));
+    const of = (id: string): readonly MemberProbe[] => byMember.get(id) ?? [];
+    // The change cannot affect the paths from other nodes to a client.
+    const localOf = (id: string): MemberProbe[] => of(id).filter(({ isLocal }) => isLocal);
+    this.#baselines = new Map(
+      nodeIds.map((id) => [id, [...of(id), ...clientsOf(id).flatMap(localOf)]]),
+    );
     this.#baselinesMs = this.#deps.clock.nowMs();
   }
 
@@ -75,15 +94,23 @@ export class ServiceWatch {
       const own = byId.get(node.nodeId);
       if (own?.state !== 'taken') return node;
       const period = this.#periodOf(node);
-      const { probed } = period;
-      const probes = probeSignals(own.probes ?? [], probed?.probes);
+      const probes = probedSignals(own, period.probed?.probes);
       period.isFailing = probes.length > 0;
       const reported = node.signs
         .map((sign) => awaitingDependency(sign, node, isWaveChanging))
-        .map((sign) =>
-          sign.key.startsWith('role:') ? { ...sign, isNew: !(sign.key in own.known) } : sign,
+        .map(
+          (sign): TimedSignal =>
+            sign.key.startsWith('role:') ? { ...sign, isNew: !(sign.key in own.known) } : sign,
         );
-      return { ...node, signs: this.#confirmed([...reported, ...probes], period) };
+      const isRestarting =
+        isWaveChanging || probes.some(({ clientId, confirmMs }) => !clientId && confirmMs);
+      const signals = [...reported, ...probes].flatMap((sign) => {
+        if (sign.clientId === undefined) return sign;
+        if (sign.isNew || isProbedItself(byId.get(sign.clientId))) return [];
+        // A client cannot work before the services that it uses do.
+        return isRestarting ? { ...sign, confirmMs: undefined } : sign;
+      });
+      return { ...node, signs: this.#confirmed(signals, period) };
     });
   }
 
@@ -94,16 +121,16 @@ export class ServiceWatch {
     const due = updated.flatMap(({ nodeId, state, probes = [] }) => {
       const period = this.#periods.get(nodeId);
       const isWatched = state === 'taken' && probes.length > 0;
-      return isWatched && period && isProbeDue(period, atMs) ? [{ nodeId, probes, period }] : [];
+      return isWatched && period && isProbeDue(period, atMs) ? [{ probes, period }] : [];
     });
     if (due.length === 0) return;
     for (const { period } of due) period.isProbing = true;
     void memberProber
-      .repeat(due.flatMap(({ probes }) => probes))
+      .repeat([...new Map(due.flatMap(({ probes }) => probes.map(withId))).values()])
       .then((results) => {
-        const byMember = grouped(results, ({ memberId }) => memberId);
-        for (const { nodeId, period } of due)
-          period.probed = { atMs, probes: byMember.get(nodeId) ?? [] };
+        const byId = new Map(results.map(withId));
+        for (const { probes, period } of due)
+          period.probed = { atMs, probes: probes.flatMap((probe) => byId.get(idOf(probe)) ?? []) };
       })
       .catch((error: unknown) => log.warn('failed to probe a wave', { reason: messageOf(error) }))
       .finally(() => {
@@ -141,6 +168,32 @@ export class ServiceWatch {
       return { ...signal, isSure: seenMs - sinceMs >= confirmMs };
     });
   }
+}
+
+/** Nodes that share a client share its probes. */
+function idOf(probe: MemberProbe): string {
+  return `${probe.memberId} ${keyOf(probe)}`;
+}
+
+function withId(probe: MemberProbe): [string, MemberProbe] {
+  return [idOf(probe), probe];
+}
+
+/** Whether the rollout has updated the node, and compares its services for that reason. */
+function isProbedItself(node: RolloutNode | undefined): boolean {
+  return node?.probes?.some(({ memberId }) => memberId === node.nodeId) === true;
+}
+
+function probedSignals(
+  { nodeId, probes = [] }: RolloutNode,
+  after: readonly MemberProbe[] | undefined,
+): TimedSignal[] {
+  const isOwn = ({ memberId }: MemberProbe): boolean => memberId === nodeId;
+  const ofClients = probes.filter((probe) => !isOwn(probe));
+  return [
+    ...probeSignals(probes.filter(isOwn), after?.filter(isOwn)),
+    ...clientProbeSignals(ofClients, after),
+  ];
 }
 
 function isProbeDue(
