@@ -8,6 +8,7 @@ import type {
   NotEligible,
 } from './define-collector';
 import type { Flatten, Flattened } from './flatten';
+import { withFoundPort } from './service/found-port';
 import { WithheldSecret } from './withheld-secret';
 
 /** A run's validated result. */
@@ -69,7 +70,9 @@ async function collect(
   flatten: Flatten,
 ): Promise<RunResult> {
   try {
-    const outcome: unknown = await collector.collect(context);
+    const hasPort = context.parameters.defaultPort !== undefined;
+    const own = hasPort ? { ...context, parameters: await withFoundPort(context) } : context;
+    const outcome: unknown = await collector.collect(own);
     return checkOutcome(outcome, flatten);
   } catch (error) {
     // After an ordinary error, checks would stay OK on the previous data.

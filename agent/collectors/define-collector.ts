@@ -47,6 +47,8 @@ export interface CollectorParameters {
   readonly hasCredentials?: boolean;
   /** As declared in `pack.yaml`. */
   readonly service?: PackService | undefined;
+  /** The parameter with a built-in service's port, if the service is local and nobody has set it. */
+  readonly defaultPort?: { readonly pack: string; readonly name: string } | undefined;
 }
 
 export interface CollectContext {

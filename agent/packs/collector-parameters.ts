@@ -1,6 +1,8 @@
 import type { CollectorParameters } from '@/agent/collectors/define-collector';
+import { isThisMachine } from '@/agent/collectors/network/service-address';
 import { WithheldSecret } from '@/agent/collectors/withheld-secret';
 import { nearest } from '@/common/base/nearest';
+import { type PackService, portParameter } from '@/common/base/pack-service';
 import type { ParameterType, ParameterValue } from '@/common/base/parameter';
 import type { Pack } from './pack-tree';
 
@@ -34,8 +36,22 @@ export function collectorParameters({
     flag: (name) => read(name, ['bool']) === true,
     texts: (name) => [read(name, ['strings'])].flat().map(String),
     service: manifest?.service,
+    defaultPort: defaultPortOf(pack, parameters, manifest?.service),
     hasCredentials: parameters.some(
       ({ definition, level, value }) => definition.secret && level !== 'core' && value !== '',
     ),
   };
+}
+
+function defaultPortOf(
+  pack: string,
+  parameters: Pack['parameters'],
+  service: PackService | undefined,
+): CollectorParameters['defaultPort'] {
+  const name = service?.port.map(portParameter).find(Boolean);
+  const named = (wanted?: string) => parameters.find((each) => each.name === wanted);
+  const isLocal = isThisMachine(String(named('host')?.value ?? 'localhost'));
+  return name !== undefined && isLocal && named(name)?.level === 'core'
+    ? { pack, name }
+    : undefined;
 }

@@ -18,6 +18,7 @@ import {
 export interface Listener extends ServiceEndpoint {
   /** Empty if the agent cannot see its owner. */
   readonly program: string;
+  readonly pid?: string | undefined;
   /** It is on a bridge that other nodes cannot reach. */
   readonly isHostLocal?: boolean;
 }
@@ -37,6 +38,8 @@ export interface ListenerQuery {
   readonly mark: string;
   readonly ageMsMax: number;
 }
+
+type Owner = Pick<Listener, 'program' | 'pid'>;
 
 interface WildcardSocket {
   readonly inode: string;
@@ -66,7 +69,8 @@ const FORWARDERS = [
 /** The host's listening TCP sockets. A reading costs milliseconds, so it is repeated only if due. */
 export class Listeners {
   readonly #host: Host;
-  #programs: ReadonlyMap<string, string> = new Map();
+  /** By the inodes of the sockets. */
+  #owners: ReadonlyMap<string, Owner> = new Map();
   /** The sockets on `::`, by port. */
   #wildcards = new Map<number, WildcardSocket>();
   #socketsMs = Number.NEGATIVE_INFINITY;
@@ -125,18 +129,19 @@ export class Listeners {
       ...(await socketLines(host, '/proc/net/tcp6', isListening)),
     ].flatMap((line) => parseSocketLine(line, isBigEndian(host.arch)) ?? []);
     this.#noteWildcards(sockets);
-    const known = this.#programs;
+    const known = this.#owners;
     const added = new Set(sockets.map(({ inode }) => inode).filter((inode) => !known.has(inode)));
     const pids = added.size === 0 ? undefined : (await socketHolders(host, added)).pids;
-    const programOf = (inode: string): string => {
+    const ownerOf = (inode: string): Owner => {
       const pid = pids?.get(inode);
-      return known.get(inode) ?? (pid && host.tryText(`/proc/${pid}/comm`)?.trim()) ?? '';
+      const program = (pid && host.tryText(`/proc/${pid}/comm`)?.trim()) ?? '';
+      return known.get(inode) ?? { program, pid };
     };
-    this.#programs = new Map(sockets.map(({ inode }) => [inode, programOf(inode)]));
+    this.#owners = new Map(sockets.map(({ inode }) => [inode, ownerOf(inode)]));
     return sockets.map(({ address, port, inode }) => ({
       address: withoutIpv4Mapping(address),
       port,
-      program: this.#programs.get(inode) ?? '',
+      ...(this.#owners.get(inode) ?? { program: '' }),
     }));
   }
 

@@ -294,11 +294,8 @@ test('real sockets are read with their program, and again only when due', {
   const server = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => new Promise((resolve) => server.close(resolve)));
   await once(server, 'listening');
-  const own = on(
-    '127.0.0.1',
-    server.address().port,
-    readFileSync('/proc/self/comm', 'utf8').trim(),
-  );
+  const program = readFileSync('/proc/self/comm', 'utf8').trim();
+  const own = { ...on('127.0.0.1', server.address().port, program), pid: String(process.pid) };
   expect(await read('before')).not.toContainEqual(own);
   expect(await read('after')).toContainEqual(own);
 });
