@@ -12,6 +12,7 @@ import {
   RULE_KEYS,
   RULE_TYPE_ALIASES,
   RULE_TYPE_KEYS,
+  RULE_TYPE_KEYS_OF_0_4,
 } from './released-keys';
 import { ifValid } from './unsupported-setting-queries';
 
@@ -46,6 +47,13 @@ export function newerSyntax({ path, text }: PackFileText, secrets: readonly stri
   if (kind === 'parameters') return [...new Set(Object.values(content).flatMap(inParameter))];
   const keys = kind === 'generators' ? inGenerator(content) : inRuleFile(content);
   return [...new Set(keys), ...secretsIn(ifValid(() => JSON.stringify(content)) ?? '')];
+}
+
+/** Whether a result of `newerSyntax` is a key of a rule type that version 0.4.0 lacks too. */
+export function isNewRuleKey(syntax: string): boolean {
+  const [, type = '', key] = /^([\w-]+)\.(.+)$/.exec(syntax) ?? [];
+  const known = RULE_TYPE_KEYS_OF_0_4.get(RULE_TYPE_ALIASES[type] ?? type) ?? '';
+  return key !== undefined && !known.split(' ').includes(key);
 }
 
 function keysBeyond(known: string, value: unknown): string[] {

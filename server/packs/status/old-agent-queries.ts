@@ -13,7 +13,7 @@ import { ZONE_OF_NODE } from '@/server/db/node-sql';
 import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 import { textsOf } from '../pack-editor';
 import { shippedPacks } from '../shipped-packs';
-import { COMMAND_REFERENCES, newerSyntax } from './newer-syntax';
+import { COMMAND_REFERENCES, isNewRuleKey, newerSyntax } from './newer-syntax';
 
 const NAMES_MAX = 5;
 
@@ -35,7 +35,7 @@ const GENERATIONS: readonly Generation[] = [
   {
     has: ['ordered-rules'],
     lacks: 'declared-rules',
-    isUnknown: (syntax) => syntax === COMMAND_REFERENCES,
+    isUnknown: (syntax) => syntax === COMMAND_REFERENCES || isNewRuleKey(syntax),
   },
   {
     has: ['ordered-rules'],

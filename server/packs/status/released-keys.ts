@@ -49,3 +49,17 @@ export const RULE_TYPE_KEYS: ReadonlyMap<string, string> = new Map([
   ['systemd-timer', 'command name on_calendar present user'],
   ['user', 'display_name gid home_dir name shell uid'],
 ]);
+
+/** The keys of rule types that version 0.4.0 added. */
+export const RULE_TYPE_KEYS_OF_0_4: ReadonlyMap<string, string> = new Map([
+  ['authorized-keys', 'fingerprints present'],
+  ['cron-job', 'once_per_zone'],
+  ['file-block', 'check'],
+  ['file-content', 'check present'],
+  ['file-line', 'check'],
+  ['package', 'allow_removal version'],
+  ['sshd', 'instead'],
+  ['symlink', 'present'],
+  ['sysctl', 'interfaces persist_changes'],
+  ['user', 'append create create_home groups locked present remove_home'],
+]);

@@ -11,14 +11,21 @@ test('each agent is warned about the keys that its own version lacks', async () 
   await addNodes(server, nodes, Date.now());
   for (const [id, capabilities] of Object.entries(announced))
     await server.database.prisma.node.update({ where: { id }, data: { capabilities, name: id } });
+  const rules = [
+    { 'system-user': { name: 'shop', groups: ['www'], system: true } },
+    { command: { run: 'true', probe: 'true' } },
+  ];
   const changes = [
     { path: 'site/generators/a.yaml', text: '{ path: /a, after: b, independent: true }' },
     { path: 'site/generators/b.yaml', text: '{ path: /b }' },
+    { path: 'site/compliance/c.yaml', text: JSON.stringify({ summary: 'C', rules }) },
   ];
   expect(
     await findOldAgentWarnings(server.database, { scope: 'global', base: 0, changes }),
   ).toEqual([
     expect.stringContaining('a.yaml: the agent on v3 does not support: after, independent.'),
+    expect.stringContaining('v3 does not support: system-user.groups, system-user.system, command'),
     expect.stringContaining('a.yaml: the agent on v4 does not support: independent.'),
+    expect.stringContaining('v4 does not support: system-user.system, command.probe.'),
   ]);
 });
