@@ -5,40 +5,19 @@
  *     npm run bench -- website
  */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { loadavg } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../hosts/support/run';
 import { Website } from '../hosts/support/website';
 import { until } from '../scripts/launched';
+import { measure, sizeOf } from './site-measures';
 
 const PLAYBOOK_FOLDER = 'tests/bench/website';
 const NGINX_TEMPLATE = 'generators/templates/nginx.tpl';
 const REPEATS = 3;
 /** Long enough for HAProxy to mark both backends as down. */
 const OUTAGE_MS = 8_000;
-
-/** Prints the median time. */
-async function measure(name: string, work: () => Promise<unknown>, runs = 1): Promise<void> {
-  const seconds: number[] = [];
-  while (seconds.length < runs) {
-    const startedMs = performance.now();
-    await work();
-    seconds.push((performance.now() - startedMs) / 1_000);
-  }
-  const median = seconds.sort((a, b) => a - b)[Math.floor(runs / 2)];
-  console.log(`  ${name}: ${median.toFixed(2)} s at load ${loadavg()[0].toFixed(1)}`);
-}
-
-/** Counts without comments and blank lines. */
-function sizeOf(folder: string): string {
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .map((name) => join(folder, name))
-    .filter((path) => statSync(path).isFile());
-  const lines = files.flatMap((path) => readFileSync(path, 'utf8').match(/^ *[^#\s]/gm) ?? []);
-  return `${lines.length} lines in ${files.length} files`;
-}
 
 function untilServing(site: Website, hosts = 'web-1,web-2'): Promise<unknown> {
   return until(`"${hosts}" serve the site`, async () => (await site.serving()) === hosts, 300_000);
