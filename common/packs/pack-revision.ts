@@ -146,8 +146,20 @@ export interface PackDraftCheck {
   readonly warnings?: readonly string[];
 }
 
+/** The reason code of a conflict with a rollout that changes none of a limited token's packs. */
+export const OTHER_PACKS_ROLLOUT = 'other-packs-rollout';
+
+/** Where a pack's edits on the server begin. */
+export interface PackSource {
+  readonly pack: string;
+  /** The revision in which the pack last matched a pushed folder; 0 for none. */
+  readonly sourced: number;
+}
+
 export interface PushedRevision {
   readonly revision: number;
+  /** With `skipUnchangedSecrets`: there was nothing to deploy, and `revision` is the newest one. */
+  readonly isUnchanged?: true;
   /** Absent unless it deletes an enforced rule that leaves something on the hosts. */
   readonly deletedRules?: readonly DeletedRules[];
   /** Doubtful input that was accepted. Absent if there is none. */
@@ -184,6 +196,11 @@ export const packPush = validatedDraft.extend({
    * must have the scope `global`. Its `changes` may be empty.
    */
   stagedSecrets: z.array(packSecret).max(200).optional(),
+  /**
+   * Ignores the `stagedSecrets` that are already stored with the same value and destinations. If no
+   * file changes either, no revision is added. Needs the same rights as deploying rules.
+   */
+  skipUnchangedSecrets: z.boolean().optional(),
 });
 
 export type PackPush = z.infer<typeof packPush>;

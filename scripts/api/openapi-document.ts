@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { scopesIncluding } from '@/common/admin/api-token';
 import { appRouter } from '@/server/api/app-router';
 import type { Policy } from '@/server/platform/policy';
 import {
@@ -131,11 +132,13 @@ function policyOf({ meta }: Definition, path: string): Policy {
 
 /** The required token scope, or a browser session if tokens are not allowed. */
 function securityOf(definition: Definition, path: string) {
-  const { role, proven } = policyOf(definition, path);
+  const { role, proven, ruleScope } = policyOf(definition, path);
   if (role === 'anyone') return [];
   const right = definition.type === 'mutation' ? 'write' : 'read';
   const token = { token: [`${path.split('.', 1)[0]}:${right}`] };
-  return proven ? [{ session: [] }] : [token, { session: [] }];
+  const others = ruleScope === undefined ? [] : scopesIncluding(ruleScope);
+  const tokens = [token, ...others.map((scope) => ({ token: [scope] }))];
+  return proven ? [{ session: [] }] : [...tokens, { session: [] }];
 }
 
 function wordsOf({ path, about }: ProcedureTypes) {

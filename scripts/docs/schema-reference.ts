@@ -92,14 +92,17 @@ function operationRow(method: string, operation: Operation): string[] {
   const body = (requestBody ?? parameters?.[0])?.content?.['application/json']?.schema;
   const { properties = {}, required = [] }: Schema = body?.properties?.json ?? {};
   const fields = Object.keys(properties).map((key) => (required.includes(key) ? key : `${key}?`));
-  const policy = Object.entries(operation['x-policy'] ?? {}).map(([key, value]) =>
-    value === true ? key : `${key}: ${value}`,
-  );
+  const policy = Object.entries(operation['x-policy'] ?? {})
+    .filter(([key]) => key !== 'ruleScope')
+    .map(([key, value]) => (value === true ? key : `${key}: ${value}`));
   return [
     code(operationId),
     method.toUpperCase(),
     policy.join(', '),
-    code(security.flatMap(({ token = [] }) => token).join(', ')),
+    security
+      .flatMap(({ token = [] }) => token)
+      .map(code)
+      .join(' or '),
     code(fields.join(', ')),
     description,
   ];

@@ -1,10 +1,14 @@
+import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { encodingWarnings } from '@/common/monitoring/body-secrets';
 import type { MonitorDefinition, ProbedMonitor } from '@/common/monitoring/monitor';
+import { MONITOR_PACK } from '@/common/monitoring/monitor-path';
 import { type ProbeSecrets, secretNamesOf, secretsIn } from '@/common/monitoring/probe-secrets';
 import { hashOfText } from '@/common/node/text-hash';
 import type { BoundSecret, SecretStore } from '@/server/access/secrets/secret-store';
 import type { Database } from '@/server/db/database';
+import { authorisePacks } from '@/server/packs/pack-limit';
+import { admitSecretChange } from '@/server/packs/rollouts/token-policy';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { DeployedMonitor } from './deployed-monitors';
@@ -30,6 +34,7 @@ const DESTINATION = [
 
 export interface MonitorSecretsDeps {
   readonly database: Database;
+  readonly clock: Clock;
   readonly secrets: SecretStore;
   readonly audit: AuditService;
 }
@@ -100,10 +105,12 @@ export class MonitorSecrets {
 
   /** @throws {AppError} INVALID for a secret that the monitor does not refer to */
   async save(monitor: NamedMonitor, given: ProbeSecrets, by: Actor): Promise<void> {
-    const { database, secrets, audit } = this.#deps;
+    const { database, clock, secrets, audit } = this.#deps;
     requireUsed(monitor, given);
     const names = Object.keys(given);
     if (names.length === 0) return;
+    authorisePacks(by, [MONITOR_PACK]);
+    await admitSecretChange(database, by, clock.wallMs(), 'Enter it in the dashboard.');
     const keys = await Promise.all(names.map((secret) => this.#keyOf(monitor, secret)));
     await database.transaction(async (sql) => {
       for (const key of keys) await secrets.put(sql, key, given[key.name] ?? '', by.user.name);

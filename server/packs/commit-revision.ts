@@ -11,10 +11,11 @@ import {
 } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
-import type { AuditAuthor } from '@/server/platform/audit/audit-change';
+import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { authorisePackFiles } from './pack-limit';
 import {
   addRevision,
   findFormerOrigins,
@@ -33,6 +34,8 @@ export interface CommitTools {
 export interface NextRevision extends Pick<StoredRevision, 'files' | 'source'> {
   /** Null if this revision itself matches its source. */
   readonly sourced: number | null;
+  /** Null has the same meaning for each pack. */
+  readonly packSources: readonly { readonly pack: string; readonly sourced: number | null }[];
 }
 
 export interface RevisionChange {
@@ -40,7 +43,7 @@ export interface RevisionChange {
   readonly reason: string;
   /** The name shown in the history. */
   readonly author: string;
-  readonly by: AuditAuthor;
+  readonly by: Actor | 'server';
   /** The revision that it is derived from. Default: the newest. */
   readonly parent?: number;
   /** Allows a revision with the same files, as when it changes only secrets. */
@@ -60,9 +63,10 @@ export interface RevisionChange {
 }
 
 /**
- * Adds a revision in the caller's transaction.
+ * Adds a revision in the caller's transaction. Every edit of pack files ends here.
  * @returns its number
- * @throws {AppError} INVALID for an empty change or invalid packs
+ * @throws {AppError} INVALID for an empty change or invalid packs; FORBIDDEN for a change
+ *   outside the packs that a token is limited to
  */
 export async function commitRevision(
   sql: Sql,
@@ -74,6 +78,7 @@ export async function commitRevision(
   const next = await change.next(sql, before);
   const files = checkedFiles(next.files);
   const changed = differencesOf(before.files, files);
+  if (by !== 'server') authorisePackFiles(by, changed);
   await change.check?.(changed, before, files);
   if (changed.length === 0 && !change.mayKeepFiles && !(await hasNodeAhead(sql, scope))) {
     throw new AppError('INVALID', 'No changes to deploy.');
@@ -81,7 +86,11 @@ export async function commitRevision(
   const number = await nextNumber(sql, scope);
   const made = { author, reason, createdMs: clock.wallMs(), isInternal };
   const marked = (await change.mark?.(sql, changed)) ?? changed;
-  const from = { source: next.source, sourced: next.sourced ?? number };
+  const packSources = next.packSources.map(({ pack, sourced }) => ({
+    pack,
+    sourced: sourced ?? number,
+  }));
+  const from = { source: next.source, sourced: next.sourced ?? number, packSources };
   await addRevision(sql, { scope, number, files, changed: marked, ...made, ...from });
   if (isInternal) return number;
   await audit.record(sql, {

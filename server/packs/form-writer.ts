@@ -7,7 +7,7 @@ import { frozenBy } from '@/common/packs/rollout-policy';
 import type { Database } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { RevisionService } from './revision-service';
-import { readPolicy } from './rollouts/rollout-store';
+import { readPolicyFor } from './rollouts/token-policy';
 
 export interface FormWriterDeps {
   readonly database: Database;
@@ -40,7 +40,7 @@ export function createFormWriter({ database, clock, revisions }: FormWriterDeps)
     const draft = { scope, base, changes };
     const { faults, warnings } = isForAgents ? await revisions.check(draft) : UNCHECKED;
     if (faults.length > 0) throw new AppError('INVALID', faults.join(' '));
-    const policy = await readPolicy(database);
+    const policy = await readPolicyFor(database, by);
     const frozen = frozenBy(policy, clock.wallMs());
     const freeze = frozen === undefined ? '' : `Deployments are ${frozen}.`;
     const pending = policy.needsApproval ? 'A second user must approve this change.' : freeze;

@@ -18,7 +18,15 @@ import {
 import { packSecret, packSecretKey } from '@/common/packs/parameters/pack-secret';
 import { parameterScope } from '@/common/packs/parameters/parameter-scope';
 import { ruleEdit, ruleReference } from '@/common/packs/rule-form';
-import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
+import {
+  deploymentStatusProcedure,
+  deployProcedure,
+  operatorProcedure,
+  previewProcedure,
+  router,
+  viewerProcedure,
+} from '@/server/platform/trpc/init';
+import { authorisePackFiles, authorisePacks, mayUsePack } from './pack-limit';
 
 const ofScope = z.strictObject({ scope: packScope });
 const revision = z.number().int().min(0);
@@ -26,19 +34,24 @@ const revision = z.number().int().min(0);
 /** Server-managed packs. Reading their files requires the operator role. */
 export const revisionRouter = router({
   /** List revisions, newest first, starting from `before`. */
-  history: viewerProcedure
+  history: deploymentStatusProcedure
     .input(ofScope.extend({ before: revision.nullable().default(null) }))
     .query(({ ctx, input }) => ctx.services.revisions.history(input.scope, input.before)),
 
-  /** Get all files of the current or a given revision. */
-  files: operatorProcedure
+  /** Get all files of the current or a given revision. A token that is limited to packs gets only theirs. */
+  files: previewProcedure
     .input(ofScope.extend({ revision: revision.optional() }))
-    .query(({ ctx, input }) => ctx.services.revisions.files(input.scope, input.revision)),
+    .query(({ ctx, input }) =>
+      ctx.services.revisions.files(input.scope, input.revision, ctx.actor),
+    ),
 
   /** Get the files of a pack that a scope inherits, each as the starting text of an override. */
   inherited: operatorProcedure
     .input(ofScope.extend({ pack: z.string().regex(PACK_NAME_FORM) }))
-    .query(({ ctx, input }) => ctx.services.packEditor.inherited(input.scope, input.pack)),
+    .query(({ ctx, input }) => {
+      authorisePacks(ctx.actor, [input.pack]);
+      return ctx.services.packEditor.inherited(input.scope, input.pack);
+    }),
 
   /** Get your undeployed changes from the pack editor. */
   draft: operatorProcedure
@@ -49,51 +62,54 @@ export const revisionRouter = router({
    * Replace your draft, without its secrets. This cannot be undone. If `version` is outdated,
    * nothing is saved and the returned version is null.
    */
-  saveDraft: operatorProcedure
-    .input(editorDraft)
-    .mutation(({ ctx, input }) => ctx.services.packDrafts.save(input, ctx.actor)),
+  saveDraft: operatorProcedure.input(editorDraft).mutation(({ ctx, input }) => {
+    authorisePackFiles(ctx.actor, input.files);
+    return ctx.services.packDrafts.save(input, ctx.actor);
+  }),
 
   /** Compare two revisions. Revision 0 is empty. `withSecrets` also names the secrets that differ. */
-  differences: operatorProcedure
+  differences: previewProcedure
     .input(ofScope.extend({ from: revision, to: revision, withSecrets: z.boolean().optional() }))
-    .query(({ ctx, input }) =>
-      ctx.services.revisions.differences(input.scope, input.from, input.to, input.withSecrets),
-    ),
+    .query(({ ctx, input }) => ctx.services.revisions.differences(input, ctx.actor)),
 
   /** List each node's applied and rejected revisions and its convergence, failures first. */
-  nodes: viewerProcedure
+  nodes: deploymentStatusProcedure
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.revisions.nodes(input.scope)),
 
   /** Run the enforced rules of converged nodes ahead of their schedule, and list the nodes. */
-  recheck: operatorProcedure
+  recheck: deployProcedure
     .input(ofScope)
     .mutation(({ ctx, input }) => ctx.services.revisions.recheck(input.scope)),
 
   /** List the overrides and watches of a scope that match nothing or have no effect. */
-  unmatched: viewerProcedure
+  unmatched: deploymentStatusProcedure
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.revisions.unmatched(input.scope)),
 
   /** Preview a draft on each node without applying it. Unresponsive nodes are listed separately. */
-  preview: operatorProcedure
+  preview: previewProcedure
     .input(validatedDraft)
     .mutation(({ ctx, input }) => ctx.services.revisions.preview(input, ctx.actor)),
 
   /** Get a draft's files as the server shows them, with placeholders for secrets. Stores nothing. */
-  mask: operatorProcedure
+  mask: previewProcedure
     .input(packDraft)
-    .mutation(({ ctx, input }) => ctx.services.revisions.mask(input)),
+    .mutation(({ ctx, input }) => ctx.services.revisions.mask(input, ctx.actor)),
 
   /** Validate a draft and return errors with line numbers. */
-  check: operatorProcedure
+  check: deployProcedure
     .input(packDraft)
-    .mutation(({ ctx, input }) => ctx.services.revisions.check(input)),
+    .mutation(async ({ ctx: { services, actor }, input }) =>
+      services.revisions.check(await services.revisions.ownDraft(input, actor)),
+    ),
 
   /** Evaluate the expressions of a draft file on a node. */
   explain: operatorProcedure
     .input(packDraft.extend({ path: packFilePath, nodeId: nodeRef }))
-    .mutation(({ ctx, input }) => ctx.services.revisions.explain(input)),
+    .mutation(async ({ ctx: { services, actor }, input }) =>
+      services.revisions.explain(await services.revisions.ownDraft(input, actor)),
+    ),
 
   /** List packs with versions, node counts and server overrides. */
   catalogue: viewerProcedure.query(({ ctx }) => ctx.services.packEditor.catalogue()),
@@ -102,29 +118,40 @@ export const revisionRouter = router({
    * Compute the changes to overload, copy, promote, delete or update a pack. Nothing is deployed;
    * this is a POST only to keep secrets out of URLs.
    */
-  edit: operatorProcedure
+  edit: deployProcedure
     .input(z.strictObject({ scope: parameterScope, edit: packEdit }))
-    .mutation(async ({ ctx: { services, actor }, input }) =>
-      services.revisions.masked(await services.packEditor.edit(input.scope, input.edit), actor),
-    ),
+    .mutation(async ({ ctx: { services, actor }, input }) => {
+      authorisePacks(actor, [input.edit.pack]);
+      return services.revisions.masked(
+        await services.packEditor.edit(input.scope, input.edit),
+        actor,
+      );
+    }),
 
   /** List a pack's parameters for a scope, with types, help and current values. */
-  parameters: operatorProcedure
+  parameters: deployProcedure
     .input(z.strictObject({ scope: parameterScope, pack: z.string().regex(PACK_NAME_FORM) }))
-    .query(({ ctx, input }) => ctx.services.packEditor.parameters(input.scope, input.pack)),
+    .query(({ ctx, input }) => {
+      authorisePacks(ctx.actor, [input.pack]);
+      return ctx.services.packEditor.parameters(input.scope, input.pack);
+    }),
 
   /** List secrets with their destinations and the nodes that receive them, without values. */
-  secrets: operatorProcedure
+  secrets: deployProcedure
     .input(z.strictObject({ pack: packSecretKey.shape.pack.optional() }))
-    .query(({ ctx, input }) => ctx.services.packSecrets.list(input.pack)),
+    .query(async ({ ctx, input }) =>
+      (await ctx.services.packSecrets.list(input.pack)).filter(({ pack }) =>
+        mayUsePack(ctx.actor, pack),
+      ),
+    ),
 
   /** Store a secret parameter for all nodes, a zone, a group or a node, bound to its current target. A replaced secret cannot be restored; for waves and rollbacks, use `stagedSecrets` of `packs.push`. */
-  setSecret: operatorProcedure
+  setSecret: deployProcedure
     .input(packSecret)
     .mutation(({ ctx, input }) => ctx.services.packSecrets.set(input, ctx.actor)),
 
   /** Delete a stored secret from the server and from the nodes. This cannot be undone. */
-  removeSecret: operatorProcedure
+  removeSecret: deployProcedure
     .input(packSecretKey)
     .mutation(({ ctx, input }) => ctx.services.packSecrets.remove(input, ctx.actor)),
 
@@ -134,7 +161,7 @@ export const revisionRouter = router({
     .query(({ ctx, input }) => ctx.services.revisions.record(input.nodeId, input.pack)),
 
   /** Validate and deploy file changes, immediately or in waves. */
-  push: operatorProcedure
+  push: deployProcedure
     .input(packPush)
     .mutation(({ ctx, input }) => ctx.services.revisions.push(input, ctx.actor)),
 
@@ -195,8 +222,8 @@ export const revisionRouter = router({
     .input(z.strictObject({ edit: ruleEdit }))
     .mutation(({ ctx, input }) => ctx.services.ruleForms.draft(input.edit)),
 
-  /** Deploy the files of an earlier revision, and the secrets that later revisions replaced. */
-  restore: operatorProcedure.input(packRestore).mutation(async ({ ctx, input }) => ({
+  /** Deploy the files of an earlier revision, and the secrets that later revisions replaced. A token that is limited to packs restores only those. */
+  restore: deployProcedure.input(packRestore).mutation(async ({ ctx, input }) => ({
     revision: await ctx.services.revisions.restore(input, ctx.actor),
   })),
 });

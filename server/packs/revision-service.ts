@@ -28,6 +28,7 @@ import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
+import { hasRuleScope } from '@/server/platform/policy';
 import { bySchema, parseResponse } from '@/server/platform/requests/parse-response';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
@@ -42,11 +43,14 @@ import {
 } from './commit-revision';
 import { authoriseRevision } from './effects/authorise-effects';
 import { findDeletedRules, withLeftoverWarnings } from './forms/rule-removal';
+import { fromFolder, rebased, restoredBy, sourcesOf } from './limited-revisions';
 import { checkMonitorParents } from './monitor-parents';
+import { authorisePackFiles, filesWithinLimit, packLimitOf } from './pack-limit';
 import { checkParameters, maskDraft, saveSecretFiles } from './parameter-changes';
 import { keepingManifests, previewPush } from './preview-push';
 import {
   findTexts,
+  hasNodeAhead,
   listRevisions,
   lockRevisions,
   packsWithRules,
@@ -57,9 +61,10 @@ import { admit } from './rollouts/admit-push';
 import { commitBesideRollout } from './rollouts/commit-beside-rollout';
 import { draftsDuringRollout } from './rollouts/draft-during-rollout';
 import { addRollout, lockOpenRollout, revisionFor } from './rollouts/rollout-store';
+import { tokenNeedsApproval } from './rollouts/token-policy';
 import type { FileSecretTools } from './secrets/file-secrets';
 import { secretDifferences } from './secrets/replaced-secrets';
-import { planSecrets } from './secrets/revision-secrets';
+import { changedSecrets, planSecrets } from './secrets/revision-secrets';
 import { findSshLockouts, mayAffectLogins } from './ssh-lockouts';
 import { listNodes } from './status/node-status-queries';
 import { findOldAgentWarnings, withOldAgentWarnings } from './status/old-agent-queries';
@@ -97,34 +102,43 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     history: (scope: string, before: number | null) =>
       listRevisions(database, { scope, before, limit: HISTORY_PAGE }),
 
-    /** A scope's files in the current or a given revision. */
-    files: (scope: string, number?: number) => filesWithTexts(database, scope, number),
+    /**
+     * A scope's files in the current or a given revision.
+     * @param by a token that is limited to packs gets only their files, and their `packSources`
+     */
+    files: (scope: string, number?: number, by?: Actor) =>
+      filesWithTexts(database, scope, number, by),
+
+    /** @throws {AppError} FORBIDDEN for a file outside the packs that a token is limited to */
+    ownDraft: <Draft extends PackDraft>(draft: Draft, by: Actor): Promise<Draft> =>
+      ownDraft(database, draft, by),
 
     /** File differences between two revisions. */
     async differences(
-      scope: string,
-      from: number,
-      to: number,
-      withSecrets = false,
+      { scope, from, to, withSecrets }: Comparison,
+      by: Actor,
     ): Promise<TextDifference[]> {
       const before = await revisionOf(database, scope, from);
       const after = await revisionOf(database, scope, to);
       const texts = await findTexts(database, hashesOf([...before.files, ...after.files]));
       const textIn = ({ files }: StoredRevision, path: string) =>
         texts.get(files.find((file) => file.path === path)?.sha256 ?? '') ?? null;
-      const files = differencesOf(before.files, after.files).map((difference) => ({
-        ...difference,
-        before: textIn(before, difference.path),
-        after: textIn(after, difference.path),
-      }));
+      const files = filesWithinLimit(by, differencesOf(before.files, after.files)).map(
+        (difference) => ({
+          ...difference,
+          before: textIn(before, difference.path),
+          after: textIn(after, difference.path),
+        }),
+      );
       return [
         ...(to < from ? await withRollbackWarnings(database, { scope, base: from }, files) : files),
-        ...(withSecrets ? await secretDifferences(database, scope, { from, to }) : []),
+        ...(withSecrets ? await secretDifferences(database, scope, { from, to }, by) : []),
       ];
     },
 
     /** Replaces the secrets of a computed edit with placeholders that can be pushed. */
     async masked(draft: PackEditDraft, by: Actor): Promise<PackEditDraft> {
+      authorisePackFiles(by, draft.changes);
       const { changes } = await maskDraft(
         database,
         deps,
@@ -138,7 +152,8 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     },
 
     /** @throws {AppError} INVALID for a malformed file, whose secrets could not be found */
-    async mask(draft: PackDraft): Promise<PackDraft['changes']> {
+    async mask(draft: PackDraft, by: Actor): Promise<PackDraft['changes']> {
+      authorisePackFiles(by, draft.changes);
       await validateTexts(database, draft);
       return (await maskDraft(database, deps, draft)).changes;
     },
@@ -162,9 +177,13 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * Previews a push on the agents' current data.
      * @throws {AppError} FORBIDDEN for rules without the `enforce` grant, since plans reveal files
      */
-    async preview(draft: ValidatedDraft, by: Actor): Promise<FleetPreview> {
+    async preview(given: ValidatedDraft, by: Actor): Promise<FleetPreview> {
+      const draft = await ownDraft(database, given, by);
       const { faults, storedFaults, warnings } = await faultsOf(deps, draft);
-      authoriseRules(draft.changes, by, deps.clock.wallMs(), await packsWithRules(database));
+      authoriseRules(draft.changes, by, deps.clock.wallMs(), {
+        ruled: await packsWithRules(database),
+        action: 'preview',
+      });
       const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
       const forNodes = await draftForNodes(database, await maskDraft(database, deps, draft));
       const allFaults = [...(await dryRunFaults(deps, draft, by)), ...faults];
@@ -219,14 +238,16 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     /**
      * @throws {AppError} CONFLICT after a concurrent push; INVALID for an invalid file
      */
-    async push({ follows, source, ...wanted }: PackPush, by: Actor): Promise<PushedRevision> {
+    async push(given: PackPush, by: Actor): Promise<PushedRevision> {
+      const { follows, source, ...wanted } = await ownDraft(database, given, by);
+      if (await isDeployed(deps, wanted, by)) return { revision: wanted.base, isUnchanged: true };
       const { faults, ...found } = await faultsOf(deps, wanted);
       const lockouts = faults.length > 0 ? [] : await lockoutWarnings(deps, wanted, by);
       const warnings = [...lockouts, ...found.warnings];
       const deleted = await findDeletedRules(database, wanted);
       const filesAfter = nextFiles(deps, wanted.changes, by);
       const next = async (sql: Sql, before: StoredRevision) => ({
-        ...(source === undefined ? before : { source, sourced: null }),
+        ...(source === undefined ? before : fromFolder(before, source, by)),
         files: await filesAfter(sql, before),
       });
       const mark = (sql: Sql, changed: readonly FileDifference[]) =>
@@ -237,9 +258,49 @@ export function createRevisionService(deps: RevisionServiceDeps) {
 
     /** Restores earlier files as a new revision, because history is append-only. They are not validated again. */
     restore({ revision, ...wanted }: PackRestore, by: Actor): Promise<number> {
-      return push(deps, by, { ...wanted, ...restoring(wanted.scope, revision), former: revision });
+      const next: Push['next'] = async (sql, before) =>
+        restoredBy(by, before, await revisionOf(sql, wanted.scope, revision));
+      return push(deps, by, {
+        ...wanted,
+        ...restoring(wanted.scope, revision),
+        next,
+        former: revision,
+      });
     },
   };
+}
+
+interface Comparison {
+  readonly scope: string;
+  readonly from: number;
+  readonly to: number;
+  readonly withSecrets?: boolean | undefined;
+}
+
+/** Refuses another pack before its files are validated, even if they equal the deployed ones. */
+async function ownDraft<Draft extends PackDraft>(
+  sql: Sql,
+  draft: Draft,
+  by: Actor,
+): Promise<Draft> {
+  authorisePackFiles(by, draft.changes);
+  return rebased(sql, draft, by);
+}
+
+/** Whether a push has only secrets to skip. A pipeline sends them with every run. */
+async function isDeployed(
+  deps: RevisionServiceDeps,
+  wanted: Omit<PackPush, 'follows'>,
+  by: Actor,
+): Promise<boolean> {
+  const { scope, base, changes, secrets = [], stagedSecrets = [], skipUnchangedSecrets } = wanted;
+  if (!skipUnchangedSecrets || changes.length + secrets.length > 0) return false;
+  return deps.database.transaction(
+    async (sql) =>
+      (await changedSecrets(sql, deps, stagedSecrets, by)).length === 0 &&
+      (await revisionOf(sql, scope)).number === base &&
+      !(await hasNodeAhead(sql, scope)),
+  );
 }
 
 async function withRollbackWarnings(
@@ -250,17 +311,29 @@ async function withRollbackWarnings(
   return withLeftoverWarnings(sql, target, await withOldAgentWarnings(sql, target, files));
 }
 
-async function filesWithTexts(sql: Sql, scope: string, wanted?: number) {
-  const { number, source, sourced, ...revision } = await revisionOf(sql, scope, wanted);
-  const texts = await findTexts(sql, hashesOf(revision.files));
-  const files = revision.files.map(
+async function filesWithTexts(sql: Sql, scope: string, wanted?: number, by?: Actor) {
+  const revision = await revisionOf(sql, scope, wanted);
+  const { number, source, sourced } = revision;
+  const packs = by && packLimitOf(by);
+  const own = by ? filesWithinLimit(by, revision.files) : revision.files;
+  const texts = await findTexts(sql, hashesOf(own));
+  const files = own.map(
     ({ path, sha256 }): PackFileText => ({ path, text: texts.get(sha256) ?? '' }),
   );
-  return { revision: number, files, source, sourced };
+  return {
+    revision: number,
+    files,
+    source,
+    sourced,
+    ...(packs && { packSources: sourcesOf(revision, packs) }),
+  };
 }
 
 interface Push
-  extends Pick<PackPush, 'scope' | 'base' | 'reason' | 'rollout' | 'secrets' | 'stagedSecrets'> {
+  extends Pick<
+    PackPush,
+    'scope' | 'base' | 'reason' | 'rollout' | 'secrets' | 'stagedSecrets' | 'skipUnchangedSecrets'
+  > {
   readonly next: RevisionChange['next'];
   readonly mark?: NonNullable<RevisionChange['mark']>;
   /** The restored revision; null for new content. */
@@ -271,7 +344,7 @@ interface Push
 
 async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise<number> {
   const { database, clock } = deps;
-  const { scope, base, reason, rollout, next, mark } = wanted;
+  const { scope, reason, rollout, next, mark } = wanted;
   const nowMs = clock.wallMs();
   const author = by.user.name;
   const committed = await database.transaction(async (sql) => {
@@ -282,14 +355,16 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
         : undefined;
     await lockRevisions(sql);
     await checkZone(sql, scope);
-    const state = await admit(sql, { ...wanted, isBesideRollout: open !== undefined }, nowMs);
+    const { base } = await rebased(sql, wanted, by);
+    const state = await admit(sql, { ...wanted, by, isBesideRollout: open !== undefined }, nowMs);
     const secrets = await planSecrets(sql, deps, wanted, by);
     const paths: string[] = [];
     const check: RevisionChange['check'] = async (changed, before, after) => {
       if (before.number !== base) throw overtaken(scope, base, before.number);
       paths.push(...changed.map(({ path }) => path));
-      authoriseRules(changed, by, nowMs, await packsWithRules(sql));
-      await authoriseRevision(sql, { scope, before: before.files, after }, by);
+      authoriseRules(changed, by, nowMs, { ruled: await packsWithRules(sql), action: 'deploy' });
+      if (!mayDeployRules(by))
+        await authoriseRevision(sql, { scope, before: before.files, after }, by);
     };
     const change = { scope, reason, author, by, next, check, ...(mark !== undefined && { mark }) };
     const revision = await (open
@@ -301,12 +376,19 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
     await secrets.save(revision);
     if (rollout !== undefined) {
       const who = { author, authorId: by.user.id, createdMs: nowMs };
-      await addRollout(sql, { scope, revision, base, plan: rollout, state, ...who });
+      const tokenId = by.source.kind === 'token' ? by.source.tokenId : '';
+      const token = { tokenId, needsApproval: tokenNeedsApproval(by) };
+      await addRollout(sql, { scope, revision, base, plan: rollout, state, ...who, ...token });
     }
     return revision;
   });
   await announceRevision(deps, { scope, number: committed, author, reason });
   return committed;
+}
+
+/** Such a token may also change what rules depend on, without the scope `enforce`. */
+function mayDeployRules({ source, user }: Actor): boolean {
+  return hasRuleScope(source, 'rules:deploy') && user.grants.includes('enforce');
 }
 
 async function lockoutWarnings(
@@ -319,7 +401,7 @@ async function lockoutWarnings(
   if (!mayAffectLogins(draft, (await filesWithTexts(database, scope)).files)) return [];
   const ruled = await packsWithRules(database);
   try {
-    authoriseRules(changes, by, clock.wallMs(), ruled);
+    authoriseRules(changes, by, clock.wallMs(), { ruled, action: 'deploy' });
   } catch {
     // The push repeats this for the files that differ.
     return [];

@@ -1,6 +1,11 @@
 import { RULE_MODES_FILE } from '@/common/compliance/rule-modes';
 import { hashOfText } from '@/common/node/text-hash';
-import type { FileDifference, RevisionFile, RevisionRow } from '@/common/packs/pack-revision';
+import type {
+  FileDifference,
+  PackSource,
+  RevisionFile,
+  RevisionRow,
+} from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
 
 export interface StoredRevision {
@@ -12,6 +17,8 @@ export interface StoredRevision {
   readonly source: string;
   /** The revision that exactly matched that directory; 0 for none. */
   readonly sourced: number;
+  /** Replaces `sourced` for the packs that a limited token has pushed or restored since. */
+  readonly packSources: readonly PackSource[];
   /** False for revisions of version 0.1.0: an agent refuses other files under the same number. */
   readonly omitsMonitors?: boolean;
 }
@@ -31,12 +38,14 @@ export async function findRevision(
   number?: number,
 ): Promise<StoredRevision | undefined> {
   const { rows } = await sql.query<StoredRevision>(
-    `SELECT scope, number, files, source, sourced, "omitsMonitors" FROM "PackRevision"
+    `SELECT scope, number, files, source, sourced, "packSources", "omitsMonitors" FROM "PackRevision"
      WHERE scope = $1 AND ($2::int4 IS NULL OR number = $2) ORDER BY number DESC LIMIT 1`,
     [scope, number ?? null],
   );
   const isNone = rows.length === 0 && (number === undefined || number === 0);
-  return isNone ? { scope, number: 0, files: [], source: '', sourced: 0 } : rows[0];
+  return isNone
+    ? { scope, number: 0, files: [], source: '', sourced: 0, packSources: [] }
+    : rows[0];
 }
 
 /** The file changes of a revision. */
@@ -162,11 +171,12 @@ export async function hasNodeAhead(sql: Sql, scope: string): Promise<boolean> {
 export async function addRevision(sql: Sql, revision: NewRevision): Promise<void> {
   const { scope, number, files, changed, author, reason, createdMs, source, sourced } = revision;
   await sql.query(
-    `INSERT INTO "PackRevision" (scope, number, files, changed, author, reason, "createdAt", source, sourced, "omitsMonitors", "isInternal")
-     VALUES ($1, $2, $3::jsonb, $4::jsonb, $5, $6, $7, $8, $9, true, $10)`,
+    `INSERT INTO "PackRevision" (scope, number, files, changed, author, reason, "createdAt", source, sourced, "omitsMonitors", "isInternal", "packSources")
+     VALUES ($1, $2, $3::jsonb, $4::jsonb, $5, $6, $7, $8, $9, true, $10, $11::jsonb)`,
     [
       ...[scope, number, JSON.stringify(files), JSON.stringify(changed)],
       ...[author, reason, new Date(createdMs), source, sourced, revision.isInternal ?? false],
+      JSON.stringify(revision.packSources),
     ],
   );
 }

@@ -21,6 +21,10 @@ export type ActorSource =
       readonly name: string;
       /** `nodes:read`, `nodes:write`, `*:read` …; see `ApiToken.scopes`. */
       readonly scopes: readonly string[];
+      /** The only packs that it may change. Default: all. */
+      readonly packs?: readonly string[];
+      /** A second user must approve each of its deployments. */
+      readonly needsApproval?: boolean;
     }
   /** The local console socket, accessible only to the server's OS user. */
   | { readonly kind: 'console' };

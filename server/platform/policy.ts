@@ -1,3 +1,4 @@
+import { type RuleScope, scopesIncluding } from '@/common/admin/api-token';
 import { type Grant, mayActAs, type Role } from '@/common/admin/user';
 import { AppError } from '@/common/base/errors';
 import { STANDARD_AREAS } from '@/common/base/standard-names';
@@ -9,6 +10,8 @@ export interface Policy {
   readonly grant?: Grant;
   /** Sensitive: requires a recent password confirmation and rejects tokens. */
   readonly proven?: true;
+  /** Also admits a token that has this scope instead of the scope of the procedure's area. */
+  readonly ruleScope?: RuleScope;
 }
 
 export interface Call {
@@ -45,7 +48,7 @@ export function authorise(
   if (policy.grant !== undefined && !user.grants.includes(policy.grant)) {
     throw missingPermission(policy.grant);
   }
-  if (source.kind === 'token') checkScope(policy, source, call);
+  if (source.kind === 'token') checkScope(policy, user, source, call);
   if (source.kind === 'browser' && policy.proven && nowMs - source.provenMs > PROVEN_MS_MAX) {
     throw new AppError('FORBIDDEN', PROVE_AGAIN);
   }
@@ -54,6 +57,7 @@ export function authorise(
 
 function checkScope(
   policy: Policy,
+  user: Actor['user'],
   source: Extract<Actor['source'], { kind: 'token' }>,
   { path, type }: Call,
 ): void {
@@ -69,9 +73,26 @@ function checkScope(
   }
   const area = path.split('.', 1)[0] ?? '';
   const right = type === 'mutation' ? 'write' : 'read';
+  if (hasAreaScope(source.scopes, area, right)) return;
+  if (policy.ruleScope === undefined || !hasRuleScope(source, policy.ruleScope))
+    throw missingScope(source.name, `${area}:${right}`);
+  if (!user.grants.includes('enforce')) throw missingPermission('enforce');
+}
+
+export function hasAreaScope(
+  scopes: readonly string[],
+  area: string,
+  right: 'read' | 'write',
+): boolean {
   const names = [...STANDARD_AREAS].find((pair) => pair.includes(area)) ?? [area];
-  if (['*', ...names].some((name) => source.scopes.includes(`${name}:${right}`))) return;
-  throw missingScope(source.name, `${area}:${right}`);
+  return ['*', ...names].some((name) => scopes.includes(`${name}:${right}`));
+}
+
+/** Whether the source is a token with this scope. Its owner's permission is checked separately. */
+export function hasRuleScope(source: Actor['source'], scope: RuleScope): boolean {
+  return (
+    source.kind === 'token' && scopesIncluding(scope).some((each) => source.scopes.includes(each))
+  );
 }
 
 /** Why the actor cannot use a permission; undefined if it can. */

@@ -379,7 +379,10 @@ async function session(role: Role, change?: string): Promise<Record<string, stri
 }
 
 async function token(role: Role, scopes: readonly string[], change?: string) {
-  const user = await addUser(server, `T${randomUUID()}`, role);
+  const added = await addUser(server, `T${randomUUID()}`, role);
+  const grants = scopes.some((scope) => scope.startsWith('rules:')) ? ['enforce' as const] : [];
+  const user = { ...added, grants };
+  await server.database.query('UPDATE "User" SET grants = $2 WHERE id = $1', [user.id, grants]);
   const wanted = { name: 'script', scopes: [...scopes], expiresInDays: 1, addressRange: '' };
   const made = await server.services.tokens.create(actorFor(user, systemClock), wanted);
   if (change !== undefined) await server.database.query(change, [made.id]);
@@ -392,6 +395,19 @@ const ENDED = `DELETE FROM "Session" WHERE "userId" = $1`;
 const EXPIRED = `UPDATE "ApiToken" SET "expiresAt" = now() - interval '1 second' WHERE id = $1`;
 const REVOKED = `UPDATE "ApiToken" SET "revokedAt" = now() WHERE id = $1`;
 const EVERYTHING = ['*:read', '*:write'];
+const UNGRANTED = `UPDATE "User" SET grants = '{}' WHERE id = (SELECT "userId" FROM "ApiToken" WHERE id = $1)`;
+
+/** What the scope `rules:preview` admits. None of these may change anything. */
+const PREVIEWING = [
+  ...['packs.differences', 'packs.files', 'packs.history', 'packs.mask', 'packs.nodes'],
+  ...['packs.preview', 'packs.unmatched', 'rollouts.list'],
+];
+/** What the scope `rules:deploy` admits in addition. */
+const DEPLOYING = [
+  ...['packs.check', 'packs.edit', 'packs.parameters', 'packs.push', 'packs.recheck'],
+  ...['packs.removeSecret', 'packs.restore', 'packs.secrets', 'packs.setSecret'],
+  ...['rollouts.abort', 'rollouts.edit', 'rollouts.finish', 'rollouts.pause', 'rollouts.resume'],
+];
 
 const callers: readonly Caller[] = [
   { name: 'nobody' },
@@ -419,6 +435,12 @@ const callers: readonly Caller[] = [
     scopes: EVERYTHING,
     headers: () => token(role, EVERYTHING),
   })),
+  {
+    name: 'a token for rules whose owner lost enforce',
+    role: 'admin',
+    scopes: [],
+    headers: () => token('admin', ['rules:deploy', 'rules:preview'], UNGRANTED),
+  },
   ...scopesOf(appRouter._def.procedures).map(({ scope }) => ({
     name: `token of admin, ${scope}`,
     role: 'admin' as const,
@@ -441,8 +463,13 @@ function expected(path: string, type: string, caller: Caller): Outcome {
   const alias = { demo: 'demonstration', demonstration: 'demo', history: 'past', past: 'history' }[
     area
   ];
-  const wanted = [area, alias, '*'].map((name) => `${name}:${right}`);
+  const wanted = [...[area, alias, '*'].map((name) => `${name}:${right}`), ...ruleScopesOf(path)];
   return !proven && caller.scopes.some((scope) => wanted.includes(scope)) ? 'let in' : 'FORBIDDEN';
+}
+
+function ruleScopesOf(path: string): string[] {
+  if (PREVIEWING.includes(path)) return ['rules:preview', 'rules:deploy'];
+  return DEPLOYING.includes(path) ? ['rules:deploy'] : [];
 }
 
 function isRefused(path: string, own: Role, needed: Role): boolean {

@@ -53,6 +53,8 @@ export function createTokenLookup(deps: TokenLookupDeps) {
       tokenId: found.id,
       name: found.name,
       scopes: found.scopes,
+      ...(found.packs.length > 0 && { packs: found.packs }),
+      ...(found.needsApproval && { needsApproval: true }),
     } as const;
     const actor = { user: userOf(ownerOf(found)), source, address };
     return { actor, untilMs: found.expiresAt.getTime() };

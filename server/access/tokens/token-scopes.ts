@@ -1,4 +1,4 @@
-import type { TokenScope } from '@/common/admin/api-token';
+import type { RuleScope, TokenScope } from '@/common/admin/api-token';
 import type { Policy } from '@/server/platform/policy';
 
 /** The properties of a procedure that determine its scope. */
@@ -14,9 +14,17 @@ const EVERYTHING: readonly TokenScope[] = [
   { scope: '*:write', help: 'Change everything that the owner can change' },
 ];
 
+const OF_RULES: readonly (TokenScope & { readonly scope: RuleScope })[] = [
+  {
+    scope: 'rules:deploy',
+    help: 'Deploy and roll back packs with their rules, generators and secrets, which run as root on hosts',
+  },
+  { scope: 'rules:preview', help: 'Read packs and preview changes to them, including their rules' },
+];
+
 /**
- * Lists the scopes: read and write for each router area that offers them to tokens, and an
- * additional scope for each extra permission in use.
+ * Lists the scopes: read and write for each router area that offers them to tokens, an additional
+ * scope for each extra permission in use, and the scopes for rules.
  * @param procedures keyed by path, such as `nodes.edit`, although their declared type is nested
  */
 export function scopesOf(procedures: object): TokenScope[] {
@@ -35,7 +43,7 @@ export function scopesOf(procedures: object): TokenScope[] {
   }
   const scopes = [...verbs].map(([scope, names]) => ({ scope, help: names.sort().join(', ') }));
   scopes.sort((a, b) => a.scope.localeCompare(b.scope));
-  return [...EVERYTHING, ...grants.values(), ...scopes];
+  return [...EVERYTHING, ...grants.values(), ...OF_RULES, ...scopes];
 }
 
 /** A procedure's declared policy, if any. */

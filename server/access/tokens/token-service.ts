@@ -1,5 +1,11 @@
-import type { IssuedToken, NewToken, TokenRow, TokenScope } from '@/common/admin/api-token';
-import { mayActAs } from '@/common/admin/user';
+import {
+  type IssuedToken,
+  type NewToken,
+  RULE_SCOPES,
+  type TokenRow,
+  type TokenScope,
+} from '@/common/admin/api-token';
+import { mayActAs, type User } from '@/common/admin/user';
 import type { Clock } from '@/common/base/clock';
 import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
@@ -40,19 +46,27 @@ export function createTokenService(deps: TokenServiceDeps) {
       return tokens.list(all ? undefined : user.id, user.id);
     },
 
-    /** @throws {AppError} INVALID for a scope or a range that does not exist */
+    /**
+     * @throws {AppError} INVALID for a scope or a range that does not exist; FORBIDDEN for a scope
+     *   for rules that the owner could not use
+     */
     async create(by: Actor, wanted: NewToken): Promise<IssuedToken> {
-      const userId = await resolveOwner(deps, by, wanted.userId);
+      const user = await resolveOwner(deps, by, wanted.userId);
+      const userId = user.id;
       check(wanted, scopes);
+      requireEnforcer(user, wanted.scopes);
       const parts = newTokenParts();
       const expiresMs = clock.wallMs() + wanted.expiresInDays * DAY_MS;
-      const { name, addressRange } = wanted;
+      const { name, addressRange, needsApproval = false } = wanted;
+      const packs = [...new Set(wanted.packs)].sort();
       const token = {
         id: parts.id,
         name,
         secretHash: secretHash(parts.secret),
         userId,
         scopes: [...new Set(wanted.scopes)],
+        packs,
+        needsApproval,
         addressRange,
         expiresAt: new Date(expiresMs),
       };
@@ -60,7 +74,11 @@ export function createTokenService(deps: TokenServiceDeps) {
         await tokens.add(sql, token);
         const target = { target: `token:${token.id}`, targetName: name };
         const owner = userId === by.user.id ? {} : { userId };
-        const after = { scopes: token.scopes, addressRange, expiresMs, ...owner };
+        const limits = {
+          ...(packs.length > 0 && { packs }),
+          ...(needsApproval && { needsApproval }),
+        };
+        const after = { scopes: token.scopes, ...limits, addressRange, expiresMs, ...owner };
         await audit.record(sql, { by, action: 'token.create', ...target, after });
       });
       const text = `${by.user.name} created the token "${name}"`;
@@ -97,9 +115,9 @@ async function resolveOwner(
   { database, users }: TokenServiceDeps,
   by: Actor,
   userId: string | undefined,
-): Promise<string> {
+): Promise<User> {
   if (by.source.kind !== 'console') {
-    if (userId === undefined || userId === by.user.id) return by.user.id;
+    if (userId === undefined || userId === by.user.id) return by.user;
     throw new AppError(
       'FORBIDDEN',
       'Only the server console can create a token for another account.',
@@ -116,7 +134,17 @@ async function resolveOwner(
   if (owner.disabled) {
     throw new AppError('CONFLICT', `Account ${owner.email} is disabled. Enable it first.`);
   }
-  return userId;
+  return owner;
+}
+
+function requireEnforcer(owner: User, scopes: readonly string[]): void {
+  const scope = RULE_SCOPES.find((each) => scopes.includes(each));
+  if (scope === undefined || (mayActAs(owner, 'operator') && owner.grants.includes('enforce')))
+    return;
+  throw new AppError(
+    'FORBIDDEN',
+    `The scope ${scope} requires an operator or admin with the "enforce" permission, which ${owner.email} is not. An admin can grant it in Settings → Users.`,
+  );
 }
 
 function check({ scopes, addressRange }: NewToken, known: readonly TokenScope[]): void {

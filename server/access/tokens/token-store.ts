@@ -6,6 +6,8 @@ interface Row {
   readonly id: string;
   readonly name: string;
   readonly scopes: readonly string[];
+  readonly packs: readonly string[];
+  readonly needsApproval: boolean;
   readonly addressRange: string;
   readonly createdAt: Date;
   readonly expiresAt: Date;
@@ -25,8 +27,9 @@ export interface FoundToken extends Row {
   readonly disabledAt: Date | null;
 }
 
-const COLUMNS = `t.id, t.name, t.scopes, t."addressRange", t."createdAt", t."expiresAt",
-  t."lastUsedAt", t."lastAddress", t."revokedAt", t."userId", u.name AS "userName"`;
+const COLUMNS = `t.id, t.name, t.scopes, t.packs, t."needsApproval", t."addressRange",
+  t."createdAt", t."expiresAt", t."lastUsedAt", t."lastAddress", t."revokedAt", t."userId",
+  u.name AS "userName"`;
 const OWNED = '"ApiToken" t JOIN "User" u ON u.id = t."userId"';
 
 export type TokenStore = ReturnType<typeof createTokenStore>;
@@ -60,14 +63,16 @@ export function createTokenStore(database: Database) {
         readonly secretHash: Uint8Array<ArrayBuffer>;
         readonly userId: string;
         readonly scopes: readonly string[];
+        readonly packs: readonly string[];
+        readonly needsApproval: boolean;
         readonly addressRange: string;
         readonly expiresAt: Date;
       },
     ): Promise<void> {
       await sql.query(
         `INSERT INTO "ApiToken"
-           (id, name, "secretHash", "userId", scopes, "addressRange", "expiresAt")
-         VALUES ($1, $2, $3, $4, $5, $6, $7)`,
+           (id, name, "secretHash", "userId", scopes, "addressRange", "expiresAt", packs, "needsApproval")
+         VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
         [
           token.id,
           token.name,
@@ -76,6 +81,8 @@ export function createTokenStore(database: Database) {
           [...token.scopes],
           token.addressRange,
           token.expiresAt,
+          [...token.packs],
+          token.needsApproval,
         ],
       );
     },
@@ -109,6 +116,8 @@ function shown(row: Row, ownerId: string): TokenRow {
     id: row.id,
     name: row.name,
     scopes: row.scopes,
+    packs: row.packs,
+    needsApproval: row.needsApproval,
     addressRange: row.addressRange,
     createdMs: row.createdAt.getTime(),
     expiresMs: row.expiresAt.getTime(),

@@ -94,7 +94,10 @@ export function createApiClient(
 }
 
 /** The codes of an error that the server returned. */
-export function errorData(error: unknown): { readonly code?: string } {
+export function errorData(error: unknown): {
+  readonly code?: string;
+  readonly reasonCode?: string;
+} {
   return (error instanceof TRPCClientError && error.data) || {};
 }
 

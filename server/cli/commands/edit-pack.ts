@@ -8,6 +8,7 @@ import type { PackEditDraft } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
 import { flag, parameterScopeOption, SERVER_OPTIONS, text } from '../options';
 import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
+import { afterOtherRollouts } from './await-other-rollout';
 import { printPackWarnings } from './pack-secrets';
 import { PLAN_OPTIONS, planOf } from './rollout';
 
@@ -164,7 +165,7 @@ async function deploy(tools: CliTools, draft: PackEditDraft, options: Options): 
  * @throws {AppError} CONFLICT if conflicts need manual resolution
  */
 async function push(
-  { client, out }: CliTools,
+  tools: CliTools,
   { scope, base, changes, follows, conflicts }: PackEditDraft,
   options: Options,
 ): Promise<number> {
@@ -174,15 +175,17 @@ async function push(
       `Merge conflict in ${conflicts.join(', ')}. Resolve it on the pack page, or edit and push the files. Nothing was deployed.`,
     );
   }
-  const { revision, warnings = [] } = await client(options).api.packs.push.mutate({
-    scope,
-    base,
-    changes: [...changes],
-    follows: [...follows],
-    reason: options.reason ?? '',
-    rollout: planOf(options),
-  });
-  if (!options.json) for (const warning of warnings) out.line(`Warning: ${warning}`);
+  const { revision, warnings = [] } = await afterOtherRollouts(tools, options, () =>
+    tools.client(options).api.packs.push.mutate({
+      scope,
+      base,
+      changes: [...changes],
+      follows: [...follows],
+      reason: options.reason ?? '',
+      rollout: planOf(options),
+    }),
+  );
+  if (!options.json) for (const warning of warnings) tools.out.line(`Warning: ${warning}`);
   return revision;
 }
 

@@ -5,6 +5,7 @@ import type {
   FileDifference,
   PackDraft,
   PackFileText,
+  PackSource,
   TextDifference,
 } from '@/common/packs/pack-revision';
 import { SECRET_PLACEHOLDER } from '@/common/packs/parameters/pack-secret';
@@ -41,7 +42,7 @@ export async function planPush(
   scope: string,
   allowsDeployed = false,
 ): Promise<PushPlan> {
-  const { revision: base, sourced, files: stored } = await api.packs.files.query({ scope });
+  const { revision: base, files: stored, ...sources } = await api.packs.files.query({ scope });
   const { files: wanted, skipped, codeFiles } = readPackFolder(folder);
   if (out !== undefined) printNotices(out, wanted, skipped);
   const present = new Map(stored.map(({ path, text }) => [path, text]));
@@ -68,10 +69,10 @@ export async function planPush(
     }
   }
   // Revision 0 is empty, so before the first push of a folder every file is a server edit.
-  const edits = await api.packs.differences.query({ scope, from: sourced, to: base });
+  const edits = await serverEdits(api, { scope, base }, sources);
   const pulled = pulledPaths(folder, stored);
   // After a push, a pulled file that is missing or back at its pushed version suggests a checkout.
-  const isReverted = ({ path, before }: TextDifference): boolean =>
+  const isReverted = ({ path, before, sourced }: ServerEdit): boolean =>
     sourced > 0 && (texts.get(path) ?? before) === before;
   const edited = new Set(
     edits.filter((edit) => !pulled.has(edit.path) || isReverted(edit)).map(({ path }) => path),
@@ -84,6 +85,31 @@ export async function planPush(
     }),
   );
   return { draft: { scope, base, changes, codeFiles }, present, files, pulled };
+}
+
+interface ServerEdit extends TextDifference {
+  /** The revision that last matched a folder, for this file's pack. */
+  readonly sourced: number;
+}
+
+/** A limited token receives `packSources`, because each of its packs may have its own last push. */
+async function serverEdits(
+  api: ConsoleClient['api'],
+  { scope, base }: Pick<PackDraft, 'scope' | 'base'>,
+  {
+    sourced: ofAll,
+    packSources,
+  }: { readonly sourced: number; readonly packSources?: readonly PackSource[] | undefined },
+): Promise<ServerEdit[]> {
+  const sourcedOf = (path: string): number =>
+    packSources?.find(({ pack }) => path.startsWith(`${pack}/`))?.sourced ?? ofAll;
+  const edits: ServerEdit[] = [];
+  for (const sourced of new Set(packSources?.map((each) => each.sourced) ?? [ofAll])) {
+    const differences = await api.packs.differences.query({ scope, from: sourced, to: base });
+    const own = differences.filter(({ path }) => sourcedOf(path) === sourced);
+    edits.push(...own.map((edit) => ({ ...edit, sourced })));
+  }
+  return edits;
 }
 
 function printNotices(

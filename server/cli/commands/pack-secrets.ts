@@ -13,6 +13,7 @@ import { type CliTools, defineCommand, type JsonOption } from '../define-command
 import { flag, parameterScopeOption, reasonOption, SERVER_OPTIONS, text } from '../options';
 import { readPackSecret } from '../pack-secret-input';
 import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
+import { afterOtherRollouts } from './await-other-rollout';
 import { PLAN_OPTIONS, planOf } from './rollout';
 
 const OPTIONS = { ...SERVER_OPTIONS, scope: parameterScopeOption };
@@ -111,15 +112,17 @@ async function deployInWaves(
   if (tools.remoteUrl && shouldWait(options)) await rollouts.list.query({ scope });
   const [newest] = await packs.history.query({ scope });
   const base = newest?.number ?? 0;
-  const { revision } = await packs.push.mutate({
-    scope,
-    base,
-    changes: [],
-    reason: given.reason ?? stagedReason([secret]),
-    rollout: planOf(options),
-    stagedSecrets: [secret],
-    skipValidation: true,
-  });
+  const { revision } = await afterOtherRollouts(tools, options, () =>
+    packs.push.mutate({
+      scope,
+      base,
+      changes: [],
+      reason: given.reason ?? stagedReason([secret]),
+      rollout: planOf(options),
+      stagedSecrets: [secret],
+      skipValidation: true,
+    }),
+  );
   const lines = [
     `Revision ${revision} deploys ${secret.pack}.${secret.name} for ${scopeLabel(secret.scope)} in waves. Progress: opsbro packs rollout status`,
     `To undo this, run "opsbro packs rollout abort --reason Undo" or, after the rollout, "opsbro packs rollback ${base} --reason Undo".`,

@@ -7,8 +7,10 @@ import type { ValuesOf } from '@/common/node/cli/command';
 import { keepReplaced } from '@/common/node/keep-replaced';
 import type { PackDraft, PushedRevision, TextDifference } from '@/common/packs/pack-revision';
 import { type CliTools, defineCommand } from '../define-command';
-import { flag, reasonOption, revisionArgument, SCOPED_OPTIONS } from '../options';
+import { flag, reasonOption, repeated, revisionArgument, SCOPED_OPTIONS } from '../options';
+import { readSecretFiles } from '../pack-secret-input';
 import { awaitDeployment, shouldWait, WAIT_OPTIONS } from './await-deployment';
+import { afterOtherRollouts } from './await-other-rollout';
 import { deletedRuleLines } from './deleted-rule-lines';
 import { fileLines, type PlannedFile, planPush, replaceRefusal, scopeFlag } from './pack-folder';
 import { previewFolder } from './pack-preview';
@@ -34,6 +36,10 @@ const skipValidation = flag(
 const PUSH_OPTIONS = {
   ...CHANGE_OPTIONS,
   replace: flag('Remove or overwrite edits made on the server.'),
+  secretFile: repeated(
+    'pack.name=file',
+    'Secret to deploy with the packs, unless it is already stored. The file - is standard input.',
+  ).default([]),
   skipValidation,
 };
 const ROLLBACK_OPTIONS = {
@@ -103,29 +109,66 @@ async function push(tools: CliTools, folder: string, options: PushOptions): Prom
   const { api } = tools.client(options);
   const { scope, reason, replace, skipValidation } = options;
   const rollout = planOf(options);
+  const { secrets, notes } = await readSecretFiles(options.secretFile, scope);
+  const hasSecrets = secrets.length > 0;
   const plan = await planPush(
     { api, ...(!options.json && { out: tools.out }) },
     folder,
     scope,
-    shouldWait(options),
+    shouldWait(options) || hasSecrets,
   );
   const refusal = replace ? undefined : replaceRefusal(plan);
   if (refusal !== undefined) throw new AppError('CONFLICT', refusal);
   const { draft, files } = plan;
   const { base } = draft;
-  if (plan.isDeployed) {
-    if (!options.json) tools.out.line(`No changes. Revision ${base} of ${scope} is deployed.`);
-    return awaitDeployment(tools, options, { scope, revision: base, base, files });
-  }
+  if (plan.isDeployed && !hasSecrets) return awaitUnchanged(tools, options, base);
   // A token that cannot follow the deployment must not start it.
   if (tools.remoteUrl && shouldWait(options)) await api.rollouts.list.query({ scope });
   const source = sourceOf(folder);
   const printed = options.json ? [] : await warnOfOldAgents(tools, options, draft);
-  const pushed = await api.packs.push.mutate({ ...draft, reason, source, rollout, skipValidation });
+  const staged = hasSecrets && { stagedSecrets: secrets, skipUnchangedSecrets: true };
+  const pushed = await afterOtherRollouts(tools, options, () =>
+    api.packs.push.mutate({ ...draft, reason, source, rollout, skipValidation, ...staged }),
+  );
+  if (pushed.isUnchanged) return awaitUnchanged(tools, options, pushed.revision);
   const warnings = (pushed.warnings ?? []).filter((warning) => !printed.includes(warning));
-  printRevision(tools, options, { ...pushed, base, files, warnings }, `${files.length} changed`);
+  await followPush(tools, options, { ...pushed, base, files }, [...warnings, ...notes]);
+}
+
+/** Prints what a push has changed, then waits for the nodes. */
+async function followPush(
+  tools: CliTools,
+  options: PushOptions,
+  pushed: Deployed,
+  warnings: readonly string[],
+): Promise<void> {
+  const { base, revision } = pushed;
+  const hasSecrets = options.secretFile.length > 0;
+  const secrets = hasSecrets ? await secretChanges(tools, options, base, revision) : [];
+  const files = [...pushed.files, ...secrets];
+  printRevision(tools, options, { ...pushed, files, warnings }, `${files.length} changed`);
   await printPackWarnings(tools, options);
-  await awaitDeployment(tools, options, { scope, ...pushed, base, files });
+  const named = hasSecrets && { secrets: secrets.map(({ path }) => path) };
+  await awaitDeployment(tools, options, { scope: options.scope, ...pushed, ...named });
+}
+
+function awaitUnchanged(tools: CliTools, options: PushOptions, revision: number): Promise<void> {
+  const { scope, json } = options;
+  if (!json) tools.out.line(`No changes. Revision ${revision} of ${scope} is deployed.`);
+  return awaitDeployment(tools, options, { scope, revision, base: revision, files: [] });
+}
+
+async function secretChanges(
+  { client }: CliTools,
+  options: PushOptions,
+  from: number,
+  to: number,
+): Promise<PlannedFile[]> {
+  const asked = { scope: options.scope, from, to, withSecrets: true };
+  const differences = await client(options).api.packs.differences.query(asked);
+  return differences
+    .filter(({ isSecret }) => isSecret)
+    .map(({ path, change }) => ({ path, change }));
 }
 
 /** Prints the draft's warnings before it is sent, if a node may run an older agent. */
@@ -169,7 +212,9 @@ async function rollback(
     for (const line of all.length === 0 ? ['No changes.'] : fileLines(all)) tools.out.line(line);
     return;
   }
-  const pushed = await api.packs.restore.mutate({ scope, base, revision, reason, rollout });
+  const pushed = await afterOtherRollouts(tools, options, () =>
+    api.packs.restore.mutate({ scope, base, revision, reason, rollout }),
+  );
   printRevision(tools, options, { ...pushed, base, files: all }, `restored from ${revision}`);
   await awaitDeployment(tools, options, { scope, ...pushed, base, files, ...warned });
 }

@@ -3,7 +3,7 @@ import { TOKEN_DAYS_MAX, type TokenRow } from '@/common/admin/api-token';
 import type { ValuesOf } from '@/common/node/cli/command';
 import type { LocationOptions } from '../cli-locations';
 import { type CliTools, defineCommand, type JsonOption } from '../define-command';
-import { integerUpTo, repeated, SERVER_OPTIONS, text } from '../options';
+import { flag, integerUpTo, repeated, SERVER_OPTIONS, text } from '../options';
 import { userIdOf } from './users';
 
 type Options = LocationOptions & JsonOption;
@@ -14,6 +14,8 @@ const CREATE_OPTIONS = {
   ...SERVER_OPTIONS,
   user: text('email', 'Account that owns the token.'),
   scope: repeated('scope', 'Scope to grant, such as nodes:read.'),
+  pack: repeated('name', 'Limit the token to this pack. Default: all packs.').optional(),
+  requireApproval: flag('Require a second user to approve each deployment of the token.'),
   days: integerUpTo(TOKEN_DAYS_MAX, 'Days until the token expires. Default: 30.').default(30),
   addressRange: text('range', 'Allowed client addresses, such as 10.0.0.0/8.').optional(),
 };
@@ -66,6 +68,8 @@ async function create(tools: CliTools, name: string, options: CreateOptions): Pr
     name,
     userId: await userIdOf(api, options.user),
     scopes: options.scope,
+    ...(options.pack !== undefined && { packs: options.pack }),
+    ...(options.requireApproval && { needsApproval: true }),
     expiresInDays: options.days,
     addressRange: options.addressRange,
   });
@@ -79,7 +83,7 @@ async function list(tools: CliTools, options: Options): Promise<void> {
   const tokens = await api.tokens.list.query({ all });
   if (options.json) return tools.out.json(tokens);
   tools.out.table(
-    ['id', 'name', 'owner', 'scopes', 'expires', 'status'],
+    ['id', 'name', 'owner', 'scopes', 'expires', 'status', 'packs', 'approval'],
     tokens.map((token) => [
       token.id,
       token.name,
@@ -87,6 +91,8 @@ async function list(tools: CliTools, options: Options): Promise<void> {
       token.scopes.join(','),
       new Date(token.expiresMs).toISOString(),
       statusOf(token, tools.clock.wallMs()),
+      token.packs.join(',') || 'all',
+      token.needsApproval ? 'required' : '',
     ]),
   );
 }

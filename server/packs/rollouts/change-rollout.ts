@@ -7,6 +7,7 @@ import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { authoriseRollout } from './authorise-rollout';
 import { lockOpenRollout, type StoredRollout, saveRollout } from './rollout-store';
 
 export interface ChangeTools {
@@ -43,7 +44,7 @@ interface Asked {
 
 /**
  * Applies a user action to a scope's open rollout.
- * @throws {AppError} NOT_FOUND if there is none
+ * @throws {AppError} NOT_FOUND if there is none; FORBIDDEN for a token that may not control it
  */
 export async function changeRollout(
   { database, audit, bus, timeline, clock }: ChangeTools,
@@ -55,6 +56,7 @@ export async function changeRollout(
     if (before === undefined) {
       throw new AppError('NOT_FOUND', `No rollout is in progress for ${scope}.`);
     }
+    await authoriseRollout(sql, before, by);
     const made = await make(before, sql);
     // An ended rollout keeps the time of its end.
     const lookedMs = isOpen(made.state ?? before.state) ? before.lookedMs : clock.wallMs();

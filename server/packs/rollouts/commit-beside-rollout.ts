@@ -55,14 +55,15 @@ export async function commitBesideRollout(
     const isMonitoring =
       !modifiesHosts(file.path, rulePacks) || changesOnlyThresholds(file, sources);
     if (!isMonitoring || inFlight.some(({ path }) => dependsOn(file.path, path)))
-      throw rolloutConflict(rollout);
+      throw await rolloutConflict(sql, rollout, change.by);
     checks.push(...editedChecks(file, sources));
   }
 
-  const onBase = async (_: Sql, parent: StoredRevision) => ({
-    ...parent,
-    files: (await change.next(sql, parent)).files,
-  });
+  const onBase = async (_: Sql, parent: StoredRevision) => {
+    const { files, sourced, packSources } = await change.next(sql, parent);
+    // The base lacks the rollout's files, so it matches no folder of all packs.
+    return { ...parent, files, ...(sourced !== null && { packSources }) };
+  };
   const internal = { ...change, parent: rollout.base, next: onBase, isInternal: true };
   const base = await commitRevision(sql, tools, internal);
   const newest = { ...change, parent: target.number, next: async () => next };

@@ -3,6 +3,8 @@ import { packScope } from '@/common/packs/pack-revision';
 import { rolloutPlan } from '@/common/packs/rollout';
 import { rolloutPolicyChange } from '@/common/packs/rollout-policy';
 import {
+  deploymentStatusProcedure,
+  deployProcedure,
   operatorProcedure,
   provenAdminProcedure,
   router,
@@ -15,29 +17,29 @@ const why = z.string().trim().min(1, 'A reason is required.').max(400);
 /** Staged rollouts of pack revisions, started by `packs.push`. */
 export const rolloutRouter = router({
   /** List a scope's recent rollouts, the active one first. */
-  list: viewerProcedure
+  list: deploymentStatusProcedure
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.rollouts.list(input.scope)),
 
   /** Pause a rollout. */
-  pause: operatorProcedure
+  pause: deployProcedure
     .input(ofScope)
     .mutation(({ ctx, input }) => ctx.services.rollouts.pause(input.scope, ctx.actor)),
 
   /** Resume a paused rollout. */
-  resume: operatorProcedure
+  resume: deployProcedure
     .input(ofScope)
     .mutation(({ ctx, input }) => ctx.services.rollouts.resume(input.scope, ctx.actor)),
 
   /** Deploy a rollout to all remaining nodes now, without further waves or automatic rollback. */
-  finish: operatorProcedure
+  finish: deployProcedure
     .input(ofScope.extend({ revision: z.number().int().min(1).optional() }))
     .mutation(({ ctx, input }) =>
       ctx.services.rollouts.finish(input.scope, input.revision, ctx.actor),
     ),
 
   /** Abort a rollout and roll back to the previous revision. */
-  abort: operatorProcedure
+  abort: deployProcedure
     .input(ofScope.extend({ reason: why }))
     .mutation(({ ctx, input }) =>
       ctx.services.rollouts.abort(input.scope, input.reason, ctx.actor),
@@ -51,7 +53,7 @@ export const rolloutRouter = router({
     ),
 
   /** Change a rollout's remaining waves and timings. */
-  edit: operatorProcedure
+  edit: deployProcedure
     .input(ofScope.extend({ plan: rolloutPlan }))
     .mutation(({ ctx, input }) => ctx.services.rollouts.edit(input.scope, input.plan, ctx.actor)),
 

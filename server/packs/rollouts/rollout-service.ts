@@ -7,11 +7,15 @@ import {
   type RolloutView,
 } from '@/common/packs/rollout';
 import { frozenBy, type RolloutPolicyChange } from '@/common/packs/rollout-policy';
+import type { Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import { authoriseRules } from '../authorise-rules';
 import { revisionOf } from '../commit-revision';
 import { authoriseRevision } from '../effects/authorise-effects';
 import { findChanged, packsWithRules } from '../revision-store';
+import { isSameSecret, listPackSecrets, OWNER_PREFIX } from '../secrets/secret-assignment';
+import { findChangedSecrets } from '../secrets/secret-impacts';
+import { authoriseFiles } from '../secrets/secret-service';
 import {
   type ChangeTools,
   changeRollout,
@@ -27,6 +31,7 @@ import {
   savePolicy,
 } from './rollout-store';
 import { viewRollouts } from './rollout-view-queries';
+import { tokenNeedsApproval } from './token-policy';
 
 /** What the approver reviewed. */
 export interface SeenRollout {
@@ -69,12 +74,11 @@ export function createRolloutService(deps: ChangeTools) {
     finish: (scope: string, seen: number | undefined, by: Actor) =>
       change(scope, 'finish', by, async (rollout, sql) => {
         requireFinishable(rollout, seen);
-        const policy = await readPolicy(sql);
-        if (policy.needsApproval && rollout.authorId === by.user.id) {
+        if (await isBoundByApproval(sql, rollout, by)) {
           const message = 'These waves are approved. Only another user can skip them.';
           throw new AppError('FORBIDDEN', message);
         }
-        const frozen = frozenBy(policy, clock.wallMs());
+        const frozen = frozenBy(await readPolicy(sql), clock.wallMs());
         if (frozen !== undefined) throw new AppError('CONFLICT', `Packs are ${frozen}.`);
         return { state: 'done', reason: `finished early by ${by.user.name}` };
       }),
@@ -105,8 +109,12 @@ export function createRolloutService(deps: ChangeTools) {
         if (rollout.authorId === by.user.id) {
           throw new AppError('FORBIDDEN', 'You cannot approve your own push.');
         }
+        await authoriseApprover(sql, rollout, by, clock.wallMs());
         const changed = await findChanged(sql, scope, firstRevisionOf(rollout));
-        authoriseRules(changed, by, clock.wallMs(), await packsWithRules(sql));
+        authoriseRules(changed, by, clock.wallMs(), {
+          ruled: await packsWithRules(sql),
+          action: 'approve',
+        });
         const before = (await revisionOf(sql, scope, rollout.base)).files;
         const after = (await revisionOf(sql, scope, revision)).files;
         await authoriseRevision(sql, { scope, before, after }, by);
@@ -115,9 +123,9 @@ export function createRolloutService(deps: ChangeTools) {
 
     /** Changes the remaining waves and timings. */
     edit: (scope: string, plan: RolloutPlan, by: Actor) =>
-      change(scope, 'edit', by, async ({ wave, plan: before, state, authorId }, sql) => {
-        const isAgreed = state !== 'waiting' && (await readPolicy(sql)).needsApproval;
-        if (isAgreed && authorId === by.user.id) {
+      change(scope, 'edit', by, async (rollout, sql) => {
+        const { wave, plan: before, state } = rollout;
+        if (state !== 'waiting' && (await isBoundByApproval(sql, rollout, by))) {
           const message = 'These waves are approved. Only another user can change them.';
           throw new AppError('FORBIDDEN', message);
         }
@@ -131,6 +139,41 @@ export function createRolloutService(deps: ChangeTools) {
 
     savePolicy: (wanted: RolloutPolicyChange, by: Actor) => changePolicy(deps, wanted, by),
   };
+}
+
+/** Whether the actor must keep to the waves as they were approved. */
+async function isBoundByApproval(sql: Sql, rollout: StoredRollout, by: Actor): Promise<boolean> {
+  if (tokenNeedsApproval(by) || (rollout.needsApproval && by.source.kind === 'token')) return true;
+  const needsApproval = rollout.needsApproval || (await readPolicy(sql)).needsApproval;
+  return needsApproval && rollout.authorId === by.user.id;
+}
+
+/**
+ * The approval that a token requires must come from a person. Approving a token's secrets for
+ * files needs the same rights as approving its rules.
+ */
+async function authoriseApprover(
+  sql: Sql,
+  rollout: StoredRollout,
+  by: Actor,
+  nowMs: number,
+): Promise<void> {
+  if (by.source.kind === 'token' && (rollout.needsApproval || tokenNeedsApproval(by))) {
+    const message = `This token cannot approve revision ${rollout.revision}. A second user must approve it in Packs → Deployments, or as root on the server host.`;
+    throw new AppError('FORBIDDEN', message);
+  }
+  if (rollout.tokenId === '') return;
+  const first = firstRevisionOf(rollout);
+  const changed = await findChangedSecrets(sql, rollout.scope, first);
+  const current = (await listPackSecrets(sql, OWNER_PREFIX)).filter((one) =>
+    changed.some((other) => isSameSecret(one, other)),
+  );
+  authoriseFiles(
+    [...changed, ...current].flatMap(({ destinations }) => destinations),
+    by,
+    nowMs,
+    'approve',
+  );
 }
 
 /** @throws {AppError} CONFLICT if the policy was changed concurrently */

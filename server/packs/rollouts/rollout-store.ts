@@ -11,6 +11,10 @@ export interface StoredRollout extends Rollout {
   readonly base: number;
   readonly author: string;
   readonly authorId: string;
+  /** The API token that started it; empty for none. */
+  readonly tokenId: string;
+  /** That token requires approval, whatever the policy says. */
+  readonly needsApproval: boolean;
   readonly createdMs: number;
   /** Earlier numbers of this rollout. */
   readonly superseded: readonly number[];
@@ -27,11 +31,21 @@ type Row = Omit<StoredRollout, 'nodes' | 'createdMs' | 'lookedMs'> & {
 };
 
 const COLUMNS =
-  'scope, revision, base, plan, state, reason, wave, "heldMs", author, "authorId", "createdAt", "lookedAt"';
+  'scope, revision, base, plan, state, reason, wave, "heldMs", author, "authorId", "createdAt", "lookedAt", "tokenId", "needsApproval"';
 export const OPEN = `state NOT IN ('done', 'undone')`;
 
 export interface NewRollout
-  extends Pick<StoredRollout, 'scope' | 'revision' | 'base' | 'author' | 'authorId' | 'createdMs'> {
+  extends Pick<
+    StoredRollout,
+    | 'scope'
+    | 'revision'
+    | 'base'
+    | 'author'
+    | 'authorId'
+    | 'tokenId'
+    | 'needsApproval'
+    | 'createdMs'
+  > {
   readonly plan: RolloutPlan;
   readonly state: RolloutState;
 }
@@ -40,8 +54,11 @@ export async function addRollout(sql: Sql, rollout: NewRollout): Promise<void> {
   const { scope, revision, base, plan, state, author, authorId, createdMs } = rollout;
   await sql.query(
     `INSERT INTO "PackRollout" (${COLUMNS})
-     VALUES ($1, $2, $3, $4::jsonb, $5, '', 0, 0, $6, $7, $8, $8)`,
-    [scope, revision, base, JSON.stringify(plan), state, author, authorId, new Date(createdMs)],
+     VALUES ($1, $2, $3, $4::jsonb, $5, '', 0, 0, $6, $7, $8, $8, $9, $10)`,
+    [
+      ...[scope, revision, base, JSON.stringify(plan), state, author, authorId],
+      ...[new Date(createdMs), rollout.tokenId, rollout.needsApproval],
+    ],
   );
 }
 

@@ -34,7 +34,14 @@ export async function viewRollouts(
   const pending = await findPendingRollbacks(sql, nowMs);
   const undoings = await Promise.all(rollouts.map((rollout) => revertedChangesOf(sql, rollout)));
   return rollouts.map((stored, at) => {
-    const { authorId: _, superseded: _superseded, lookedMs, ...rollout } = stored;
+    const {
+      authorId: _,
+      tokenId: _tokenId,
+      needsApproval: _needsApproval,
+      superseded: _superseded,
+      lookedMs,
+      ...rollout
+    } = stored;
     const nodes = stored.nodes.map((node): RolloutNodeRow => {
       const { nodeId, wave, sinceMs, state, reason, newFailures = [] } = node;
       // A node may apply the revision after the rollout has ended.

@@ -7,6 +7,8 @@ import {
   type SecretStore,
 } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
+import type { Actor } from '@/server/platform/actor';
+import { mayUsePack } from '../pack-limit';
 import { findPackNodes } from '../parameter-queries';
 import {
   isSameSecret,
@@ -90,9 +92,12 @@ export async function secretDifferences(
   sql: Sql,
   scope: string,
   { from, to }: { readonly from: number; readonly to: number },
+  by: Actor,
 ): Promise<TextDifference[]> {
   const all = scope === GLOBAL_SCOPE ? await listReplacedSecrets(sql) : [];
-  const changed = all.filter((each) => wasUsedBy(from, each) !== wasUsedBy(to, each));
+  const changed = all.filter(
+    (each) => mayUsePack(by, each.pack) && wasUsedBy(from, each) !== wasUsedBy(to, each),
+  );
   if (changed.length === 0) return [];
   const names = new Map((await findPackNodes(sql)).map(({ id, name }) => [id, `node:${name}`]));
   const differences: TextDifference[] = [];

@@ -21,8 +21,9 @@ import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
-import { authorise } from '@/server/platform/policy';
+import { authoriseHostChange, type RuleAction } from '../authorise-rules';
 import { checkZone } from '../commit-revision';
+import { authorisePacks } from '../pack-limit';
 import {
   DeployedParameters,
   findPackNodes,
@@ -30,6 +31,7 @@ import {
   type PackNode,
 } from '../parameter-queries';
 import { lockRevisions } from '../revision-store';
+import { admitSecretChange } from '../rollouts/token-policy';
 import { listFileSecrets } from './file-secrets';
 import { forgetReplaced, keepReplaced } from './replaced-secrets';
 import {
@@ -79,6 +81,7 @@ export function createPackSecretService(deps: PackSecretDeps): PackSecretService
     },
 
     async remove({ pack, name, scope: typed }, by) {
+      authorisePacks(by, [pack]);
       await database.transaction(async (sql) => {
         // A concurrent rollback must not bring it back.
         await lockRevisions(sql);
@@ -88,6 +91,7 @@ export function createPackSecretService(deps: PackSecretDeps): PackSecretService
           .filter((each) => each.pack === pack && each.name === name && each.scope === scope)
           .flatMap(({ destinations }) => destinations);
         authoriseFiles(bound, by, deps.clock.wallMs());
+        await admitSecretChange(sql, by, deps.clock.wallMs(), 'Remove it in the dashboard.');
         await forgetReplaced(sql, secrets, { pack, name, scope });
         await secrets.delete(sql, { owner: PREVIOUS_OWNER_PREFIX + pack, name, scope });
         if ((await secrets.delete(sql, { owner: OWNER_PREFIX + pack, name, scope })) === 0) {
@@ -116,9 +120,53 @@ export function createPackSecretService(deps: PackSecretDeps): PackSecretService
 export async function saveSecret(
   sql: Sql,
   { clock, secrets, audit }: Pick<PackSecretDeps, 'clock' | 'secrets' | 'audit'>,
-  { pack, name, scope: typed, revision, ...given }: PackSecret & { readonly revision?: number },
+  { revision, ...given }: PackSecret & { readonly revision?: number },
   by: Actor,
 ): Promise<SavedSecret> {
+  const { pack, name } = given;
+  const { scope, value, bound } = await bindSecret(sql, given, by);
+  authoriseFiles(bound, by, clock.wallMs());
+  if (revision === undefined)
+    await admitSecretChange(sql, by, clock.wallMs(), 'Deploy it in waves (--waves).');
+  await recordReplaced(sql, secrets, { pack, name, scope }, revision);
+  const secret = { owner: OWNER_PREFIX + pack, name, scope, binding: bindingOf(bound) };
+  const before = (await secrets.list(sql, secret)).find(
+    (each) => each.name === name && each.scope === scope,
+  );
+  const replaced =
+    before && before.binding !== secret.binding ? await secrets.reveal(sql, before) : undefined;
+  const owner = PREVIOUS_OWNER_PREFIX + pack;
+  if (before && replaced?.status === 'ok')
+    await secrets.put(sql, { ...before, owner }, replaced.value, before.updatedBy);
+  await secrets.put(sql, secret, value, by.user.name);
+  const after = { scope, destinations: [...new Set(bound.map(destinationText))] };
+  await audit.record(sql, { by, action: 'packs.set-secret', ...auditTarget(pack, name), after });
+  return after;
+}
+
+/** Whether storing this secret would change neither its value nor its destinations. */
+export async function isSecretStored(
+  sql: Sql,
+  secrets: SecretStore,
+  given: PackSecret,
+  by: Actor,
+): Promise<boolean> {
+  const { scope, value, bound } = await bindSecret(sql, given, by);
+  const stored = (await secrets.list(sql, { owner: OWNER_PREFIX + given.pack })).find(
+    (each) => each.name === given.name && each.scope === scope,
+  );
+  if (stored?.binding !== bindingOf(bound)) return false;
+  const revealed = await secrets.reveal(sql, stored);
+  return revealed.status === 'ok' && revealed.value === value;
+}
+
+/** Validates a secret, and returns its scope, value and destinations as they are stored. */
+async function bindSecret(
+  sql: Sql,
+  { pack, name, scope: typed, ...given }: PackSecret,
+  by: Actor,
+): Promise<{ scope: string; value: string; bound: SecretDestination[] }> {
+  authorisePacks(by, [pack]);
   const value = storedValue(`${pack}.${name}`, given);
   await lockRevisions(sql);
   if (typed.startsWith('zone:')) await checkZone(sql, typed);
@@ -138,21 +186,7 @@ export async function saveSecret(
     validateValue(`${pack}.${name}`, { multiline: files.length > 0, ...definition }, value);
     bound.push(destinationOf(name, layers.definitions, values, files));
   }
-  authoriseFiles(bound, by, clock.wallMs());
-  await recordReplaced(sql, secrets, { pack, name, scope }, revision);
-  const secret = { owner: OWNER_PREFIX + pack, name, scope, binding: bindingOf(bound) };
-  const before = (await secrets.list(sql, secret)).find(
-    (each) => each.name === name && each.scope === scope,
-  );
-  const replaced =
-    before && before.binding !== secret.binding ? await secrets.reveal(sql, before) : undefined;
-  const owner = PREVIOUS_OWNER_PREFIX + pack;
-  if (before && replaced?.status === 'ok')
-    await secrets.put(sql, { ...before, owner }, replaced.value, before.updatedBy);
-  await secrets.put(sql, secret, value, by.user.name);
-  const after = { scope, destinations: [...new Set(bound.map(destinationText))] };
-  await audit.record(sql, { by, action: 'packs.set-secret', ...auditTarget(pack, name), after });
-  return after;
+  return { scope, value, bound };
 }
 
 /** A value that is replaced at once may have leaked, so no rollback brings an earlier one back. */
@@ -183,10 +217,10 @@ export function authoriseFiles(
   bound: readonly SecretDestination[],
   by: Actor,
   nowMs: number,
+  action: RuleAction = 'deploy',
 ): void {
   if (bound.every(({ files }) => files === undefined)) return;
-  const call = { path: 'packs.setSecret', type: 'mutation' } as const;
-  authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, nowMs);
+  authoriseHostChange(by, nowMs, { action, why: 'rules use this secret' });
 }
 
 function storedScope(typed: string, { id }: PackNode): string {
@@ -223,7 +257,7 @@ function secretDefinition(
   throw new AppError(
     'NOT_FOUND',
     secrets.length === 0
-      ? `Pack ${pack} not found, or it has no secret parameters. Deploy the pack before you store its secret.`
+      ? `Pack ${pack} not found, or it has no secret parameters. Deploy the pack first, or both together with "opsbro packs push FOLDER --secret-file ${pack}.${name}=FILE".`
       : `${name} is not a secret of the pack ${pack}; expected ${secrets.join(' or ')}.`,
   );
 }

@@ -102,6 +102,14 @@ export const viewerProcedure = procedureFor({ role: 'viewer' });
 export const operatorProcedure = procedureFor({ role: 'operator' });
 export const adminProcedure = procedureFor({ role: 'admin' });
 
+/** For what a pipeline calls, so that its token needs no scope but the one for rules. */
+export const deployProcedure = procedureFor({ role: 'operator', ruleScope: 'rules:deploy' });
+export const previewProcedure = procedureFor({ role: 'operator', ruleScope: 'rules:preview' });
+export const deploymentStatusProcedure = procedureFor({
+  role: 'viewer',
+  ruleScope: 'rules:preview',
+});
+
 /** Sensitive: requires a password confirmation within the last five minutes. */
 export const provenViewerProcedure = procedureFor({ role: 'viewer', proven: true });
 export const provenOperatorProcedure = procedureFor({ role: 'operator', proven: true });

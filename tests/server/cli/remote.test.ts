@@ -118,7 +118,7 @@ describe('with a token', () => {
       'summary: A\nrules:\n  - { name: a, type: directory, parameters: { path: /srv/a } }\n';
     const folder = local.folder({ ...PACK, 'shop/compliance/a.yaml': rule });
     expect((await run(`packs push ${folder} --reason Add`)).stderr).toContain(
-      'can change hosts: shop/compliance/a.yaml. Use the dashboard',
+      'needs the scope rules:deploy, because these files can change hosts: shop/compliance/a.yaml.',
     );
   });
 });

@@ -2,11 +2,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { monitorDefinition, type ProbedMonitor } from '@/common/monitoring/monitor';
 import { probeOf } from '@/common/monitoring/probe-request';
 import { expandSecrets } from '@/common/monitoring/probe-secrets';
+import { systemClock } from '@/common/node/system-clock';
 import { hashOfText } from '@/common/node/text-hash';
 import { createSecretStore } from '@/server/access/secrets/secret-store';
 import { MonitorSecrets } from '@/server/monitors/monitor-secrets';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
+import { actorFor, admin } from '../../support/test-server';
 
 const [target, body] = ['https://shop.test/', `p=\${P}`];
 const cipher = {
@@ -24,10 +26,15 @@ afterAll(() => database?.close());
 /** The body that the monitor sends, after storing `value` if there is one. */
 async function sent(name: string, options: object, value?: string): Promise<string> {
   const audit = { record: async () => undefined };
-  const secrets = new MonitorSecrets({ database, secrets: store, audit } as never);
+  const secrets = new MonitorSecrets({
+    database,
+    clock: systemClock,
+    secrets: store,
+    audit,
+  } as never);
   const definition = monitorDefinition.parse({ type: 'http', target, body, ...options });
   if (value !== undefined)
-    await secrets.save({ name, definition }, { P: value }, { user: { name: 'admin' } } as never);
+    await secrets.save({ name, definition }, { P: value }, actorFor(admin, systemClock));
   const probe = probeOf(
     await secrets.withEncoding(name, definition as ProbedMonitor),
     await secrets.resolve({ name, definition }),

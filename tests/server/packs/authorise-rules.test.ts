@@ -9,7 +9,10 @@ const user = { ...admin, grants: ['enforce'] as const };
 function push(path: string, provenMs: number): () => void {
   const door = { kind: 'browser', sessionId: 'one', provenMs } as const;
   return () =>
-    authoriseRules([{ path }], { user, source: door, address: '' }, HOUR, new Set(['web']));
+    authoriseRules([{ path }], { user, source: door, address: '' }, HOUR, {
+      ruled: new Set(['web']),
+      action: 'deploy',
+    });
 }
 
 test('pushing files that can change hosts requires recent authentication', () => {

@@ -277,6 +277,7 @@ describe('a secret in a file', () => {
           createdMs: 0,
           source: '',
           sourced: 0,
+          packSources: [],
         },
         files: [{ path: FILE, sha256, bytes: texts[at]?.length ?? 0 }],
         changed: [{ path: FILE, change: 'changed' }],

@@ -2,6 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { type FormEvent, useState } from 'react';
 import { CopyAs } from '@/app/_components/copy-as';
+import { CheckField } from '@/app/_components/ui/check-field';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { SelectField } from '@/app/_components/ui/select-field';
@@ -9,7 +10,7 @@ import { TextField } from '@/app/_components/ui/text-field';
 import { addressRangeError } from '@/app/_lib/address-range';
 import { useTRPC } from '@/app/_lib/trpc';
 import { CreatedToken } from './created-token';
-import { requestedScopes, type Scope } from './prepare-scopes';
+import { packNames, packNamesError, requestedScopes, type Scope } from './prepare-scopes';
 import { ScopePicker } from './scope-picker';
 
 const DAYS = ['7', '30', '90', '365'] as const;
@@ -23,23 +24,29 @@ interface CreateDialogProps {
   readonly onClose: () => void;
 }
 
-/** Asks for a name, scopes, expiry and allowed addresses, then shows the token once. */
+/** Asks for a name, scopes, limits, expiry and allowed addresses, then shows the token once. */
 export function CreateDialog({ scopes, pin, onCreated, onClose }: CreateDialogProps) {
   const trpc = useTRPC();
   const [name, setName] = useState('');
   const [chosen, setChosen] = useState<ReadonlySet<string>>(() => new Set());
   const [days, setDays] = useState<(typeof DAYS)[number]>('90');
   const [addressRange, setAddressRange] = useState('');
+  const [packsText, setPacksText] = useState('');
+  const [needsApproval, setNeedsApproval] = useState(false);
   const create = useMutation(trpc.tokens.create.mutationOptions({ onSuccess: onCreated }));
   const asked = requestedScopes(chosen);
+  const packs = packNames(packsText);
   const ready =
     nameError(name) === undefined &&
     asked.length > 0 &&
+    packNamesError(packsText) === undefined &&
     addressRangeError(addressRange) === undefined;
 
   const wanted = {
     name: name.trim(),
     scopes: asked,
+    ...(packs.length > 0 && { packs }),
+    ...(needsApproval && { needsApproval }),
     expiresInDays: Number(days),
     addressRange: addressRange.trim(),
   };
@@ -73,6 +80,23 @@ export function CreateDialog({ scopes, pin, onCreated, onClose }: CreateDialogPr
           onChange={({ target }) => setName(target.value)}
         />
         <ScopePicker scopes={scopes} chosen={chosen} onChange={setChosen} />
+        <TextField
+          label="Limit to packs"
+          name="packs"
+          autoComplete="off"
+          spellCheck={false}
+          placeholder="all packs"
+          value={packsText}
+          validate={packNamesError}
+          hint="Pack names, separated by commas. Their rules still run as root on hosts."
+          onChange={({ target }) => setPacksText(target.value)}
+        />
+        <CheckField
+          label="Require approval"
+          hint="A user other than you must approve each deployment of this token."
+          checked={needsApproval}
+          onChange={setNeedsApproval}
+        />
         <div className="grid gap-5 sm:grid-cols-2">
           <SelectField
             label="Expires"

@@ -1,5 +1,6 @@
 'use client';
-import { isCovered, type Scope, type ScopeArea, scopeAreas } from './prepare-scopes';
+import { CheckField } from '@/app/_components/ui/check-field';
+import { extraScopes, isCovered, type Scope, type ScopeArea, scopeAreas } from './prepare-scopes';
 
 interface ScopePickerProps {
   readonly scopes: readonly Scope[];
@@ -7,7 +8,7 @@ interface ScopePickerProps {
   readonly onChange: (chosen: ReadonlySet<string>) => void;
 }
 
-/** Selects read and write scopes by area. */
+/** Selects read and write scopes by area, and the scopes that no wildcard covers. */
 export function ScopePicker({ scopes, chosen, onChange }: ScopePickerProps) {
   function toggle(scope: string) {
     const next = new Set(chosen);
@@ -39,6 +40,17 @@ export function ScopePicker({ scopes, chosen, onChange }: ScopePickerProps) {
           </li>
         ))}
       </ul>
+      <div className="mt-3 grid gap-2">
+        {extraScopes(scopes).map(({ scope, help }) => (
+          <CheckField
+            key={scope}
+            label={scope}
+            hint={help}
+            checked={chosen.has(scope)}
+            onChange={() => toggle(scope)}
+          />
+        ))}
+      </div>
     </fieldset>
   );
 }

@@ -66,6 +66,7 @@ export function TokenTable({ tokens, showOwner, onChange }: TokenTableProps) {
               {showOwner && <Td label="Owner">{token.userName}</Td>}
               <Td label="Scopes">
                 <Scopes scopes={token.scopes} />
+                <Limits {...token} />
               </Td>
               <Td label="Allowed addresses" className="font-mono text-small">
                 {token.addressRange || 'anywhere'}
@@ -112,6 +113,18 @@ function Scopes({ scopes }: { scopes: readonly string[] }) {
       ))}
     </span>
   );
+}
+
+function Limits({ packs, needsApproval }: Pick<TokenRow, 'packs' | 'needsApproval'>) {
+  const limits = [
+    ...(packs.length > 0 ? [`Limited to packs: ${packs.join(', ')}`] : []),
+    ...(needsApproval ? ['Approval required'] : []),
+  ];
+  return limits.map((text) => (
+    <span key={text} className="mt-1 block text-small text-ink-3 [overflow-wrap:anywhere]">
+      {text}
+    </span>
+  ));
 }
 
 function LastUse({ lastUsedMs, lastAddress }: Pick<TokenRow, 'lastUsedMs' | 'lastAddress'>) {
