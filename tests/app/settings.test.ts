@@ -14,6 +14,9 @@ import {
   curlExample,
 } from '@/app/(dashboard)/settings/tokens/_components/prepare-example';
 import {
+  extraScopes,
+  packNames,
+  packNamesError,
   requestedScopes,
   scopeAreas,
 } from '@/app/(dashboard)/settings/tokens/_components/prepare-scopes';
@@ -135,6 +138,22 @@ test('scopes are grouped by topic, with the wildcard first', () => {
     ['audit', false],
     ['nodes', true],
   ]);
+});
+
+test('scopes outside the areas have their own checkbox, which no wildcard covers', () => {
+  const extra = ['enforce', 'rules:deploy'].map((scope) => ({ scope, help: '' }));
+  expect(extraScopes([...scopes, ...extra])).toEqual(extra);
+  expect(scopeAreas([...scopes, ...extra])).toEqual(scopeAreas(scopes));
+  expect(requestedScopes(new Set(['*:write', 'rules:deploy']))).toEqual([
+    '*:write',
+    'rules:deploy',
+  ]);
+});
+
+test("a token's packs are separated by commas or spaces, and an invalid name is quoted", () => {
+  expect(packNames(' shop, shop-db  blog,')).toEqual(['shop', 'shop-db', 'blog']);
+  expect(['', 'shop, blog'].map(packNamesError)).toEqual([undefined, undefined]);
+  expect(packNamesError('shop, Blog')).toContain('"Blog" is not a pack name');
 });
 
 test('a scope covered by another is not requested', () => {

@@ -167,4 +167,22 @@ describe.runIf(process.getuid?.() === 0)('a host with only a token', { timeout: 
     await succeeds(guarded(...push));
     expect(contents()).toEqual(both('v2 fifth'));
   });
+
+  test("waits for another repository's rollout, and keeps its pack", async () => {
+    const blog = await withToken('--scope', 'rules:deploy', '--require-approval', '--pack', 'blog');
+    const other = rig.folder({ 'blog/pack.yaml': 'name: blog\nversion: 1.0.0\nsummary: Blog\n' });
+    await succeeds(blog('packs', 'push', other, ...WAVES.slice(0, -1)));
+    const revision = await rig.revision();
+    setVersion(3);
+    const push = ['packs', 'push', folder, ...WAVES];
+    const waiting = pipeline(...push);
+    expect(await pipeline(...push, '--timeout', '3s')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('Nothing was deployed'),
+    });
+    await succeeds(rig.run('packs', 'rollout', 'approve', String(revision)));
+    await succeeds(waiting);
+    expect(contents()).toEqual(both('v3 fifth'));
+    expect(Object.keys(await rig.texts())).toContain('blog/pack.yaml');
+  });
 });

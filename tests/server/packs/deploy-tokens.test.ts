@@ -294,15 +294,13 @@ describe('a token that is limited to packs', () => {
   });
 
   test('pulls and compares only its packs', async () => {
-    await rig.server
-      .as(owner)
-      .packs.push({
-        scope,
-        base: await rig.revision(),
-        changes: [],
-        reason: 'Test',
-        stagedSecrets: [secret('blog')],
-      });
+    await rig.server.as(owner).packs.push({
+      scope,
+      base: await rig.revision(),
+      changes: [],
+      reason: 'Test',
+      stagedSecrets: [secret('blog')],
+    });
     const folder = rig.folder();
     await shop.run('packs', 'pull', folder);
     expect(readdirSync(folder).sort()).toEqual(['.pulled.json', 'shop']);
@@ -416,18 +414,12 @@ describe('a token that is limited to packs', () => {
       );
   });
 
-  test('deploys after the rollout of other packs if it waits', async () => {
+  test('is refused during a rollout of other packs, unless it waits', async () => {
     await setPolicy({ needsApproval: true });
     await push(blog, pack('blog', 2), WAVES);
-    expect(await push(shop, pack('shop', 2), WAVES)).toMatchObject(refused('add --wait'));
-    expect(await push(shop, pack('shop', 2), [...WAVES, '--timeout', '1s'])).toMatchObject(
-      refused('Nothing was deployed'),
+    expect(await push(shop, pack('shop', 2), WAVES)).toMatchObject(
+      refused('other packs: blog. Try again when it has ended, or add --wait'),
     );
-    const pushing = push(shop, pack('shop', 2), [...WAVES, '--timeout', '8s']);
-    await new Promise((resolve) => setTimeout(resolve, 2_000));
-    await blog.run('packs', 'rollout', 'abort', ...REASON);
-    expect((await pushing).stderr).toContain('A second user must approve it');
-    expect(await rig.texts()).toEqual({ ...pack('shop', 2), ...pack('blog') });
   });
 
   test('keeps a check that it pushed beside a rollout which is then aborted', async () => {
