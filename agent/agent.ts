@@ -416,6 +416,11 @@ export class Agent {
       gossipSockets: () => this.cluster.membership?.self.metadata.addresses ?? [],
       nodes: knownNodes(this.cluster, this.#peers, clock, this.#enrolled),
       drain: this.patching.drain,
+      zone: {
+        name: () => this.#peers.zone,
+        hostName: () => this.name,
+        raft: () => this.modules.find('raft'),
+      },
       bus: this.#bus,
     });
   }

@@ -82,7 +82,8 @@ export function ruleOperations(parts: OpenCompliance) {
   return {
     compliance: () => compliance.reports(),
     complianceHistory: () => compliance.history(),
-    runRules: (name: string) => filesOf(name).run(generatorOf(name) ?? name),
+    runRules: (name: string, retried?: string) =>
+      filesOf(name).run(generatorOf(name) ?? name, retried),
     planRules: (name?: string) => filesOf(name).plan(generatorOf(name) ?? name),
     enforceRules: (name: string) => compliance.enforce(name),
     fixRule: (...asked: Parameters<typeof compliance.fix>) => compliance.fix(...asked),

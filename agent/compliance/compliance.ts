@@ -19,13 +19,17 @@ import {
 import { parseGeneratorId } from '@/common/compliance/generator-id';
 import { backoffMs } from './applying/failures';
 import type { PassQueue } from './applying/pass-queue';
-import type { CompiledRule, CompiledRules } from './definitions/compiled-rules';
+import {
+  type CompiledRule,
+  type CompiledRules,
+  runsOncePerZone,
+} from './definitions/compiled-rules';
 import type { DormantRules } from './definitions/dormant-rules';
 import { type LoadedRules, loadedRules } from './definitions/loaded-rules';
 import { FileWatch } from './inspection/file-watch';
 import { enforcedRules, hasConverged, isEnforcing, type PassFile } from './planning/related-files';
-import { outcome, type RuleOutcome } from './planning/rule-outcome';
-import { fileMark, type Step } from './planning/step';
+import { isFailure, outcome, type RuleOutcome } from './planning/rule-outcome';
+import { fileMark, type Step, stepKey } from './planning/step';
 import type { RuleStateStore } from './rule-state-store';
 import { isCorrection, slotWaitMs } from './safeguards/safeguards';
 
@@ -78,6 +82,9 @@ const DEPLOYED_MS = 100;
 const RETRY_MS = 5_000;
 /** A blocked generator runs with the rule that blocks it, and otherwise only this often. */
 const BLOCKED_MS = 30_000;
+
+/** How soon a rule notices that Raft is back, or that another host has retried its command. */
+const ZONE_RETRY_MS = 15_000;
 
 /** A request from the server times out after 45 seconds. */
 const LAUNCH_DRAIN_MS = 35_000;
@@ -226,10 +233,15 @@ export class Compliance {
    * Runs a rule file now. This also activates an original-format file that applies to no host,
    * except in bulk runs such as `compliance check`.
    * @param name `linux.passwd`, or `passwd` if unique
-   * @throws {AppError} NOT_FOUND
+   * @param retried a rule with `once_per_zone` whose failed or lost run may be repeated
+   * @throws {AppError} NOT_FOUND; CONFLICT if `retried` is not such a rule
    */
-  async run(name: string): Promise<ComplianceReport> {
+  async run(name: string, retried?: string): Promise<ComplianceReport> {
     const entry = this.#find(name);
+    if (retried !== undefined && !this.#requestRetry(entry, this.#findRule(entry, retried))) {
+      const message = `Only an enforced command rule with once_per_zone can be retried, and ${retried} is not one.`;
+      throw new AppError('CONFLICT', message);
+    }
     this.#deps.turn.take();
     this.#deps.dormant?.activate(entry.compiled.id);
     entry.isLaunched = entry.compiled.file.root !== undefined && this.#deps.auditOnly !== true;
@@ -270,9 +282,7 @@ export class Compliance {
   ): Promise<Pick<ComplianceReport, 'rules'>> {
     const { id } = this.#find(name).compiled;
     await this.#deps.passes.auditOf(this.#find(id));
-    const { rules } = this.#find(id).compiled;
-    if (!rules.some((each) => each.definition.name === rule))
-      throw new AppError('NOT_FOUND', `Rule ${rule} not found in ${id}.`);
+    const compiled = this.#findRule(this.#find(id), rule);
     if (this.#find(id).modeOf(rule) === 'audit' && !includesAudit) {
       throw new AppError(
         'CONFLICT',
@@ -281,7 +291,9 @@ export class Compliance {
     }
     this.#deps.turn.take();
     this.#deps.passes.deps.lockout.holds.releaseFile(this.#find(id).key);
-    await this.#launch(this.#find(id), rule);
+    // A retry runs with its file, because it may need the changes that its failure rolled back.
+    const isRetry = this.#requestRetry(this.#find(id), compiled);
+    await this.#launch(this.#find(id), isRetry ? undefined : rule);
     this.#schedule.runWithin(id, RECHECK_MS);
     return { rules: this.#find(id).report.rules.filter((each) => each.name === rule) };
   }
@@ -307,6 +319,24 @@ export class Compliance {
     if (!isQueued || !passes.deps.drain?.isActive) return;
     await passes.deps.drain.ready(LAUNCH_DRAIN_MS);
     await passes.launch(entry, rule);
+  }
+
+  /** @returns whether it is an enforced rule with `once_per_zone` */
+  #requestRetry(entry: Entry, rule: CompiledRule): boolean {
+    const { name } = rule.definition;
+    const isRetry = runsOncePerZone(rule) && entry.modeOf(name) !== 'audit';
+    // The operator has not seen a failure that happens after the request.
+    const hasFailed = entry.report.rules.some(
+      (each) => each.name === name && each.hold === 'failed',
+    );
+    if (isRetry && hasFailed) this.#deps.passes.deps.zoneRuns.requestRetry(stepKey(entry, rule));
+    return isRetry;
+  }
+
+  #findRule({ compiled: { id, rules } }: Entry, name: string): CompiledRule {
+    const rule = rules.find(({ definition }) => definition.name === name);
+    if (rule === undefined) throw new AppError('NOT_FOUND', `Rule ${name} not found in ${id}.`);
+    return rule;
   }
 
   #find(name: string): Entry {
@@ -412,7 +442,8 @@ export class Compliance {
     if (steps.some((step) => step.isEnforced && step.resolved && states.of(step.key).watched))
       this.#schedule.runWithin(id, RECHECK_MS);
     const held = steps.filter(({ isEnforced, result }) => isEnforced && result.hold !== undefined);
-    for (const step of held) this.#schedule.runWithin(id, this.#retryMs(entry, step));
+    for (const step of held)
+      this.#schedule.runWithin(id, zoneRetryMs(step) ?? this.#retryMs(entry, step));
     const isBlocked = held.some(
       ({ cause, result }) => cause?.runsProgram === true && result.hold !== 'slot',
     );
@@ -466,6 +497,13 @@ export class Compliance {
     const state = worstOf(rules);
     return { id, pack, level, path, summary, mode, intervalMs, state, sinceMs, rules };
   }
+}
+
+/** When a step asks the zone about its command again. */
+function zoneRetryMs({ runsOncePerZone, cause, result: { hold } }: Step): number | undefined {
+  if (!runsOncePerZone || cause !== undefined) return undefined;
+  if (hold === 'pending') return RETRY_MS;
+  return isFailure(hold) ? ZONE_RETRY_MS : undefined;
 }
 
 function outcomeOf({

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { findAgentService } from '@/agent/platform/agent-service';
-import { runPlugin } from '@/agent/platform/plugin-process';
+import { type PluginCall, runPlugin } from '@/agent/platform/plugin-process';
 import { runPrivileged } from '@/agent/platform/privileged-program';
 import type { ServerReach } from '@/agent/uplink/server-reach';
 import type { Clock } from '@/common/base/clock';
@@ -23,12 +23,14 @@ import { PassQueue } from './applying/pass-queue';
 import { PendingCommands } from './applying/pending-commands';
 import { ChangeJournal } from './applying/restore/change-journal';
 import { StoredSteps } from './applying/stored-steps';
+import { type RunZone, ZoneRuns } from './applying/zone-runs';
 import { Compliance, type ComplianceDeps, type RuleSource } from './compliance';
 import { compileRules } from './definitions/compiled-rules';
 import { DormantRules } from './definitions/dormant-rules';
 import { FileWriter } from './files/file-writer';
 import type { KnownNodes } from './generators/cluster-values';
 import { compileGenerator } from './generators/compile-generator';
+import { CommandProbes } from './inspection/command-probes';
 import { createMachineView, type MachineView } from './inspection/machine-view';
 import { type RuleKind, reportedId } from './planning/file-order';
 import type { KindState, PassDeps } from './planning/pass-deps';
@@ -47,6 +49,8 @@ export interface ComplianceOptions
   /** The nodes available to generators. Default: none. */
   readonly nodes?: KnownNodes;
   readonly drain?: PassDeps['drain'];
+  /** For `once_per_zone`. Default: none, so such rules wait. */
+  readonly zone?: RunZone | undefined;
   /** The server's restrictions on changes. Default: none. */
   readonly fleet?: Pick<FleetRestrictions, 'ready' | 'pause' | 'waiver' | 'onChange'> | undefined;
   /** Confirms changes. Default: none, as for a standalone agent. */
@@ -131,6 +135,12 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
   const passes: PassQueue = new PassQueue({
     ...options,
     ...{ root, machine, enforcer, budget, pause, turn, kinds, states, lockout },
+    probes: new CommandProbes({
+      run,
+      readAllowlist: () => readAllowlist(ownerDirectory),
+      service: findAgentService(),
+    }),
+    zoneRuns: new ZoneRuns({ clock, log, directory, zone: options.zone }),
     ready: recovered.then(() => fleet?.ready),
     onWithdrawn(kind, event) {
       kinds[kind].memory.addEvent(event);
@@ -262,6 +272,6 @@ async function recover(enforcer: Enforcer, log: Log): Promise<void> {
 function programRunner(clock: Clock, searchPath: string, run = runPlugin) {
   // Never aborted, because interrupting a package manager causes damage.
   const { signal } = new AbortController();
-  return (words: readonly string[], timeoutMs: number) =>
-    run({ words, timeoutMs, searchPath, signal }, clock);
+  return (words: readonly string[], timeoutMs: number, more?: Pick<PluginCall, 'environment'>) =>
+    run({ words, timeoutMs, searchPath, signal, environment: more?.environment }, clock);
 }

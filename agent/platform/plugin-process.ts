@@ -13,6 +13,8 @@ export interface PluginCall {
   readonly signal: AbortSignal;
   /** `PATH`, the only variable inherited from the agent. */
   readonly searchPath: string;
+  /** Further variables. */
+  readonly environment?: Readonly<Record<string, string>> | undefined;
   /** The limit of standard output. Default: 64 KiB. */
   readonly outputBytesMax?: number;
 }
@@ -52,7 +54,8 @@ export async function runPlugin(call: PluginCall, clock: Clock): Promise<PluginE
 
 async function spawnPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
   const [program = '', ...given] = call.words;
-  const env = { PATH: call.searchPath, LC_ALL: 'C' } as unknown as NodeJS.ProcessEnv;
+  const variables = { ...call.environment, PATH: call.searchPath, LC_ALL: 'C' };
+  const env = variables as unknown as NodeJS.ProcessEnv;
   const child = spawn(program, given, {
     detached: !isWindows,
     windowsHide: true,

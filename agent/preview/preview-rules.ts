@@ -5,11 +5,14 @@ import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { compileGenerator } from '@/agent/compliance/generators/compile-generator';
 import { generatedFile } from '@/agent/compliance/generators/generated-file';
 import type { OpenCompliance } from '@/agent/compliance/open-compliance';
+import { probeIdentity } from '@/agent/compliance/planning/command-guards';
 import { describePlan } from '@/agent/compliance/planning/describe-plan';
 import { fileOrder, reportedId } from '@/agent/compliance/planning/file-order';
-import type { PlanRequest } from '@/agent/compliance/planning/plan';
+import type { PassDeps } from '@/agent/compliance/planning/pass-deps';
+import { Plan, type PlanRequest } from '@/agent/compliance/planning/plan';
 import { enforcedRules } from '@/agent/compliance/planning/related-files';
 import type { Step } from '@/agent/compliance/planning/step';
+import { command, probeOf } from '@/agent/compliance/rule-types/command';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import type { Pack } from '@/agent/packs/pack-tree';
 import { clipped } from '@/common/base/text';
@@ -40,8 +43,13 @@ export async function previewRules(
   const hasRemoval = [...present.all, ...drafted.all].some(
     (file) => touched.has(file.pack.name) && mayRemoveAccess(file),
   );
-  const was = await planned(present, { touched, hasRemoval }, deps);
-  const will = await planned(drafted, { touched, hasRemoval }, deps, deps.onDrafted);
+  const passDeps = {
+    ...deps.passes.deps,
+    evaluator: deps.evaluator,
+    deployedProbes: await probesOf(present, deps.passes.deps),
+  };
+  const was = await planned(present, { touched, hasRemoval }, passDeps);
+  const will = await planned(drafted, { touched, hasRemoval }, passDeps, deps.onDrafted);
   return [...new Set([...will.keys(), ...was.keys()])].flatMap((key): PreviewedRule[] => {
     const [one, other] = [was.get(key), will.get(key)];
     if (textOf(one) === textOf(other)) return [];
@@ -127,23 +135,36 @@ function load(
   return { all, order };
 }
 
+/** The identities of the probes that apply to this host. */
+async function probesOf(
+  { all, order }: Pick<PlanRequest, 'all' | 'order'>,
+  deps: PassDeps,
+): Promise<ReadonlySet<string>> {
+  const files = all.filter(({ compiled }) => compiled.rules.some(({ type }) => type === command));
+  await using plan = new Plan({ files, all, order }, deps);
+  await plan.resolve();
+  const steps = plan.steps.filter(({ rule }) => rule.type === command);
+  return new Set(
+    steps.flatMap((step) =>
+      (step.resolved?.items ?? [])
+        .flatMap((item) => probeOf(item) ?? [])
+        .map((probe) => probeIdentity(step, probe)),
+    ),
+  );
+}
+
 /** A removal of access also affects the rules of other packs. */
 async function planned(
   { all, order }: Pick<PlanRequest, 'all' | 'order'>,
   { touched, hasRemoval }: { touched: ReadonlySet<string | undefined>; hasRemoval: boolean },
-  { evaluator, passes }: RulePreviewDeps,
+  deps: PassDeps,
   onSteps?: (steps: readonly Step[]) => void,
 ): Promise<ReadonlyMap<string, PlannedRule>> {
   const own = [...order.values()].filter(({ pack }) => touched.has(pack));
   const keys = new Set(own.flatMap(({ key, after }) => [key, ...after]));
   const files = all.filter((file) => keys.has(file.key) || (hasRemoval && mayRestoreAccess(file)));
   const ids = new Map(files.map(({ key, compiled }) => [key, compiled.id]));
-  const plan = await describePlan(
-    { files, all, order },
-    files,
-    { ...passes.deps, evaluator },
-    onSteps,
-  );
+  const plan = await describePlan({ files, all, order }, files, deps, onSteps);
   return new Map(
     plan.map((rule) => [
       `${rule.rules} ${rule.name}`,

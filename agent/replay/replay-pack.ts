@@ -129,6 +129,8 @@ function openParts(
     dataDirectory: work,
     auditOnly: true,
     searchPath: '',
+    // It has no allowlist, so no probe runs on the machine that replays the recording.
+    ownerDirectory: join(work, 'owner'),
     // Rules read files, which takes real time, so they run only on demand.
     clock: { ...timeOf(clock), after: () => () => undefined },
     root: layFiles(recording.files, join(work, 'machine')),

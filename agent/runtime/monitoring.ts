@@ -3,6 +3,7 @@ import type { Host } from '@/agent/collectors/host';
 import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
 import { drainForUndo } from '@/agent/compliance/applying/restore/drain-for-undo';
 import { undoRevision } from '@/agent/compliance/applying/restore/undo-revision';
+import type { RunZone } from '@/agent/compliance/applying/zone-runs';
 import type { Compliance } from '@/agent/compliance/compliance';
 import type { KnownNodes } from '@/agent/compliance/generators/cluster-values';
 import { type OpenCompliance, openCompliance } from '@/agent/compliance/open-compliance';
@@ -53,6 +54,7 @@ export interface MonitoringDeps {
   /** The nodes available to generators. */
   readonly nodes: KnownNodes;
   readonly drain?: InterruptionGuard;
+  readonly zone?: RunZone;
   readonly bus: AgentEvents;
   readonly nodeId?: string;
   readonly nodeName?: () => string;
@@ -163,6 +165,7 @@ export class Monitoring {
       ownerDirectory: deps.ownerDirectory,
       nodes: deps.nodes,
       drain: deps.drain,
+      zone: deps.zone,
       server: deps.server,
       onEvents,
       onRun: (report, events, before) => {

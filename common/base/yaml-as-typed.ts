@@ -33,6 +33,8 @@ const PATTERN_KEYS: readonly unknown[] = ['pattern', 'exclude', 'commands'];
 const TEXT_MAPS: readonly unknown[] = ['labels', 'refused', 'settings'];
 /** Everywhere else, the items of a list are text. */
 const NUMBER_LISTS: readonly unknown[] = ['choices', 'for_each', 'variables', 'vars'];
+/** The keys of a `command` rule whose value is text. */
+const COMMAND_KEYS: readonly unknown[] = ['once_per_zone', 'probe_output', 'probe_stdin', 'stdin'];
 const NUMBER_TYPES: readonly unknown[] = ['int', 'float'];
 
 type Options = DocumentOptions & ParseOptions & SchemaOptions;
@@ -203,8 +205,17 @@ function isText(position: unknown, keys: readonly unknown[], map: unknown): bool
   if (isMap(map) && map.has('default') && NUMBER_TYPES.includes(map.get('type'))) return false;
   // Its keys are the names of roles and groups.
   if (keys[0] === 'dns' && keys[1] === 'ports') return false;
+  if (isCommandText(keys)) return true;
   const isSysctl = keys.at(-1) === 'value' && isMap(map) && map.has('key');
   return isSysctl || TEXT_KEYS.includes(keys.at(-1)) || TEXT_MAPS.includes(keys.at(-2));
+}
+
+function isCommandText(keys: readonly unknown[]): boolean {
+  if (!keys.includes('rule') && !keys.includes('rules')) return false;
+  const isVariable = keys.at(-2) === 'environment';
+  const parent = keys.at(isVariable ? -3 : -2);
+  const isOfRule = parent === 'command' || parent === 'parameters';
+  return isOfRule && (isVariable || COMMAND_KEYS.includes(keys.at(-1)));
 }
 
 /** Parses a file that is edited and printed again, or whose size was already checked. */

@@ -17,7 +17,7 @@ export const COMPLIANCE_HANDLERS = {
   generators: (api) => api.generators(),
   generatorHistory: (api) => api.generatorHistory(),
   planGenerators: (api) => api.planGenerators(),
-  runRules: (api, name) => api.runRules(name),
+  runRules: (api, name, _body, query) => api.runRules(name, query.get('retry') ?? undefined),
   planRules: (api, name) => api.planRules(name === '' ? undefined : name),
   appliedChange: (api, id) => api.appliedChange(id),
   undoChange: async (api, id) => ({ change: await api.undoChange(id) }),

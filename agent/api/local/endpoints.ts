@@ -144,7 +144,11 @@ export const ENDPOINTS = {
     runRules: endpoint(
       'POST',
       '/v1/compliance/:name/run',
-      (name: string, timeoutMs: number = RULES_MS) => ({ name, timeoutMs }),
+      (name: string, timeoutMs: number = RULES_MS, retry?: string) => ({
+        name,
+        timeoutMs,
+        query: { retry },
+      }),
     ),
     planRules: endpoint('GET', '/v1/plan/:name?', optionallyNamed, RULES_MS),
     appliedChange: endpoint('GET', '/v1/changes/:name/diff', named, RULES_MS),

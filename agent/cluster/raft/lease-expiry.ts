@@ -1,6 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import { CLAIM_KEPT_MS, keptClaims } from './job-claims';
 import type { RaftNode } from './raft-node';
+import { isRunRecord } from './run-records';
 
 const RETRY_MS = 1_000;
 
@@ -34,7 +35,7 @@ export class LeaseExpiry {
     this.#deadlinesMs = new Map();
     this.#firstSeenMs = new Map();
     if (this.#node.role !== 'leader') return;
-    const { leases } = this.#node.locks;
+    const leases = this.#node.locks.leases.filter((lease) => !isRunRecord(lease));
     const kept = keptClaims(leases);
     for (const lease of leases) {
       const { name, holder, version, ttlMs, token } = lease;

@@ -1,10 +1,11 @@
 import { AppError } from '@/common/base/errors';
 import type { Finding } from '../definitions/define-rule-type';
-import { type Change, objectOf, writesFile } from '../planning/change';
+import { type Change, type CommandChange, objectOf, writesFile } from '../planning/change';
 import type { Plan } from '../planning/plan';
 import type { Hold } from '../planning/rule-outcome';
 import type { Step } from '../planning/step';
 import { requireRunning } from './agent-stopping';
+import type { Enforced } from './enforcer';
 import { restoreIfRejected } from './restore/rejected-change';
 
 /** Per file. Further writes are restored together with the last one. */
@@ -26,7 +27,7 @@ export async function applyStep(step: Step, plan: Plan): Promise<void> {
 
 function setResult(step: Step, holds: readonly Hold[]): void {
   const hold = holds.find(({ code }) => code === 'failed') ?? holds[0];
-  if (hold !== undefined) step.hold(hold, hold.code === 'unknown' ? 'unknown' : undefined);
+  if (hold !== undefined) step.hold(hold, hold.code === 'unknown' ? 'unknown' : hold.state);
   else step.markApplied();
 }
 
@@ -42,14 +43,18 @@ async function applyItem(step: Step, item: number, plan: Plan): Promise<Hold | u
   const view = plan.viewOf(step);
   // Changes must be based on the host's current state, not on reads cached by other rules.
   await view.forget();
-  const { differences, changes, remark = '' } = await step.finding(item, view);
+  const { differences, changes, remark = '', hold } = await step.finding(item, view);
+  if (hold !== undefined) return hold;
   if (differences.length === 0) return undefined;
   if (changes.length === 0) return { code: 'manual', reason: remark };
   // This item may have drifted since the plan was made, and have commands of its own.
   if (step.isOpen && step.resolved?.itemCommands) step.owed = step.commands;
   const earlier = step.writeIds.length;
+  const work = (): Promise<Hold | undefined> => remediate(step, item, changes, plan);
+  const key = changes.find((change): change is CommandChange => change.is === 'command')?.zoneRun;
   try {
-    return await remediate(step, item, changes, plan);
+    if (key === undefined) return await work();
+    return await plan.deps.zoneRuns.perform(key, step, work, (error) => plan.failureText(error));
   } catch (error) {
     throw await restoreIfRejected(error, { step, item, earlier }, plan);
   }
@@ -64,31 +69,51 @@ async function remediate(
   const { followUps } = step.stores;
   followUps.keep(step.author, changes);
   for (const [at, change] of changes.entries()) {
-    const hold = await applyChange(step, change, plan);
+    const hold = await applyChange(step, change, plan, () => isRemediated(step, item, plan));
     if (hold !== undefined) return hold;
     followUps.keep(step.author, changes.slice(at + 1));
   }
   const left = await step.finding(item, plan.viewOf(step));
-  if (left.differences.length === 0) return undefined;
+  if (left.hold !== undefined || left.differences.length === 0) return left.hold;
   // The rest needs an operator or a later rule, as the next pass would also find.
   if (left.changes.length === 0 && left.remark && !step.isOpen)
     return { code: 'manual', reason: left.remark };
   throw new AppError('CONFLICT', stillDiffers(left));
 }
 
-async function applyChange(step: Step, change: Change, plan: Plan): Promise<Hold | undefined> {
+function isRemediated(step: Step, item: number, plan: Plan): Promise<boolean> {
+  return step.finding(item, plan.viewOf(step)).then(
+    ({ differences, hold }) => differences.length === 0 && hold === undefined,
+    () => false,
+  );
+}
+
+/** @param hasEffect decides the result of a probed command that failed */
+async function applyChange(
+  step: Step,
+  change: Change,
+  plan: Plan,
+  hasEffect: () => Promise<boolean>,
+): Promise<Hold | undefined> {
   const { enforcer, states, clock } = plan.deps;
   await plan.invalidate();
   if (writesFile(change)) requireRunning(plan.deps);
   const { superseded } = step;
   if (superseded !== undefined && !isFollowUp(change)) return superseded;
-  const made = await enforcer.make(change, step.author, {
+  let begun: string | undefined;
+  const making = enforcer.make(change, step.author, {
     ruleType: step.rule.type.name,
     usesBudget: !step.isRequested && step.failure === undefined,
     onBegin(id) {
+      begun = id;
       if (step.isOpen && !step.keepsFiles && writesFile(change))
         states.addOpen(step.key, id, objectOf(change));
     },
+  });
+  const made = await making.catch(async (error: unknown): Promise<Enforced> => {
+    const isProbed = change.is === 'command' && change.isProbed === true;
+    if (isProbed && begun !== undefined && (await hasEffect())) return { is: 'made', id: begun };
+    throw error;
   });
   if (made.is === 'refused') return made;
   limitWrites(step, made.id, plan);

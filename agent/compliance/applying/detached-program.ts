@@ -3,16 +3,20 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { detachedCommand } from '@/agent/platform/detached-command';
-import type { PluginExit } from '@/agent/platform/plugin-process';
+import type { PluginCall, PluginExit } from '@/agent/platform/plugin-process';
 import { isWindows } from '@/common/node/is-windows';
 
-type RunProgram = (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
+type RunProgram = (
+  words: readonly string[],
+  timeoutMs: number,
+  options?: Pick<PluginCall, 'environment'>,
+) => Promise<PluginExit>;
 
 export type RunDetached = (
   words: readonly string[],
   timeoutMs: number,
   /** By default, a program that the previous agent is still running fails. */
-  options?: { readonly waitsForPrevious: boolean },
+  options?: { readonly waitsForPrevious: boolean } & Pick<PluginCall, 'environment'>,
 ) => Promise<PluginExit>;
 
 export interface DetachedProgramDeps {
@@ -59,7 +63,7 @@ export function detachedPrograms({ run, directory, isService }: DetachedProgramD
       // The watchdog of the previous run kills it within this time.
       if (options?.waitsForPrevious && existsSync(`${own}.lock`))
         await run(['flock', `${own}.lock`, 'true'], timeoutMs + WATCHDOG_DELAY_MS_MAX);
-      return run(started, timeoutMs);
+      return run(started, timeoutMs, { environment: options?.environment });
     };
     const end = start().finally(() => running.delete(name));
     running.set(name, end);

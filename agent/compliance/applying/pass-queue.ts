@@ -196,6 +196,7 @@ export class PassQueue {
   stop(): void {
     this.#isStopped = true;
     this.deps.lockout.stop();
+    this.deps.zoneRuns.stop();
   }
 
   /** What the next pass would do for these files; by default for all. */

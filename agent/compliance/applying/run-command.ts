@@ -1,5 +1,6 @@
 import { AppError } from '@/common/base/errors';
 import type { FileWriter } from '../files/file-writer';
+import { launchOf } from '../inspection/command-launch';
 import { type CommandChange, TARGET } from '../planning/change';
 import type { RunDetached } from './detached-program';
 
@@ -16,7 +17,7 @@ const OUTPUT_LENGTH_MAX = 500;
  * @throws {AppError} INVALID with its output if it fails
  */
 export async function runCommand(
-  { words, target, timeoutMs, okCodes = [], isFollowUp = false }: CommandChange,
+  { words, context, target, timeoutMs, okCodes = [], isFollowUp = false }: CommandChange,
   { run, writer }: RunCommandDeps,
 ): Promise<void> {
   const runAt = (path: string) =>
@@ -24,9 +25,11 @@ export async function runCommand(
       words.map((word) => (word === TARGET ? path : word)),
       timeoutMs,
     );
+  const launch = context && launchOf(words, context);
+  const options = { waitsForPrevious: isFollowUp, environment: launch?.environment };
   const end =
     target === undefined
-      ? await run(words, timeoutMs, { waitsForPrevious: isFollowUp })
+      ? await run(launch?.words ?? words, timeoutMs, options)
       : await writer.within(target, runAt);
   if (end.is === 'ended' && (okCodes === 'any' || [0, ...okCodes].includes(end.code))) return;
   const output = end.is === 'failed' ? end.reason : end.stderr.trim() || end.stdout.trim();

@@ -1,5 +1,5 @@
 import { objectOf } from '../planning/change';
-import { applyDependencies } from '../planning/dependencies';
+import { applyDependencies, findObstacle } from '../planning/dependencies';
 import type { Plan } from '../planning/plan';
 import { definitionMark, type Step } from '../planning/step';
 import type { Safeguards } from '../safeguards/safeguards';
@@ -36,6 +36,8 @@ export class Pass {
       if (!(error instanceof AgentStopping)) throw error;
       for (const step of plan.steps)
         if (!plan.hasReached(step) || step.isDue || step.isOpen) step.interrupt();
+    } finally {
+      await this.#endReservations();
     }
     for (const step of plan.steps.filter((each) => each.isEnforced)) {
       this.#settle(step);
@@ -49,6 +51,9 @@ export class Pass {
     await this.#activation.recover(
       plan.steps.filter((step) => this.#safeguards.isRecovering(step)),
     );
+    // A host that has to wait must know it before it begins a change that it cannot complete.
+    for (const step of plan.steps.filter((each) => each.runsOncePerZone))
+      if (findObstacle(step, plan) === undefined) await this.#reserve(step);
     for (const step of plan.steps) if (plan.steps.includes(step)) await this.#visit(step);
     if (!this.#plan.deps.isStopped()) {
       await this.#retryServices();
@@ -82,10 +87,23 @@ export class Pass {
     if (superseded !== undefined) step.hold(superseded);
     const overBudget = step.isDue ? this.#safeguards.overBudget(step, true) : undefined;
     if (overBudget !== undefined) step.hold(overBudget);
+    await this.#reserve(step);
     const draining = step.isDue ? await this.#safeguards.awaitingDrain(step) : undefined;
     if (draining !== undefined) step.hold(draining);
     if (step.isDue) await this.#apply(step);
     else if (this.#isAbandoned(step)) await this.#activation.abandon(step);
+  }
+
+  async #reserve(step: Step): Promise<void> {
+    const hold = step.isDue ? await this.#plan.deps.zoneRuns.reserve(step) : undefined;
+    if (hold !== undefined) step.hold(hold);
+  }
+
+  async #endReservations(): Promise<void> {
+    const { steps, deps } = this.#plan;
+    const isDraining = deps.drain?.isActive === true;
+    for (const step of steps.filter((each) => each.isEnforced && each.runsOncePerZone))
+      await deps.zoneRuns.endPass(step, isDraining && step.result.hold === 'slot');
   }
 
   async #prepare(step: Step): Promise<void> {
@@ -115,8 +133,8 @@ export class Pass {
     await this.#visit(step);
   }
 
-  #markSecretFiles({ secrets, resolved }: Step): void {
-    if (secrets.needed.size === 0) return;
+  #markSecretFiles({ secrets, resolved, rule }: Step): void {
+    if (secrets.needed.size === 0 || rule.type.name === 'command') return;
     for (const item of resolved?.items ?? []) this.#plan.deps.states.markSecret(Object(item).file);
   }
 

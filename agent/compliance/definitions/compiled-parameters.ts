@@ -13,6 +13,7 @@ import {
   Numeral,
   type Value,
 } from '@/common/expression/values';
+import type { WrittenRule } from '@/common/node/secret-commands';
 import { compileCommandParameter } from './compiled-command';
 
 /** A rule's parameters. Any string may contain `{{…}}`. */
@@ -20,12 +21,14 @@ export interface CompiledParameters {
   readonly programs: readonly Program[];
   /** There are no templates, so the values are the same on every run. */
   readonly isFixed?: boolean;
+  /** Set for all parameters of a rule. */
+  readonly written?: WrittenRule;
   /** @returns a missing value if any reference is missing; a promise if the host is queried */
   fill(around: EvaluationContext): unknown;
 }
 
 /** The parameters of rule types that are commands. */
-const COMMAND_KEYS = ['run', 'check'];
+const COMMAND_KEYS = ['run', 'probe', 'check'];
 
 /**
  * A rule's parameters. In a command, the arguments are separated before references are filled.

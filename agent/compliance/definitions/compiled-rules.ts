@@ -85,6 +85,15 @@ export function compileRules(file: DefinitionFile, language: Language): Compiled
   };
 }
 
+export function runsOncePerZone({ type, environments }: CompiledRule): boolean {
+  return (
+    type.name === 'command' &&
+    environments.some(
+      ({ parameters }) => parameters.written?.parameters.once_per_zone !== undefined,
+    )
+  );
+}
+
 /** The pack loader's validator for rule files. */
 export function validateRules(language: Language): PackFileValidator {
   return (file) => errorOf(() => compileRules(file, language));
@@ -124,9 +133,10 @@ function compileRule(
     variables,
     environments: definition.environments.map((each, at) => {
       const place = [...keys, 'environments', at];
-      const parameters = withLocation(file, [...keys, 'parameters'], () =>
-        compileRuleParameters(each.parameters, language, forEach !== null),
-      );
+      const parameters = withLocation(file, [...keys, 'parameters'], () => ({
+        ...compileRuleParameters(each.parameters, language, forEach !== null),
+        written: { parameters: each.parameters, variables: definition.variables },
+      }));
       // Templated values are validated when the rule runs.
       if (parameters.programs.length === 0) requireForm(file, keys, type, each.parameters);
       const condition = compileCondition(file, [...place, 'if'], each.condition, language);

@@ -4,6 +4,8 @@ import { AppError } from '@/common/base/errors';
 import type { Difference } from '@/common/compliance/compliance';
 import type { MachineView } from '../inspection/machine-view';
 import type { Change } from '../planning/change';
+import type { CommandGuards } from '../planning/command-guards';
+import type { Hold } from '../planning/rule-outcome';
 import type { Claim } from './claims';
 import type { RemovedAccess } from './removed-access';
 
@@ -19,6 +21,8 @@ export interface Finding {
   readonly doubt?: string;
   /** See `deferredFinding`. */
   readonly isDeferred?: true;
+  /** See `heldFinding`. */
+  readonly hold?: Required<Hold>;
 }
 
 export interface RuleType<Parameters = unknown> {
@@ -49,7 +53,7 @@ export interface RuleType<Parameters = unknown> {
    * @throws {RejectedConfiguration} if the program that reads the configuration rejects it
    * @throws {AppError} if the state cannot be determined
    */
-  inspect(wanted: Parameters, machine: MachineView): Promise<Finding>;
+  inspect(wanted: Parameters, machine: MachineView, guards?: CommandGuards): Promise<Finding>;
 }
 
 /** Defines a rule type in one file: its parameters and its inspection. */
@@ -57,9 +61,9 @@ export function defineRuleType<Parameters>(type: RuleType<Parameters>): RuleType
   // Callers of `inspect` have parsed the parameters with this schema.
   return {
     ...type,
-    inspect: (wanted, machine) =>
+    inspect: (wanted, machine, guards) =>
       machine.windows === undefined || type.supportsWindows
-        ? type.inspect(wanted as Parameters, machine).then(printableFinding)
+        ? type.inspect(wanted as Parameters, machine, guards).then(printableFinding)
         : Promise.reject(
             new AppError('INVALID', `${type.name} rules are not supported on Windows`),
           ),
@@ -99,6 +103,15 @@ export function manualFinding(differences: readonly Difference[], remark = OVERR
 /** Nothing is left to remediate, but the host could still differ. It blocks no other rule. */
 export function doubtfulFinding(doubt: string): Finding {
   return { ...COMPLIANT, doubt };
+}
+
+/** The rule cannot be judged or remediated until something else happens. Changes are only shown. */
+export function heldFinding(
+  code: Hold['code'],
+  state: 'unknown' | 'error',
+  reason: string,
+): Finding {
+  return { ...COMPLIANT, hold: { code, state, reason } };
 }
 
 /** A doubt because the program that could verify something did not answer. */

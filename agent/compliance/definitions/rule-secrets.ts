@@ -3,6 +3,12 @@ import type { Pack, PackParameter } from '@/agent/packs/pack-tree';
 import { AppError } from '@/common/base/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { Missing } from '@/common/expression/values';
+import {
+  commandTarget,
+  SECRET_COMMAND_KEYS,
+  usesSecret,
+  type WrittenRule,
+} from '@/common/node/secret-commands';
 import { isSecretFile } from '@/common/packs/parameters/secret-files';
 import type { CompiledParameters } from './compiled-parameters';
 import { rightsSchema } from './parameter-schemas';
@@ -31,6 +37,8 @@ const FRAGMENT_LENGTH = 6;
 export class RuleSecrets {
   /** The secrets that the rule refers to, whether or not this host has them. */
   readonly needed = new Set<string>();
+  /** For each item of a `command` rule: where its probe receives which secret. */
+  readonly probeInsertions: string[][] = [];
   readonly #pack: SecretPack;
 
   constructor(pack: SecretPack) {
@@ -45,11 +53,14 @@ export class RuleSecrets {
   ): Promise<unknown> {
     const used = new Map<PackParameter, string>();
     const { scope } = around;
+    const command = type === 'command' ? parameters.written : undefined;
     const lookup: typeof scope.lookup = (path) => {
       const secret = this.#pack.parameters.find(
         ({ name, definition }) => definition.secret && name === path.segments[0],
       );
-      if (path.root !== 'parameters' || !secret || !CONTENT_KEYS[type]) return scope.lookup(path);
+      if (path.root !== 'parameters' || !secret) return scope.lookup(path);
+      if (!(command ? usesSecret(command, secret.name) : CONTENT_KEYS[type]))
+        return scope.lookup(path);
       this.needed.add(secret.name);
       if (secretValue(secret) === '') return new Missing(this.#whyUnavailable(secret));
       const id = used.get(secret) ?? randomUUID();
@@ -60,9 +71,53 @@ export class RuleSecrets {
       ...around,
       scope: { lookup, origin: (path) => scope.origin(path) },
     });
-    return filled instanceof Missing || used.size === 0
-      ? filled
-      : this.#insert(type, Object(filled), used);
+    if (filled instanceof Missing) return filled;
+    if (command) return this.#insertInCommand(command, Object(filled), used);
+    return used.size === 0 ? filled : this.#insert(type, Object(filled), used);
+  }
+
+  #insertInCommand(
+    written: WrittenRule,
+    filled: Record<string, unknown>,
+    used: ReadonlyMap<PackParameter, string>,
+  ): unknown {
+    const insertions: string[] = [];
+    let result = filled;
+    for (const [secret, id] of used) {
+      let count = 0;
+      const insert = (place: string, value: unknown): unknown => {
+        if (typeof value !== 'string') return value;
+        return value.replaceAll(placeholder(id), (_, at: number) => {
+          count++;
+          if (place !== 'stdin') insertions.push(`${place} ${at} ${secret.name}`);
+          return secretValue(secret);
+        });
+      };
+      const inserted = Object.entries(result).map(([key, value]) => {
+        if (!SECRET_COMMAND_KEYS.includes(key)) return [key, value];
+        if (typeof value !== 'object' || !value || Array.isArray(value))
+          return [key, insert(key, value)];
+        const all = Object.entries(value).map(([name, each]) => [name, insert(`$${name}`, each)]);
+        return [key, Object.fromEntries(all)];
+      });
+      result = Object.fromEntries(inserted);
+      if (count === 0 || JSON.stringify(result).toLowerCase().includes(id)) {
+        const message = `the secret parameters.${secret.name} can only be inserted unchanged, without filters, into environment, stdin or probe_stdin`;
+        throw new AppError('INVALID', message);
+      }
+      this.#requireCommand(secret, written);
+    }
+    this.probeInsertions.push(insertions.sort());
+    return result;
+  }
+
+  #requireCommand({ name, stored }: PackParameter, written: WrittenRule): void {
+    const valueFor = (wanted: string): unknown =>
+      this.#pack.parameters.find((each) => each.name === wanted && !each.definition.secret)?.value;
+    const target = commandTarget(written, valueFor);
+    if (stored === undefined || stored.files.includes(target)) return;
+    const message = `the secret ${this.#pack.name}.${name} was not entered for this command as it is now, with its input, environment and parameters; enter it again with ${this.#command(name)}`;
+    throw new AppError('FORBIDDEN', message);
   }
 
   #insert(

@@ -105,12 +105,32 @@ export interface TreeChange {
 /** The placeholder for a command's output directory. */
 export const TARGET = '{target}';
 
+/** The user, directory, variables and input of a command. */
+export interface CommandContext {
+  readonly user?: string | undefined;
+  readonly directory?: string | undefined;
+  /** Their names, sorted. */
+  readonly variables: readonly string[];
+  readonly hasInput: boolean;
+  /** The values may be secrets. JSON omits a function, so no journal or log can contain them. */
+  reveal(): {
+    readonly environment: Readonly<Record<string, string>>;
+    readonly input: string | undefined;
+  };
+}
+
+/** A command as the allowlist sees it. */
+export interface AuthoredCommand {
+  readonly words: readonly string[];
+  /** Absent if the rule sets none of it. */
+  readonly context?: CommandContext;
+}
+
 /** Runs a program to change state that is not just a file. */
-export interface CommandChange {
+export interface CommandChange extends AuthoredCommand {
   readonly is: 'command';
   /** What is changed: `package nginx`, `service ssh`. */
   readonly object: string;
-  readonly words: readonly string[];
   /** An effect that the command line does not show: `also installs nginx-common`. */
   readonly effect?: string;
   readonly simulation?: PackageSimulation;
@@ -135,6 +155,10 @@ export interface CommandChange {
    * run, and a run that the previous agent started does not replace it.
    */
   readonly isFollowUp?: boolean;
+  /** The rule's probe decides the result, even if the command fails. */
+  readonly isProbed?: boolean;
+  /** The key of the zone's record, for a command that runs once per zone. */
+  readonly zoneRun?: string;
   /** The command that reverts it, if any. */
   readonly back?: readonly string[];
   /** A command that reverts it only after a lockout. */
@@ -213,7 +237,26 @@ export function changeText(change: Change): string {
   return `write ${change.path}`;
 }
 
-function commandText({ words, target = TARGET, effect }: CommandChange): string {
-  const command = words.map((word) => (word === TARGET ? target : word || "''")).join(' ');
+/**
+ * Such as `(user=postgres environment=PGHOST,PGPORT stdin) `, or empty. Allowlists contain this
+ * text, so its format is fixed, and no value can imitate its end.
+ */
+export function contextPrefix(context: CommandContext | undefined): string {
+  if (context === undefined) return '';
+  const { user, directory, variables, hasInput } = context;
+  const quoted = (text: string): string =>
+    /^[\w/.@+-]+$/.test(text) ? text : JSON.stringify(text);
+  const parts = [
+    user !== undefined && `user=${user}`,
+    directory !== undefined && `directory=${quoted(directory)}`,
+    variables.length > 0 && `environment=${variables.join()}`,
+    hasInput && 'stdin',
+  ];
+  return `(${parts.filter(Boolean).join(' ')}) `;
+}
+
+function commandText({ words, context, target = TARGET, effect }: CommandChange): string {
+  const line = words.map((word) => (word === TARGET ? target : word || "''")).join(' ');
+  const command = contextPrefix(context) + line;
   return effect ? `run ${command} (${effect})` : `run ${command}`;
 }

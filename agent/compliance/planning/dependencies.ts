@@ -63,8 +63,8 @@ export function applyDependencies(step: Step, plan: Plan): void {
 }
 
 /** A failure alerts by itself, so the steps that it blocks must not alert as well. */
-function blockedState({ isDue }: Step, { result }: Step): 'drifted' | 'unknown' {
-  return isDue && result.state !== 'error' ? 'drifted' : 'unknown';
+function blockedState({ isDue }: Step, { result, awaitsZone }: Step): 'drifted' | 'unknown' {
+  return isDue && result.state !== 'error' && !awaitsZone ? 'drifted' : 'unknown';
 }
 
 function block(step: Step, cause: Step, state: 'drifted' | 'unknown', hint: string): void {
@@ -94,6 +94,11 @@ export function causeText(step: Step, { file, rule, result }: Step): string {
   if (result.state === 'error') return `${label} failed`;
   const status = result.state === 'unknown' ? 'unknown' : 'not compliant';
   return `${label} is ${status}${result.reason && `: ${result.reason}`}`;
+}
+
+/** The step because of which a due one cannot be completed in this pass. */
+export function findObstacle(step: Step, plan: Plan): Step | undefined {
+  return findCause(step, plan, new Set([step]));
 }
 
 /** Looks ahead through steps that are still due, so that half a change is not even written. */
@@ -126,6 +131,7 @@ function obstacleOf(step: Step, plan: Plan, seen: Set<Step>): Step | undefined {
 /** Its inspection may succeed after earlier changes, such as the creation of a file's owner. */
 export function isProvisional(step: Step, plan: Plan): boolean {
   if (plan.hasReached(step) || step.planned.length > 0 || step.state !== 'held') return false;
+  if (step.awaitsZone) return false;
   const needsProgram = step.resolved === undefined;
   return stepsBefore(step, plan).some(
     (other) => other.isDue && linkOf(step, other, plan) && (other.runsProgram || !needsProgram),
@@ -137,9 +143,12 @@ function blocks(link: ReturnType<typeof linkOf>, step: Step, other: Step, cause:
   const isQueued = hold === 'slot' || hold === 'budget';
   if (link === 'order') return isQueued && step.isChanged;
   if (link === 'sequence')
-    return isQueued || isFailure(hold) || lacksSecret(cause) || cause !== other;
+    return (
+      cause.runsOncePerZone || isQueued || isFailure(hold) || lacksSecret(cause) || cause !== other
+    );
   // A rule that only waits to remediate drift must not delay a file that follows the cluster.
-  return link === 'after' && (!isQueued || step.isChanged || step.file.kind !== 'generators');
+  const isWaiting = isQueued || cause.awaitsZone;
+  return link === 'after' && (!isWaiting || step.isChanged || step.file.kind !== 'generators');
 }
 
 /** A secret arrives after its rule, and a service must not start without it. */

@@ -125,8 +125,13 @@ function fixOf(step: Step, { enforcer, states }: PassDeps): RuleFix {
     ...commands.map((change) => enforcer.refusal(change, author, undefined)),
   ].find(Boolean);
   const refusal = waiver ?? hold?.reason ?? '';
+  // A pasted command would lack its user and input, and leave no record in the zone.
+  const needsAgent = planned.some((one) => one.is === 'command' && (one.context ?? one.zoneRun));
   return {
-    command: isWindows || hasSecret(step, states) ? '' : shellCommand([...planned, ...commands]),
+    command:
+      isWindows || needsAgent || hasSecret(step, states)
+        ? ''
+        : shellCommand([...planned, ...commands]),
     refusal,
     allowCommand: isAllowlistRefusal(refusal)
       ? allowCommand(rule.type.name, planned, step.commands)

@@ -5,7 +5,9 @@ import type { FollowUps } from '../applying/follow-ups';
 import type { PendingCommands } from '../applying/pending-commands';
 import type { ReloadChecks } from '../applying/reload-checks';
 import type { StoredSteps } from '../applying/stored-steps';
+import type { ZoneRuns } from '../applying/zone-runs';
 import type { LoadedRules, WaiverOf } from '../definitions/loaded-rules';
+import type { CommandProbes } from '../inspection/command-probes';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeBudget } from '../safeguards/change-budget';
 import type { InterruptionGuard } from '../safeguards/interruption';
@@ -25,6 +27,10 @@ export interface PassDeps {
   readonly evaluator: Pick<Evaluator, 'surroundings'>;
   readonly machine: MachineView;
   readonly reloadChecks: ReloadChecks;
+  readonly probes: CommandProbes;
+  /** Set in the preview of a draft: the identities of the probes that this host already has. */
+  readonly deployedProbes?: ReadonlySet<string>;
+  readonly zoneRuns: ZoneRuns;
   /** The file system root. */
   readonly root: string;
   readonly enforcer: Pick<

@@ -74,10 +74,17 @@ export class Plan implements AsyncDisposable {
     );
   }
 
+  /** Determines the desired state of each step, without inspecting the host. */
+  async resolve(): Promise<void> {
+    await Promise.all(
+      this.steps.map(async (step) => step.setResolution(await this.#resolve(step))),
+    );
+  }
+
   /** Resolves all steps before it inspects any, so that they see the same cluster data. */
   async inspect(): Promise<void> {
     const { steps } = this;
-    await Promise.all(steps.map(async (step) => step.setResolution(await this.#resolve(step))));
+    await this.resolve();
     for (let at = 0; at < steps.length; at += INSPECTION_CONCURRENCY) {
       for (const view of this.#views.values()) await view.refresh();
       const some = steps.slice(at, at + INSPECTION_CONCURRENCY);

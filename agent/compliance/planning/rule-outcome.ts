@@ -14,6 +14,8 @@ export type RuleOutcome = Pick<
 export interface Hold {
   readonly code: HoldCode;
   readonly reason: string;
+  /** The rule's state meanwhile, unless the code implies it. */
+  readonly state?: RuleOutcome['state'];
 }
 
 export function outcome(state: RuleOutcome['state'], reason = ''): RuleOutcome {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { hashOfText } from '@/common/node/text-hash';
 import type { Commands } from '../applying/pending-commands';
 import type { Failure } from '../applying/stored-steps';
-import type { CompiledRule } from '../definitions/compiled-rules';
+import { type CompiledRule, runsOncePerZone } from '../definitions/compiled-rules';
 import { type Finding, joinFindings, manualFinding } from '../definitions/define-rule-type';
 import type { LoadedRules } from '../definitions/loaded-rules';
 import type { RemovedAccess } from '../definitions/removed-access';
@@ -11,6 +11,7 @@ import { RuleSecrets } from '../definitions/rule-secrets';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeAuthor } from '../safeguards/remediation-loops';
 import type { Change } from './change';
+import { commandGuards } from './command-guards';
 import { ItemCommands } from './item-commands';
 import type { KindState, PassDeps } from './pass-deps';
 import { consumersOf } from './post-command';
@@ -237,6 +238,18 @@ export class Step {
     return this.planned.some((change) => change.is === 'command');
   }
 
+  /** Later rules wait for it, whatever holds it. */
+  get runsOncePerZone(): boolean {
+    return runsOncePerZone(this.rule);
+  }
+
+  /** It waits for another host's run, or for Raft. */
+  get awaitsZone(): boolean {
+    const { hold } = this.result;
+    const isWaiting = hold === 'pending' || hold === 'dependency';
+    return isWaiting && this.cause === undefined && this.runsOncePerZone;
+  }
+
   get reservedPaths(): string[] {
     return this.resolved?.items.flatMap((item) => this.rule.type.reserves?.(item) ?? []) ?? [];
   }
@@ -312,11 +325,14 @@ export class Step {
         problem ??= outcome('error', failureText(error));
       }
     }
-    const { differences, changes, remark } = joinFindings(findings);
+    const held = findings.filter(({ hold }) => hold !== undefined);
+    const hold = held[0]?.hold;
+    problem ??= hold && { ...outcome(hold.state, hold.reason), hold: hold.code };
+    const { differences, changes, remark } = joinFindings(findings.filter(({ hold }) => !hold));
     // One broken item must not keep the others from changing, such as from revoking a key.
     const mayContinue = this.isEnforced && changes.length > 0 && this.commands.length === 0;
     if (problem !== undefined && !mayContinue)
-      return this.#inspected({ ...problem, differences }, []);
+      return this.#inspected({ ...problem, differences }, joinFindings(held).changes);
     const note = !this.isEnforced && this.owed.length > 0 ? OWED : this.override?.reason;
     if (differences.length === 0) return this.#inspected(outcome('compliant', note), []);
     const reason = this.waiver ?? problem?.reason ?? remark;
@@ -330,6 +346,7 @@ export class Step {
   async finding(item: number, machine: MachineView): Promise<Finding> {
     const { followUps } = this.stores;
     const found = this.#unproved.record(item, await this.#inspectItem(item, machine));
+    if (found.hold !== undefined) return found;
     // Items with a command are one change.
     const [first] = this.resolved?.postCommands.length ? this.#conflicts.values() : [];
     const conflict = this.#conflicts.get(item) ?? first;
@@ -340,10 +357,11 @@ export class Step {
   }
 
   #inspectItem(item: number, machine: MachineView): Promise<Finding> {
-    return this.rule.type.inspect(this.resolved?.items[item], machine);
+    const guards = commandGuards(this, item, this.#deps);
+    return this.rule.type.inspect(this.resolved?.items[item], machine, guards);
   }
 
-  hold({ code, reason }: Hold, state?: RuleOutcome['state']): void {
+  hold({ code, reason, state: own }: Hold, state = own): void {
     const waiting = code === 'pending' ? 'unknown' : 'drifted';
     const usual = isFailure(code) ? 'error' : waiting;
     this.#update('hold', { state: state ?? usual, reason, hold: code });

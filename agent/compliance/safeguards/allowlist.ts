@@ -11,7 +11,12 @@ import { decodeTextBytes } from '@/common/base/decode-text';
 import { AppError, messageOf } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
-import type { Change, CommandChange } from '../planning/change';
+import {
+  type AuthoredCommand,
+  type Change,
+  type CommandChange,
+  contextPrefix,
+} from '../planning/change';
 
 /** Holds the host owner's settings, which override all others. */
 export const OWNER_DIRECTORY: string = SYSTEM_CONFIG_DIRECTORY;
@@ -134,26 +139,66 @@ export function isAllowlistRefusal(refusal: string): boolean {
   return refusal.endsWith(' in the allowlist');
 }
 
-/** The command that allows exactly one rule's changes and post-commands. */
+/** The command that allows exactly one rule's changes, post-commands and probe. */
 export function allowCommand(
   ruleType: string,
   changes: readonly Change[],
   postCommands: readonly (readonly string[])[],
+  probe?: AuthoredCommand,
 ): string {
-  const commands = [...changes.flatMap(freeCommandOf), ...postCommands];
+  const commands = [
+    ...(probe === undefined ? [] : [probe]),
+    ...changes.flatMap(freeCommandOf),
+    ...postCommands.map((words) => ({ words })),
+  ];
   const options = [
     `--rule-type ${ruleType}`,
     ...changes
       .flatMap((change) => writtenPath(change) ?? [])
       .map((path) => `--rule-path ${pasteQuote(path)}`),
-    ...commands.map((each) => `--rule-command ${pasteQuote(each.join(' '))}`),
+    ...commands.map(commandOption),
   ];
+  return allowWith(options);
+}
+
+/** The command that allows a probe, and no change. */
+export function allowProbe(probe: AuthoredCommand): string {
+  return allowWith([commandOption(probe)]);
+}
+
+/**
+ * A user, a directory, a variable or input can make an allowed program do anything. An entry
+ * therefore covers only the commands that have exactly the context that it names.
+ */
+export function isCommandListed(
+  { exec }: Pick<Allowlist, 'exec'>,
+  command: AuthoredCommand,
+): boolean {
+  const prefix = contextPrefix(command.context);
+  const entries = exec.filter((each) => each === '*' || each.startsWith(prefix));
+  return isListed(entryOf(command), entries);
+}
+
+/** Whether an entry is the whole command, not `*` or a prefix. */
+export function isListedExactly({ exec }: Allowlist, command: AuthoredCommand): boolean {
+  return entryOf(command) !== '*' && exec.includes(entryOf(command));
+}
+
+function entryOf({ words, context }: AuthoredCommand): string {
+  return contextPrefix(context) + words.join(' ');
+}
+
+function commandOption(command: AuthoredCommand): string {
+  return `--rule-command ${pasteQuote(entryOf(command))}`;
+}
+
+function allowWith(options: readonly string[]): string {
   return [`${isWindows ? '' : 'sudo '}opsbro agent allow`, ...new Set(options)].join(' ');
 }
 
-function freeCommandOf(change: Change): (readonly string[])[] {
-  if (change.is === 'command' && change.isFree) return [change.words];
-  return change.is === 'file' && change.isFree && change.check ? [change.check] : [];
+function freeCommandOf(change: Change): AuthoredCommand[] {
+  if (change.is === 'command' && change.isFree) return [change];
+  return change.is === 'file' && change.isFree && change.check ? [{ words: change.check }] : [];
 }
 
 function writtenPath(change: Change): string | undefined {
@@ -163,11 +208,12 @@ function writtenPath(change: Change): string | undefined {
 
 function commandRefusal(
   { files, exec }: Pick<Allowlist, 'files' | 'exec'>,
-  { words, isFree, target }: CommandChange,
+  change: CommandChange,
   isOfRule: boolean,
 ): string | undefined {
+  const { isFree, target } = change;
   const isKnown = isOfRule && isFree !== true;
-  if (!isKnown && !isListed(words.join(' '), exec)) {
+  if (!isKnown && !isCommandListed({ exec }, change)) {
     return 'the command is not allowed; add it to exec in the allowlist';
   }
   if (target === undefined) return undefined;

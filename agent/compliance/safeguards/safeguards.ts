@@ -1,7 +1,7 @@
 import { MINUTE_MS } from '@/common/base/duration';
 import { WAITS_FOR_DRAIN, WAITS_FOR_TURN } from '@/common/compliance/compliance';
 import { backoffMs } from '../applying/failures';
-import { partnersOf } from '../planning/dependencies';
+import { findObstacle, partnersOf } from '../planning/dependencies';
 import type { PassDeps } from '../planning/pass-deps';
 import type { Plan } from '../planning/plan';
 import { postCommand } from '../planning/post-command';
@@ -80,7 +80,9 @@ export class Safeguards {
     if (deps.drain === undefined || step.isOpen) return undefined;
     const isSameDeployment = (other: Step): boolean =>
       step.commands.length > 0 && step.isChanged && other.isChanged && other.pack === step.pack;
-    const later = steps.filter((other) => other.isDue && isSameDeployment(other));
+    const later = steps
+      .filter((other) => other.isDue && isSameDeployment(other))
+      .filter((other) => findObstacle(other, this.#plan)?.runsOncePerZone !== true);
     const change = new Set([step, ...partnersOf(step, this.#plan), ...later]);
     const interruptions = [...change].flatMap(possibleInterruptionsOf);
     if (interruptions.length === 0 || (await deps.drain.request(interruptions))) return undefined;

@@ -50,7 +50,7 @@ function valuesOf(key: string, value: unknown): unknown[] {
 }
 
 /** An old revision can hold any text. Agents report its errors. */
-function documentOf(text: string): unknown {
+export function documentOf(text: string): unknown {
   try {
     return typedValue(withLineFeeds(text), { uniqueKeys: false, merge: true, logLevel: 'error' });
   } catch {

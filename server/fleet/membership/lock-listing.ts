@@ -9,6 +9,8 @@ export interface NodeHostname {
 
 /** The reserved lease names of a zone job: its claim, its heartbeat and its end. */
 const JOB_LEASE = /^opsbro\/(once|live|done)\/(.+)\/([^/]+)$/;
+/** The permanent records of `command` rules are named like this job's claims. */
+const RULE_RECORDS = 'opsbro/rule/';
 /** The owner that `opsbro lock` sets. API clients choose their own. */
 const COMMAND_OWNER = /^(\S+) pid \d+$/;
 
@@ -25,7 +27,7 @@ export function listLeases(
   const names = new Set(leases.map(({ name }) => name));
   const jobs = leases.flatMap(({ name, owner }): ZoneJobRun[] => {
     const [, kind, job = '', period = ''] = JOB_LEASE.exec(name) ?? [];
-    if (kind !== 'once') return [];
+    if (kind !== 'once' || job.startsWith(RULE_RECORDS)) return [];
     const run = { job, period, ...holderOf(owner) };
     if (names.has(`opsbro/done/${job}/${period}`)) return [{ ...run, state: 'finished' }];
     return [{ ...run, state: names.has(`opsbro/live/${job}/${period}`) ? 'running' : 'no-result' }];

@@ -127,19 +127,26 @@ function enforcedSources(stack: PackStack, secrets: readonly ScopedSecret[]): So
 function enforcedRules(file: Definition, source: Source, stack: PackStack): Source[] {
   const read = readCompliance(file);
   // Agents load a file of the original's format without its invalid keys.
-  if ('problem' in read) return file.document.mode === 'audit' ? [] : [source];
+  if ('problem' in read) {
+    const mayProbe = JSON.stringify(file.document).includes('"probe":');
+    return file.document.mode === 'audit' && !mayProbe ? [] : [source];
+  }
   const levels = stack
     .files(file.pack, 'modes')
     .map((each) => ruleModeEntries.safeParse(stack.content(each)).data ?? []);
   const modes = modesOfFile(levels.toReversed(), file.name);
-  return read.rules.flatMap(({ name }) => {
+  return read.rules.flatMap(({ name, type, environments }) => {
     const entries = (modes ?? []).flat().filter(({ rule }) => rule === name);
     const groups = entries.flatMap(({ group }) => group ?? []);
     const isEnforced = ['', ...groups].some(
       (group) => (findRuleMode(modes, name, (each) => each === group) ?? read.mode) === 'enforce',
     );
     const inputs = [...source.inputs, ...groups.flatMap(groupInputs)];
-    const label = `the enforced rule "${name}" of ${file.id}`;
-    return isEnforced ? [{ ...source, label, inputs, version: [source.version, entries] }] : [];
+    // An audit runs the probe, which can be any program.
+    const hasProbe = type === 'command' && environments.some((each) => 'probe' in each.parameters);
+    const label = `the ${isEnforced ? 'enforced' : 'probe of the'} rule "${name}" of ${file.id}`;
+    return isEnforced || hasProbe
+      ? [{ ...source, label, inputs, version: [source.version, entries] }]
+      : [];
   });
 }

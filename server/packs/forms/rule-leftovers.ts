@@ -132,7 +132,15 @@ const THINGS: ReadonlyMap<string, Describe> = new Map<string, Describe>([
   ['archive', ({ directory }) => manual(`the extracted files in ${shown(directory)}`)],
   ['authorized-keys', keysOf],
   ['auto-logout', () => manual('the idle timeout')],
-  ['command', ({ creates }) => manual(`${shown(creates)}, and whatever else its command did`)],
+  [
+    'command',
+    ({ creates, run }) =>
+      manual(
+        creates === undefined
+          ? `whatever the command “${shown(listOf(run).join(' '))}” did`
+          : `${shown(creates)}, and whatever else its command did`,
+      ),
+  ],
   absent('cron-job', ['name'], ({ name }) => `the cron job ${shown(name)}`),
   ['directory', ({ directory }) => manual(`the directory ${shown(directory)}`)],
   ['file-block', fileBlock],

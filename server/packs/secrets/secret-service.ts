@@ -1,6 +1,7 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { type ParameterDefinition, parameterMismatch } from '@/common/base/parameter';
+import { secretCommandsOf } from '@/common/node/secret-commands';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
 import {
@@ -130,13 +131,20 @@ export async function saveSecret(
     const layers = await deployed.layers(pack, zone);
     const values = layers.valuesOn(node);
     const definition = secretDefinition(layers, pack, name);
-    const files = secretFilesOf(name, await findRuleTexts(sql, pack, zone), values);
+    const texts = await findRuleTexts(sql, pack, zone);
+    const files = secretFilesOf(name, texts, values);
     if (given.encoding !== undefined && files.length === 0) {
       const message = `${pack}.${name}: a binary secret can only be written to a file, and no deployed rule or generator writes this one. Deploy the rule first, or store text.`;
       throw new AppError('INVALID', message);
     }
-    validateValue(`${pack}.${name}`, { multiline: files.length > 0, ...definition }, value);
-    bound.push(destinationOf(name, layers.definitions, values, files));
+    const targets = [
+      ...files,
+      ...secretCommandsOf(name, texts, (each) =>
+        layers.secrets.includes(each) ? undefined : values(each),
+      ),
+    ];
+    validateValue(`${pack}.${name}`, { multiline: targets.length > 0, ...definition }, value);
+    bound.push(destinationOf(name, layers.definitions, values, targets));
   }
   authoriseFiles(bound, by, clock.wallMs());
   await recordReplaced(sql, secrets, { pack, name, scope }, revision);

@@ -1,4 +1,5 @@
 import type { Output } from '@/agent/cli/output';
+import { isRunRecord } from '@/agent/cluster/raft/run-records';
 import { formatDuration } from '@/common/base/duration';
 import type { RaftStatus } from '@/common/fleet/raft-status';
 import { defineCommand } from '../../define-command';
@@ -18,7 +19,8 @@ export default defineCommand({
 });
 
 async function printRaftStatus(status: RaftStatus, out: Output): Promise<void> {
-  const { state, leader, term, leaderForMs, failureTolerance, voters, locks, warnings } = status;
+  const { state, leader, term, leaderForMs, failureTolerance, voters, warnings } = status;
+  const locks = status.locks.filter((lock) => !isRunRecord(lock));
   out.line(`state   ${state}`);
   if (leader === null) out.line('leader  none');
   else {
