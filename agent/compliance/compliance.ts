@@ -139,8 +139,13 @@ export class Compliance {
   }
 
   #runUnconverged(): void {
-    for (const [id, entry] of this.#entries)
-      if (isEnforcing(entry) && !hasConverged(entry)) this.#schedule.runWithin(id, DEPLOYED_MS);
+    for (const [id, entry] of this.#entries) {
+      // The schedule cannot see that a secret has changed.
+      const isDue = isEnforcing(entry)
+        ? !hasConverged(entry)
+        : entry.isPending && entry.report.rules.some(({ secrets }) => secrets !== undefined);
+      if (isDue) this.#schedule.runWithin(id, DEPLOYED_MS);
+    }
   }
 
   /** Lets runs in progress finish and starts no others. */
@@ -418,7 +423,7 @@ export class Compliance {
     const results = compiled.rules.map((rule) => {
       const step = steps.find((each) => each.rule === rule);
       const kept = known.get(rule.definition.name);
-      const found = step ? outcomeOf(step) : { ...(kept ?? outcome('pending')), changes: [] };
+      const found = step ? outcomeOf(step, kept) : { ...(kept ?? outcome('pending')), changes: [] };
       // A step without proof is unknown too, but does not wait for data.
       return this.#result(rule, found, kept, step?.isCompliant !== true);
     });
@@ -506,17 +511,18 @@ function zoneRetryMs({ runsOncePerZone, cause, result: { hold } }: Step): number
   return isFailure(hold) ? ZONE_RETRY_MS : undefined;
 }
 
-function outcomeOf({
-  reported: { hold, ...result },
-  isEnforced,
-  changeIds,
-  secrets,
-}: Step): RuleOutcome {
+function outcomeOf(
+  { reported: { hold, ...result }, isEnforced, changeIds, secrets, resolved }: Step,
+  known: RuleResult | undefined,
+): RuleOutcome {
+  // A template that fails before it reaches a secret still needs it. The server would withdraw it.
+  const isCutShort = resolved === undefined && result.state !== 'not-eligible';
+  const needed = new Set([...((isCutShort && known?.secrets) || []), ...secrets.needed]);
   return {
     ...result,
     changes: changeIds,
     ...(isEnforced && hold && { hold }),
-    ...(secrets.needed.size > 0 && { secrets: [...secrets.needed] }),
+    ...(needed.size > 0 && { secrets: [...needed] }),
   };
 }
 

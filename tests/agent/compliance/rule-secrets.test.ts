@@ -143,3 +143,12 @@ test('only an unchanged, readable generated file is shown whole', async () => {
   rig.machine.put('/etc/b', 'edited');
   expect(await contents()).toEqual([]);
 });
+
+test('a generator that loses the members of its service keeps asking for its secret', async () => {
+  const text = `{{ service_members('db', min=int(kv_get('min', '0'))) | length }} ${REFERENCE}`;
+  rig.deploy({ generators: { b: { text } }, parameters: stored() });
+  const run = async () => (await rig.open.generators.run('b')).rules;
+  expect(await run()).toMatchObject([{ state: 'fixed', secrets: ['key'] }]);
+  rig.keyValues.store.put('min', '1');
+  expect(await run()).toMatchObject([{ hold: 'dependency', secrets: ['key'] }]);
+});
