@@ -42,7 +42,7 @@ import { MembershipReporter } from './reporting/membership-reporter';
 import type { Reporter } from './reporting/reporter';
 import type { AgentDeps } from './runtime/agent-deps';
 import { type AgentProblem, agentProblems } from './runtime/agent-problems';
-import { agentFileGuard } from './runtime/file-guard';
+import { agentFileGuard, agentPrivatePaths } from './runtime/file-guard';
 import { isHostShuttingDown } from './runtime/host-shutdown';
 import { Monitoring } from './runtime/monitoring';
 import { ClusterUplink } from './uplink/cluster-uplink';
@@ -402,6 +402,7 @@ export class Agent {
       random,
       log,
       ownerDirectory,
+      privatePaths: agentPrivatePaths(this.#deps),
       groups: this.groups,
       sink: uplink.sink,
       evaluator: this.#evaluators.own,

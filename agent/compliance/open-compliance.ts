@@ -62,6 +62,8 @@ export interface ComplianceOptions
   readonly searchPath: string;
   /** The directory of the enforcement allowlist. Default: `/etc/opsbro`. */
   readonly ownerDirectory?: string | undefined;
+  /** OpsBro's own files, besides the data directory and that of the allowlist. */
+  readonly privatePaths?: readonly string[] | undefined;
   /** The file system root; a temporary directory in tests. */
   readonly root?: string;
 }
@@ -92,10 +94,13 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
   const { fleet, ownerDirectory = OWNER_DIRECTORY } = options;
   const directory = join(dataDirectory, 'compliance');
   const run = programRunner(clock, searchPath);
+  const privatePaths = [dataDirectory, ownerDirectory, ...(options.privatePaths ?? [])];
   const machine = createMachineView({
     root,
     run,
     scratchDirectory: dataDirectory,
+    privatePaths,
+    undeployed: options.auditOnly ? 'check' : undefined,
     runPrivileged: programRunner(clock, searchPath, runPrivileged),
   });
   const pause = new PauseSwitch({

@@ -141,7 +141,7 @@ async function planned(
   const plan = await describePlan(
     { files, all, order },
     files,
-    { ...passes.deps, evaluator },
+    { ...passes.deps, evaluator, machine: { ...passes.deps.machine, undeployed: 'preview' } },
     onSteps,
   );
   return new Map(

@@ -14,18 +14,12 @@ interface SecretSources {
 
 /** Keeps deployed expressions and log alerts from this agent's secrets and private data. */
 export function agentFileGuard(
-  { config, configPath = '' }: Pick<AgentDeps, 'config' | 'configPath'>,
+  deps: Pick<AgentDeps, 'config' | 'configPath'>,
   { packs, secretFiles }: SecretSources,
 ): FileGuard {
-  const { dataDirectory } = config;
-  // A server on this host has every secret, and their key.
-  const servers = [
-    SYSTEM_SERVER_DIRECTORY,
-    basename(dataDirectory) === 'agent' ? join(dataDirectory, '../server') : '',
-  ];
-  const own = [dataDirectory, SYSTEM_CONFIG_DIRECTORY, configPath, ...credentialFiles(config)];
+  const { dataDirectory } = deps.config;
   return createFileGuard({
-    privatePaths: [...own, ...servers].filter(Boolean),
+    privatePaths: agentPrivatePaths(deps),
     publicPaths: ['log', 'daemon-errors.log'].map((name) => join(dataDirectory, name)),
     secretFiles,
     secrets: () =>
@@ -33,6 +27,21 @@ export function agentFileGuard(
         parameters.flatMap(({ stored }) => stored?.reveal() ?? []),
       ),
   });
+}
+
+/** The files and directories with OpsBro's keys, settings and state. */
+export function agentPrivatePaths({
+  config,
+  configPath = '',
+}: Pick<AgentDeps, 'config' | 'configPath'>): string[] {
+  const { dataDirectory } = config;
+  // A server on this host has every secret, and their key.
+  const servers = [
+    SYSTEM_SERVER_DIRECTORY,
+    basename(dataDirectory) === 'agent' ? join(dataDirectory, '../server') : '',
+  ];
+  const own = [dataDirectory, SYSTEM_CONFIG_DIRECTORY, configPath, ...credentialFiles(config)];
+  return [...own, ...servers].filter(Boolean);
 }
 
 function credentialFiles({ http, websocket, exec }: AgentConfig): string[] {

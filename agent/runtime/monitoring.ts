@@ -43,6 +43,8 @@ export interface MonitoringDeps {
   readonly dataDirectory: string;
   /** The directory of the enforcement allowlist. Default: `/etc/opsbro`. */
   readonly ownerDirectory?: string | undefined;
+  /** OpsBro's own files, which rules neither copy nor remove. */
+  readonly privatePaths?: readonly string[];
   /** `PATH` of the programs that checks run. */
   readonly searchPath: string | undefined;
   /** Programs that run outside the service's sandbox. */
@@ -161,6 +163,7 @@ export class Monitoring {
       log: ofRules,
       dataDirectory: deps.dataDirectory,
       ownerDirectory: deps.ownerDirectory,
+      privatePaths: deps.privatePaths,
       nodes: deps.nodes,
       drain: deps.drain,
       server: deps.server,

@@ -1,22 +1,19 @@
-import { createHash } from 'node:crypto';
-import { createReadStream, type Stats } from 'node:fs';
-import { lstat, mkdir, readdir, readlink, rm } from 'node:fs/promises';
+import { mkdir, readlink, rm } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { AppError } from '@/common/base/errors';
+import {
+  EXTRACT_MS,
+  type ExtractedEntry,
+  extractCommand,
+  extractedEntries,
+  extractedHash,
+} from '../files/extract-archive';
 import { type FileReader, hashNow } from '../files/file-reader';
 import type { FileWriter } from '../files/file-writer';
-import type {
-  FileHash,
-  FilesChange,
-  Permissions,
-  TreeChange,
-  UnpackChange,
-} from '../planning/change';
+import type { FileHash, FilesChange, TreeChange, UnpackChange } from '../planning/change';
 import { UNPACKED } from './restore/file-backups';
 import { type RunCommandDeps, runCommand } from './run-command';
-
-const UNPACK_MS = 600_000;
 
 export interface UnpackDeps {
   readonly files: FileReader;
@@ -32,45 +29,35 @@ export interface UnpackDeps {
  * @throws {AppError} INVALID with the program's output
  */
 export async function unpack(
-  { path, archive }: UnpackChange,
+  change: UnpackChange,
   folder: string,
   deps: UnpackDeps,
 ): Promise<TreeChange> {
+  const { path, archive } = change;
   const [copy, fresh] = [join(folder, 'archive'), join(folder, UNPACKED)];
   await deps.writer.keep(archive, copy);
   await mkdir(fresh, { mode: 0o700 });
-  const words = archive.endsWith('.zip')
-    ? ['unzip', '-q', '-o', copy, '-d', fresh]
-    : ['tar', '--extract', '--no-same-owner', `--file=${copy}`, '--directory', fresh];
-  await runCommand({ is: 'command', object: path, words, timeoutMs: UNPACK_MS }, deps);
+  const words = extractCommand(change, copy, fresh);
+  await runCommand({ is: 'command', object: path, words, timeoutMs: EXTRACT_MS }, deps);
   await rm(copy);
-  return { is: 'tree', path, parts: await partsOf(fresh, path, deps.files) };
-}
-
-/** The changes that install an extracted tree, each directory before its content. */
-async function partsOf(fresh: string, path: string, files: FileReader): Promise<FilesChange[]> {
+  const only = change.only && new Set(change.only);
   const parts: FilesChange[] = [];
-  for (const name of (await readdir(fresh)).sort()) {
-    const [from, to] = [join(fresh, name), posix.join(path, name)];
-    const stats = await lstat(from);
-    if (!stats.isDirectory()) {
-      parts.push(...(await partOf(from, to, stats, files)));
-      continue;
-    }
-    const isThere = (await files.facts(to)) !== undefined;
-    if (!isThere) parts.push({ is: 'directory', path: to, rights: rightsOf(stats) });
-    parts.push(...(await partsOf(from, to, files)));
-  }
-  return parts;
+  for (const entry of await extractedEntries(change, fresh))
+    if (only?.has(entry.name) ?? true) parts.push(...(await partOf(entry, change, deps.files)));
+  return { is: 'tree', path, parts };
 }
 
-/** @returns no change for a symlink that already exists */
+/** @returns no change for a directory or symlink that already exists */
 async function partOf(
-  from: string,
-  path: string,
-  stats: Stats,
+  entry: ExtractedEntry,
+  { path: directory, owner }: UnpackChange,
   files: FileReader,
 ): Promise<FilesChange[]> {
+  const { name, from, stats } = entry;
+  const path = posix.join(directory, name);
+  const rights = { mode: stats.mode & 0o7777, uid: stats.uid, gid: stats.gid, ...owner };
+  if (stats.isDirectory())
+    return (await files.facts(path)) === undefined ? [{ is: 'directory', path, rights }] : [];
   if (stats.isSymbolicLink()) {
     const [target, was] = [await readlink(from), (await files.link(path)) ?? null];
     return target === was ? [] : [{ is: 'link', path, target, was }];
@@ -80,16 +67,6 @@ async function partOf(
   }
   const was = await hashNow(files, path, 'sha256');
   const url = pathToFileURL(from).href;
-  const hash = await hashOf(from);
-  return [{ is: 'download', path, url, hash, was, rights: rightsOf(stats) }];
-}
-
-function rightsOf({ mode, uid, gid }: Stats): Permissions {
-  return { mode: mode & 0o7777, uid, gid };
-}
-
-async function hashOf(from: string): Promise<FileHash> {
-  const hash = createHash('sha256');
-  for await (const piece of createReadStream(from)) hash.update(piece);
-  return { algorithm: 'sha256', digits: hash.digest('hex') };
+  const hash: FileHash = { algorithm: 'sha256', digits: await extractedHash(entry) };
+  return [{ is: 'download', path, url, hash, was, rights }];
 }

@@ -11,6 +11,13 @@ export interface Claim {
   readonly edit: (value: string) => string;
 }
 
+/** What the host's enforced rules, and the rules of the inspected file, manage. */
+export interface OtherClaims {
+  readonly claims: readonly Claim[];
+  /** A rule that manages a directory whose path is unknown now. */
+  readonly unresolved: string | undefined;
+}
+
 type Values = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** Claims of exact values. An undefined value is not managed. */

@@ -75,6 +75,14 @@ export const mountPoint = path
 
 export const accountId = z.coerce.number().int().min(0).max(4_294_967_294);
 
+/** A whole number. A reference gives it as text, and an empty one must not be read as zero. */
+export function count(min: number, max: number): z.ZodType<number> {
+  const error = `expected a whole number from ${min} to ${max}`;
+  return z
+    .union([z.int(error), z.string().regex(/^\d+$/, error).transform(Number)], error)
+    .refine((value) => value >= min && value <= max, error);
+}
+
 /** Owner, group and permissions. Omitted ones are unchanged. */
 export const rightsSchema = {
   owner: accountName.optional().describe('Owner name or UID.'),

@@ -93,14 +93,18 @@ export function createFileReader(
 async function versionOf(root: string, path: string): Promise<string | undefined> {
   if (hasEscapedBytes(path)) return undefined;
   try {
-    const stats = await lstat(posix.join(root, path));
-    const isKnown = stats.isFile() || stats.isDirectory();
-    const isSettled = isKnown && systemClock.wallMs() - stats.ctimeMs > TIMESTAMP_STEP_MS;
-    return isSettled ? `${stats.dev} ${stats.ino} ${stats.size} ${stats.ctimeMs}` : undefined;
+    return settledVersion(await lstat(posix.join(root, path)));
   } catch (error) {
     // Under another root, the kernel resolves absolute symlinks to the wrong place.
     return root === '/' && hasErrno(error, 'ENOENT', 'ENOTDIR') ? 'missing' : undefined;
   }
+}
+
+/** See `FileReader.version`. */
+export function settledVersion(stats: Stats): string | undefined {
+  const isKnown = stats.isFile() || stats.isDirectory();
+  const isSettled = isKnown && systemClock.wallMs() - stats.ctimeMs > TIMESTAMP_STEP_MS;
+  return isSettled ? `${stats.dev} ${stats.ino} ${stats.size} ${stats.ctimeMs}` : undefined;
 }
 
 /** The current hash of the file that a change replaces; null if absent. */
@@ -114,11 +118,14 @@ export async function hashNow(
 }
 
 /** Opens a file without following a symlink. */
-export function openFile({ folder, name }: PathHandle): Promise<FileHandle> {
+export function openFile({
+  folder,
+  name,
+}: Pick<PathHandle, 'folder' | 'name'>): Promise<FileHandle> {
   return open(folder.at(name), OPEN_FILE);
 }
 
-function factsOf(stats: Stats): FileFacts {
+export function factsOf(stats: Stats): FileFacts {
   const { uid, gid } = stats;
   return { kind: kindOf(stats), mode: stats.mode & 0o7777, uid, gid };
 }

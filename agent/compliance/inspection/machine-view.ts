@@ -9,6 +9,7 @@ import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 import { systemClock } from '@/common/node/system-clock';
+import type { OtherClaims } from '../definitions/claims';
 import { createFileReader, type FileReader } from '../files/file-reader';
 import type { Change } from '../planning/change';
 import { type Accounts, readAccounts } from './accounts';
@@ -34,6 +35,12 @@ export interface MachineView {
   readonly reservedPaths?: (() => readonly string[]) | undefined;
   /** In a pass: whether a rule manages the content or the existence of a path. */
   readonly isManaged?: ((path: string) => Promise<boolean>) | undefined;
+  /** In a pass: the claims of the rules, including the inspected one. */
+  readonly otherClaims?: (() => Promise<OtherClaims>) | undefined;
+  /** The files and directories with OpsBro's keys, settings and state. */
+  readonly privatePaths: readonly string[];
+  /** Set if the rules are a draft from the server, or files that `opsbro compliance check` reads. */
+  readonly undeployed?: 'preview' | 'check' | undefined;
   accounts(): Promise<Accounts>;
   /** Looks up currently installed packages by name. */
   packages(): Promise<InstalledPackages>;
@@ -58,6 +65,8 @@ export interface MachineViewDeps {
   readonly scratchDirectory?: string;
   /** For queries that the service's sandbox denies. Default: `run`. */
   readonly runPrivileged?: MachineViewDeps['run'];
+  readonly privatePaths?: MachineView['privatePaths'];
+  readonly undeployed?: MachineView['undeployed'];
 }
 
 const ASK_MS = 10_000;
@@ -67,6 +76,8 @@ export function createMachineView({
   run,
   runPrivileged = run,
   scratchDirectory = tmpdir(),
+  privatePaths = [],
+  undeployed,
 }: MachineViewDeps): MachineView {
   const files = createFileReader(root);
   const packages = createPackagesReader((path) => (root === '/' ? path : `${root}${path}`), run);
@@ -76,11 +87,14 @@ export function createMachineView({
     files,
     root,
     ask: cachingAnswers(
-      (words, options) => (options?.isPrivileged ? runPrivileged : run)(words, ASK_MS),
+      (words, options) =>
+        (options?.isPrivileged ? runPrivileged : run)(words, options?.timeoutMs ?? ASK_MS),
       () => systemClock.nowMs(),
     ),
     windows,
     scratchDirectory,
+    privatePaths,
+    undeployed,
     accounts: () => readAccounts(files),
     packages,
     provider: createProviderReader({ root, run }),

@@ -12,6 +12,8 @@ export interface AskOptions {
   readonly inputs?: string;
   /** Nothing but `inputs` can change the answer, so it does not expire. */
   readonly isLasting?: boolean;
+  /** Default: ten seconds. */
+  readonly timeoutMs?: number;
 }
 
 /** Runs a program that changes nothing. Never rejects. */

@@ -16,6 +16,7 @@ export interface RunViewDeps {
   readonly looked: Set<string>;
   readonly reservedPaths?: MachineView['reservedPaths'];
   readonly isManaged?: MachineView['isManaged'];
+  readonly otherClaims?: MachineView['otherClaims'];
 }
 
 /** Maximum age of cached reads. */
@@ -37,6 +38,9 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly firewallChain: MachineView['firewallChain'];
   readonly reservedPaths: MachineView['reservedPaths'];
   readonly isManaged: MachineView['isManaged'];
+  readonly otherClaims: MachineView['otherClaims'];
+  readonly privatePaths: MachineView['privatePaths'];
+  readonly undeployed: MachineView['undeployed'];
   readonly #deps: RunViewDeps;
   readonly #folders: DirectoryHandles;
   #accounts: Promise<Accounts> | undefined;
@@ -62,6 +66,9 @@ export class RunView implements MachineView, AsyncDisposable {
     this.firewallChain = machine.firewallChain;
     this.reservedPaths = deps.reservedPaths;
     this.isManaged = deps.isManaged;
+    this.otherClaims = deps.otherClaims;
+    this.privatePaths = machine.privatePaths;
+    this.undeployed = machine.undeployed;
   }
 
   accounts(): Promise<Accounts> {
@@ -84,6 +91,9 @@ export class RunView implements MachineView, AsyncDisposable {
       ask: this.ask,
       scratchDirectory: this.scratchDirectory,
       isManaged: this.isManaged,
+      otherClaims: this.otherClaims,
+      privatePaths: this.privatePaths,
+      undeployed: this.undeployed,
       files: sharingReads(this.files),
       accounts: () => this.accounts(),
       packages: () => this.packages(),

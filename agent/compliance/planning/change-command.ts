@@ -14,9 +14,15 @@ import {
   TARGET,
 } from './change';
 
-/** POSIX shell commands that make these changes, and stop at the first failure. */
+/** POSIX shell commands that make these changes, and stop at the first failure. Empty if there are none. */
 export function shellCommand(changes: readonly Change[]): string {
-  return changes.flatMap(stepsOf).join(' &&\n');
+  return changes.every(hasCommand) ? changes.flatMap(stepsOf).join(' &&\n') : '';
+}
+
+/** No short command has the same effect and the same guards as the others. */
+function hasCommand(change: Change): boolean {
+  if (change.is !== 'unpack') return true;
+  return (change.owner ?? change.stripComponents ?? change.only) === undefined;
 }
 
 function stepsOf(change: Change): string[] {

@@ -91,6 +91,11 @@ export interface UnpackChange {
   /** The directory. */
   readonly path: string;
   readonly archive: string;
+  /** The UID and GID of the extracted files. Default: the agent's. */
+  readonly owner?: Permissions;
+  readonly stripComponents?: number;
+  /** The entries to install, relative to the directory. Default: all. */
+  readonly only?: readonly string[];
 }
 
 /** An all-or-nothing change of files under a directory. */
@@ -200,6 +205,8 @@ export function interruptedBy(change: Change): readonly string[] {
   return [change.object, ...(change.alsoStops ?? [])];
 }
 
+const NAMES_MAX = 5;
+
 /** Describes a change: `write /etc/motd`, `run apt-get install nginx`. */
 export function changeText(change: Change): string {
   if (change.is === 'command') return commandText(change);
@@ -208,9 +215,15 @@ export function changeText(change: Change): string {
   if (change.is === 'link') return `point ${change.path} to ${change.target}`;
   if (change.is === 'remove') return `remove ${change.path}`;
   if (change.is === 'download') return `download ${change.path} from ${change.url}`;
-  if (change.is === 'unpack') return `extract ${change.archive} to ${change.path}`;
+  if (change.is === 'unpack') return unpackText(change);
   if (change.is === 'tree') return `change ${change.parts.length} files under ${change.path}`;
   return `write ${change.path}`;
+}
+
+function unpackText({ archive, path, only }: UnpackChange): string {
+  if (only === undefined) return `extract ${archive} to ${path}`;
+  const more = only.length > NAMES_MAX ? ` and ${only.length - NAMES_MAX} more` : '';
+  return `restore ${only.slice(0, NAMES_MAX).join(', ')}${more} in ${path} from ${archive}`;
 }
 
 function commandText({ words, target = TARGET, effect }: CommandChange): string {

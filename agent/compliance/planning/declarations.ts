@@ -1,5 +1,5 @@
 import { AppError } from '@/common/base/errors';
-import { type Claim, pathObject } from '../definitions/claims';
+import { type Claim, type OtherClaims, pathObject } from '../definitions/claims';
 import type { ResolvedRule, Unresolved } from '../definitions/resolve-rule';
 import type { MachineView } from '../inspection/machine-view';
 import { AccessRemovals, removalsOf } from './access-removals';
@@ -68,13 +68,20 @@ export class Declarations {
 
   /** Whether an enforced rule, or any rule of this file, manages a path's content or existence. */
   async isManaged(path: string, file: Step['file']): Promise<boolean> {
-    const audited = this.#own.filter((step) => step.file === file && !step.isEnforced);
     const object = pathObject(path);
-    return [await this.#current(), await declare(audited, this.#removals)].some(({ claims }) =>
-      [...claims.values()]
-        .flat()
-        .some((claim) => claim.object === object && /^(?:content|existence)$/.test(claim.property)),
+    return (await this.claimsFor(file)).claims.some(
+      (claim) => claim.object === object && /^(?:content|existence)$/.test(claim.property),
     );
+  }
+
+  /** The claims of the enforced rules, and of all rules of this file. */
+  async claimsFor(file: Step['file']): Promise<OtherClaims> {
+    const audited = this.#own.filter((step) => step.file === file && !step.isEnforced);
+    const declared = [await this.#current(), await declare(audited, this.#removals)];
+    return {
+      claims: declared.flatMap(({ claims }) => [...claims.values()].flat()),
+      unresolved: (await this.#all()).find(hasUnknownDirectory)?.key,
+    };
   }
 
   async #all(): Promise<readonly Step[]> {
@@ -89,6 +96,11 @@ export class Declarations {
       this.#declared = { mark, found: declare(steps, this.#removals, machine) };
     return this.#declared.found;
   }
+}
+
+function hasUnknownDirectory({ rule, resolved, state }: Step): boolean {
+  const isUnresolved = resolved ? resolved.skipped !== undefined : state !== 'inapplicable';
+  return isUnresolved && ['archive', 'directory', 'git-checkout'].includes(rule.type.name);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { grouped } from '@/common/base/grouped';
 import { Missing } from '@/common/expression/values';
+import type { OtherClaims } from '../definitions/claims';
 import type { LoadedRules } from '../definitions/loaded-rules';
 import {
   holds,
@@ -148,9 +149,10 @@ export class Plan implements AsyncDisposable {
         .filter((step) => step.isEnforced || step.file === file)
         .flatMap((step) => step.reservedPaths);
     const isManaged = (path: string): Promise<boolean> => this.#declarations.isManaged(path, file);
+    const otherClaims = (): Promise<OtherClaims> => this.#declarations.claimsFor(file);
     const view =
       this.#views.get(file) ??
-      new RunView({ ...this.deps, looked: file.looked, reservedPaths, isManaged });
+      new RunView({ ...this.deps, looked: file.looked, reservedPaths, isManaged, otherClaims });
     this.#views.set(file, view);
     return view;
   }
