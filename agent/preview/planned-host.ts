@@ -26,6 +26,9 @@ export function plannedFiles(changes: readonly Change[]): PlannedFiles {
   const files = new Map<string, PlannedFile>();
   for (const change of changes) {
     if (change.is === 'command') continue;
+    if (change.is === 'remove-tree')
+      for (const name of change.entries)
+        files.set(posix.join(change.path, name), { text: null, rights: {} });
     const file = plannedFile(change, files.get(change.path));
     if (file !== undefined) files.set(change.path, file);
   }

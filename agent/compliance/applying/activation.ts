@@ -332,7 +332,9 @@ export class Activation {
     if (unrestored.length > 0) return `; ${unrestoredText(unrestored)}`;
     for (const step of changed) step.owed = this.#attempted.get(step) ?? [];
     if (!hasFiles) return '';
-    const kept = change.flatMap((step) => (step.keepsFiles ? step.applied.filter(writesFile) : []));
+    const kept = change.flatMap(({ applied, keepsFiles }) =>
+      applied.filter((each) => each.is === 'remove-tree' || (keepsFiles && writesFile(each))),
+    );
     return kept.length === 0 ? RESTORED : `${RESTORED}, except ${pathList(kept.map(objectOf))}`;
   }
 

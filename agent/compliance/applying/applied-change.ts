@@ -27,7 +27,7 @@ export async function appliedChange(
  * unknown.
  */
 async function wasPrivate({ change, before }: JournalEntry, files: FileReader): Promise<boolean> {
-  if (change.is !== 'file') return change.is === 'remove';
+  if (change.is !== 'file') return change.is === 'remove' || change.is === 'remove-tree';
   if ((await files.facts(change.path)) === undefined) return true;
   const former = before.is === 'file' ? { ...change, rights: before.rights } : change;
   return (await isPrivate(change, files)) || isPrivate(former, files);

@@ -137,7 +137,8 @@ export class Enforcer {
     const { journal, writer, log } = this.#deps;
     const entry = journal.findOpen(id);
     const change = await this.#reversalOf(entry);
-    if (change === undefined || change.is === 'command') return undefined;
+    if (change === undefined || change.is === 'command' || change.is === 'remove-tree')
+      return undefined;
     const begun = await this.#begin(change, { rule: UNDO + id }).catch((error: unknown) => {
       log.warn('restoring without a journal entry', { id, reason: messageOf(error) });
     });
@@ -285,6 +286,7 @@ export class Enforcer {
     const { journal, writer, log } = this.#deps;
     const { change, rule } = entry;
     const fresh = tempName(entry);
+    if (change.is === 'remove-tree') await writer.completeRemoval(change, fresh);
     for (const [part] of filePartsOf(entry)) await writer.clear(part, fresh);
     await rollBackParts(partsOf(entry), writer, fresh);
     // The entry of a revert that never happened would hide its change from a rollback.
@@ -302,6 +304,7 @@ export class Enforcer {
       const reversal = undoOf(entry);
       return (await isRestored(change, this.#deps)) ? undefined : reversal;
     }
+    if (change.is === 'remove-tree') return undoOf(entry);
     const differing = await compareWithPrevious(filePartsOf(entry), this.#deps.files);
     if (differing.length === 0) return undefined;
     if (change.is !== 'tree') return undoOf(entry);
@@ -378,6 +381,7 @@ export class Enforcer {
     if (change.is === 'command') await this.#finish(entry, change);
     else if (change.is !== 'tree' && AppError.is(error) && error.code === 'CONFLICT')
       this.#deps.journal.drop(entry);
+    else if (change.is === 'remove-tree') await this.#finish(entry, change);
     else {
       const left = await this.#settleFailed(entry);
       if (left !== undefined) return new AppError('INVALID', `${messageOf(error)}; ${left}`);
@@ -401,6 +405,7 @@ export class Enforcer {
     const { change } = entry;
     const { writer } = this.#deps;
     if (change.is === 'command') await runCommand(change, this.#deps);
+    else if (change.is === 'remove-tree') await writer.removeTree(change, tempName(entry));
     else if (change.is !== 'tree') return writer.apply(change, tempName(entry));
     else await applyParts(partsOf(entry), writer, tempName(entry));
     return change;

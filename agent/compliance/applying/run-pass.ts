@@ -53,6 +53,7 @@ export class Pass {
     if (!this.#plan.deps.isStopped()) {
       await this.#retryServices();
       await this.#activation.finish();
+      await this.#retryRemovals();
       await this.#review();
     }
   }
@@ -180,6 +181,16 @@ export class Pass {
       await this.#plan.refresh(step);
       if (step.isDue) await this.#apply(step);
     }
+  }
+
+  /** Old releases are removed only once no restore can need them. */
+  async #retryRemovals(): Promise<void> {
+    const waiting = this.#plan.steps.filter(
+      ({ isEnforced, rule, result }) =>
+        isEnforced && rule.type.name === 'directory' && result.hold === 'manual',
+    );
+    for (const step of waiting) await this.#revisit(step);
+    if (waiting.some(({ applied }) => applied.length > 0)) await this.#activation.finish();
   }
 
   #settle(step: Step): void {

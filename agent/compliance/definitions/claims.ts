@@ -14,8 +14,8 @@ export interface Claim {
 /** What the host's enforced rules, and the rules of the inspected file, manage. */
 export interface OtherClaims {
   readonly claims: readonly Claim[];
-  /** A rule that manages a directory whose path is unknown now. */
-  readonly unresolved: string | undefined;
+  /** Why the rules may need a directory that no claim names. Nothing is removed meanwhile. */
+  readonly unsettled: string | undefined;
 }
 
 type Values = Readonly<Record<string, string | number | boolean | undefined>>;

@@ -25,12 +25,14 @@ import type {
   Permissions,
   PermissionsChange,
   RemoveChange,
+  TreeRemoval,
 } from '../planning/change';
 import { openParent, type PathHandle } from './directory-handle';
 import { download, writePieces } from './download';
 import { failureReason } from './failure-reason';
 import { openFile } from './file-reader';
 import { requireContent, requireHash, requireOneName, requireRights } from './preconditions';
+import { completeRemoval, removeTree } from './remove-tree';
 import {
   changed,
   pathOfOpen,
@@ -103,6 +105,16 @@ export class FileWriter {
    */
   keep(path: string, copy: string): Promise<FileHash> {
     return backupCopy(this.#deps.root, path, copy);
+  }
+
+  /** See `removeTree`. */
+  removeTree(change: TreeRemoval, fresh: string): Promise<void> {
+    return removeTree(this.#deps.root, change, fresh);
+  }
+
+  /** See `completeRemoval`. */
+  completeRemoval(change: TreeRemoval, fresh: string): Promise<void> {
+    return completeRemoval(this.#deps.root, change, fresh);
   }
 
   /** Removes the leftovers of an interrupted run. */

@@ -1,4 +1,5 @@
 import { posix, sep } from 'node:path';
+import { isWithin } from '../files/is-within';
 import { resolveLinks } from '../files/read-linked';
 import type { MachineView } from './machine-view';
 
@@ -27,11 +28,6 @@ const SYSTEM_DIRECTORIES = [
 
 /** Why a directory belongs to the system, a user or the agent; `undefined` if it does not. */
 export type SystemPaths = (path: string) => string | undefined;
-
-/** Whether a path is the directory or lies in it. */
-export function isWithin(path: string, directory: string): boolean {
-  return path === directory || path.startsWith(directory === '/' ? '/' : `${directory}/`);
-}
 
 /** The directories that no rule removes or gives away as a part of a tree. */
 export async function readSystemPaths(machine: MachineView): Promise<SystemPaths> {

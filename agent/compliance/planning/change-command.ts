@@ -21,7 +21,7 @@ export function shellCommand(changes: readonly Change[]): string {
 
 /** No short command has the same effect and the same guards as the others. */
 function hasCommand(change: Change): boolean {
-  if (change.is !== 'unpack') return true;
+  if (change.is !== 'unpack') return change.is !== 'remove-tree';
   return (change.owner ?? change.stripComponents ?? change.only) === undefined;
 }
 
@@ -52,6 +52,8 @@ function stepsOf(change: Change): string[] {
         : `tar -x --no-same-owner -f ${archive} -C`;
       return [`mkdir -p ${path}`, `${extract} ${path}`];
     }
+    case 'remove-tree':
+      return [];
     case 'tree':
       return change.parts.flatMap(stepsOf);
   }

@@ -107,6 +107,16 @@ export interface TreeChange {
   readonly parts: readonly FilesChange[];
 }
 
+/** Removes a directory with everything in it. There is no backup, so nothing reverts it. */
+export interface TreeRemoval {
+  readonly is: 'remove-tree';
+  readonly path: string;
+  /** Of the inspected directory. Another one is left alone. */
+  readonly inode: string;
+  /** The first names in it, for previews and the journal. */
+  readonly entries: readonly string[];
+}
+
 /** The placeholder for a command's output directory. */
 export const TARGET = '{target}';
 
@@ -179,7 +189,7 @@ export type StateProbe =
 export type Change = KnownChange | UnpackChange;
 
 /** A change whose effects are fully known in advance. */
-export type KnownChange = FilesChange | TreeChange | CommandChange;
+export type KnownChange = FilesChange | TreeChange | TreeRemoval | CommandChange;
 
 export type FilesChange =
   | FileChange
@@ -196,7 +206,7 @@ export function objectOf(change: Change): string {
 
 /** Whether a restore reverts it. Directories and the effects of programs stay. */
 export function writesFile({ is }: Change): boolean {
-  return is !== 'command' && is !== 'directory';
+  return is !== 'command' && is !== 'directory' && is !== 'remove-tree';
 }
 
 /** The services that a change stops, if only for a moment. */
@@ -214,6 +224,7 @@ export function changeText(change: Change): string {
   if (change.is === 'directory') return `create directory ${change.path}`;
   if (change.is === 'link') return `point ${change.path} to ${change.target}`;
   if (change.is === 'remove') return `remove ${change.path}`;
+  if (change.is === 'remove-tree') return `permanently remove ${change.path} and everything in it`;
   if (change.is === 'download') return `download ${change.path} from ${change.url}`;
   if (change.is === 'unpack') return unpackText(change);
   if (change.is === 'tree') return `change ${change.parts.length} files under ${change.path}`;

@@ -80,7 +80,7 @@ export class Declarations {
     const declared = [await this.#current(), await declare(audited, this.#removals)];
     return {
       claims: declared.flatMap(({ claims }) => [...claims.values()].flat()),
-      unresolved: (await this.#all()).find(hasUnknownDirectory)?.key,
+      unsettled: (await this.#all()).map(whyUnsettled).find(Boolean),
     };
   }
 
@@ -98,9 +98,14 @@ export class Declarations {
   }
 }
 
-function hasUnknownDirectory({ rule, resolved, state }: Step): boolean {
+function whyUnsettled({ key, rule, resolved, state, isOpen }: Step): string | undefined {
+  // A restore would point the link to its previous target.
+  if (isOpen && rule.type.name === 'symlink')
+    return `nothing is removed until the commands of "${key}" have succeeded`;
   const isUnresolved = resolved ? resolved.skipped !== undefined : state !== 'inapplicable';
-  return isUnresolved && ['archive', 'directory', 'git-checkout'].includes(rule.type.name);
+  return isUnresolved && ['archive', 'directory', 'git-checkout'].includes(rule.type.name)
+    ? `nothing is removed while the directory of "${key}" is unknown`
+    : undefined;
 }
 
 /**

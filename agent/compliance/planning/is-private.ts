@@ -7,7 +7,7 @@ const MAY_OTHERS_ENTER = 0o001;
 
 /** Whether the old or new content is not world-readable. */
 export async function isPrivate(change: Change, files: FileReader): Promise<boolean> {
-  if (change.is !== 'file' && change.is !== 'remove') return false;
+  if (change.is !== 'file' && change.is !== 'remove' && change.is !== 'remove-tree') return false;
   const will = change.is === 'file' ? change.rights.mode : undefined;
   if (will !== undefined && (will & MAY_OTHERS_READ) === 0) return true;
   if (await lacks(change.path, MAY_OTHERS_READ, files)) return true;

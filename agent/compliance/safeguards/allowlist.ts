@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, lstatSync, openSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { schemaError } from '@/agent/packs/schema-error';
@@ -158,6 +158,8 @@ function freeCommandOf(change: Change): (readonly string[])[] {
 
 function writtenPath(change: Change): string | undefined {
   if (change.is === 'command') return change.target && belowOf(change.target);
+  // Permission to write in a directory does not cover the directory itself.
+  if (change.is === 'remove-tree') return belowOf(posix.dirname(change.path));
   return change.is === 'unpack' || change.is === 'tree' ? belowOf(change.path) : change.path;
 }
 

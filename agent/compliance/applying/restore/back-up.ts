@@ -19,7 +19,7 @@ export async function backUp(
   folder: string,
   deps: BackUpDeps,
 ): Promise<Before> {
-  if (change.is === 'command') return { is: 'nothing' };
+  if (change.is === 'command' || change.is === 'remove-tree') return { is: 'nothing' };
   if (change.is !== 'tree') return backUpFile(change, join(folder, 'old'), deps);
   const parts: Before[] = [];
   for (const [at, part] of change.parts.entries()) {

@@ -13,6 +13,7 @@ export type Part = readonly [change: FilesChange, before: Before];
 /** Like `partsOf`, but also for the change of a single file. */
 export function filePartsOf(entry: Pick<JournalEntry, 'change' | 'before'>): Part[] {
   const { change, before } = entry;
+  if (change.is === 'remove-tree') return [];
   return change.is === 'command' || change.is === 'tree' ? partsOf(entry) : [[change, before]];
 }
 

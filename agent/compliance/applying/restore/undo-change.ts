@@ -19,6 +19,10 @@ export function undoOf({ id, change, before }: JournalEntry): KnownChange {
     const message = `change ${id} cannot be undone automatically: it ran "${changeText(change).replace(/^run /, '')}"; revert its effect manually`;
     throw new AppError('CONFLICT', message);
   }
+  if (change.is === 'remove-tree') {
+    const message = `${change.path} cannot be restored: change ${id} removed it, and the agent keeps no backup of a directory tree`;
+    throw new AppError('CONFLICT', message);
+  }
   if (change.is !== 'tree') return undoOfFile(change, before);
   const stood = before.is === 'parts' ? before.parts : [];
   const parts = change.parts.map((part, at) => undoOfFile(part, stood[at] ?? { is: 'nothing' }));
