@@ -15,6 +15,7 @@ import { EXPIRE, lockFinding } from '../inspection/users/account-lock';
 import { directoryAccounts, directoryFinding } from '../inspection/users/directory-accounts';
 import { absentUserFinding, lockedUserFinding } from '../inspection/users/end-access';
 import { homeFinding, isHomeReserved } from '../inspection/users/home-directory';
+import { systemIdFinding } from '../inspection/users/system-ids';
 import { userCommand } from '../inspection/users/user-command';
 
 const FIRST_REGULAR_GID = 1_000;
@@ -39,6 +40,11 @@ const parameters = z
       .optional()
       .describe(
         'Create a missing home directory. Default: only for a new user, unless home_dir is outside /home or another rule creates that path.',
+      ),
+    system: yesOrNo
+      .optional()
+      .describe(
+        'Set to true to create it with a system UID and, by default, no home directory. An existing user is not renumbered.',
       ),
     groups: listOrText(z.array(accountName).max(256))
       .optional()
@@ -74,7 +80,7 @@ export const user = defineRuleType({
   originalName: 'system-user',
   summary: 'Creates, changes, locks or removes a local user. Omitted attributes are unchanged.',
   proof:
-    'The account files have the attributes; a locked user is expired and has no session. A user who is missing from them is also looked up with getent. If a removed user remains, sudo -l reports the remaining rights.',
+    'The account files have the attributes; a locked user is expired and has no session. With system and no uid, the UID is outside the range of regular users in /etc/login.defs. A user who is missing from them is also looked up with getent. If a removed user remains, sudo -l reports the remaining rights.',
   parameters,
   manages({ name, uid, gid, display_name, home_dir, shell, locked, present = true, ...wanted }) {
     const object = `user ${name}`;
@@ -114,10 +120,12 @@ export const user = defineRuleType({
     const gid = groups.find((group) => group.name === wanted.gid)?.gid ?? wanted.gid;
     const wrong = wrongAttributes({ ...wanted, gid }, found, groups);
     if (found === undefined) return creationFinding(wanted, wrong, machine);
-    if (local === undefined) return directoryUserFinding(wanted, wrong);
+    const range = await uidRangeFinding(wanted, found, machine);
+    if (local === undefined) return joinFindings([directoryUserFinding(wanted, wrong), range]);
     return joinFindings([
       locked ? await lockedUserFinding(found, machine) : COMPLIANT,
       attributesFinding(name, wrong),
+      range,
       wanted.create_home
         ? await homeFinding(changedUser(found, { ...wanted, gid }), machine.files)
         : COMPLIANT,
@@ -125,6 +133,15 @@ export const user = defineRuleType({
     ]);
   },
 });
+
+async function uidRangeFinding(
+  { name, system, uid }: DesiredUser,
+  found: UserAccount,
+  { files }: MachineView,
+): Promise<Finding> {
+  if (!system || uid !== undefined) return COMPLIANT;
+  return systemIdFinding(`user ${name}`, 'UID', found.uid, files);
+}
 
 function changedUser(found: UserAccount, { uid, gid, home_dir }: DesiredUser): UserAccount {
   return {
@@ -181,11 +198,12 @@ async function creationFinding(
   attributes: readonly Attribute[],
   machine: MachineView,
 ): Promise<Finding> {
-  const { name, locked, home_dir, create_home } = wanted;
+  const { name, locked, home_dir, create_home, system } = wanted;
   // Elsewhere, the home is usually a service's directory, which a package or another rule creates.
-  const isUsual = home_dir?.startsWith('/home/') ?? true;
+  const isUsual = !system && (home_dir?.startsWith('/home/') ?? true);
   const createsHome = create_home ?? (isUsual && !(await isHomeReserved(name, home_dir, machine)));
   const options = [
+    ...(system ? ['--system'] : []),
     ...optionsOf(attributes),
     ...(await ownGroupOptions(wanted, machine)),
     ...(createsHome ? ['--create-home'] : []),
@@ -200,7 +218,7 @@ async function creationFinding(
 
 /** useradd fails if it would create the user's own group, and a group has that name. */
 async function ownGroupOptions(
-  { name, uid, gid, groups }: DesiredUser,
+  { name, uid, gid, groups, system }: DesiredUser,
   machine: MachineView,
 ): Promise<string[]> {
   if (gid !== undefined) return [];
@@ -212,7 +230,7 @@ async function ownGroupOptions(
   if (/^[ \t]*USERGROUPS_ENAB[ \t]+no\b/im.test(text)) return [];
   // A system group such as admin or docker grants privileges that the rule does not ask for.
   const isOwn = existing.gid >= FIRST_REGULAR_GID || existing.gid === uid || groups?.includes(name);
-  return isOwn ? ['--gid', name] : ['--no-user-group'];
+  return isOwn || system ? ['--gid', name] : ['--no-user-group'];
 }
 
 function directoryUserFinding({ name, locked }: DesiredUser, wrong: readonly Attribute[]): Finding {
