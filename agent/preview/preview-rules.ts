@@ -164,7 +164,8 @@ async function planned(
   const keys = new Set(own.flatMap(({ key, after }) => [key, ...after]));
   const files = all.filter((file) => keys.has(file.key) || (hasRemoval && mayRestoreAccess(file)));
   const ids = new Map(files.map(({ key, compiled }) => [key, compiled.id]));
-  const plan = await describePlan({ files, all, order }, files, deps, onSteps);
+  const machine = { ...deps.machine, undeployed: 'preview' } as const;
+  const plan = await describePlan({ files, all, order }, files, { ...deps, machine }, onSteps);
   return new Map(
     plan.map((rule) => [
       `${rule.rules} ${rule.name}`,

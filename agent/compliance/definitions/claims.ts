@@ -11,6 +11,13 @@ export interface Claim {
   readonly edit: (value: string) => string;
 }
 
+/** What the host's enforced rules, and the rules of the inspected file, manage. */
+export interface OtherClaims {
+  readonly claims: readonly Claim[];
+  /** Why the rules may need a directory that no claim names. Nothing is removed meanwhile. */
+  readonly unsettled: string | undefined;
+}
+
 type Values = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** Claims of exact values. An undefined value is not managed. */

@@ -91,6 +91,11 @@ export interface UnpackChange {
   /** The directory. */
   readonly path: string;
   readonly archive: string;
+  /** The UID and GID of the extracted files. Default: the agent's. */
+  readonly owner?: Permissions;
+  readonly stripComponents?: number;
+  /** The entries to install, relative to the directory. Default: all. */
+  readonly only?: readonly string[];
 }
 
 /** An all-or-nothing change of files under a directory. */
@@ -100,6 +105,16 @@ export interface TreeChange {
   readonly path: string;
   /** In this order. */
   readonly parts: readonly FilesChange[];
+}
+
+/** Removes a directory with everything in it. There is no backup, so nothing reverts it. */
+export interface TreeRemoval {
+  readonly is: 'remove-tree';
+  readonly path: string;
+  /** Of the inspected directory. Another one is left alone. */
+  readonly inode: string;
+  /** The first names in it, for previews and the journal. */
+  readonly entries: readonly string[];
 }
 
 /** The placeholder for a command's output directory. */
@@ -198,7 +213,7 @@ export type StateProbe =
 export type Change = KnownChange | UnpackChange;
 
 /** A change whose effects are fully known in advance. */
-export type KnownChange = FilesChange | TreeChange | CommandChange;
+export type KnownChange = FilesChange | TreeChange | TreeRemoval | CommandChange;
 
 export type FilesChange =
   | FileChange
@@ -215,7 +230,7 @@ export function objectOf(change: Change): string {
 
 /** Whether a restore reverts it. Directories and the effects of programs stay. */
 export function writesFile({ is }: Change): boolean {
-  return is !== 'command' && is !== 'directory';
+  return is !== 'command' && is !== 'directory' && is !== 'remove-tree';
 }
 
 /** The services that a change stops, if only for a moment. */
@@ -224,6 +239,8 @@ export function interruptedBy(change: Change): readonly string[] {
   return [change.object, ...(change.alsoStops ?? [])];
 }
 
+const NAMES_MAX = 5;
+
 /** Describes a change: `write /etc/motd`, `run apt-get install nginx`. */
 export function changeText(change: Change): string {
   if (change.is === 'command') return commandText(change);
@@ -231,10 +248,17 @@ export function changeText(change: Change): string {
   if (change.is === 'directory') return `create directory ${change.path}`;
   if (change.is === 'link') return `point ${change.path} to ${change.target}`;
   if (change.is === 'remove') return `remove ${change.path}`;
+  if (change.is === 'remove-tree') return `permanently remove ${change.path} and everything in it`;
   if (change.is === 'download') return `download ${change.path} from ${change.url}`;
-  if (change.is === 'unpack') return `extract ${change.archive} to ${change.path}`;
+  if (change.is === 'unpack') return unpackText(change);
   if (change.is === 'tree') return `change ${change.parts.length} files under ${change.path}`;
   return `write ${change.path}`;
+}
+
+function unpackText({ archive, path, only }: UnpackChange): string {
+  if (only === undefined) return `extract ${archive} to ${path}`;
+  const more = only.length > NAMES_MAX ? ` and ${only.length - NAMES_MAX} more` : '';
+  return `restore ${only.slice(0, NAMES_MAX).join(', ')}${more} in ${path} from ${archive}`;
 }
 
 /**
