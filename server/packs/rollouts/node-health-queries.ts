@@ -119,11 +119,20 @@ async function findCheckSignals(
   );
 }
 
-/** The last reported reason why recent drift was not remediated. */
-const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN (
-  SELECT reported ->> 'reason' FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS reported
+const reportedSql = (field: string): string => `(
+  SELECT reported ->> '${field}' FROM "NodeDocument" file, jsonb_array_elements(file.json -> 'rules') AS reported
   WHERE file."nodeId" = rule."nodeId" AND file.kind = 'rules' AND file.key = rule.rules
-    AND reported ->> 'name' = rule.rule LIMIT 1) END`;
+    AND reported ->> 'name' = rule.rule LIMIT 1)`;
+
+/** The last reported reason why recent drift was not remediated. */
+const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN ${reportedSql('reason')} END`;
+
+/**
+ * From the same report as the rule's state, because the node's outstanding steps arrive separately.
+ * In its first minute, an agent keeps the state of a rule that has begun to wait for a value.
+ */
+const IS_DEPENDENT = `CASE WHEN rule.state = 'error'
+  THEN ${reportedSql('hold')} IN ('dependency', 'unknown') END IS TRUE`;
 
 /**
  * The rules that cannot be satisfied, have drifted from compliance or are about to change their
@@ -136,6 +145,7 @@ async function findRuleSignals(sql: Sql, asked: Observed): Promise<readonly Node
     `SELECT rule."nodeId", 'rule:' || rule.rules || '.' || rule.rule AS key,
        CASE rule.state WHEN 'error' THEN 0 WHEN 'drifted' THEN 1 ELSE 2 END AS rank,
        NOT "isAhead" AND (rule.state <> 'unknown' OR rule.since < $3) AS "isSure", "isAhead",
+       ${IS_DEPENDENT} AS "isDependent",
        'the rule “' || rule.rule || '” of ' || rule.rules || CASE WHEN "isAhead" THEN ': ' || left(why.reason, 300)
          ELSE CASE rule.state WHEN 'error' THEN ' fails: ' WHEN 'drifted' THEN ' has drifted: '
            ELSE ' writes nothing: ' END || left(COALESCE(event.text, ''), 300) END AS text

@@ -9,6 +9,8 @@ import type { ClientNode } from './client-queries';
 /** A failure that a restart may also cause. It is confirmed once it has lasted `confirmMs`. */
 export interface TimedSignal extends RolloutSignal {
   readonly confirmMs?: number | undefined;
+  /** A rule that lacks a service of another host. */
+  readonly isDependent?: boolean;
   /** Set if it concerns a service of this client of the node. */
   readonly clientId?: string;
 }

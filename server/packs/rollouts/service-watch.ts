@@ -97,7 +97,7 @@ export class ServiceWatch {
       const probes = probedSignals(own, period.probed?.probes);
       period.isFailing = probes.length > 0;
       const reported = node.signs
-        .map((sign) => awaitingDependency(sign, node, isWaveChanging))
+        .map((sign) => awaitingDependency(sign, isWaveChanging))
         .map(
           (sign): TimedSignal =>
             sign.key.startsWith('role:') ? { ...sign, isNew: !(sign.key in own.known) } : sign,
@@ -206,14 +206,8 @@ function isProbeDue(
 }
 
 /** A rule that lacks another host's service fails only once that host has had time to start it. */
-function awaitingDependency(
-  signal: TimedSignal,
-  { steps }: ReportingNode,
-  isWaveChanging: boolean,
-): TimedSignal {
-  const isDependent = steps.some(
-    ({ rules, rule, code }) => code === 'dependency' && signal.key === `rule:${rules}.${rule}`,
-  );
-  if (!isDependent || !signal.isSure) return signal;
-  return { ...signal, isSure: false, ...(!isWaveChanging && { confirmMs: START_MS }) };
+function awaitingDependency(signal: TimedSignal, isWaveChanging: boolean): TimedSignal {
+  if (!signal.isDependent || !signal.isSure) return signal;
+  const text = `${signal.text.replace(/\.$/, '')}. If this revision sets up that service on another node, put both nodes in the same wave`;
+  return { ...signal, text, isSure: false, ...(!isWaveChanging && { confirmMs: START_MS }) };
 }

@@ -325,14 +325,14 @@ test('required approval blocks deployment until a second user approves', async (
 });
 
 /** A rule on the first node drifts after a push and is not remediated. */
-async function pushAndDrift(reason: string): Promise<void> {
+async function pushAndDrift(reason: string, hold?: string): Promise<void> {
   await push();
   await pass(LOOK);
   const [first] = (await last())?.nodes ?? [];
   const values = [first?.nodeId ?? '', new Date(clock.wallMs())];
   const { query } = server.database;
   await query('TRUNCATE "NodeDocument", "NodeRule", "RuleEvent"');
-  const told = JSON.stringify({ rules: [{ name: 'text', reason }] });
+  const told = JSON.stringify({ rules: [{ name: 'text', reason, hold }] });
   await query(
     `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
      VALUES ($1, 'rules', 'linux.motd', $3::jsonb, $2, '', 0)`,
@@ -354,6 +354,19 @@ test('a waived rule neither blocks nor rolls back a wave', async () => {
   await pushAndDrift(`${IS_WAIVED} until then`);
   await pass(HOLD + 3 * LOOK);
   expect(await last()).toMatchObject({ state: 'running', wave: 2 });
+});
+
+test.each([
+  ['dependency', 'running'],
+  ['unknown', 'running'],
+  ['failed', 'undone'],
+])('a rule that reports an error as %s leaves its wave %s at first', async (hold, state) => {
+  await pushAndDrift('no member', hold);
+  await server.database.query(`UPDATE "NodeRule" SET state = 'error'`);
+  await pass(3 * LOOK);
+  expect(await last()).toMatchObject({ state, wave: 1 });
+  await pass(3 * 60_000);
+  expect(await last()).toMatchObject({ state: 'undone' });
 });
 
 const AHEAD = [WAITS_FOR_TURN, LEGACY_WAITS_FOR_TURN, `${FLEET_IS_PAUSED} by Olga`];
