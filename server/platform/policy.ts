@@ -74,8 +74,10 @@ function checkScope(
   const area = path.split('.', 1)[0] ?? '';
   const right = type === 'mutation' ? 'write' : 'read';
   if (hasAreaScope(source.scopes, area, right)) return;
-  if (policy.ruleScope === undefined || !hasRuleScope(source, policy.ruleScope))
+  const { ruleScope } = policy;
+  if (ruleScope === undefined || !hasRuleScope(source, 'rules:preview'))
     throw missingScope(source.name, `${area}:${right}`);
+  if (!hasRuleScope(source, ruleScope)) throw missingScope(source.name, ruleScope);
   if (!user.grants.includes('enforce')) throw missingPermission('enforce');
 }
 

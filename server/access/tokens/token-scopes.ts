@@ -23,16 +23,18 @@ const OF_RULES: readonly (TokenScope & { readonly scope: RuleScope })[] = [
 ];
 
 /**
- * Lists the scopes: read and write for each router area that offers them to tokens, an additional
- * scope for each extra permission in use, and the scopes for rules.
+ * Lists the scopes: read and write for each router area that offers them to tokens, and an
+ * additional scope for each extra permission and each scope for rules in use.
  * @param procedures keyed by path, such as `nodes.edit`, although their declared type is nested
  */
 export function scopesOf(procedures: object): TokenScope[] {
   const verbs = new Map<string, string[]>();
   const grants = new Map<string, TokenScope>();
+  const ruleScopes = new Set<RuleScope | undefined>();
   for (const [path, { _def }] of Object.entries<ScopedProcedure>({ ...procedures })) {
     const policy = policyOf(_def.meta);
     if (policy === undefined || policy.role === 'anyone' || policy.proven) continue;
+    ruleScopes.add(policy.ruleScope);
     const { grant } = policy;
     if (grant !== undefined) {
       grants.set(grant, { scope: grant, help: `Use the owner's "${grant}" permission` });
@@ -43,7 +45,8 @@ export function scopesOf(procedures: object): TokenScope[] {
   }
   const scopes = [...verbs].map(([scope, names]) => ({ scope, help: names.sort().join(', ') }));
   scopes.sort((a, b) => a.scope.localeCompare(b.scope));
-  return [...EVERYTHING, ...grants.values(), ...OF_RULES, ...scopes];
+  const ofRules = OF_RULES.filter(({ scope }) => ruleScopes.has(scope));
+  return [...EVERYTHING, ...grants.values(), ...ofRules, ...scopes];
 }
 
 /** A procedure's declared policy, if any. */
