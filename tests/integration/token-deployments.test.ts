@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { addUser } from '../server/access/auth/browser';
@@ -55,6 +55,8 @@ describe.runIf(process.getuid?.() === 0)('a host with only a token', { timeout: 
     rig = await startConsoleRig();
     fleet = new SmallFleet(rig.server);
     out = mkdtempSync(join(runDirectory(), 'opsbro-out-'));
+    // A diff is shown only if every user can reach the file.
+    chmodSync(out, 0o755);
     writeFileSync(join(fleet.owner, 'allowlist.yaml'), `enforce: ["*"]\nfiles: [${out}/]\n`);
     for (const name of NODES) (await fleet.join(name)).agent.groups.setConfigured([name]);
     const owner = await addUser(rig.server, 'Owner', 'operator');
@@ -99,6 +101,7 @@ describe.runIf(process.getuid?.() === 0)('a host with only a token', { timeout: 
     const review = await withToken('--scope', 'rules:preview');
     const stdout = await succeeds(review('packs', 'preview', draft, '--diff', '--strict'));
     expect(stdout).toContain(`write ${join(out, 'private')}`);
+    expect(stdout).toContain('-public-marker');
     expect(stdout).not.toContain('private-marker');
     expect(readFileSync(join(out, 'public'), 'utf8')).toBe('public-marker\n');
     expect(await rig.revision()).toBe(0);

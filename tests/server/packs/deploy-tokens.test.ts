@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { User } from '@/common/admin/user';
@@ -240,7 +240,7 @@ describe('the scope rules:preview', () => {
       stdout: expect.stringContaining('overwrite shop/compliance/app.yaml'),
     });
     expect(await run('packs', 'push', folder, ...REASON, '--replace')).toMatchObject(
-      refused('lacks the scope'),
+      refused('lacks the scope rules:deploy'),
     );
     expect(await counts()).toEqual(before);
   });
@@ -554,6 +554,27 @@ test('a token without the new scopes and limits still rolls back during a freeze
   await setPolicy({ isFrozen: true });
   const { run } = await pipeline(['packs:read', 'packs:write']);
   expect(await run('packs', 'rollback', '0', ...REASON)).toMatchObject(ok);
+});
+
+test('the migration keeps existing tokens, revisions and rollouts without limits', async () => {
+  const { run } = await pipeline(['packs:read', 'packs:write', 'rollouts:read', 'rollouts:write']);
+  const folder = rig.folder({ 'shop/pack.yaml': 'name: shop\nversion: 1.0.0\nsummary: Shop.\n' });
+  await setPolicy({ needsApproval: true });
+  await run('packs', 'push', folder, ...WAVES);
+  const migration = readFileSync('prisma/migrations/0137_deploy_tokens/migration.sql', 'utf8');
+  await rig.server.database.transaction(async (old) => {
+    await old.query('ALTER TABLE "ApiToken" DROP packs, DROP "needsApproval"');
+    await old.query('ALTER TABLE "PackRevision" DROP "packSources"');
+    await old.query('ALTER TABLE "PackRollout" DROP "tokenId", DROP "needsApproval"');
+    for (const statement of migration.trim().split('\n\n')) await old.query(statement);
+  });
+  await setPolicy({});
+  expect((await rig.api.tokens.list({ all: true }))[0]).toMatchObject({
+    packs: [],
+    needsApproval: false,
+  });
+  expect(await run('packs', 'rollout', 'abort', ...REASON)).toMatchObject(ok);
+  expect(await run('packs', 'push', folder, ...REASON)).toMatchObject(ok);
 });
 
 describe('--secret-file', () => {
