@@ -425,7 +425,9 @@ export class Compliance {
       const kept = known.get(rule.definition.name);
       const found = step ? outcomeOf(step, kept) : { ...(kept ?? outcome('pending')), changes: [] };
       // A step without proof is unknown too, but does not wait for data.
-      return this.#result(rule, found, kept, step?.isCompliant !== true);
+      // Neither does one that asks the zone, whose earlier result may be that of another value.
+      const asksZone = step?.runsOncePerZone === true && step.resolved !== undefined;
+      return this.#result(rule, found, kept, step?.isCompliant !== true && !asksZone);
     });
     const sinceMs = worstOf(results) === before.state ? before.sinceMs : undefined;
     entry.report = this.#report(entry, results, sinceMs);

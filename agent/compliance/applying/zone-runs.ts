@@ -356,7 +356,9 @@ export class ZoneRuns {
   }
 
   #raft(): NonNullable<ReturnType<RunZone['raft']>> {
-    const raft = this.#deps.zone?.raft();
+    const { zone } = this.#deps;
+    if (zone === undefined) throw new AppError('CONFLICT', 'only a running agent can ask it');
+    const raft = zone.raft();
     if (raft !== undefined) return raft;
     const message = 'it is not running on this host; enable it for the zone, or set raft.enabled';
     throw new AppError('CONFLICT', message);

@@ -10,11 +10,11 @@ import type { ZoneRun } from '../applying/zone-runs';
 import { presenceClaims } from '../definitions/claims';
 import {
   COMPLIANT,
+  deferredFinding,
   defineRuleType,
   doubtfulFinding,
   type Finding,
   heldFinding,
-  manualFinding,
 } from '../definitions/define-rule-type';
 import { accountName, MULTILINE, path, yesOrNo } from '../definitions/parameter-schemas';
 import { isAbnormalExit } from '../inspection/command-launch';
@@ -213,7 +213,8 @@ async function zoneFinding(
   if (isGuarded && host.differences.length === 0) return host;
   if (run.is === 'unavailable') return heldFinding(run.code, 'unknown', run.reason);
   if (run.is === 'open') return isGuarded ? { ...host, changes } : due;
-  return manualFinding(
+  // The later rules waited only for the run, and one of them may start what the probe needs.
+  return deferredFinding(
     host.differences,
     `${what} has already succeeded in this zone; to run it again, change once_per_zone`,
   );

@@ -124,6 +124,13 @@ function isOn(value: unknown): boolean {
   return value !== undefined && !isOff(value);
 }
 
+function commandEffect({ creates, run, stdin, environment }: RuleParameters): DeclaredThing[] {
+  if (creates !== undefined) return manual(`${shown(creates)}, and whatever else its command did`);
+  // Many rules run the same program, such as psql, with different input.
+  const id = JSON.stringify(['command', run, stdin, environment]);
+  return [{ id, text: `whatever the command “${shown(listOf(run).join(' '))}” did` }];
+}
+
 function isOff(value: unknown): boolean {
   return /^(?:false|no|off|0)$/i.test(String(value));
 }
@@ -132,15 +139,7 @@ const THINGS: ReadonlyMap<string, Describe> = new Map<string, Describe>([
   ['archive', ({ directory }) => manual(`the extracted files in ${shown(directory)}`)],
   ['authorized-keys', keysOf],
   ['auto-logout', () => manual('the idle timeout')],
-  [
-    'command',
-    ({ creates, run }) =>
-      manual(
-        creates === undefined
-          ? `whatever the command “${shown(listOf(run).join(' '))}” did`
-          : `${shown(creates)}, and whatever else its command did`,
-      ),
-  ],
+  ['command', commandEffect],
   absent('cron-job', ['name'], ({ name }) => `the cron job ${shown(name)}`),
   ['directory', ({ directory }) => manual(`the directory ${shown(directory)}`)],
   ['file-block', fileBlock],

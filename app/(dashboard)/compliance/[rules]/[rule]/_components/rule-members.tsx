@@ -14,6 +14,7 @@ import type { Waived } from './waive-dialog';
 interface RuleMembersProps {
   readonly rules: string;
   readonly rule: string;
+  readonly type: string;
   readonly members: readonly RuleMember[];
   readonly fileMode: ComplianceMode;
   /** Undefined without permission. */
@@ -23,7 +24,15 @@ interface RuleMembersProps {
 }
 
 /** Each node's status, with expected and actual values. */
-export function RuleMembers({ rules, rule, members, fileMode, onWaive, onFix }: RuleMembersProps) {
+export function RuleMembers({
+  rules,
+  rule,
+  type,
+  members,
+  fileMode,
+  onWaive,
+  onFix,
+}: RuleMembersProps) {
   return (
     <Card flush title="Nodes" note={formatPlural(members.length, 'node')}>
       <Table caption="Nodes" className="cards-on-phones">
@@ -56,7 +65,7 @@ export function RuleMembers({ rules, rule, members, fileMode, onWaive, onFix }: 
                 <RelativeTime atMs={member.sinceMs} />
               </Td>
               <Td className="text-right align-top whitespace-nowrap">
-                {onFix !== undefined && member.standing === 'drifted' && (
+                {onFix !== undefined && isFixable(member, type) && (
                   <Button variant="quiet" className="-my-1.5" onClick={() => onFix(member)}>
                     Preview fix
                   </Button>
@@ -77,4 +86,10 @@ export function RuleMembers({ rules, rule, members, fileMode, onWaive, onFix }: 
 
 function isWaivable({ standing }: RuleMember): boolean {
   return WAIVABLE_STATES.some((state) => state === standing);
+}
+
+/** The fix of a command also repeats a run for the zone that failed, or has no result. */
+function isFixable({ standing }: RuleMember, type: string): boolean {
+  const isUnsettled = standing === 'error' || standing === 'unknown';
+  return standing === 'drifted' || (type === 'command' && isUnsettled);
 }

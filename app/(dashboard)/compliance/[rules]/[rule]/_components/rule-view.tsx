@@ -63,6 +63,7 @@ export function RuleView({ first, mayWaive, mayEnforce }: RuleViewProps) {
       {mayWaive && <RuleModeCard reference={asked} title={title} />}
       <RuleMembers
         {...asked}
+        type={data.type}
         members={data.members}
         fileMode={data.file.mode}
         onWaive={mayWaive ? setWaived : undefined}
