@@ -14,6 +14,8 @@ export class AgentZone {
   readonly built: BuiltAgent;
   /** Public half of the zone master key for agents that are added later. */
   masterKey: Uint8Array | undefined;
+  /** Further options of `agent start`. */
+  options: readonly string[] = [];
   readonly #prefix = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
   readonly #names: string[] = [];
   readonly #running = new Map<string, ChildProcess>();
@@ -47,7 +49,7 @@ export class AgentZone {
   }
 
   async start(name: string): Promise<void> {
-    this.#running.set(name, await this.built.startAt(this.path(name)));
+    this.#running.set(name, await this.built.startAt(this.path(name), ...this.options));
   }
 
   async kill(name: string): Promise<void> {

@@ -35,6 +35,14 @@ test('every rule type says what it leaves', () => {
   expect(DESCRIBED_TYPES.toSorted()).toEqual([...RULE_TYPE_NAMES, 'generator'].sort());
 });
 
+test('a deleted command is listed, even if another rule runs the same program', () => {
+  const sql = (stdin: string) => ({ command: { run: ['psql', '-X'], stdin, probe: 'true' } });
+  const before = { [SITE]: file([sql('CREATE ROLE a'), sql('CREATE ROLE b')]) };
+  expect(textsOf(deleted(before, { [SITE]: file([sql('CREATE ROLE b')]) }))).toEqual([
+    'whatever the command “psql -X” did',
+  ]);
+});
+
 test('agents accept the removal of every type that has one, and adding it ends the warning', async () => {
   const rules = [
     LINE,

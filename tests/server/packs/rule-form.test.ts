@@ -66,6 +66,29 @@ test.each([
     { settings: { X11Forwarding: 'no', Banner: 'none' } },
   ],
   ['file-content', { file: '/a', content: ' a: #b\r\n\n' }, { file: '/a', content: ' a: #b\n\n' }],
+  [
+    'command',
+    {
+      run: 'psql -X',
+      probe: 'psql -c "SELECT 1"',
+      probe_exit_code: '2',
+      probe_output: '1',
+      once_per_zone: '1.10',
+      environment: 'PGPORT: 5432\nA: b c',
+      stdin: 'a;\r\n b;',
+      timeout: '5m',
+    },
+    {
+      run: 'psql -X',
+      probe: 'psql -c "SELECT 1"',
+      probe_exit_code: 2,
+      probe_output: '1',
+      once_per_zone: '1.10',
+      environment: { PGPORT: '5432', A: 'b c' },
+      stdin: 'a;\n b;',
+      timeout: '5m',
+    },
+  ],
   ['motd', { text: 'x\nmode: enforce\n---' }, { text: 'x\nmode: enforce\n---' }],
 ])('typed text stays text: %s', async (type, typed, stored) => {
   const drafted = await create(type, typed);
@@ -81,6 +104,8 @@ test.each([
   ['file-line', { file: 'shop.conf', line: 'a' }, 'file', 'absolute path'],
   ['file-rights', { file: '/a', permissions: 'rw' }, 'permissions', 'such as 644'],
   ['package', { packages: 'a\nb c' }, 'packages', 'b c'],
+  ['command', { run: 'a' }, 'run', 'creates, probe or once_per_zone'],
+  ['command', { run: 'a', creates: '/a', probe_output: '1' }, 'probe_output', 'probe too'],
 ])('an error is shown at its field: %s', async (type, typed, field, text) => {
   const { fieldErrors, errors } = await create(type, typed);
   expect([fieldErrors, errors]).toEqual([{ [field]: expect.stringContaining(text) }, []]);

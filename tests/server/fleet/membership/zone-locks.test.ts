@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { NO_CLUSTER } from '@/agent/cluster/raft/describe-raft';
 import { claimName, runLeaseName } from '@/agent/cluster/raft/job-claims';
+import { successRecord } from '@/agent/cluster/raft/run-records';
 import { AppError } from '@/common/base/errors';
 import type { Json } from '@/common/base/json';
 import type { RaftStatus } from '@/common/fleet/raft-status';
 import type { ZoneLocks } from '@/common/fleet/zone-locks';
+import { listLeases } from '@/server/fleet/membership/lock-listing';
 import { createMembershipStore } from '@/server/fleet/membership/membership-store';
 import { zoneLockReader } from '@/server/fleet/membership/zone-lock-reader';
 import { FakeClock } from '../../../support/fake-clock';
@@ -41,6 +43,11 @@ function withLeader(...leases: [name: string, owner: string][]): { modules: []; 
   const leader = { id: idOf('web-1'), name: 'web-1' };
   return { modules: [], raft: { ...NO_CLUSTER, cluster: 'c', leader, locks } };
 }
+
+test('the records of command rules are listed neither as locks nor as jobs without a result', () => {
+  const { name, owner } = successRecord(['key']);
+  expect(listLeases([{ name, owner, token: 1, limit: 1 }], [])).toEqual({ locks: [], jobs: [] });
+});
 
 test('a holder is linked only to the one node of the zone with its host name', async () => {
   await addMembers(database, { clone: 0, remote: 0 }, clock.wallMs());
