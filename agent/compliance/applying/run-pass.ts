@@ -1,6 +1,7 @@
 import { objectOf } from '../planning/change';
 import { applyDependencies, findObstacle } from '../planning/dependencies';
 import type { Plan } from '../planning/plan';
+import { failureText } from '../planning/rule-outcome';
 import { definitionMark, type Step } from '../planning/step';
 import type { Safeguards } from '../safeguards/safeguards';
 import { Activation } from './activation';
@@ -8,6 +9,8 @@ import { AgentStopping } from './agent-stopping';
 import { applyStep } from './apply-step';
 import { recordFailure } from './failures';
 import { inspectWatched } from './service-watch';
+
+const PREPARATION_INTERVAL_MS = 3_600_000;
 
 export interface PassControl {
   /** Wraps a step that runs programs, which can last for minutes. */
@@ -107,7 +110,28 @@ export class Pass {
       await deps.zoneRuns.endPass(step, isDraining && step.result.hold === 'slot');
   }
 
+  /** The next inspection shows whether it has succeeded. */
+  async #prepareInspection(step: Step): Promise<void> {
+    const { enforcer, states, clock } = this.#plan.deps;
+    const { preparation, author, rule, key } = step;
+    const isRecent =
+      Math.abs(clock.wallMs() - (states.of(key).preparedMs ?? 0)) < PREPARATION_INTERVAL_MS;
+    if (preparation === undefined || (isRecent && !step.isManual) || step.superseded) return;
+    if (enforcer.refusal(preparation, author, rule.type.name) !== undefined) return;
+    states.update(key, { preparedMs: clock.wallMs() });
+    await this.#plan.invalidate();
+    const work = enforcer.make(preparation, author, { ruleType: rule.type.name });
+    await this.#control.duringProgram(
+      work.then(
+        () => undefined,
+        (error: unknown) => void failureText(error),
+      ),
+    );
+    await this.#refresh(step);
+  }
+
   async #prepare(step: Step): Promise<void> {
+    await this.#prepareInspection(step);
     // A unit or a package may be unknown until an earlier rule's command has run.
     if (step.runsProgram || step.result.hold === 'manual') {
       await this.#activation.prepare(step);

@@ -37,6 +37,8 @@ const storedStep = z.object({
   compliedWith: z.string().optional(),
   /** When drift from an unchanged desired state was last remediated. */
   repairedMs: z.number().optional(),
+  /** When it last ran the preparation of its inspection. */
+  preparedMs: z.number().optional(),
   failure: failure.optional(),
   /** The IDs of its file changes, from the start of a shared change until its commands succeed. */
   open: z.array(z.string()).optional(),

@@ -23,6 +23,8 @@ export interface Finding {
   readonly isDeferred?: true;
   /** See `heldFinding`. */
   readonly hold?: Required<Hold>;
+  /** Renews what the inspection reads. An enforced rule runs it, but it is no remediation. */
+  readonly preparation?: Change;
 }
 
 export interface RuleType<Parameters = unknown> {

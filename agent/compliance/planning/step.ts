@@ -74,6 +74,8 @@ export class Step {
   readonly changeIds: string[] = [];
   /** The IDs of the changes that wrote files. */
   readonly writeIds: string[] = [];
+  /** See `Finding.preparation`. */
+  preparation: Change | undefined;
   readonly #deps: PassDeps;
   readonly #journalName: string;
   #state: StepState = 'new';
@@ -325,6 +327,7 @@ export class Step {
         problem ??= outcome('error', failureText(error));
       }
     }
+    this.preparation = findings.find(({ preparation }) => preparation)?.preparation;
     const held = findings.filter(({ hold }) => hold !== undefined);
     const hold = held[0]?.hold;
     problem ??= hold && { ...outcome(hold.state, hold.reason), hold: hold.code };

@@ -7,6 +7,7 @@ import {
   COMPLIANT,
   defineRuleType,
   type Finding,
+  heldFinding,
   joinFindings,
   manualFinding,
 } from '../definitions/define-rule-type';
@@ -14,6 +15,7 @@ import { unsignedText, yesOrNo } from '../definitions/parameter-schemas';
 import { listOrText } from '../inspection/formats/list-parameter';
 import type { MachineView } from '../inspection/machine-view';
 import { compareApkVersions, compareVersions } from '../inspection/packages/compare-versions';
+import { latestPackages } from '../inspection/packages/latest-packages';
 import {
   PACKAGE_COMMAND_MS,
   type PackageAction,
@@ -35,12 +37,15 @@ const packageVersion = z
   .transform(unsignedText)
   .pipe(z.string().regex(/^[0-9A-Za-z][\w.+~:-]{0,127}$/, 'expected a version, such as "1.22"'));
 
+/** Stands for the latest version in claims: above every minimum, and equal to no exact version. */
+const NEWEST = '9999:999999999999999';
+
 export const packageInstalled = defineRuleType({
   name: 'package',
   originalName: 'package-install',
   summary: 'Installs or removes packages with apt, dnf, yum, zypper, apk, pacman or rpm-ostree.',
   proof:
-    'The package database lists each package, or a provider of it, in the required version, or lists neither with installed: false. A package whose installation or removal did not finish satisfies neither. Package files are not verified, and running processes may still use an older version.',
+    'The package database lists each package, or a provider of it, in the required version, or lists neither with installed: false. A package whose installation or removal did not finish satisfies neither. With latest, the package manager offers no upgrade, and every repository was refreshed in the last two days; otherwise the rule is unknown. Package files are not verified, and running processes may still use an older version.',
   parameters: z
     .strictObject({
       packages: listOrText(z.array(packageName).min(1).max(256)).describe('Package names.'),
@@ -53,6 +58,11 @@ export const packageInstalled = defineRuleType({
         .describe(
           'Exact version as the package manager prints it, such as "1.26.3-3". Others are upgraded or downgraded.',
         ),
+      latest: yesOrNo
+        .optional()
+        .describe(
+          'Set to true to upgrade whenever a repository has a newer version. An enforced rule refreshes the package index daily.',
+        ),
       allow_removal: listOrText(z.array(packageName).max(256))
         .optional()
         .describe('Other packages that the change may remove. Default: none.'),
@@ -63,14 +73,17 @@ export const packageInstalled = defineRuleType({
       {
         error: 'version cannot be combined with at_least or installed: false',
       },
-    ),
-  manages: ({ packages, installed, version, at_least }) =>
+    )
+    .refine(({ latest, version, installed }) => !latest || (installed && version === undefined), {
+      error: 'latest cannot be combined with version or installed: false',
+    }),
+  manages: ({ packages, installed, version, at_least, latest }) =>
     packages.flatMap((name) => [
       ...valueClaims(`package ${name}`, { installation: installed }),
       {
         object: `package ${name}`,
         property: 'version',
-        edit: (found: string) => versionAfter(found, version, at_least),
+        edit: (found: string) => (latest ? NEWEST : versionAfter(found, version, at_least)),
       },
     ]),
   async inspect({ packages, ...wanted }, machine) {
@@ -83,6 +96,7 @@ export const packageInstalled = defineRuleType({
       else if (!wanted.installed && manager)
         providers.push(await providerFinding(name, packages, manager.name, machine));
     }
+    if (wanted.latest) return latestFinding(packages, wrong, wanted, machine);
     return joinFindings([
       wrong.length === 0 ? COMPLIANT : findingOf(wrong, wanted, manager),
       ...providers,
@@ -101,6 +115,52 @@ interface Drift {
   readonly name: string;
   readonly action: PackageAction;
   readonly difference: Difference;
+}
+
+/** @param wrong the packages that are missing or below their minimum version */
+async function latestFinding(
+  packages: readonly string[],
+  wrong: readonly Drift[],
+  wanted: DesiredState,
+  machine: MachineView,
+): Promise<Finding> {
+  const manager = await findPackageManager(machine.files);
+  if (manager === undefined) throw new AppError('INVALID', 'no supported package manager');
+  const versionOf = await machine.packages();
+  const installed = new Map<string, string>();
+  const others = packages.filter((name) => wrong.every((each) => each.name !== name));
+  for (const name of others) {
+    const version = await versionOf(name);
+    if (typeof version !== 'string')
+      throw new AppError(
+        'INVALID',
+        `${name} is a virtual package, which has no latest version; name its provider`,
+      );
+    installed.set(name, version);
+  }
+  const { newer, doubt, isRefreshDue, refresh } = await latestPackages(
+    manager.name,
+    installed,
+    machine,
+  );
+  const outdated = [...installed].flatMap(([name, version]): Drift[] => {
+    const difference = {
+      what: `package ${name}`,
+      expected: `the latest version, ${newer.get(name)}`,
+      found: `installed, ${version}`,
+    };
+    return newer.has(name) ? [{ name, action: 'upgrade', difference }] : [];
+  });
+  const all = [...wrong, ...outdated];
+  if (all.length > 0) {
+    const finding = findingOf(all, wanted, manager);
+    return { ...finding, changes: finding.changes.map((each, at) => (at === 0 ? refresh : each)) };
+  }
+  const finding =
+    doubt === undefined
+      ? COMPLIANT
+      : heldFinding('unknown', 'unknown', `the latest versions are unknown: ${doubt}`);
+  return isRefreshDue ? { ...finding, preparation: refresh } : finding;
 }
 
 async function driftOf(

@@ -207,8 +207,8 @@ function staggerLeftMs(step: Step, { clock, turn }: PassDeps): number | undefine
 /** Without a version, a package rule changes only a host that lacks the package. */
 function installs({ rule, resolved }: Step): boolean {
   const isPlain = (item: unknown): boolean => {
-    const { installed, version, at_least } = Object(item);
-    return installed !== false && (version ?? at_least) === undefined;
+    const { installed, version, at_least, latest } = Object(item);
+    return installed !== false && !latest && (version ?? at_least) === undefined;
   };
   return rule.type.name === 'package' && resolved?.items.every(isPlain) === true;
 }
