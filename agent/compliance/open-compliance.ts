@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
 import { findAgentService } from '@/agent/platform/agent-service';
 import { type PluginCall, runPlugin } from '@/agent/platform/plugin-process';
+import { createFileGuard } from '@/agent/platform/private-files';
 import { runPrivileged } from '@/agent/platform/privileged-program';
 import type { ServerReach } from '@/agent/uplink/server-reach';
 import type { Clock } from '@/common/base/clock';
@@ -104,6 +105,12 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
     run,
     scratchDirectory: dataDirectory,
     privatePaths,
+    fileGuard: createFileGuard({
+      privatePaths,
+      publicPaths: [],
+      secretFiles: () => [...states.secretFiles()].map((path) => join(root, path)),
+      secrets: () => passes.secretValues(),
+    }),
     undeployed: options.auditOnly ? 'check' : undefined,
     runPrivileged: programRunner(clock, searchPath, runPrivileged),
   });

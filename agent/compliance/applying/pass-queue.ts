@@ -5,6 +5,7 @@ import { ruleNote } from '@/common/compliance/compliance';
 import type { OutstandingStep } from '@/common/compliance/convergence';
 import { hashOfText } from '@/common/node/text-hash';
 import type { LoadedRules } from '../definitions/loaded-rules';
+import { secretValues } from '../definitions/rule-secrets';
 import { describePlan } from '../planning/describe-plan';
 import {
   type FilePlace,
@@ -197,6 +198,11 @@ export class PassQueue {
     this.#isStopped = true;
     this.deps.lockout.stop();
     this.deps.zoneRuns.stop();
+  }
+
+  /** The secrets of the packs that have rules. */
+  secretValues(): string[] {
+    return [...new Set(this.#files.map(({ pack }) => pack))].flatMap(secretValues);
   }
 
   /** What the next pass would do for these files; by default for all. */

@@ -252,6 +252,6 @@ export class Pass {
  * A service may need later files instead, and no command may read a change that a validator rejected.
  */
 function mayLackInput({ result, planned, startsService }: Step): boolean {
-  const hasValidator = planned.some((change) => change.is === 'file' && change.check !== undefined);
+  const hasValidator = planned.some((change) => 'check' in change && change.check !== undefined);
   return result.hold === 'failed' && !startsService && !hasValidator;
 }

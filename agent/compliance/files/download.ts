@@ -4,6 +4,8 @@ import type { FileHandle } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { DownloadChange, FileHash } from '../planning/change';
+import { openSource } from './open-source';
+import { changed } from './replace-file';
 
 const DOWNLOAD_MS_MAX = 600_000;
 const FILE_BYTES_MAX = 4 * 1_024 ** 3;
@@ -14,7 +16,12 @@ type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
  * @returns the hash of the download
  * @throws {AppError} INVALID for a server error or a hash mismatch
  */
-export async function download(change: DownloadChange, file: FileHandle): Promise<FileHash> {
+export async function download(
+  change: DownloadChange,
+  file: FileHandle,
+  root: string,
+): Promise<FileHash> {
+  if (change.source !== undefined) return copy(change, await openSource(root, change.source), file);
   const { url, hash, path } = change;
   const algorithm = hash?.algorithm ?? 'sha256';
   const lost = `the agent's copy of ${path} is missing or damaged`;
@@ -24,6 +31,18 @@ export async function download(change: DownloadChange, file: FileHandle): Promis
   if (isCopy(url)) throw new AppError('INVALID', lost);
   const message = `discarded ${url}: its ${algorithm} is ${digits}, expected ${hash.digits}`;
   throw new AppError('INVALID', message);
+}
+
+/** Only the inspected content was checked for secrets, so no other is copied. */
+async function copy(
+  change: DownloadChange,
+  opened: FileHandle,
+  file: FileHandle,
+): Promise<FileHash> {
+  await using source = opened;
+  const digits = await writePieces(file, source.createReadStream({ autoClose: false }), 'sha256');
+  if (digits !== change.hash?.digits) throw changed(change.source ?? change.url);
+  return change.hash;
 }
 
 /** @returns the lower-case hexadecimal hash of the written data */

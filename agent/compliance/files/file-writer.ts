@@ -171,7 +171,7 @@ export class FileWriter {
   }
 
   async #replaceByDownload(held: PathHandle, change: DownloadChange, fresh: string) {
-    const { was, rights, wasRights } = change;
+    const { was, rights, wasRights, check } = change;
     await using old = await unlessMissing(openFile(held));
     await requireHash(held, old, was);
     if (old !== undefined) await requireRights(old, held.path, wasRights);
@@ -181,9 +181,12 @@ export class FileWriter {
       old,
       rights,
       write: async (file: FileHandle) => {
-        hash = await download(change, file);
+        hash = await download(change, file, this.#deps.root);
       },
-      approve: async () => this.#requireNotPaused(),
+      approve: async (file: FileHandle) => {
+        if (check !== undefined) await this.#requireApproval(check, file, held.path);
+        this.#requireNotPaused();
+      },
     };
     await replaceFile(held, replacement, this.#deps.run);
     return { ...change, hash };

@@ -6,6 +6,7 @@ import {
 } from '@/agent/monitoring/expression/installed-packages';
 import { isContainerAgent, unavailableInContainer } from '@/agent/platform/container';
 import type { PluginExit } from '@/agent/platform/plugin-process';
+import type { FileGuard } from '@/agent/platform/private-files';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 import { systemClock } from '@/common/node/system-clock';
@@ -39,6 +40,8 @@ export interface MachineView {
   readonly otherClaims?: (() => Promise<OtherClaims>) | undefined;
   /** The files and directories with OpsBro's keys, settings and state. */
   readonly privatePaths: readonly string[];
+  /** Refuses to open OpsBro's own files and those with secrets. */
+  readonly fileGuard?: FileGuard | undefined;
   /** Set if the rules are a draft from the server, or files that `opsbro compliance check` reads. */
   readonly undeployed?: 'preview' | 'check' | undefined;
   accounts(): Promise<Accounts>;
@@ -66,6 +69,7 @@ export interface MachineViewDeps {
   /** For queries that the service's sandbox denies. Default: `run`. */
   readonly runPrivileged?: MachineViewDeps['run'];
   readonly privatePaths?: MachineView['privatePaths'];
+  readonly fileGuard?: FileGuard;
   readonly undeployed?: MachineView['undeployed'];
 }
 
@@ -77,6 +81,7 @@ export function createMachineView({
   runPrivileged = run,
   scratchDirectory = tmpdir(),
   privatePaths = [],
+  fileGuard,
   undeployed,
 }: MachineViewDeps): MachineView {
   const files = createFileReader(root);
@@ -94,6 +99,7 @@ export function createMachineView({
     windows,
     scratchDirectory,
     privatePaths,
+    fileGuard,
     undeployed,
     accounts: () => readAccounts(files),
     packages,

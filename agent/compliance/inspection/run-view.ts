@@ -40,6 +40,7 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly isManaged: MachineView['isManaged'];
   readonly otherClaims: MachineView['otherClaims'];
   readonly privatePaths: MachineView['privatePaths'];
+  readonly fileGuard: MachineView['fileGuard'];
   readonly undeployed: MachineView['undeployed'];
   readonly #deps: RunViewDeps;
   readonly #folders: DirectoryHandles;
@@ -68,6 +69,7 @@ export class RunView implements MachineView, AsyncDisposable {
     this.isManaged = deps.isManaged;
     this.otherClaims = deps.otherClaims;
     this.privatePaths = machine.privatePaths;
+    this.fileGuard = machine.fileGuard;
     this.undeployed = machine.undeployed;
   }
 
@@ -93,6 +95,7 @@ export class RunView implements MachineView, AsyncDisposable {
       isManaged: this.isManaged,
       otherClaims: this.otherClaims,
       privatePaths: this.privatePaths,
+      fileGuard: this.fileGuard,
       undeployed: this.undeployed,
       files: sharingReads(this.files),
       accounts: () => this.accounts(),

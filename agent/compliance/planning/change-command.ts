@@ -21,6 +21,7 @@ export function shellCommand(changes: readonly Change[]): string {
 
 /** No short command has the same effect and the same guards as the others. */
 function hasCommand(change: Change): boolean {
+  if (change.is === 'download') return change.check === undefined;
   if (change.is !== 'unpack') return change.is !== 'remove-tree';
   return (change.owner ?? change.stripComponents ?? change.only) === undefined;
 }
@@ -106,10 +107,13 @@ function fileSteps(change: FileChange): string[] {
 }
 
 function downloadSteps(change: DownloadChange): string[] {
-  const { url, hash } = change;
+  const { url, source, hash } = change;
   return replaceSteps(change, [
-    `curl -fsSLg -o "$new" ${pasteQuote(url)}`,
-    ...(hash === undefined ? [] : [hashStep('"$new"', hash)]),
+    source === undefined
+      ? `curl -fsSLg -o "$new" ${pasteQuote(url)}`
+      : `cat ${pasteQuote(source)} > "$new"`,
+    // The hash of a private file would help to guess its content.
+    ...(hash === undefined || source !== undefined ? [] : [hashStep('"$new"', hash)]),
   ]);
 }
 

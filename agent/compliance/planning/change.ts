@@ -70,6 +70,8 @@ export interface DownloadChange {
   readonly path: string;
   /** `file:` for the agent's own copies. */
   readonly url: string;
+  /** A file of the host that is copied instead. Its path has no symlinks. */
+  readonly source?: string;
   /** Absent if only TLS authenticates the content. */
   readonly hash?: FileHash | undefined;
   /** The inspected state, or null if absent. A different state is left alone. */
@@ -77,6 +79,8 @@ export interface DownloadChange {
   readonly rights: Permissions;
   /** See `FileChange`. */
   readonly wasRights?: Permissions;
+  readonly check?: readonly string[];
+  readonly isFree?: boolean;
 }
 
 export interface FileHash {
@@ -249,10 +253,14 @@ export function changeText(change: Change): string {
   if (change.is === 'link') return `point ${change.path} to ${change.target}`;
   if (change.is === 'remove') return `remove ${change.path}`;
   if (change.is === 'remove-tree') return `permanently remove ${change.path} and everything in it`;
-  if (change.is === 'download') return `download ${change.path} from ${change.url}`;
+  if (change.is === 'download') return downloadText(change);
   if (change.is === 'unpack') return unpackText(change);
   if (change.is === 'tree') return `change ${change.parts.length} files under ${change.path}`;
   return `write ${change.path}`;
+}
+
+function downloadText({ path, url, source }: DownloadChange): string {
+  return source === undefined ? `download ${path} from ${url}` : `copy ${source} to ${path}`;
 }
 
 function unpackText({ archive, path, only }: UnpackChange): string {

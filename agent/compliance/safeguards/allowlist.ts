@@ -125,7 +125,7 @@ export function allowlistRefusal(
   }
   if (change.is === 'command')
     return commandRefusal({ files, exec }, change, ruleType !== undefined);
-  if (change.is === 'file' && change.isFree === true && change.check !== undefined) {
+  if ('check' in change && change.isFree === true && change.check !== undefined) {
     const check = change.check.join(' ');
     if (!isListed(check, exec)) {
       return `validator ${check} is not allowed; add it to exec in the allowlist`;
@@ -198,7 +198,7 @@ function allowWith(options: readonly string[]): string {
 
 function freeCommandOf(change: Change): AuthoredCommand[] {
   if (change.is === 'command' && change.isFree) return [change];
-  return change.is === 'file' && change.isFree && change.check ? [{ words: change.check }] : [];
+  return 'check' in change && change.isFree && change.check ? [{ words: change.check }] : [];
 }
 
 function writtenPath(change: Change): string | undefined {
