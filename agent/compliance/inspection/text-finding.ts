@@ -37,7 +37,7 @@ export async function textFinding(
   { file: path, check, isFree = false, ...wanted }: DesiredFile,
   machine: MachineView,
   edit: (text: string) => string,
-  isForbidden?: (line: string) => boolean,
+  isForbidden?: (line: string, at: number) => boolean,
 ): Promise<Finding> {
   const accounts = await machine.accounts();
   const rights = rightsOf(wanted, accounts);
@@ -135,7 +135,7 @@ export function requireOneLine(text: string, what: string): string {
 async function textDifferences(
   write: FileChange,
   { files }: MachineView,
-  isForbidden?: (line: string) => boolean,
+  isForbidden?: (line: string, at: number) => boolean,
 ): Promise<Difference[]> {
   const { path, was, content } = write;
   const differences = isForbidden
@@ -158,10 +158,10 @@ async function textDifferences(
 function forbiddenLines(
   path: string,
   text: string,
-  isForbidden: (line: string) => boolean,
+  isForbidden: (line: string, at: number) => boolean,
 ): Difference[] {
   return [...linesOf(text).entries()]
-    .filter(([, line]) => isForbidden(line))
+    .filter(([at, line]) => isForbidden(line, at))
     .slice(0, FORBIDDEN_LINES_MAX)
     .map(([at, line]) => ({
       what: `line ${at + 1} of ${path}`,

@@ -4,6 +4,7 @@ import { defineRuleType } from '../definitions/define-rule-type';
 import { linePattern } from '../definitions/line-pattern';
 import { path, rightsSchema, yesOrNo } from '../definitions/parameter-schemas';
 import { fileWithoutAccess } from '../definitions/removed-access';
+import { isIniHeader, sectionPositions, withSectionLine } from '../inspection/formats/ini-section';
 import {
   checkParameter,
   joinLines,
@@ -16,7 +17,7 @@ export const fileLine = defineRuleType({
   name: 'file-line',
   summary: 'Adds, replaces or removes a line in a file.',
   proof:
-    'The file has the line once and no other matching line, or none with present: false. Another line or file may still override it, and a program may not have loaded it.',
+    'The file has the line once and no other matching line, or none with present: false. With section, this holds for the lines of that section. Another line or file may still override it, and a program may not have loaded it.',
   parameters: z
     .strictObject({
       file: path.describe('File path. Created if missing.'),
@@ -26,32 +27,59 @@ export const fileLine = defineRuleType({
         .max(256)
         .optional()
         .describe('RE2 pattern of lines to replace. Default: the exact line.'),
+      section: z
+        .string()
+        .regex(
+          /^[^\s[](?:[^\r\n\0]{0,254}[^\s\0])?$/,
+          'expected a section name without brackets, such as mysqld',
+        )
+        .optional()
+        .describe(
+          'Section of an INI file, without brackets. Only its lines are edited, and a missing section is appended.',
+        ),
       present: yesOrNo.default(true).describe('Set to false to remove it.'),
       check: checkParameter,
       ...rightsSchema,
     })
     .refine(({ line, match, present }) => line !== undefined || (!present && match !== undefined), {
       error: 'expected a line; match alone requires present: false',
+    })
+    .refine(({ line = '', section }) => section === undefined || !isIniHeader(line), {
+      path: ['line'],
+      error: 'expected a setting; section adds the header',
     }),
-  manages({ file, line, match, present, ...rights }) {
+  manages({ file, line, match, section, present, ...rights }) {
     const isSelected = meaning(line, match);
     const content = (text: string): string =>
-      withLine(text, present ? line : undefined, isSelected);
+      edited(text, section, present ? line : undefined, isSelected);
     return pathClaims(file, { ...rights, type: present ? 'file' : undefined, content });
   },
   withoutAccess: (wanted, removed) =>
     wanted.present ? fileWithoutAccess(wanted, 'line', removed, false) : wanted,
-  inspect: ({ line, match, present, ...file }, machine) => {
+  inspect: ({ line, match, section, present, ...file }, machine) => {
     const isSelected = meaning(line, match);
     const wanted = line === undefined || !present ? undefined : requireOneLine(line, 'line');
-    return textFinding(
-      { ...file, isFree: true },
-      machine,
-      (text) => withLine(text, wanted, isSelected),
-      present ? undefined : isSelected,
-    );
+    let inSection: ReadonlySet<number> | undefined;
+    const edit = (text: string): string => {
+      inSection ??= section === undefined ? undefined : sectionPositions(text, section);
+      return edited(text, section, wanted, isSelected);
+    };
+    const isForbidden = (each: string, at: number): boolean =>
+      inSection?.has(at) !== false && isSelected(each);
+    return textFinding({ ...file, isFree: true }, machine, edit, present ? undefined : isForbidden);
   },
 });
+
+function edited(
+  text: string,
+  section: string | undefined,
+  wanted: string | undefined,
+  isSelected: (line: string) => boolean,
+): string {
+  return section === undefined
+    ? withLine(text, wanted, isSelected)
+    : withSectionLine(text, section, wanted, isSelected);
+}
 
 function meaning(line: string | undefined, match: string | undefined): (line: string) => boolean {
   const matches = match === undefined ? undefined : linePattern(match, 'match');

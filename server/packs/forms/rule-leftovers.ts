@@ -55,15 +55,16 @@ function wholeFile(path: unknown): DeclaredThing[] {
 }
 
 function fileLine(given: RuleParameters): DeclaredThing[] {
-  const { file, line, match } = given;
+  const { file, line, match, section } = given;
   // The pattern also finds a line whose values have changed since, and needs no secret.
   const usesMatch = match !== undefined && (line === undefined || String(line).includes('{{'));
   const what = usesMatch ? `that matches ${shown(match)}` : `“${shown(line)}”`;
-  const keys = ['file', usesMatch ? 'match' : 'line', 'check'];
+  const place = section === undefined ? '' : `section [${shown(section)}] of `;
+  const keys = ['file', 'section', usesMatch ? 'match' : 'line', 'check'];
   return [
     {
-      id: JSON.stringify(['line', file, match ?? line]),
-      text: `the line ${what} in ${shown(file)}`,
+      id: JSON.stringify(['line', file, match ?? line, section]),
+      text: `the line ${what} in ${place}${shown(file)}`,
       file: { path: String(file), isWhole: false },
       removal: ['file-line', { ...picked(given, keys), present: false }],
     },
