@@ -103,6 +103,7 @@ export function openCompliance(options: ComplianceOptions): OpenCompliance {
   const machine = createMachineView({
     root,
     run,
+    clock,
     scratchDirectory: dataDirectory,
     privatePaths,
     fileGuard: createFileGuard({

@@ -7,6 +7,7 @@ import {
 import { isContainerAgent, unavailableInContainer } from '@/agent/platform/container';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import type { FileGuard } from '@/agent/platform/private-files';
+import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 import { systemClock } from '@/common/node/system-clock';
@@ -18,6 +19,7 @@ import { previewChange, type SimulatedChange } from './packages/simulate-change'
 import type { ProviderReader } from './packages/simulated-providers';
 import { createProviderReader } from './packages/virtual-packages';
 import { type AskProgram, cachingAnswers } from './program-answers';
+import { RemoteLookups } from './remote-lookups';
 import { findServiceManager, type ServiceFacts } from './service-managers';
 import { createWindowsMachine, type WindowsMachine } from './windows-machine';
 
@@ -28,6 +30,7 @@ export interface MachineView {
   readonly root: string;
   /** Asks a program for its effective configuration. */
   readonly ask: AskProgram;
+  readonly remote: RemoteLookups;
   /** Where an inspection may stage files for a program. */
   readonly scratchDirectory: string;
   /** Set only on Windows. */
@@ -70,6 +73,7 @@ export interface MachineViewDeps {
   readonly runPrivileged?: MachineViewDeps['run'];
   readonly privatePaths?: MachineView['privatePaths'];
   readonly fileGuard?: FileGuard;
+  readonly clock?: Pick<Clock, 'nowMs'>;
   readonly undeployed?: MachineView['undeployed'];
 }
 
@@ -83,6 +87,7 @@ export function createMachineView({
   privatePaths = [],
   fileGuard,
   undeployed,
+  clock = systemClock,
 }: MachineViewDeps): MachineView {
   const files = createFileReader(root);
   const packages = createPackagesReader((path) => (root === '/' ? path : `${root}${path}`), run);
@@ -96,6 +101,7 @@ export function createMachineView({
         (options?.isPrivileged ? runPrivileged : run)(words, options?.timeoutMs ?? ASK_MS),
       () => systemClock.nowMs(),
     ),
+    remote: new RemoteLookups(() => clock.nowMs()),
     windows,
     scratchDirectory,
     privatePaths,

@@ -30,6 +30,7 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly files: FileReader;
   readonly root: string;
   readonly ask: MachineView['ask'];
+  readonly remote: MachineView['remote'];
   readonly windows: MachineView['windows'];
   readonly scratchDirectory: string;
   readonly provider: MachineView['provider'];
@@ -59,6 +60,7 @@ export class RunView implements MachineView, AsyncDisposable {
     );
     this.root = root;
     this.ask = machine.ask;
+    this.remote = machine.remote;
     this.windows = machine.windows;
     this.scratchDirectory = machine.scratchDirectory;
     this.provider = machine.provider;
@@ -91,6 +93,7 @@ export class RunView implements MachineView, AsyncDisposable {
       ...{ windows, provider, preview, service, firewallChain, reservedPaths },
       root: this.root,
       ask: this.ask,
+      remote: this.remote,
       scratchDirectory: this.scratchDirectory,
       isManaged: this.isManaged,
       otherClaims: this.otherClaims,

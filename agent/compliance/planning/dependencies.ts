@@ -144,11 +144,27 @@ function blocks(link: ReturnType<typeof linkOf>, step: Step, other: Step, cause:
   if (link === 'order') return isQueued && step.isChanged;
   if (link === 'sequence')
     return (
-      cause.runsOncePerZone || isQueued || isFailure(hold) || lacksSecret(cause) || cause !== other
+      cause.runsOncePerZone || isQueued || isFailure(hold) || lacksInput(cause) || cause !== other
     );
   // A rule that only waits to remediate drift must not delay a file that follows the cluster.
   const isWaiting = isQueued || cause.awaitsZone;
   return link === 'after' && (!isWaiting || step.isChanged || step.file.kind !== 'generators');
+}
+
+function lacksInput(step: Step): boolean {
+  return lacksSecret(step) || lacksRelease(step);
+}
+
+/** Later rules must not activate a new release whose server could not be reached. */
+function lacksRelease({ isChanged, resolved, result, rule }: Step): boolean {
+  const isFetched = ['get-url', 'git-checkout'].includes(rule.type.name);
+  return (
+    isFetched &&
+    isChanged &&
+    resolved !== undefined &&
+    !resolved.skipped &&
+    result.hold === 'unknown'
+  );
 }
 
 /** A secret arrives after its rule, and a service must not start without it. */
