@@ -114,7 +114,7 @@ function forRules({ pack, name, value, destinations }: NodeSecret): Partial<Pack
     return { stored, withheld, value: '' };
   }
   if (!value || !isForFilesOnly(destinations)) return { stored };
-  const withheld = `The secret ${pack}.${name} was entered for files or commands. To use it elsewhere too, add bound_to to its definition and enter it again.`;
+  const withheld = `The secret ${pack}.${name} was entered for files, commands or downloads. To use it elsewhere too, add bound_to to its definition and enter it again.`;
   return { stored, withheld, value: '' };
 }
 

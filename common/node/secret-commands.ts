@@ -48,21 +48,26 @@ export function secretCommandsOf(
   texts: ReadonlyMap<string, string>,
   valueFor: PublicValueOf,
 ): string[] {
-  const targets = [...texts]
+  const targets = writtenRules('command', texts)
+    .filter((rule) => usesSecret(rule, secret))
+    .map((rule) => commandTarget(rule, valueFor));
+  return [...new Set(targets)].sort();
+}
+
+/** Each environment of a pack's rules of one type. */
+export function writtenRules(wanted: string, texts: ReadonlyMap<string, string>): WrittenRule[] {
+  return [...texts]
     .filter(([path]) => /^compliance\/.*\.ya?ml$/.test(path))
     .flatMap(([name, text]) => {
       const whole = documentOf(text);
       const original: unknown = Object(whole).compliance;
       const root = original === undefined ? undefined : 'compliance';
       const read = readCompliance({ document: original ?? whole, root, name });
-      return 'rules' in read ? read.rules.filter(({ type }) => type === 'command') : [];
+      return 'rules' in read ? read.rules.filter(({ type }) => type === wanted) : [];
     })
     .flatMap(({ environments, variables }) =>
       environments.map(({ parameters }) => ({ parameters, variables })),
-    )
-    .filter((rule) => usesSecret(rule, secret))
-    .map((rule) => commandTarget(rule, valueFor));
-  return [...new Set(targets)].sort();
+    );
 }
 
 function parametersIn(value: unknown): string[] {

@@ -159,7 +159,7 @@ export class Pass {
   }
 
   #markSecretFiles({ secrets, resolved, rule }: Step): void {
-    if (secrets.needed.size === 0 || rule.type.name === 'command') return;
+    if (secrets.needed.size === 0 || ['command', 'get-url'].includes(rule.type.name)) return;
     for (const item of resolved?.items ?? []) this.#plan.deps.states.markSecret(Object(item).file);
   }
 

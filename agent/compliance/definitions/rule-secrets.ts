@@ -9,6 +9,7 @@ import {
   usesSecret,
   type WrittenRule,
 } from '@/common/node/secret-commands';
+import { downloadTarget, SECRET_DOWNLOAD_KEYS, sendsSecret } from '@/common/node/secret-downloads';
 import { isSecretFile } from '@/common/packs/parameters/secret-files';
 import type { CompiledParameters } from './compiled-parameters';
 import { rightsSchema } from './parameter-schemas';
@@ -40,9 +41,12 @@ export class RuleSecrets {
   /** For each item of a `command` rule: where its probe receives which secret. */
   readonly probeInsertions: string[][] = [];
   readonly #pack: SecretPack;
+  readonly #level: PackParameter['level'];
 
-  constructor(pack: SecretPack) {
+  /** @param level of the rule's file */
+  constructor(pack: SecretPack, level: PackParameter['level']) {
     this.#pack = pack;
+    this.#level = level;
   }
 
   /** @throws {AppError} if a secret would go where it may not */
@@ -59,8 +63,7 @@ export class RuleSecrets {
         ({ name, definition }) => definition.secret && name === path.segments[0],
       );
       if (path.root !== 'parameters' || !secret) return scope.lookup(path);
-      if (!(command ? usesSecret(command, secret.name) : CONTENT_KEYS[type]))
-        return scope.lookup(path);
+      if (!acceptsSecret(type, parameters.written, secret.name)) return scope.lookup(path);
       this.needed.add(secret.name);
       if (secretValue(secret) === '') return new Missing(this.#whyUnavailable(secret));
       const id = used.get(secret) ?? randomUUID();
@@ -73,7 +76,48 @@ export class RuleSecrets {
     });
     if (filled instanceof Missing) return filled;
     if (command) return this.#insertInCommand(command, Object(filled), used);
-    return used.size === 0 ? filled : this.#insert(type, Object(filled), used);
+    if (used.size === 0) return filled;
+    return type === 'get-url'
+      ? this.#insertInDownload(parameters.written, Object(filled), used)
+      : this.#insert(type, Object(filled), used);
+  }
+
+  #insertInDownload(
+    written: WrittenRule | undefined,
+    filled: Record<string, unknown>,
+    used: ReadonlyMap<PackParameter, string>,
+  ): unknown {
+    const result = { ...filled };
+    for (const [secret, id] of used) {
+      const before = JSON.stringify(result);
+      for (const key of SECRET_DOWNLOAD_KEYS.filter((each) => each in result))
+        result[key] = withValue(result[key], placeholder(id), secretValue(secret));
+      const after = JSON.stringify(result);
+      if (after === before || after.toLowerCase().includes(id)) {
+        const message = `the secret parameters.${secret.name} can only be inserted unchanged, without filters, into headers, username or password`;
+        throw new AppError('INVALID', message);
+      }
+      this.#requireOrigin(secret, filled, String(written?.parameters.url));
+    }
+    return result;
+  }
+
+  #requireOrigin(
+    { name, stored }: PackParameter,
+    { url, checksum_url }: Record<string, unknown>,
+    writtenUrl: string,
+  ): void {
+    const secret = `the secret ${this.#pack.name}.${name}`;
+    const target = downloadTarget(String(url));
+    if (stored !== undefined && !stored.files.includes(target ?? '')) {
+      const message = `${secret} was not entered for ${target ?? 'this URL'}; give the URL's host as text or as a parameter, and enter it again with ${this.#command(name)}`;
+      throw new AppError('FORBIDDEN', message);
+    }
+    // An audit requests the checksum without the allowlist, and nothing binds the host's own secret.
+    const isOwnersChoice = isOwnLevel(this.#level) && downloadTarget(writtenUrl) !== undefined;
+    if (stored !== undefined || checksum_url === undefined || isOwnersChoice) return;
+    const message = `${secret} is set on this host, so only a local rule with a fixed host in its URL can use it with checksum_url; set sha256 instead, or store it with ${this.#command(name)}`;
+    throw new AppError('FORBIDDEN', message);
   }
 
   #insertInCommand(
@@ -166,6 +210,26 @@ export class RuleSecrets {
   }
 }
 
+function acceptsSecret(type: string, written: WrittenRule | undefined, secret: string): boolean {
+  if (written && type === 'command') return usesSecret(written, secret);
+  if (written && type === 'get-url') return sendsSecret(written.parameters, secret);
+  return CONTENT_KEYS[type] !== undefined;
+}
+
+/** Replaces a placeholder in a text, or in the values of a mapping. */
+function withValue(value: unknown, mark: string, secret: string): unknown {
+  if (typeof value === 'string') return value.split(mark).join(secret);
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, each]) => [key, withValue(each, mark, secret)]),
+  );
+}
+
+/** No server can write to these levels. */
+function isOwnLevel(level: PackParameter['level']): boolean {
+  return level === 'local' || level === 'core';
+}
+
 /** Escaping, indenting or changing case alters it, so a filter cannot be skipped unnoticed. */
 function placeholder(id: string): string {
   return `Secret <'"\\\n${id}`;
@@ -174,7 +238,7 @@ function placeholder(id: string): string {
 /** Rules use a secret from the server's store or from the host itself. Empty if there is none. */
 function secretValue({ stored, level, value }: PackParameter): string {
   if (stored !== undefined) return stored.reveal();
-  return typeof value === 'string' && (level === 'local' || level === 'core') ? value : '';
+  return typeof value === 'string' && isOwnLevel(level) ? value : '';
 }
 
 export function secretValues({ parameters }: SecretPack): string[] {

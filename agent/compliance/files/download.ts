@@ -4,6 +4,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { DownloadChange, FileHash } from '../planning/change';
+import { httpGet, type RequestHeaders } from './http-get';
 import { openSource } from './open-source';
 import { changed } from './replace-file';
 
@@ -26,7 +27,7 @@ export async function download(
   const algorithm = hash?.algorithm ?? 'sha256';
   const lost = `the agent's copy of ${path} is missing or damaged`;
   if (isCopy(url) && !existsSync(fileURLToPath(url))) throw new AppError('NOT_FOUND', lost);
-  const digits = await fetchInto(file, url, algorithm);
+  const digits = await fetchInto(file, change, algorithm);
   if (hash === undefined || digits === hash.digits) return { algorithm, digits };
   if (isCopy(url)) throw new AppError('INVALID', lost);
   const message = `discarded ${url}: its ${algorithm} is ${digits}, expected ${hash.digits}`;
@@ -62,9 +63,15 @@ function isCopy(url: string): boolean {
   return url.startsWith('file:');
 }
 
-async function fetchInto(file: FileHandle, url: string, algorithm: string): Promise<string> {
+async function fetchInto(
+  file: FileHandle,
+  { url, headers }: DownloadChange,
+  algorithm: string,
+): Promise<string> {
   try {
-    const pieces = isCopy(url) ? createReadStream(fileURLToPath(url)) : await piecesOf(url);
+    const pieces = isCopy(url)
+      ? createReadStream(fileURLToPath(url))
+      : await piecesOf(url, headers);
     return await writePieces(file, pieces, algorithm);
   } catch (cause) {
     const why = cause instanceof Error && cause.cause !== undefined ? cause.cause : cause;
@@ -72,8 +79,10 @@ async function fetchInto(file: FileHandle, url: string, algorithm: string): Prom
   }
 }
 
-async function piecesOf(url: string): Promise<Pieces> {
-  const response = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_MS_MAX) });
+async function piecesOf(url: string, headers: RequestHeaders | undefined): Promise<Pieces> {
+  const response = await (headers
+    ? httpGet(url, DOWNLOAD_MS_MAX, headers)
+    : fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_MS_MAX) }));
   if (!response.ok) throw new Error(`HTTP status ${response.status}`);
   if (url.startsWith('https:') && !response.url.startsWith('https:')) {
     throw new Error('redirected to a URL without TLS');

@@ -6,15 +6,15 @@ import type { RemoteAnswer } from './remote-lookups';
 
 const LOOKUP_MS = 20_000;
 
-/** @param ref such as `refs/tags/v1` @returns the commit's hash as the answer's text */
+/** @param ref such as `refs/tags/v1` */
 export function remoteCommit(
   url: string,
   ref: string,
   { ask, remote, undeployed }: MachineView,
-): Promise<RemoteAnswer> {
+): Promise<RemoteAnswer<string>> {
   // An annotated tag is an object of its own, and ^{} is its commit.
   const names = [`${ref}^{}`, ref];
-  const send = async (): Promise<RemoteAnswer> => {
+  const send = async (): Promise<RemoteAnswer<string>> => {
     const git = ['env', 'GIT_TERMINAL_PROMPT=0', 'git', '-C', '/', 'ls-remote', '--', url];
     const exit = await ask([...git, ...names], { timeoutMs: LOOKUP_MS });
     if (exit.is === 'failed' || exit.code !== 0)
@@ -23,10 +23,10 @@ export function remoteCommit(
     if (truncation !== undefined) return { is: 'unreachable', reason: truncation };
     // A pattern also matches the end of a longer name.
     const rows = [...exit.stdout.matchAll(/^([0-9a-f]{40,64})\t(.*)$/gm)];
-    const [text] = names.flatMap((name) => rows.find((row) => row[2] === name)?.[1] ?? []);
-    return text === undefined
+    const [commit] = names.flatMap((name) => rows.find((row) => row[2] === name)?.[1] ?? []);
+    return commit === undefined
       ? { is: 'refused', reason: 'the remote repository does not have it' }
-      : { is: 'answered', text };
+      : { is: 'answered', value: commit };
   };
   return remote.ask({ key: JSON.stringify([url, ref]), send }, undeployed);
 }

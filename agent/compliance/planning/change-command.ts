@@ -21,7 +21,7 @@ export function shellCommand(changes: readonly Change[]): string {
 
 /** No short command has the same effect and the same guards as the others. */
 function hasCommand(change: Change): boolean {
-  if (change.is === 'download') return change.check === undefined;
+  if (change.is === 'download') return (change.check ?? change.headers) === undefined;
   if (change.is !== 'unpack') return change.is !== 'remove-tree';
   return (change.owner ?? change.stripComponents ?? change.only) === undefined;
 }

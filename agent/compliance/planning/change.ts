@@ -1,3 +1,5 @@
+import type { RequestHeaders } from '../files/http-get';
+
 /** A file's ownership and permissions. Omitted fields are unchanged. */
 export interface Permissions {
   /** Such as 0o644. */
@@ -72,6 +74,8 @@ export interface DownloadChange {
   readonly url: string;
   /** A file of the host that is copied instead. Its path has no symlinks. */
   readonly source?: string;
+  /** Credentials and other headers. The journal does not store them. */
+  readonly headers?: RequestHeaders | undefined;
   /** Absent if only TLS authenticates the content. */
   readonly hash?: FileHash | undefined;
   /** The inspected state, or null if absent. A different state is left alone. */
@@ -84,7 +88,7 @@ export interface DownloadChange {
 }
 
 export interface FileHash {
-  readonly algorithm: 'sha256' | 'sha1' | 'md5';
+  readonly algorithm: 'sha512' | 'sha256' | 'sha1' | 'md5';
   /** Lower-case hexadecimal. */
   readonly digits: string;
 }

@@ -92,7 +92,7 @@ export class Step {
     const { id } = file.compiled;
     this.file = file;
     this.rule = rule;
-    this.secrets = new RuleSecrets(file.pack);
+    this.secrets = new RuleSecrets(file.pack, file.compiled.file.level);
     this.key = stepKey(file, rule);
     this.stores = deps.kinds[file.kind];
     this.#deps = deps;

@@ -60,7 +60,7 @@ export const gitCheckout = defineRuleType({
     const ref = refOf(names);
     const answer = await remoteCommit(url, ref, machine);
     if (answer.is === 'answered')
-      return commitFinding({ directory, url, commit: answer.text }, machine);
+      return commitFinding({ directory, url, commit: answer.value }, machine);
     // A preview can show a first clone without knowing the commit.
     if (answer.is === 'undeployed' && (await headOf(machine.files, directory)) === undefined)
       return commitFinding(

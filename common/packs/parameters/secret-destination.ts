@@ -10,7 +10,7 @@ export const secretDestination = z.object({
   values: z.record(z.string(), z.string()),
   /** Lists in which only these entries may refer to the secret. */
   references: z.record(z.string(), z.array(z.string())),
-  /** The paths to which rules and generators may write it, and the commands that may receive it. */
+  /** The paths to which rules and generators may write it, and the commands and origins that may receive it. */
   files: z.array(z.string()).optional(),
   /** Nothing but these files may use it. */
   isFilesOnly: z.boolean().optional(),

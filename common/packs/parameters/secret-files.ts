@@ -22,7 +22,7 @@ export function secretFilesOf(
     const rules = [...valuesOf('rules', document).flat(), ...valuesOf('rule', document)];
     return valuesOf(
       'file',
-      rules.filter((rule) => reference.test(JSON.stringify(rule))),
+      rules.filter((rule) => reference.test(JSON.stringify(rule)) && !isDownload(rule)),
     );
   });
   const filled = paths.map((path) =>
@@ -39,6 +39,11 @@ export function isSecretFile(patterns: readonly string[], path: string): boolean
   return patterns.some((pattern) =>
     new RegExp(`^${pattern.split(/\*+/).map(literal).join('[^/]*')}$`).test(path),
   );
+}
+
+/** It sends its secret to a server, and does not write it to its file. */
+function isDownload(rule: unknown): boolean {
+  return 'get-url' in Object(rule) || Object(rule).type === 'get-url';
 }
 
 /** The values of a key, at any depth. */

@@ -124,11 +124,13 @@ function enforcedSources(stack: PackStack, secrets: readonly ScopedSecret[]): So
 }
 
 /** Rules depend on the earlier ones in their file, so each has the inputs of the whole file. */
+const REQUEST_KEYS = ['tag', 'branch', 'checksum_url'];
+
 function enforcedRules(file: Definition, source: Source, stack: PackStack): Source[] {
   const read = readCompliance(file);
   // Agents load a file of the original's format without its invalid keys.
   if ('problem' in read) {
-    const mayProbe = JSON.stringify(file.document).includes('"probe":');
+    const mayProbe = /"(?:probe|tag|branch|checksum_url)":/.test(JSON.stringify(file.document));
     return file.document.mode === 'audit' && !mayProbe ? [] : [source];
   }
   const levels = stack
@@ -144,8 +146,13 @@ function enforcedRules(file: Definition, source: Source, stack: PackStack): Sour
     const inputs = [...source.inputs, ...groups.flatMap(groupInputs)];
     // An audit runs the probe, which can be any program.
     const hasProbe = type === 'command' && environments.some((each) => 'probe' in each.parameters);
-    const label = `the ${isEnforced ? 'enforced' : 'probe of the'} rule "${name}" of ${file.id}`;
-    return isEnforced || hasProbe
+    // It also contacts a remote repository with root's SSH keys, and requests a checksum.
+    const hasRequest = environments.some(({ parameters }) =>
+      REQUEST_KEYS.some((key) => key in parameters),
+    );
+    const audited = hasProbe ? 'probe of the' : 'request of the';
+    const label = `the ${isEnforced ? 'enforced' : audited} rule "${name}" of ${file.id}`;
+    return isEnforced || hasProbe || hasRequest
       ? [{ ...source, label, inputs, version: [source.version, entries] }]
       : [];
   });

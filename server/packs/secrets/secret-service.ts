@@ -2,6 +2,7 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { type ParameterDefinition, parameterMismatch } from '@/common/base/parameter';
 import { secretCommandsOf } from '@/common/node/secret-commands';
+import { secretDownloadsOf } from '@/common/node/secret-downloads';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import type { LayeredParameters } from '@/common/packs/parameters/layered-parameters';
 import {
@@ -137,11 +138,12 @@ export async function saveSecret(
       const message = `${pack}.${name}: a binary secret can only be written to a file, and no deployed rule or generator writes this one. Deploy the rule first, or store text.`;
       throw new AppError('INVALID', message);
     }
+    const publicValue = (each: string): unknown =>
+      layers.secrets.includes(each) ? undefined : values(each);
     const targets = [
       ...files,
-      ...secretCommandsOf(name, texts, (each) =>
-        layers.secrets.includes(each) ? undefined : values(each),
-      ),
+      ...secretCommandsOf(name, texts, publicValue),
+      ...secretDownloadsOf(name, texts, publicValue),
     ];
     validateValue(`${pack}.${name}`, { multiline: targets.length > 0, ...definition }, value);
     bound.push(destinationOf(name, layers.definitions, values, targets));
