@@ -11,6 +11,7 @@ import {
   changeText,
   interruptedBy,
   type KnownChange,
+  loopObjectOf,
   objectOf,
   writesFile,
 } from '../planning/change';
@@ -112,7 +113,7 @@ export class Enforcer {
     if (forbidden !== undefined || ruleType === undefined) return forbidden;
     const undone = lockout.holds.refusal(author);
     if (undone !== undefined) return undone;
-    const reason = loops.refusal(objectOf(change), author, clock.wallMs());
+    const reason = loops.refusal(loopObjectOf(change), author, clock.wallMs());
     return reason === undefined ? undefined : { code: 'loop', reason };
   }
 
@@ -180,7 +181,7 @@ export class Enforcer {
   /** Records a compliant run and the changes that it needed. */
   ran(author: ChangeAuthor, remediated: readonly Change[]): void {
     const { loops, clock } = this.#deps;
-    loops.ran(author, remediated.map(objectOf), clock.wallMs());
+    loops.ran(author, remediated.map(loopObjectOf), clock.wallMs());
   }
 
   /** A removed rule no longer reverts the changes of another. */

@@ -131,6 +131,14 @@ export function deferredFinding(differences: readonly Difference[], remark: stri
     : { differences, changes: [], remark, isDeferred: true };
 }
 
+/** Marks the changes towards a desired state that was looked up; see `loopObjectOf`. */
+export function withGoal(finding: Finding, goal: string): Finding {
+  const changes = finding.changes.map((change) =>
+    change.is === 'command' || change.is === 'download' ? { ...change, goal } : change,
+  );
+  return { ...finding, changes };
+}
+
 /** Combines the differences and changes of several findings. */
 export function joinFindings(findings: readonly Finding[]): Finding {
   const open = findings.filter((each) => each.differences.length + each.changes.length > 0);

@@ -55,6 +55,7 @@ export async function copyFinding(
   await requireAllowed(file, source, SEARCHED_BYTES, machine);
   const copy: DownloadChange = {
     ...{ is: 'download', path, url: `file://${source}`, source, hash, was, rights },
+    goal: `source modified ${(await file.stat()).mtime.toISOString()}`,
     ...(check && { check, isFree: true }),
   };
   const found = facts ? 'another content' : 'nothing';

@@ -74,6 +74,8 @@ export interface DownloadChange {
   readonly url: string;
   /** A file of the host that is copied instead. Its path has no symlinks. */
   readonly source?: string;
+  /** See `CommandChange`. */
+  readonly goal?: string;
   /** Credentials and other headers. The journal does not store them. */
   readonly headers?: RequestHeaders | undefined;
   /** Absent if only TLS authenticates the content. */
@@ -154,6 +156,8 @@ export interface CommandChange extends AuthoredCommand {
   readonly is: 'command';
   /** What is changed: `package nginx`, `service ssh`. */
   readonly object: string;
+  /** The desired state, if it can change while the rule does not: a branch's commit. */
+  readonly goal?: string;
   /** An effect that the command line does not show: `also installs nginx-common`. */
   readonly effect?: string;
   readonly simulation?: PackageSimulation;
@@ -234,6 +238,12 @@ export type FilesChange =
 /** The target of a change, for detecting conflicts between rules. */
 export function objectOf(change: Change): string {
   return change.is === 'command' ? change.object : change.path;
+}
+
+/** What counts towards a remediation loop. Following a new commit or source is not one. */
+export function loopObjectOf(change: Change): string {
+  const goal = 'goal' in change ? change.goal : undefined;
+  return goal === undefined ? objectOf(change) : `${objectOf(change)} (${goal})`;
 }
 
 /** Whether a restore reverts it. Directories and the effects of programs stay. */

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import { isLoopback } from '@/common/alerting/channels/loopback';
 import { pathClaims, pathObject, valueClaims } from '../definitions/claims';
-import { defineRuleType, type Finding } from '../definitions/define-rule-type';
+import { defineRuleType, type Finding, withGoal } from '../definitions/define-rule-type';
 import {
   column,
   type DesiredPermissions,
@@ -123,7 +123,10 @@ export const getUrl = defineRuleType({
       return downloadFinding({ ...request, hash: hashOf(wanted) }, wanted, machine);
     const answer = await remoteChecksum({ ...request, checksumUrl: checksum_url }, machine);
     if (answer.is === 'answered')
-      return downloadFinding({ ...request, hash: answer.value }, wanted, machine);
+      return withGoal(
+        await downloadFinding({ ...request, hash: answer.value }, wanted, machine),
+        answer.value.digits,
+      );
     // A preview can show a first download without knowing its hash.
     if (answer.is === 'undeployed' && (await machine.files.facts(path)) === undefined)
       return downloadFinding(request, wanted, machine);

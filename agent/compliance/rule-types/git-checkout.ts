@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { pathClaims, pathObject, valueClaims } from '../definitions/claims';
-import { defineRuleType, type Finding } from '../definitions/define-rule-type';
+import { defineRuleType, type Finding, withGoal } from '../definitions/define-rule-type';
 import { column, path } from '../definitions/parameter-schemas';
 import type { FileReader } from '../files/file-reader';
 import { editsFinding } from '../inspection/checkout-edits';
@@ -60,7 +60,10 @@ export const gitCheckout = defineRuleType({
     const ref = refOf(names);
     const answer = await remoteCommit(url, ref, machine);
     if (answer.is === 'answered')
-      return commitFinding({ directory, url, commit: answer.value }, machine);
+      return withGoal(
+        await commitFinding({ directory, url, commit: answer.value }, machine),
+        answer.value,
+      );
     // A preview can show a first clone without knowing the commit.
     if (answer.is === 'undeployed' && (await headOf(machine.files, directory)) === undefined)
       return commitFinding(

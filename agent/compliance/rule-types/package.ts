@@ -10,6 +10,7 @@ import {
   heldFinding,
   joinFindings,
   manualFinding,
+  withGoal,
 } from '../definitions/define-rule-type';
 import { unsignedText, yesOrNo } from '../definitions/parameter-schemas';
 import { listOrText } from '../inspection/formats/list-parameter';
@@ -154,7 +155,11 @@ async function latestFinding(
   const all = [...wrong, ...outdated];
   if (all.length > 0) {
     const finding = findingOf(all, wanted, manager);
-    return { ...finding, changes: finding.changes.map((each, at) => (at === 0 ? refresh : each)) };
+    const changes = finding.changes.map((each, at) => (at === 0 ? refresh : each));
+    return withGoal(
+      { ...finding, changes },
+      outdated.map(({ name }) => newer.get(name)).join(', ') || 'latest',
+    );
   }
   const finding =
     doubt === undefined

@@ -51,6 +51,23 @@ test('a branch is followed, also when it is rewritten', async () => {
   expect((await runRule(rig, rule)).state).toBe('compliant');
 });
 
+test('frequent commits are no remediation loop, but repeated resets are', async () => {
+  const states = async (change: (at: number) => unknown) => {
+    const found: string[] = [];
+    for (let at = 0; at < 5; at++) {
+      change(at);
+      await rig.clock.advance(61_000);
+      await rig.open.passes.settled();
+      found.push((await rig.run('site'))[0].hold ?? rig.machine.text('/site/file'));
+    }
+    return found;
+  };
+  await runRule(rig, checkout({ branch: 'main' }));
+  expect(await states((at) => commit(String(at)))).toEqual(['0', '1', '2', '3', '4']);
+  const reset = () => git('-C', rig.machine.at('/site'), 'checkout', '--quiet', 'HEAD~');
+  expect(await states((at) => at < 4 && reset())).toContain('loop');
+});
+
 test('a tag is not confused with a branch or a longer name', async () => {
   git('tag', '--annotate', '-m', 'x', 'v1');
   commit('two');
