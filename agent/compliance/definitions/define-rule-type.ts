@@ -23,6 +23,8 @@ export interface Finding {
   readonly isDeferred?: true;
   /** See `heldFinding`. */
   readonly hold?: Required<Hold>;
+  /** Renews what the inspection reads. An enforced rule runs it, but it is no remediation. */
+  readonly preparation?: Change;
 }
 
 export interface RuleType<Parameters = unknown> {
@@ -127,6 +129,14 @@ export function deferredFinding(differences: readonly Difference[], remark: stri
   return differences.length === 0
     ? COMPLIANT
     : { differences, changes: [], remark, isDeferred: true };
+}
+
+/** Marks the changes towards a desired state that was looked up; see `loopObjectOf`. */
+export function withGoal(finding: Finding, goal: string): Finding {
+  const changes = finding.changes.map((change) =>
+    change.is === 'command' || change.is === 'download' ? { ...change, goal } : change,
+  );
+  return { ...finding, changes };
 }
 
 /** Combines the differences and changes of several findings. */

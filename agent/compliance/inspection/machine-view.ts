@@ -6,6 +6,8 @@ import {
 } from '@/agent/monitoring/expression/installed-packages';
 import { isContainerAgent, unavailableInContainer } from '@/agent/platform/container';
 import type { PluginExit } from '@/agent/platform/plugin-process';
+import type { FileGuard } from '@/agent/platform/private-files';
+import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
 import { systemClock } from '@/common/node/system-clock';
@@ -17,6 +19,7 @@ import { previewChange, type SimulatedChange } from './packages/simulate-change'
 import type { ProviderReader } from './packages/simulated-providers';
 import { createProviderReader } from './packages/virtual-packages';
 import { type AskProgram, cachingAnswers } from './program-answers';
+import { RemoteLookups } from './remote-lookups';
 import { findServiceManager, type ServiceFacts } from './service-managers';
 import { createWindowsMachine, type WindowsMachine } from './windows-machine';
 
@@ -27,6 +30,7 @@ export interface MachineView {
   readonly root: string;
   /** Asks a program for its effective configuration. */
   readonly ask: AskProgram;
+  readonly remote: RemoteLookups;
   /** Where an inspection may stage files for a program. */
   readonly scratchDirectory: string;
   /** Set only on Windows. */
@@ -39,6 +43,8 @@ export interface MachineView {
   readonly otherClaims?: (() => Promise<OtherClaims>) | undefined;
   /** The files and directories with OpsBro's keys, settings and state. */
   readonly privatePaths: readonly string[];
+  /** Refuses to open OpsBro's own files and those with secrets. */
+  readonly fileGuard?: FileGuard | undefined;
   /** Set if the rules are a draft from the server, or files that `opsbro compliance check` reads. */
   readonly undeployed?: 'preview' | 'check' | undefined;
   accounts(): Promise<Accounts>;
@@ -66,6 +72,8 @@ export interface MachineViewDeps {
   /** For queries that the service's sandbox denies. Default: `run`. */
   readonly runPrivileged?: MachineViewDeps['run'];
   readonly privatePaths?: MachineView['privatePaths'];
+  readonly fileGuard?: FileGuard;
+  readonly clock?: Pick<Clock, 'nowMs'>;
   readonly undeployed?: MachineView['undeployed'];
 }
 
@@ -77,7 +85,9 @@ export function createMachineView({
   runPrivileged = run,
   scratchDirectory = tmpdir(),
   privatePaths = [],
+  fileGuard,
   undeployed,
+  clock = systemClock,
 }: MachineViewDeps): MachineView {
   const files = createFileReader(root);
   const packages = createPackagesReader((path) => (root === '/' ? path : `${root}${path}`), run);
@@ -91,9 +101,11 @@ export function createMachineView({
         (options?.isPrivileged ? runPrivileged : run)(words, options?.timeoutMs ?? ASK_MS),
       () => systemClock.nowMs(),
     ),
+    remote: new RemoteLookups(() => clock.nowMs()),
     windows,
     scratchDirectory,
     privatePaths,
+    fileGuard,
     undeployed,
     accounts: () => readAccounts(files),
     packages,

@@ -30,6 +30,7 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly files: FileReader;
   readonly root: string;
   readonly ask: MachineView['ask'];
+  readonly remote: MachineView['remote'];
   readonly windows: MachineView['windows'];
   readonly scratchDirectory: string;
   readonly provider: MachineView['provider'];
@@ -40,6 +41,7 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly isManaged: MachineView['isManaged'];
   readonly otherClaims: MachineView['otherClaims'];
   readonly privatePaths: MachineView['privatePaths'];
+  readonly fileGuard: MachineView['fileGuard'];
   readonly undeployed: MachineView['undeployed'];
   readonly #deps: RunViewDeps;
   readonly #folders: DirectoryHandles;
@@ -58,6 +60,7 @@ export class RunView implements MachineView, AsyncDisposable {
     );
     this.root = root;
     this.ask = machine.ask;
+    this.remote = machine.remote;
     this.windows = machine.windows;
     this.scratchDirectory = machine.scratchDirectory;
     this.provider = machine.provider;
@@ -68,6 +71,7 @@ export class RunView implements MachineView, AsyncDisposable {
     this.isManaged = deps.isManaged;
     this.otherClaims = deps.otherClaims;
     this.privatePaths = machine.privatePaths;
+    this.fileGuard = machine.fileGuard;
     this.undeployed = machine.undeployed;
   }
 
@@ -89,10 +93,12 @@ export class RunView implements MachineView, AsyncDisposable {
       ...{ windows, provider, preview, service, firewallChain, reservedPaths },
       root: this.root,
       ask: this.ask,
+      remote: this.remote,
       scratchDirectory: this.scratchDirectory,
       isManaged: this.isManaged,
       otherClaims: this.otherClaims,
       privatePaths: this.privatePaths,
+      fileGuard: this.fileGuard,
       undeployed: this.undeployed,
       files: sharingReads(this.files),
       accounts: () => this.accounts(),

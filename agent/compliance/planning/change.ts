@@ -1,3 +1,5 @@
+import type { RequestHeaders } from '../files/http-get';
+
 /** A file's ownership and permissions. Omitted fields are unchanged. */
 export interface Permissions {
   /** Such as 0o644. */
@@ -70,6 +72,12 @@ export interface DownloadChange {
   readonly path: string;
   /** `file:` for the agent's own copies. */
   readonly url: string;
+  /** A file of the host that is copied instead. Its path has no symlinks. */
+  readonly source?: string;
+  /** See `CommandChange`. */
+  readonly goal?: string;
+  /** Credentials and other headers. The journal does not store them. */
+  readonly headers?: RequestHeaders | undefined;
   /** Absent if only TLS authenticates the content. */
   readonly hash?: FileHash | undefined;
   /** The inspected state, or null if absent. A different state is left alone. */
@@ -77,10 +85,12 @@ export interface DownloadChange {
   readonly rights: Permissions;
   /** See `FileChange`. */
   readonly wasRights?: Permissions;
+  readonly check?: readonly string[];
+  readonly isFree?: boolean;
 }
 
 export interface FileHash {
-  readonly algorithm: 'sha256' | 'sha1' | 'md5';
+  readonly algorithm: 'sha512' | 'sha256' | 'sha1' | 'md5';
   /** Lower-case hexadecimal. */
   readonly digits: string;
 }
@@ -146,6 +156,8 @@ export interface CommandChange extends AuthoredCommand {
   readonly is: 'command';
   /** What is changed: `package nginx`, `service ssh`. */
   readonly object: string;
+  /** The desired state, if it can change while the rule does not: a branch's commit. */
+  readonly goal?: string;
   /** An effect that the command line does not show: `also installs nginx-common`. */
   readonly effect?: string;
   readonly simulation?: PackageSimulation;
@@ -228,6 +240,12 @@ export function objectOf(change: Change): string {
   return change.is === 'command' ? change.object : change.path;
 }
 
+/** What counts towards a remediation loop. Following a new commit or source is not one. */
+export function loopObjectOf(change: Change): string {
+  const goal = 'goal' in change ? change.goal : undefined;
+  return goal === undefined ? objectOf(change) : `${objectOf(change)} (${goal})`;
+}
+
 /** Whether a restore reverts it. Directories and the effects of programs stay. */
 export function writesFile({ is }: Change): boolean {
   return is !== 'command' && is !== 'directory' && is !== 'remove-tree';
@@ -249,10 +267,14 @@ export function changeText(change: Change): string {
   if (change.is === 'link') return `point ${change.path} to ${change.target}`;
   if (change.is === 'remove') return `remove ${change.path}`;
   if (change.is === 'remove-tree') return `permanently remove ${change.path} and everything in it`;
-  if (change.is === 'download') return `download ${change.path} from ${change.url}`;
+  if (change.is === 'download') return downloadText(change);
   if (change.is === 'unpack') return unpackText(change);
   if (change.is === 'tree') return `change ${change.parts.length} files under ${change.path}`;
   return `write ${change.path}`;
+}
+
+function downloadText({ path, url, source }: DownloadChange): string {
+  return source === undefined ? `download ${path} from ${url}` : `copy ${source} to ${path}`;
 }
 
 function unpackText({ archive, path, only }: UnpackChange): string {
