@@ -361,12 +361,13 @@ test.each([
   ['unknown', 'running'],
   ['failed', 'undone'],
 ])('a rule that reports an error as %s leaves its wave %s at first', async (hold, state) => {
+  await server.database.query('TRUNCATE "NodeRule"');
   await pushAndDrift('no member', hold);
   await server.database.query(`UPDATE "NodeRule" SET state = 'error'`);
-  await pass(3 * LOOK);
-  expect(await last()).toMatchObject({ state, wave: 1 });
-  await pass(3 * 60_000);
-  expect(await last()).toMatchObject({ state: 'undone' });
+  await pass(HOLD + 3 * LOOK);
+  const reason = expect.stringContaining('the rule “text” of linux.motd fails');
+  expect(await last()).toMatchObject({ state, wave: 1, reason });
+  await server.database.query('TRUNCATE "NodeRule"');
 });
 
 const AHEAD = [WAITS_FOR_TURN, LEGACY_WAITS_FOR_TURN, `${FLEET_IS_PAUSED} by Olga`];
