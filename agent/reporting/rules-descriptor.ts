@@ -1,5 +1,10 @@
 import type { CompiledRules } from '@/agent/compliance/definitions/compiled-rules';
-import type { ComplianceMode, ComplianceReport, RuleEvent } from '@/common/compliance/compliance';
+import type {
+  ComplianceMode,
+  ComplianceReport,
+  RuleEvent,
+  RuleResult,
+} from '@/common/compliance/compliance';
 import {
   REPORTED_DIFFERENCES_MAX,
   REPORTED_TEXT_LENGTH,
@@ -38,6 +43,7 @@ export function rulesDescriptorOf(
         type: type.name,
         version,
         state: found?.state ?? 'pending',
+        ...(found && isDependent(found) && { isDependent: true as const }),
         sinceMs: found?.sinceMs ?? report.sinceMs,
         reason: cut(found?.reason ?? ''),
         differences: (found?.differences ?? []).slice(0, REPORTED_DIFFERENCES_MAX).map((each) => {
@@ -46,6 +52,11 @@ export function rulesDescriptorOf(
       };
     }),
   });
+}
+
+/** In its first minute, an agent keeps the error of a rule that has begun to wait for a value. */
+function isDependent({ state, hold }: RuleResult): boolean {
+  return state === 'error' && (hold === 'dependency' || hold === 'unknown');
 }
 
 /** If the descriptor is too large for a document, drops each `why`, then the evidence. */

@@ -32,6 +32,8 @@ const reportedRule = z.strictObject({
   /** The rule's rationale; may be empty. */
   why: machineText(1_000),
   state: z.enum(COMPLIANCE_STATES),
+  /** Its error may end without a change on this node, as when another host starts a service. */
+  isDependent: z.literal(true).exactOptional(),
   sinceMs: moment,
   reason: machineText(REPORTED_TEXT_LENGTH),
   differences: z.array(difference).max(REPORTED_DIFFERENCES_MAX),

@@ -97,9 +97,12 @@ export function documentForProtocol(protocol: number, document: NodeDocument): N
     return faults === undefined ? document : { ...document, json: JSON.stringify({ faults }) };
   }
   if (protocol >= SERVICE_PROBES_PROTOCOL) return document;
-  const unprobed = withoutFields(withoutKeyUsability(document), PROTOCOL_15_FIELDS);
+  const unprobed = withoutFields(
+    withoutKeyUsability(withoutRuleField(document, 'isDependent')),
+    PROTOCOL_15_FIELDS,
+  );
   if (protocol >= SERVICES_PROTOCOL) return unprobed;
-  const older = withoutFields(withoutRuleModes(unprobed), SERVICE_FIELDS);
+  const older = withoutFields(withoutRuleField(unprobed, 'mode'), SERVICE_FIELDS);
   return protocol >= AUTOMATION_PROTOCOL ? older : withoutAutomationFields(protocol, older);
 }
 
@@ -122,10 +125,10 @@ function withoutAutomationFields(protocol: number, document: NodeDocument): Node
   return { ...document, json: JSON.stringify({ ...content, rules }) };
 }
 
-function withoutRuleModes(document: NodeDocument): NodeDocument {
+function withoutRuleField(document: NodeDocument, field: 'mode' | 'isDependent'): NodeDocument {
   const content = document.kind === 'rules' ? readDocument('rules', document.json) : undefined;
-  if (!content?.rules.some(({ mode }) => mode !== undefined)) return document;
-  const rules = content.rules.map(({ mode: _mode, ...rule }) => rule);
+  if (!content?.rules.some((rule) => rule[field] !== undefined)) return document;
+  const rules = content.rules.map(({ [field]: _omitted, ...rule }) => rule);
   return { ...document, json: JSON.stringify({ ...content, rules }) };
 }
 

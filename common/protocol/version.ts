@@ -15,7 +15,7 @@
  *   the paths that generators write.
  * - 13: check traits and reason codes; detected services and their endpoints.
  * - 14: the account inventory.
- * - 15: the safe requests of services; the causes of unknown access.
+ * - 15: the safe requests of services; the causes of unknown access; dependent rules.
  */
 export const PROTOCOL = 15;
 export const PROTOCOL_MIN = 2;

@@ -127,12 +127,8 @@ const reportedSql = (field: string): string => `(
 /** The last reported reason why recent drift was not remediated. */
 const REASON = `CASE WHEN rule.state = 'drifted' AND event.at > $2 THEN ${reportedSql('reason')} END`;
 
-/**
- * From the same report as the rule's state, because the node's outstanding steps arrive separately.
- * In its first minute, an agent keeps the state of a rule that has begun to wait for a value.
- */
-const IS_DEPENDENT = `CASE WHEN rule.state = 'error'
-  THEN ${reportedSql('hold')} IN ('dependency', 'unknown') END IS TRUE`;
+/** From the same report as the rule's state, because the outstanding steps arrive separately. */
+const IS_DEPENDENT = `CASE WHEN rule.state = 'error' THEN ${reportedSql('isDependent')} END IS NOT NULL`;
 
 /**
  * The rules that cannot be satisfied, have drifted from compliance or are about to change their

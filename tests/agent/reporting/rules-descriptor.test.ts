@@ -1,7 +1,12 @@
 import { afterEach, expect, test } from 'vitest';
 import { rulesDescriptorOf } from '@/agent/reporting/rules-descriptor';
-import { DOCUMENT_LENGTH_MAX, readDocument } from '@/common/protocol/node-document';
+import {
+  DOCUMENT_LENGTH_MAX,
+  documentForProtocol,
+  readDocument,
+} from '@/common/protocol/node-document';
 import { ComplianceRig } from '../compliance/compliance-rig';
+import { SiteRig } from '../compliance/pass/site-rig';
 
 let rig: ComplianceRig;
 afterEach(() => rig.stop());
@@ -39,4 +44,17 @@ test('a rule is reported with its version, and a report without one still parses
   expect(card.rules[0]?.version).toMatch(/^[0-9a-f]{12}$/);
   const rules = card.rules.map(({ version: _version, ...rule }) => rule);
   expect(readDocument('rules', JSON.stringify({ ...card, rules }))?.rules[0]?.version).toBe('');
+});
+
+test('an error for a missing service is marked, except for a server that rejects the mark', async () => {
+  rig = new SiteRig();
+  rig.deploy({ generators: { b: { text: "{{ service_members('db') | length }}" } } });
+  const { generators } = rig.open;
+  const card = rulesDescriptorOf(await generators.run('b'), generators.definitions()[0]);
+  const ruleAt = (protocol: number) => {
+    const document = { kind: 'rules', key: card.id, json: JSON.stringify(card) };
+    return readDocument('rules', documentForProtocol(protocol, document).json)?.rules[0];
+  };
+  expect(ruleAt(15)).toMatchObject({ state: 'error', isDependent: true });
+  expect(ruleAt(14)).not.toHaveProperty('isDependent');
 });

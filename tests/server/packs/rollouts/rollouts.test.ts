@@ -325,14 +325,14 @@ test('required approval blocks deployment until a second user approves', async (
 });
 
 /** A rule on the first node drifts after a push and is not remediated. */
-async function pushAndDrift(reason: string, hold?: string): Promise<void> {
+async function pushAndDrift(reason: string, isDependent?: true): Promise<void> {
   await push();
   await pass(LOOK);
   const [first] = (await last())?.nodes ?? [];
   const values = [first?.nodeId ?? '', new Date(clock.wallMs())];
   const { query } = server.database;
   await query('TRUNCATE "NodeDocument", "NodeRule", "RuleEvent"');
-  const told = JSON.stringify({ rules: [{ name: 'text', reason, hold }] });
+  const told = JSON.stringify({ rules: [{ name: 'text', reason, isDependent }] });
   await query(
     `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
      VALUES ($1, 'rules', 'linux.motd', $3::jsonb, $2, '', 0)`,
@@ -357,12 +357,11 @@ test('a waived rule neither blocks nor rolls back a wave', async () => {
 });
 
 test.each([
-  ['dependency', 'running'],
-  ['unknown', 'running'],
-  ['failed', 'undone'],
-])('a rule that reports an error as %s leaves its wave %s at first', async (hold, state) => {
+  [true, 'running'],
+  [undefined, 'undone'],
+])('an error with isDependent: %s leaves its wave %s at first', async (isDependent, state) => {
   await server.database.query('TRUNCATE "NodeRule"');
-  await pushAndDrift('no member', hold);
+  await pushAndDrift('no member', isDependent);
   await server.database.query(`UPDATE "NodeRule" SET state = 'error'`);
   await pass(HOLD + 3 * LOOK);
   const reason = expect.stringContaining('the rule “text” of linux.motd fails');
