@@ -26,8 +26,11 @@ const SYSTEM_DIRECTORIES = [
   ...under('/var/lib', 'apt containerd containers dnf docker private systemd'),
 ];
 
-/** Why a directory belongs to the system, a user or the agent; `undefined` if it does not. */
-export type SystemPaths = (path: string) => string | undefined;
+/**
+ * Why a directory belongs to the system, a user or the agent; `undefined` if it does not.
+ * @param isParent it stays, so a home that is a symlink such as `current` may lead into it
+ */
+export type SystemPaths = (path: string, isParent?: boolean) => string | undefined;
 
 /** The directories that no rule removes or gives away as a part of a tree. */
 export async function readSystemPaths(machine: MachineView): Promise<SystemPaths> {
@@ -49,17 +52,20 @@ export async function readSystemPaths(machine: MachineView): Promise<SystemPaths
     ...SYSTEM_TREES,
     ...(await all(under('', 'home opt root srv tmp usr/local var'))),
   ];
-  const homes: (readonly [user: string, path: string])[] = [];
+  const homes: (readonly [user: string, path: string, isLinked: boolean])[] = [];
   for (const { name, home } of (await machine.accounts()).users)
-    for (const path of await spellings(home)) homes.push([name, path]);
-  return (path) => {
+    for (const path of await spellings(home))
+      homes.push([name, path, path !== posix.resolve('/', home)]);
+  return (path, isParent = false) => {
     const contains = (other: string): boolean => isWithin(other, path);
     const isSystem = SYSTEM_DIRECTORIES.some(contains) || system.some(contains);
     if (isSystem || SYSTEM_TREES.some((tree) => isWithin(path, tree)))
       return 'it is a system directory';
     if (own.some((each) => contains(each) || isWithin(path, each)) || program.some(contains))
       return "it holds OpsBro's own files";
-    const user = homes.find(([, home]) => contains(home))?.[0];
+    const user = homes.find(([, home, isLinked]) =>
+      isParent && isLinked ? home === path : contains(home),
+    )?.[0];
     if (user !== undefined) return `it holds the home directory of ${user}`;
     // The users of a directory service are not listed.
     return homeParents.includes(posix.dirname(path)) ? 'it is a home directory' : undefined;

@@ -1,6 +1,6 @@
-import { mkdir, mkdtemp, readdir, readlink, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readlink, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { missingBytes, readSpace } from '@/agent/uplink/outbox/disk-floor';
+import { missingBytes, type ReadSpace, readSpace } from '@/agent/uplink/outbox/disk-floor';
 import { MINUTE_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
 import { systemClock } from '@/common/node/system-clock';
@@ -42,6 +42,8 @@ interface Known {
 
 const ARCHIVES_MAX = 256;
 const RETRY_MS = 10 * MINUTE_MS;
+/** A usual ratio of extracted to compressed size. */
+const EXPANSION = 5;
 const STAGING = 'archive-listing-';
 /** The leftovers of an earlier process have another prefix. */
 const OWN_STAGING = `${STAGING}${systemClock.wallMs().toString(36)}-`;
@@ -88,7 +90,13 @@ async function list(
     if (name.startsWith(STAGING) && !name.startsWith(OWN_STAGING))
       await rm(join(scratchDirectory, name), { recursive: true, force: true });
   }
-  if (missingBytes(readSpace, scratchDirectory) > 0) return `${scratchDirectory} is almost full`;
+  const neededBytes = EXPANSION * (await stat(file)).size;
+  const spaceLeft: ReadSpace = (at) => {
+    const space = readSpace(at);
+    return { ...space, freeBytes: space.freeBytes - neededBytes };
+  };
+  if (missingBytes(spaceLeft, scratchDirectory) > 0)
+    return `${scratchDirectory} has too little free space to extract ${change.archive}`;
   const staging = await mkdtemp(join(scratchDirectory, OWN_STAGING));
   try {
     // An entry named "./" sets the mode of the directory itself, so its parent keeps it private.

@@ -26,7 +26,7 @@ export async function oldReleasesFinding(
   const releases = await releasesIn(directory, machine);
   if (releases.length <= count) return COMPLIANT;
   const whySystem = await readSystemPaths(machine);
-  const reason = whySystem(directory);
+  const reason = whySystem(directory, true);
   if (reason !== undefined)
     throw new AppError(
       'FORBIDDEN',
@@ -34,7 +34,8 @@ export async function oldReleasesFinding(
     );
   const old = releases
     .filter((release) => releases.filter((other) => isNewer(other, release)).length >= count)
-    .map(({ name }) => posix.join(directory, name));
+    .map(({ name }) => posix.join(directory, name))
+    .filter((path) => whySystem(path) === undefined);
   const what = `the age of the subdirectories of ${directory}`;
   if (old.length > 0) return removalFinding(directory, old, count, machine);
   return releases.some(({ createdNs }) => createdNs === 0n)

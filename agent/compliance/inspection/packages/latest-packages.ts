@@ -57,6 +57,7 @@ export async function latestPackages(
     machine,
   );
   try {
+    await requireCache(root, index);
     const names = [...installed.keys()];
     const { newer, unavailable } = await index.candidates(names, query);
     const refreshedMs = await (manager === 'apt'
@@ -72,6 +73,13 @@ export async function latestPackages(
     if (!AppError.is(error)) throw error;
     return { newer: new Map(), doubt: error.message, isRefreshDue: true, refresh };
   }
+}
+
+async function requireCache(root: string, index: PackageIndex): Promise<void> {
+  if (index.requiredCache === undefined) return;
+  const names = await readdir(join(root, index.requiredCache)).catch(() => []);
+  if (names.length === 0 || (await recordedMs(root, index)) === 0)
+    throw new AppError('INVALID', 'no rule has refreshed the package index yet');
 }
 
 function queryWith(inputs: string, { ask }: MachineView): Query {

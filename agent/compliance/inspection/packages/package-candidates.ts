@@ -19,6 +19,8 @@ export interface PackageIndex {
   readonly refresh: readonly string[];
   /** The files, or directories of files, that define repositories. */
   readonly sources: readonly string[];
+  /** The manager downloads an index that is missing from this directory, even for a query. */
+  readonly requiredCache?: string;
   /** What else a candidate depends on. */
   readonly inputs: readonly string[];
 }
@@ -61,6 +63,7 @@ export const INDEXES: Readonly<Record<string, PackageIndex>> = {
     },
     refresh: ['zypper', '--non-interactive', 'refresh'],
     sources: ['/etc/zypp/repos.d'],
+    requiredCache: '/var/cache/zypp/raw',
     inputs: ['/var/cache/zypp/solv', '/etc/zypp/locks'],
   },
   apk: {

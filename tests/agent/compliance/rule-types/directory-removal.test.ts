@@ -215,6 +215,21 @@ test('releases that a link, a rule or a process uses stay', async () => {
   expect((await rig.run('site'))[0].state).toBe('compliant');
 });
 
+test('a release that is a home directory stays, and does not keep the others', async () => {
+  release('1', '2', '3');
+  rig.machine.put('/etc/passwd', 'app:x:70:70::/home/app:/bin/sh\n');
+  mkdirSync(rig.machine.at('/home'));
+  symlinkSync('/app/releases/1', rig.machine.at('/home/app'));
+  await runRule(rig, keep(1));
+  expect(left()).toEqual(['1', '3']);
+});
+
+test('nothing is removed unless the processes can be listed', async () => {
+  release('1', '2');
+  renameSync(rig.machine.at('/proc'), rig.machine.at('/hidden'));
+  expect([(await runRule(rig, keep(1))).state, left()]).toEqual(['unknown', ['1', '2']]);
+});
+
 test('nothing is removed while a rule does not know its release', async () => {
   release('1', '2');
   const unknown = { directory: { directory: '/app/releases/{{collector.system.missing}}' } };
