@@ -19,7 +19,7 @@ import type { PassDeps } from '../planning/pass-deps';
 import { Plan, type PlanRequest } from '../planning/plan';
 import {
   enforcedRules,
-  hasConverged,
+  hasApplied,
   isEnforcing,
   isRelated,
   type PassFile,
@@ -322,10 +322,14 @@ export class PassQueue {
     const isSettled = this.#files.every((file) =>
       keys.includes(file.key)
         ? !file.isPending || plan.steps.some((step) => step.file === file)
-        : !needed.includes(file.key) || hasConverged({ ...file, isPending: false }),
+        : !needed.includes(file.key) || hasApplied(file),
     );
     if (isInvolved || !isSettled || !this.#files.includes(generator)) return;
-    plan.steps = plan.steps.filter((step) => !keys.includes(step.file.key));
+    // The steps that come after such a file must still see whether it complies.
+    const awaited = plan.steps.flatMap(({ file }) => this.#order.get(file.key)?.after ?? []);
+    plan.steps = plan.steps.filter(
+      ({ file }) => !keys.includes(file.key) || awaited.includes(file.key),
+    );
     await this.#run(files, { isClosed: true, isBeside: true });
   }
 

@@ -26,6 +26,12 @@ export function hasConverged({ isPending, report }: PassFile): boolean {
   return !isPending && report.rules.every(({ hold }) => hold === undefined);
 }
 
+/** Whether each of its rules has complied as it is now defined, even if it is being checked again. */
+export function hasApplied(file: PassFile): boolean {
+  const hasResults = file.report.rules.length === file.compiled.rules.length;
+  return (hasResults || !isEnforcing(file)) && hasConverged({ ...file, isPending: false });
+}
+
 export function sharesCommand(file: LoadedRules, other: LoadedRules): boolean {
   const own = file.compiled.rules.flatMap(ruleConsumers);
   const others = enforcedRules(other).flatMap(ruleConsumers);

@@ -483,6 +483,26 @@ test('a generator follows the cluster during a long installation', async () => {
   expect([rig.calls(), rig.outstanding()]).toEqual([['reload old v1', 'reload old v2'], {}]);
 });
 
+test.each([
+  ['a rule still waits for a failing generator', "{{ service_members('db') | length }}", [], 'old'],
+  ['a generator still waits for a new rule', 'new', ['slow'], 'new'],
+])('during a long installation, %s', async (_, text, after, expected) => {
+  const script = `cd ${rig.machine.root}; touch begun; until [ -e go ]; do sleep 0.1; done; sleep 0.5; cp etc/b done`;
+  rig.deploy({
+    generators: { b: { text, after } },
+    rules: {
+      slow: [{ command: { run: ['sh', '-c', script], creates: '/done' } }],
+      last: { after: ['generators.b'], rules: [write('a', 'new')] },
+    },
+  });
+  await rig.clock.advance(1_000);
+  await expect.poll(() => rig.machine.text('/begun'), { timeout: 30_000 }).toBe('');
+  await rig.clock.advance(10_000);
+  rig.machine.put('/go', '');
+  await rig.open.passes.settled();
+  expect([rig.machine.text('/done'), ...rig.files('a', 'b')]).toEqual(['old', expected, expected]);
+});
+
 test('for_each repeats a rule and a generator, with one command', async () => {
   const items = [
     { name: 'c', port: 1 },
