@@ -144,7 +144,7 @@ async function findRuleSignals(sql: Sql, asked: Observed): Promise<readonly Node
        ${IS_DEPENDENT} AS "isDependent",
        'the rule “' || rule.rule || '” of ' || rule.rules || CASE WHEN "isAhead" THEN ': ' || left(why.reason, 300)
          ELSE CASE rule.state WHEN 'error' THEN ' fails: ' WHEN 'drifted' THEN ' has drifted: '
-           ELSE ' writes nothing: ' END || left(COALESCE(event.text, ''), 300) END AS text
+           ELSE ' writes nothing: ' END || COALESCE(event.text, '') END AS text
      FROM "NodeRule" rule LEFT JOIN LATERAL (
        SELECT text, "from", at FROM "RuleEvent" event
        WHERE event.rules = rule.rules AND event.rule = rule.rule AND event."nodeId" = rule."nodeId"
