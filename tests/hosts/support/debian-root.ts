@@ -25,6 +25,7 @@ export type RootKind =
   | 'podman'
   | 'balancer'
   | 'website'
+  | 'tiers'
   | 'discovery'
   | 'rules';
 
@@ -52,6 +53,7 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
   ],
   balancer: ['dbus', 'haproxy'],
   website: ['dbus', 'python3', 'python3-apt'],
+  tiers: ['dbus', 'python3', 'python3-apt'],
   discovery: ['dbus'],
   rules: ['cron', 'nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
@@ -78,6 +80,7 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   podman: 'systemd',
   balancer: 'systemd',
   website: 'ssh',
+  tiers: 'ssh',
   discovery: 'systemd',
   rules: 'ssh',
   openrc: 'init',
@@ -98,6 +101,8 @@ export function debianRoot(kind: RootKind): Promise<string> {
     await extendRoot(draft, PACKAGES[kind], base ? debianRoot(base) : bootstrappedRoot(release));
     if (kind === 'services') await downloadOptional(draft);
     if (kind === 'website') await mirrorLocally(draft, 'nginx haproxy cron');
+    if (kind === 'tiers')
+      await mirrorLocally(draft, 'postgresql python3-psycopg2 haproxy nftables');
     if (kind === 'discovery') await mirrorLocally(draft, 'redis-server systemd-resolved');
     if (UNPACKED[kind] !== undefined) await unpack(draft, UNPACKED[kind]);
   };

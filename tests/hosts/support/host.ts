@@ -80,7 +80,9 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
       `--network-namespace-path=/run/netns/${namespace}`,
     ],
     // For nftables and new interfaces. Other init systems would take the interface down at a reboot.
-    ...(hasServices || ['discovery', 'rules'].includes(kind) ? ['--capability=CAP_NET_ADMIN'] : []),
+    ...(hasServices || ['discovery', 'rules', 'tiers'].includes(kind)
+      ? ['--capability=CAP_NET_ADMIN']
+      : []),
     ...(hasDocker ? prepareDockerHost(root, directory) : []),
     ...devices.map((device) => `--bind=${device}`),
   ];

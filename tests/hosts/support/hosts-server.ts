@@ -18,6 +18,7 @@ import { createUserApi } from '@/server/api/http/user-api';
 import { createAgentFiles } from '@/server/api/install/agent-files';
 import { createInstallHandler } from '@/server/api/install/install-handler';
 import type { Services } from '@/server/api/services';
+import type { Database } from '@/server/db/database';
 import { createClientAddress } from '@/server/platform/client-address';
 import { wireServices } from '@/server/wire-services';
 import { openTestDatabase, quietLog } from '../../support/test-database';
@@ -30,6 +31,7 @@ export interface HostsServer extends AsyncDisposable {
   /** Its data directory. */
   readonly directory: string;
   readonly services: Services;
+  readonly database: Database;
   issue(options?: {
     readonly usesMax?: number;
     readonly addressRange?: string;
@@ -91,6 +93,7 @@ export async function startHostsServer(
     spkiPin,
     directory,
     services: wired.services,
+    database,
     issue: (options = {}) => caller().enrolment.create(options),
     nodes: async () => (await caller().nodes.list({})).rows,
     async approve(nodeId) {
