@@ -1,4 +1,6 @@
+import { AppError } from '@/common/base/errors';
 import type { ZoneRun } from '../applying/zone-runs';
+import { type CompiledRule, runsOncePerZone } from '../definitions/compiled-rules';
 import { secretValues } from '../definitions/rule-secrets';
 import type { ProbeResult } from '../inspection/command-probes';
 import type { AuthoredCommand } from './change';
@@ -31,8 +33,7 @@ export function commandGuards(step: Step, item: number, deps: PassDeps): Command
         isUndeployed: deployedProbes?.has(probeIdentity(step, probe)) === false,
         secrets: secretValues(step.file.pack),
       }),
-    zoneRun: (value) =>
-      zoneRuns.inspect([ruleIdentity(step), step.resolved?.names?.[item] ?? '', value], step),
+    zoneRun: (value) => zoneRuns.inspect([ruleIdentity(step), itemName(step, item), value], step),
   };
 }
 
@@ -49,9 +50,31 @@ export function probeIdentity({ secrets }: Step, { words, context }: AuthoredCom
   ]);
 }
 
-/** A rule that is inserted above an unnamed one must not get its record. */
+/**
+ * A rule that is inserted above an unnamed one must not get its record.
+ * @throws {AppError} INVALID if two rules would share a record
+ */
 function ruleIdentity({ key, file, rule }: Step): string {
   if (!DEFAULT_NAME.test(rule.definition.name)) return key;
-  const commands = rule.environments.map(({ parameters }) => parameters.written?.parameters.run);
-  return `${file.key} ${JSON.stringify(commands)}`;
+  const commands = commandsOf(rule);
+  const same = file.compiled.rules
+    .filter((each) => runsOncePerZone(each) && DEFAULT_NAME.test(each.definition.name))
+    .filter((each) => commandsOf(each) === commands);
+  if (same.length <= 1) return `${file.key} ${commands}`;
+  const message =
+    'another rule with once_per_zone has the same run and no name; give the newer rule a name';
+  throw new AppError('INVALID', message);
+}
+
+function commandsOf({ environments }: CompiledRule): string {
+  return JSON.stringify(environments.map(({ parameters }) => parameters.written?.parameters.run));
+}
+
+/** @throws {AppError} INVALID if two items would share a record */
+function itemName({ resolved }: Step, item: number): string {
+  const names = resolved?.names ?? [];
+  const name = names[item] ?? '';
+  if (names.indexOf(name) === names.lastIndexOf(name)) return name;
+  const message = `for_each: two items are named ${name}; once_per_zone needs a different name for each`;
+  throw new AppError('INVALID', message);
 }
