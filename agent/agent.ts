@@ -420,6 +420,7 @@ export class Agent {
       zone: {
         name: () => this.#peers.zone,
         hostName: () => this.name,
+        versionOf: (id) => this.#peers.versionOf(id),
         raft: () => this.modules.find('raft'),
       },
       bus: this.#bus,

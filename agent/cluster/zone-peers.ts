@@ -44,6 +44,11 @@ export class ZonePeers {
     return this.#cluster.membership?.find(id)?.metadata.name ?? id;
   }
 
+  /** `undefined` if this node does not know the member. */
+  versionOf(id: string): string | undefined {
+    return this.#cluster.membership?.find(id)?.metadata.agentVersion;
+  }
+
   /** Handles a topic for members of this zone. A member that left may still have the zone key. */
   serve(topic: string, handler: RpcHandler): void {
     this.#handlers.set(topic, handler);

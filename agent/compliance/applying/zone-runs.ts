@@ -6,11 +6,13 @@ import {
   type Attempt,
   attemptRecord,
   compaction,
+  eviction,
   isRunRecord,
   RUN_RECORDS_MAX,
   type Runner,
   type RunRecord,
   readRunRecord,
+  refresh,
   releaseOf,
   reservation,
   runKey,
@@ -21,6 +23,7 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { HOUR_MS } from '@/common/base/duration';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
+import { buildVersion, compareBuildVersions } from '@/common/fleet/agent-build';
 import type { RaftStatus } from '@/common/fleet/raft-status';
 import type { Hold } from '../planning/rule-outcome';
 import type { Step } from '../planning/step';
@@ -29,6 +32,8 @@ import type { Step } from '../planning/step';
 export interface RunZone {
   name(): string;
   hostName(): string;
+  /** The version of a member's agent, if this host knows it. */
+  versionOf(id: string): string | undefined;
   /** `undefined` unless Raft is running on this host. */
   raft():
     | { state(): Promise<RaftStatus>; lock(request: LockRequest): Promise<LockResult> }
@@ -56,6 +61,8 @@ type RunState =
       /** Only the host that ran it knows the reason. */
       readonly reason: string;
     }
+  /** This zone has no record, but this host knows of a run in the zone that it was in before. */
+  | { readonly is: 'moved'; readonly attempt: 0; readonly zone: string }
   | ({ readonly is: 'unavailable' } & Hold);
 
 /** The status of one rule and value in this zone. */
@@ -65,17 +72,30 @@ export type ZoneRun = RunState & {
   readonly isRetried: boolean;
 };
 
+/** The rule, its item and the value. */
+type RunIdentity = readonly [rule: string, item: string, value: string];
+
+const unsuccessful = z.object({
+  is: z.enum(['failed', 'lost']),
+  attempt: z.int(),
+  host: z.string(),
+  reason: z.string(),
+});
+
 const stored = z.object({
   version: z.literal(1),
-  /** The successes that this host has seen, and its own failures. */
-  results: z.record(
-    z.string(),
-    z.union([z.literal('succeeded'), z.object({ attempt: z.int(), reason: z.string() })]),
-  ),
+  /** The zones in which this host has stored results. */
+  zones: z.array(z.string()),
+  /** What this host has seen of each run. Its own attempt counts as lost until it has a result. */
+  results: z.record(z.string(), z.union([z.literal('succeeded'), unsuccessful])),
 });
 type Result = z.output<typeof stored>['results'][string];
 
 const WAITING: Hold = { code: 'pending', reason: 'waiting for the run on another host' };
+/** An older leader expires the records. */
+const VOTER_VERSION_MIN = '0.5.0';
+/** The holder of an attempt that has ended, which any host can write. */
+const ENDED = 'ended';
 const RENEW_MS = 5_000;
 const PUBLISH_RETRY_MS = 5_000;
 
@@ -84,6 +104,9 @@ export class ZoneRuns {
   readonly #deps: ZoneRunsDeps;
   readonly #stored: StoredState<z.output<typeof stored>>;
   readonly #results: Map<string, Result>;
+  readonly #zones: Set<string>;
+  /** The runs of each step's items. */
+  readonly #inspected = new WeakMap<Step, Map<string, RunIdentity>>();
   /** A later process cannot know whether a recorded attempt was started, so it has another ID. */
   readonly #id = randomBytes(8).toString('hex');
   /** The last attempt that this process started, by run. */
@@ -102,14 +125,17 @@ export class ZoneRuns {
     this.#deps = deps;
     const path = join(deps.directory, 'zone-runs.json');
     this.#stored = new StoredState({ log: deps.log, path, form: stored });
-    this.#results = new Map(Object.entries(this.#stored.read()?.results ?? {}));
+    const { results = {}, zones = [] } = this.#stored.read() ?? {};
+    this.#results = new Map(Object.entries(results));
+    this.#zones = new Set(zones);
   }
 
   /** @returns `undefined` for the step that is performing a run */
-  async inspect(identity: readonly string[], step: Step): Promise<ZoneRun | undefined> {
+  async inspect(identity: RunIdentity, step: Step): Promise<ZoneRun | undefined> {
     if (this.#performing === step) return undefined;
-    const key = runKey([this.#deps.zone?.name() ?? '', ...identity]);
-    const state = await this.#stateOf(key);
+    const key = runKey(this.#deps.zone?.name() ?? '', ...identity);
+    this.#inspected.set(step, (this.#inspected.get(step) ?? new Map()).set(key, identity));
+    const state = await this.#stateOf(key, step);
     const retry = this.#retries.get(step.key);
     // A request covers one attempt: the one that has ended when its pass first looks.
     if (retry?.isNew && step.isManual && !retry.attempts.has(key))
@@ -166,17 +192,23 @@ export class ZoneRuns {
     const attempt = (await this.#reserve(key, step)) ?? (await this.#claim(key, step));
     if (typeof attempt !== 'number') return attempt;
     const { length } = step.applied;
+    const before = this.#results.get(key);
+    const own = { attempt, host: this.#runner.host };
     this.#started.set(key, attempt);
+    this.#remember(key, { is: 'lost', ...own, reason: '' });
     this.#performing = step;
     try {
       const hold = await work();
       if (hold === undefined) await this.#finish(key, 'succeeded');
       else if (step.applied.length > length)
-        await this.#finish(key, { attempt, reason: hold.reason });
-      else await this.#withdraw(key, attempt);
+        await this.#finish(key, { is: 'failed', ...own, reason: hold.reason });
+      else {
+        this.#remember(key, before);
+        await this.#withdraw(key, attempt);
+      }
       return hold;
     } catch (error) {
-      await this.#finish(key, { attempt, reason: failureText(error) });
+      await this.#finish(key, { is: 'failed', ...own, reason: failureText(error) });
       throw error;
     } finally {
       this.#performing = undefined;
@@ -194,26 +226,55 @@ export class ZoneRuns {
   }
 
   /** A known success needs no Raft, so that an outage does not hold the later rules. */
-  async #stateOf(key: string): Promise<RunState> {
+  async #stateOf(key: string, step: Step): Promise<RunState> {
     this.#republish(key);
     if (this.#results.get(key) === 'succeeded') return { is: 'succeeded' };
     try {
-      return this.#stateFrom(key, readRunRecord(key, await this.#locks()));
+      const { locks, voters } = await this.#status();
+      const state = this.#stateFrom(key, readRunRecord(key, locks), step);
+      const hold = state.is === 'open' ? this.#voterHold(voters) : undefined;
+      return hold === undefined ? state : { is: 'unavailable', ...hold };
     } catch (error) {
       return { is: 'unavailable', ...outageHold(error) };
     }
   }
 
-  #stateFrom(key: string, { hasSucceeded, reservedBy, latest }: RunRecord): RunState {
+  #stateFrom(key: string, { hasSucceeded, reservedBy, latest }: RunRecord, step: Step): RunState {
     if (hasSucceeded) this.#remember(key, 'succeeded');
     const own = this.#results.get(key);
     if (own === 'succeeded') return { is: own };
     const isOwnRun = this.#performing && this.#reserved.get(this.#performing)?.has(key);
     if (reservedBy !== undefined && (reservedBy.id !== this.#id || isOwnRun))
       return { is: 'running', host: reservedBy.host };
-    if (own !== undefined && own.attempt >= (latest?.attempt ?? 0))
-      return { is: 'failed', host: this.#runner.host, ...own };
-    return latest === undefined ? { is: 'open', attempt: 1 } : this.#attemptState(key, latest);
+    const recorded = latest && this.#attemptState(key, latest);
+    if (own !== undefined && !isNewer(latest, own)) return own;
+    if (recorded?.is === 'failed' || recorded?.is === 'lost') this.#remember(key, recorded);
+    return recorded ?? this.#formerRun(key, step) ?? { is: 'open', attempt: 1 };
+  }
+
+  /** It must not be repeated unasked, but says nothing about this zone, which may have other data. */
+  #formerRun(key: string, step: Step): RunState | undefined {
+    const identity = this.#inspected.get(step)?.get(key);
+    const zone =
+      identity && [...this.#zones].find((each) => this.#results.has(runKey(each, ...identity)));
+    return zone === undefined ? undefined : { is: 'moved', attempt: 0, zone };
+  }
+
+  /** Any voter can become the leader. */
+  #voterHold(voters: RaftStatus['voters']): Hold | undefined {
+    const unfit = voters
+      .map(({ id, name }) => {
+        return { name, version: buildVersion.safeParse(this.#deps.zone?.versionOf(id)).data };
+      })
+      .filter(({ version }) => !version || compareBuildVersions(version, VOTER_VERSION_MIN) < 0);
+    if (unfit.length === 0) return undefined;
+    const names = unfit.map(({ name, version }) => `${name} (${version ?? 'unknown version'})`);
+    return {
+      // Gossip may still supply a missing version.
+      code: unfit.some(({ version }) => version) ? 'dependency' : 'pending',
+      state: 'unknown',
+      reason: `once_per_zone needs agent ${VOTER_VERSION_MIN} or later on every Raft voter; upgrade or replace ${names.join(', ')}`,
+    };
   }
 
   #attemptState(key: string, { attempt, runner, hasFailed }: Attempt): RunState {
@@ -250,11 +311,15 @@ export class ZoneRuns {
   /** @returns the attempt that this process alone may start */
   async #claim(key: string, step: Step): Promise<number | Hold> {
     try {
-      const locks = await this.#locks();
-      const state = this.#stateFrom(key, readRunRecord(key, locks));
+      const { locks, voters } = await this.#status();
+      const state = this.#stateFrom(key, readRunRecord(key, locks), step);
       const isRetry = hasEnded(state) && this.#isRetried(key, state, step);
       if (state.is !== 'open' && !isRetry) return WAITING;
-      if (locks.filter(isRunRecord).length >= RUN_RECORDS_MAX) {
+      const hold = this.#voterHold(voters);
+      if (hold !== undefined) return hold;
+      const evicted = eviction(key, new Set(this.#inspected.get(step)?.keys()), locks);
+      for (const request of evicted) await this.#require(request);
+      if (locks.filter(isRunRecord).length - evicted.length >= RUN_RECORDS_MAX) {
         const reason = `the zone's Raft cluster has reached its limit of ${RUN_RECORDS_MAX} records for once_per_zone`;
         return { code: 'failed', reason };
       }
@@ -289,12 +354,15 @@ export class ZoneRuns {
     await this.#publish(key);
   }
 
-  #remember(key: string, result: Result): void {
-    this.#results.set(key, result);
-    this.#stored.write({ version: 1, results: Object.fromEntries(this.#results) });
+  #remember(key: string, result: Result | undefined): void {
+    if (result === undefined) this.#results.delete(key);
+    else this.#results.set(key, result);
+    this.#zones.add(this.#deps.zone?.name() ?? '');
+    const results = Object.fromEntries(this.#results);
+    this.#stored.write({ version: 1, zones: [...this.#zones], results });
   }
 
-  /** Restores a result that Raft never received, or that it lost with its voters. */
+  /** Protects a deployed result from eviction, and restores it if Raft does not have it. */
   #republish(key: string): void {
     const atMs = this.#published.get(key) ?? Number.NEGATIVE_INFINITY;
     if (!this.#results.has(key) || typeof atMs !== 'number') return;
@@ -309,7 +377,9 @@ export class ZoneRuns {
     this.#published.set(key, clock.nowMs());
     try {
       await this.#write(key);
-      for (const request of compaction(key, await this.#locks())) await this.#require(request);
+      const locks = await this.#locks();
+      for (const request of [...refresh(key, locks), ...compaction(key, locks)])
+        await this.#require(request);
     } catch (error) {
       if (typeof timer !== 'function')
         log.info('the result of a command has not reached Raft', { reason: messageOf(error) });
@@ -322,10 +392,12 @@ export class ZoneRuns {
     const result = this.#results.get(key);
     const { hasSucceeded, latest } = readRunRecord(key, await this.#locks());
     if (result === undefined || hasSucceeded) return;
-    const { attempt = 0, hasFailed = false } = latest ?? {};
-    if (result === 'succeeded') await this.#require(successRecord([key]));
-    else if (attempt < result.attempt || (attempt === result.attempt && !hasFailed))
-      await this.#require(attemptRecord(key, result.attempt, 'failed', this.#runner));
+    if (result === 'succeeded') return this.#require(successRecord([key]));
+    const { is, attempt, host } = result;
+    const { attempt: recorded = 0, hasFailed = false } = latest ?? {};
+    if (recorded > attempt || (recorded === attempt && (hasFailed || is === 'lost'))) return;
+    const state = is === 'failed' ? 'failed' : 'started';
+    await this.#require(attemptRecord(key, attempt, state, { host, id: ENDED }));
   }
 
   /** @throws {AppError} if the outcome is unknown */
@@ -345,11 +417,15 @@ export class ZoneRuns {
     return this.#raft().lock(request);
   }
 
-  /** @throws {AppError} unless a leader with a quorum responds */
   async #locks(): Promise<RaftStatus['locks']> {
-    const { cluster, leader, locks } = await this.#raft().state();
-    if (leader !== null) return locks;
-    if (cluster !== '')
+    return (await this.#status()).locks;
+  }
+
+  /** @throws {AppError} unless a leader with a quorum responds */
+  async #status(): Promise<RaftStatus> {
+    const status = await this.#raft().state();
+    if (status.leader !== null) return status;
+    if (status.cluster !== '')
       throw new AppError('UNREACHABLE', 'it has no quorum; see "opsbro raft state"');
     const message = 'no cluster was found; start the voters, or run "opsbro raft bootstrap"';
     throw new AppError('CONFLICT', message);
@@ -365,8 +441,16 @@ export class ZoneRuns {
   }
 }
 
-function hasEnded(state: RunState): state is Extract<RunState, { is: 'failed' | 'lost' }> {
-  return state.is === 'failed' || state.is === 'lost';
+function hasEnded(
+  state: RunState,
+): state is Extract<RunState, { is: 'failed' | 'lost' | 'moved' }> {
+  return state.is === 'failed' || state.is === 'lost' || state.is === 'moved';
+}
+
+/** Whether Raft knows more than this host has stored. */
+function isNewer(latest: Attempt | undefined, own: Exclude<Result, 'succeeded'>): boolean {
+  if (latest?.attempt !== own.attempt) return (latest?.attempt ?? 0) > own.attempt;
+  return latest.hasFailed && own.is === 'lost';
 }
 
 /** An election ends by itself, but a zone without Raft needs an operator. Other errors are thrown again. */

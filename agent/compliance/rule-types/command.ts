@@ -206,12 +206,15 @@ async function zoneFinding(
   const due = { differences: [{ what, expected: 'completed', found: 'not completed' }], changes };
   if (run.is === 'running')
     return heldFinding('pending', 'unknown', `waiting for ${what} on ${run.host}`);
-  if (run.is === 'failed' || run.is === 'lost')
-    return run.isRetried ? due : { ...unsuccessfulFinding(what, run, guards.rule), changes };
+  const ended = (state: EndedRun): Finding =>
+    run.isRetried ? due : { ...endedFinding(what, state, guards.rule), changes };
+  if (run.is === 'failed' || run.is === 'lost') return ended(run);
+  // A guard can be met by a run that has failed or not ended, which only the zone knows.
+  if (run.is === 'unavailable') return heldFinding(run.code, 'unknown', run.reason);
   const host = await hostFinding(wanted, machine, guards);
   const isGuarded = (wanted.creates ?? wanted.probe) !== undefined;
   if (isGuarded && host.differences.length === 0) return host;
-  if (run.is === 'unavailable') return heldFinding(run.code, 'unknown', run.reason);
+  if (run.is === 'moved') return ended(run);
   if (run.is === 'open') return isGuarded ? { ...host, changes } : due;
   // The later rules waited only for the run, and one of them may start what the probe needs.
   return deferredFinding(
@@ -220,12 +223,15 @@ async function zoneFinding(
   );
 }
 
+type EndedRun = Extract<ZoneRun, { is: 'failed' | 'lost' | 'moved' }>;
+
 /** The remedy comes first, because a report cuts long output. */
-function unsuccessfulFinding(
-  what: string,
-  { is, host, reason }: Extract<ZoneRun, { is: 'failed' | 'lost' }>,
-  rule: string,
-): Finding {
+function endedFinding(what: string, run: EndedRun, rule: string): Finding {
+  if (run.is === 'moved') {
+    const text = `${what} was started in this host's former zone ${run.zone}, and this zone has no record of it; to run it here too, run ${retryCommand(rule)}`;
+    return heldFinding('failed', 'unknown', text);
+  }
+  const { is, host, reason } = run;
   const retry = `to repeat it, run ${retryCommand(rule)}`;
   if (is === 'failed')
     return heldFinding(

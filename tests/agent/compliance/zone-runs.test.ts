@@ -4,15 +4,27 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LeaseExpiry } from '@/agent/cluster/raft/lease-expiry';
 import { type LockRequest, LockTable } from '@/agent/cluster/raft/lock-table';
-import { compaction, readRunRecord, runKey, successRecord } from '@/agent/cluster/raft/run-records';
+import {
+  attemptRecord,
+  compaction,
+  eviction,
+  RUN_RECORDS_MAX,
+  readRunRecord,
+  refresh,
+  runKey,
+  successRecord,
+} from '@/agent/cluster/raft/run-records';
 import { DAY_MS } from '@/common/base/duration';
 import { AppError } from '@/common/base/errors';
+import { memberIdOf } from '../../support/member-view';
 import { MemoryZone } from '../cluster/raft/memory-zone';
 import { SiteRig, write } from './pass/site-rig';
 
 let zone: MemoryZone;
 let hosts: Host[];
 let turn: Promise<unknown>;
+/** The agents that do not run 0.5.0, by member ID. */
+let versions: Map<string, string | undefined>;
 
 /** One caller at a time advances the zone's clock. */
 function inZone<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -33,6 +45,7 @@ class Host extends SiteRig {
   fault: { at: RegExp; is: 'response' | 'before' | 'after' } | undefined;
   isCut = false;
   drains = 0;
+  zoneName = 'default';
 
   constructor(node: number) {
     super();
@@ -51,7 +64,12 @@ class Host extends SiteRig {
     };
     const request = async () => ++this.drains > 0;
     this.open = this.start(undefined, {
-      zone: { name: () => 'default', hostName: () => `web-${this.node}`, raft: () => raft },
+      zone: {
+        name: () => this.zoneName,
+        hostName: () => `web-${this.node}`,
+        versionOf: (id) => (versions.has(id) ? versions.get(id) : '0.5.0'),
+        raft: () => raft,
+      },
       drain: { isActive: false, isFailing: async () => false, request, ready: async () => {} },
     });
     if (this.pack) this.loadPack();
@@ -87,7 +105,7 @@ while [ -e slow ]; do sleep 0.05; done; [ ! -e broken ] || { echo no table >&2; 
 }
 
 beforeEach(async () => {
-  [zone, hosts, turn] = [new MemoryZone(5), [], Promise.resolve()];
+  [zone, hosts, turn, versions] = [new MemoryZone(5), [], Promise.resolve(), new Map()];
   await zone.found([1, 2, 3]);
 });
 afterEach(async () => {
@@ -96,6 +114,19 @@ afterEach(async () => {
   await turn;
 });
 
+/** Creates a cluster without any records. */
+async function replaceCluster(): Promise<void> {
+  await turn;
+  for (const node of [1, 2, 3]) {
+    zone.stop(node);
+    rmSync(shared(String(node)), { recursive: true });
+  }
+  for (const node of [1, 2, 3]) zone.start(node);
+  await zone.found([1, 2, 3]);
+}
+
+const lockNames = async () =>
+  (await inZone(() => zone.node(1).state())).locks.map(({ name }) => name);
 const reason = (text: string) => expect.stringContaining(text);
 
 test('one host runs the command, and the others wait undrained with their later rules', async () => {
@@ -308,12 +339,7 @@ test('only the host that has reserved a run waits for its drain, and a retry out
 test('a new Raft cluster gets the successes that hosts have seen', async () => {
   const host = new Host(4).release('v1');
   await host.migrate();
-  for (const node of [1, 2, 3]) {
-    zone.stop(node);
-    rmSync(shared(String(node)), { recursive: true });
-  }
-  for (const node of [1, 2, 3]) zone.start(node);
-  await zone.found([1, 2, 3]);
+  await replaceCluster();
   host.restartAgent();
   await host.migrate();
   await expect.poll(async () => (await inZone(() => zone.node(1).state())).locks).toHaveLength(1);
@@ -345,18 +371,176 @@ test('with a probe, only a verified run succeeds, and later drift does not repea
   expect(runs()).toHaveLength(2);
 });
 
-test('records never expire, and 3,000 successes use a fifth of the lock table', () => {
-  const locks = new LockTable([]);
-  let [index, nowMs] = [0, 0];
-  const propose = (command) => locks.apply(command, ++index);
-  const keys = Array.from({ length: 3_000 }, (_, version) => runKey([String(version)]));
-  for (const key of keys) {
-    propose(successRecord([key]));
-    for (const request of compaction(key, locks.leases)) propose(request);
+test('a new value waits for old and unknown voters, but an existing record counts', async () => {
+  const host = new Host(4);
+  await host.release('v1').migrate();
+  versions.set(memberIdOf(1), '0.4.0').set(memberIdOf(3), undefined).set(memberIdOf(5), '0.3.0');
+  expect(await new Host(5).release('v1').migrate()).toMatchObject({ state: 'compliant' });
+  expect(await host.release('v2').migrate()).toMatchObject({
+    state: 'unknown',
+    hold: 'dependency',
+    reason: expect.stringMatching(/replace node-1 \(0.4.0\), node-3 \(unknown version\)$/),
+  });
+  versions.set(memberIdOf(1), '0.10.0');
+  expect(await host.migrate()).toMatchObject({ hold: 'pending', reason: reason('node-3') });
+  expect([runs(), host.files('a')]).toEqual([['v1'], ['v1']]);
+  versions.clear();
+  await host.wait(10);
+  expect([runs(), host.files('a')]).toEqual([['v1', 'v2'], ['v2']]);
+});
+
+test('a retry waits for old voters too', async () => {
+  writeFileSync(shared('broken'), '');
+  const host = new Host(4).release('v1');
+  await host.migrate();
+  versions.set(memberIdOf(2), '0.4.0');
+  expect(await host.migrate('Migration')).toMatchObject({ reason: reason('node-2 (0.4.0)') });
+  expect(runs()).toEqual(['v1']);
+});
+
+test.each([
+  ['failed', 'error'],
+  ['lost', 'unknown'],
+])('a host that has seen a %s run restores it in a new cluster', async (is, state) => {
+  const [runner, other] = [new Host(4).release('v1'), new Host(5).release('v1')];
+  if (is === 'failed') writeFileSync(shared('broken'), '');
+  else runner.fault = { at: RESULT, is: 'before' };
+  await runner.migrate();
+  await elapse(60_000);
+  expect(await other.migrate()).toMatchObject({ state });
+  await replaceCluster();
+  other.restartAgent();
+  expect(await other.migrate()).toMatchObject({ state, reason: reason('on web-4') });
+  await expect.poll(lockNames).toHaveLength(1);
+  expect(await new Host(1).release('v1').migrate()).toMatchObject({ state });
+  expect(runs()).toEqual(['v1']);
+  rmSync(shared('broken'), { force: true });
+  expect(await other.migrate('Migration')).toMatchObject({ state: 'fixed' });
+});
+
+test('a host that dies during its run does not repeat it in a new cluster', async () => {
+  writeFileSync(shared('slow'), '');
+  const host = new Host(4).release('v1');
+  const pass = host.migrate();
+  await expect.poll(runs).toEqual(['v1']);
+  const path = join(host.machine.root, 'data/compliance/zone-runs.json');
+  const duringRun = readFileSync(path);
+  rmSync(shared('slow'));
+  await pass;
+  writeFileSync(path, duringRun);
+  await replaceCluster();
+  host.restartAgent();
+  expect(await host.migrate()).toMatchObject({ state: 'unknown', reason: reason('no result') });
+  expect(runs()).toEqual(['v1']);
+});
+
+test.each(['another host', 'a retry'])('a host in a new zone waits for %s', async (awaited) => {
+  const [moved, other] = [new Host(4).release('v1'), new Host(5)];
+  await moved.migrate();
+  await replaceCluster();
+  for (const host of [moved, other]) host.zoneName = 'paris';
+  moved.restartAgent();
+  expect(await moved.migrate()).toMatchObject({
+    state: 'unknown',
+    reason: reason('former zone default'),
+  });
+  expect(runs()).toEqual(['v1']);
+  const result = awaited === 'a retry' ? moved.migrate('Migration') : other.release('v1').migrate();
+  expect(await result).toMatchObject({ state: 'fixed' });
+  expect(await moved.migrate()).toMatchObject({ state: 'compliant' });
+  expect(runs()).toEqual(['v1', 'v1']);
+});
+
+test('a guard that a failed run has met is not compliant while Raft is unreachable', async () => {
+  writeFileSync(shared('broken'), '');
+  const more = { probe: ['test', '-e', shared('runs')] };
+  await new Host(4).release('v1', more).migrate();
+  const other = new Host(5).release('v1', more);
+  other.isCut = true;
+  expect(await other.migrate()).toMatchObject({ state: 'unknown', reason: reason('Raft') });
+  expect(other.files('a')).toEqual(['old']);
+});
+
+test('two unnamed rules or two items never share a record', async () => {
+  const host = new Host(4);
+  const command = { run: ['sh', '-c', `cat >>${shared('runs')}`], once_per_zone: 'v1' };
+  const [one, other] = ['a\n', 'b\n'].map((stdin) => ({ command: { ...command, stdin } }));
+  host.deploy({ rules: { app: [one, other] } });
+  expect(await host.migrate()).toMatchObject({ state: 'error', reason: reason('no name') });
+  const items = [1, 2].map((port) => ({ name: 'db', port }));
+  host.deploy({ rules: { app: [{ for_each: items, command }] } });
+  expect(await host.migrate()).toMatchObject({ state: 'error', reason: reason('named db') });
+  expect(runs()).toEqual([]);
+  host.deploy({ rules: { app: [one, { name: 'Other', ...other }] } });
+  await host.migrate();
+  expect(runs()).toEqual(['a', 'b']);
+});
+
+const keyOf = (value: unknown, rule = 'test.app: Migration') =>
+  runKey('default', rule, '', String(value));
+
+test('a new value evicts old ones, but not the one that another host still has', async () => {
+  const pinned = new Host(4).release('v0');
+  await pinned.migrate();
+  const lists = Array.from({ length: 22 }, (_, list) =>
+    Array.from({ length: 15 }, (_, at) => keyOf(`${list}.${at}`)),
+  );
+  for (const keys of lists) await inZone(() => zone.node(1).lock(successRecord(keys)));
+  const [oldest] = await lockNames();
+  pinned.restartAgent();
+  await pinned.migrate();
+  await expect.poll(async () => (await lockNames()).at(-1)).toBe(oldest);
+  expect(await new Host(5).release('v1').migrate()).toMatchObject({ state: 'fixed' });
+  expect(await lockNames()).toHaveLength(21);
+  expect(await new Host(1).release('v0').migrate()).toMatchObject({ state: 'compliant' });
+  expect(runs()).toEqual(['v0', 'v1']);
+});
+
+/** A lock table that gets the requests of many runs. */
+class Records extends LockTable {
+  #index = 0;
+  propose = (command) => this.apply(command, ++this.#index);
+  has = (key: string) => readRunRecord(key, this.leases).hasSucceeded;
+
+  run(key: string, { deployed = [key], hasFailed = false } = {}): void {
+    eviction(key, new Set(deployed), this.leases).forEach(this.propose);
+    const runner = { host: 'web-1', id: 'a' };
+    this.propose(hasFailed ? attemptRecord(key, 1, 'failed', runner) : successRecord([key]));
+    compaction(key, this.leases).forEach(this.propose);
   }
-  const expiry = new LeaseExpiry({ role: 'leader', locks, propose }, { nowMs: () => nowMs });
+}
+
+test('a rule keeps its newest successes and those in use, and they never expire', () => {
+  const locks = new Records([]);
+  const [quiet, item, pinned] = [keyOf(1, 'quiet'), keyOf('item'), keyOf('pinned')];
+  const keys = Array.from({ length: 8_000 }, (_, version) => keyOf(version));
+  for (const key of [quiet, item]) locks.run(key);
+  for (const [at, key] of keys.entries()) {
+    locks.run(key, { deployed: [key, item] });
+    if (at % 10 === 0) locks.run(keyOf(`bad ${at}`), { deployed: [item], hasFailed: true });
+    if (at === 100) locks.run(pinned);
+    if (at % 200 === 0) refresh(pinned, locks.leases).forEach(locks.propose);
+  }
+  let nowMs = 0;
+  const leader = { role: 'leader', locks, propose: locks.propose };
+  const expiry = new LeaseExpiry(leader, { nowMs: () => nowMs });
   for (nowMs of [0, 1_000 * DAY_MS]) expiry.tick();
-  expect(locks.leases).toHaveLength(200);
+  expect(locks.leases.length).toBeLessThan(50);
   expect(locks.leases.every(({ owner }) => owner.length <= 200)).toBe(true);
-  expect(keys.filter((key) => !readRunRecord(key, locks.leases).hasSucceeded)).toEqual([]);
+  expect([quiet, item, pinned, ...keys.slice(-285)].filter((key) => !locks.has(key))).toEqual([]);
+  expect(readRunRecord(keyOf('bad 7990'), locks.leases).latest?.hasFailed).toBe(true);
+});
+
+test('many busy rules keep fewer values instead of filling the lock table', () => {
+  const locks = new Records([]);
+  const rules = Array.from({ length: 25 }, (_, rule) => String(rule));
+  for (const rule of rules)
+    for (let first = 0; first < 300; first += 15) {
+      const keys = Array.from({ length: 15 }, (_, at) => keyOf(first + at, rule));
+      locks.propose(successRecord(keys));
+    }
+  expect(locks.leases).toHaveLength(RUN_RECORDS_MAX);
+  for (const rule of rules) locks.run(keyOf('next', rule));
+  expect(locks.leases.length).toBeLessThan(450);
+  expect(rules.filter((rule) => !locks.has(keyOf(270, rule)))).toEqual([]);
 });
