@@ -69,6 +69,18 @@ test('a rollback names what a command rule ran, although the rule stays', async 
   ]);
 });
 
+test('a rollback names a removed tree, whether or not its rule stays', async () => {
+  rig.machine.put('/srv/old/file', '');
+  const rule = '{directory: /srv/old, present: false, recursive: true}';
+  const sinceMs = rig.clock.wallMs();
+  rig.load({ removal: `summary: x\nmode: enforce\nrules:\n  - directory: ${rule}\n` });
+  await rig.run('removal');
+  const lost = [{ to: 'error', text: expect.stringContaining('/srv/old cannot be restored') }];
+  expect(await undo(sinceMs)).toMatchObject(lost);
+  rig.load({});
+  expect(await undo(sinceMs)).toMatchObject(lost);
+});
+
 test('a service that was restarted a moment ago is restarted once more, and once for all rules', async () => {
   const said = rig.machine.at('/ran');
   rig.machine.put(

@@ -43,6 +43,26 @@ test('a deleted command is listed, even if another rule runs the same program', 
   ]);
 });
 
+test('a deleted directory rule offers no removal, and a deleted removal leaves nothing', () => {
+  const found = deleted({ [SITE]: file([{ directory: { directory: '/opt/a', keep_newest: 3 } }]) });
+  expect([textsOf(found), found[0]?.removal]).toEqual([['the directory /opt/a'], undefined]);
+  const removal = { directory: { directory: '/opt/a', present: false, recursive: true } };
+  expect(deleted({ [SITE]: file([removal]) })).toEqual([]);
+});
+
+test('the removal of a line stays in its section, and that of a copy keeps its source', () => {
+  const line = (section) => ({ name: section, 'file-line': { file: '/a', line: 'x=1', section } });
+  const copy = { 'file-content': { file: '/b', source: '/c' } };
+  const found = deleted(
+    { [SITE]: file([line('db'), line('web'), copy]) },
+    { [SITE]: file([line('web')]) },
+  );
+  expect(removalOf(found).rules).toEqual([
+    { 'file-content': { file: '/b', present: false } },
+    { 'file-line': { file: '/a', line: 'x=1', section: 'db', present: false } },
+  ]);
+});
+
 test('agents accept the removal of every type that has one, and adding it ends the warning', async () => {
   const rules = [
     LINE,

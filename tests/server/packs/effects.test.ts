@@ -131,6 +131,7 @@ const GUARDED: readonly (readonly [string, Edit | Files, Edit | Files, string])[
   ['assigning a group', WEB, add('web'), `${APP}, which depends on the group web`],
   ['a group that selects an audited probe', rule({ mode: 'audit', if: "is_in_group('web')" }, { command: { run: 'a', probe: 'b' } }), add('web'), 'the probe of the rule "conf"'],
   ['a group that changes an audited probe', { ...rule({ mode: 'audit' }, { command: { run: 'a', probe: 'b {{parameters.port}}' } }), ...overrides('shop', { groups: { web: { port: 1 } } }) }, add('web'), 'the probe of the rule "conf"'],
+  ['a group that selects an audited request', rule({ mode: 'audit', if: "is_in_group('web')" }, { 'git-checkout': { directory: '/a', url: '/b', branch: 'main' } }), add('web'), 'the request of the rule "conf"'],
   ['removing a group', all(WEB, add('web')), remove('web'), APP],
   ['editing the groups of a node', WEB, edit({ groups: ['db', 'web'] }), APP],
   ['a group that excludes', all(when("not is_in_group('old')"), add('old')), edit({}), APP],

@@ -98,9 +98,12 @@ export async function undoRevision(
   });
 }
 
-/** A command rule that stays, such as a migration for each release, does not revert what it ran. */
-function isLastingCommand({ type, rule }: JournalEntry, packs: readonly string[]): boolean {
-  return type === 'command' && packs.includes(packOf(rule));
+/**
+ * A rule that stays, such as a migration for each release, reverts neither what it ran nor the
+ * removal of a tree.
+ */
+function isLastingCommand({ type, rule, change }: JournalEntry, packs: readonly string[]): boolean {
+  return (type === 'command' || change.is === 'remove-tree') && packs.includes(packOf(rule));
 }
 
 /** Other commands are reverted last, because a service or a mount reads the restored files. */

@@ -7,8 +7,10 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { checksumOf } from '@/agent/compliance/inspection/formats/checksum-file';
 import { getUrl } from '@/agent/compliance/rule-types/get-url';
 import { withSecrets } from '@/agent/packs/node-parameters';
+import { previewRules } from '@/agent/preview/preview-rules';
 import { secretDownloadsOf } from '@/common/node/secret-downloads';
 import { secretFilesOf } from '@/common/packs/parameters/secret-files';
+import { rulePack } from '../compliance-rig';
 import { runRule } from '../enforce-rules';
 import { SiteRig } from '../pass/site-rig';
 
@@ -169,14 +171,22 @@ test('the published checksum detects drift, and its absence changes nothing', as
 
 test('a preview requests no checksum that is not deployed', async () => {
   const { origin, requests } = await serve({});
-  const view = { ...rig.machine.view, undeployed: 'preview' } as const;
-  const inspect = (file) =>
-    getUrl.inspect({ url: `${origin}/tool`, checksum_url: `${origin}/sum`, file }, view);
-  expect((await inspect('/etc/new')).changes).toMatchObject([{ is: 'download' }]);
-  expect([(await inspect('/etc/a')).doubt, requests]).toEqual([
-    expect.stringContaining('deployed'),
-    [],
+  const rules = ['/etc/new', '/etc/a'].map((file) => ({
+    name: file,
+    'get-url': { url: `${origin}/tool`, checksum_url: `${origin}/sum`, file },
+  }));
+  const draft = rulePack({ site: JSON.stringify({ summary: 'x', mode: 'enforce', rules }) });
+  const { passes } = rig.open;
+  const deps = {
+    passes,
+    nodes: { members: () => [], nodeId: '' },
+    evaluator: passes.deps.evaluator,
+  };
+  expect(await previewRules([], [draft], new Set(['test']), deps)).toMatchObject([
+    { after: 'drifted', changes: [{ text: `download /etc/new from ${origin}/tool` }] },
+    { after: 'unknown', reason: expect.stringContaining('deployed') },
   ]);
+  expect(requests).toEqual([]);
 });
 
 test.each([
