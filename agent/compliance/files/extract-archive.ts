@@ -71,7 +71,7 @@ export async function extractedHash({ from }: ExtractedEntry): Promise<string> {
   return hash.digest('hex');
 }
 
-export function isZip(archive: string): boolean {
+function isZip(archive: string): boolean {
   return archive.endsWith('.zip');
 }
 

@@ -23,7 +23,8 @@ export async function oldReleasesFinding(
   count: number,
   machine: MachineView,
 ): Promise<Finding> {
-  const releases = await releasesIn(directory, machine);
+  const present = await releasesIn(directory, machine);
+  const releases = [...present, ...(await draftedReleases(directory, machine))];
   if (releases.length <= count) return COMPLIANT;
   const whySystem = await readSystemPaths(machine);
   const reason = whySystem(directory, true);
@@ -32,7 +33,7 @@ export async function oldReleasesFinding(
       'FORBIDDEN',
       `keep_newest never removes anything from ${directory}, because ${reason}; keep the releases in a directory of their own`,
     );
-  const old = releases
+  const old = present
     .filter((release) => releases.filter((other) => isNewer(other, release)).length >= count)
     .map(({ name }) => posix.join(directory, name))
     .filter((path) => whySystem(path) === undefined);
@@ -70,6 +71,21 @@ async function removalFinding(
   const changes: Change[] = [];
   for (const path of unused) changes.push(await treeRemoval(path, machine));
   return { differences, changes };
+}
+
+/** A preview also counts the releases that its rules are about to create. */
+async function draftedReleases(directory: string, machine: MachineView): Promise<Release[]> {
+  if (machine.undeployed !== 'preview') return [];
+  const { claims = [] } = (await machine.otherClaims?.()) ?? {};
+  const existing = await machine.files.names(directory);
+  const names = claims.flatMap(({ object, property, edit }) => {
+    if (property !== 'existence' || !object.startsWith(`${directory}/`)) return [];
+    const [name = '', ...below] = posix.relative(directory, object).split('/');
+    const isCreated =
+      below.length > 0 ? /^(?:file|directory|link)$/.test(edit('')) : edit('') === 'directory';
+    return isCreated && !name.startsWith('.') && !existing.includes(name) ? [name] : [];
+  });
+  return [...new Set(names)].map((name) => ({ name, createdNs: 2n ** 63n }));
 }
 
 /** Hidden directories, such as `.git`, are not releases. */

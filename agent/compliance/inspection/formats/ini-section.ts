@@ -35,6 +35,7 @@ export function withSectionLine(
   isSelected: (line: string) => boolean,
 ): string {
   const lines = parse(text);
+  requireOwnLines(lines, section, isSelected);
   const texts = lines.map((line) => line.text);
   const end = texts[0]?.endsWith('\r') ? '\r' : '';
   const selected = [...sectionPositions(text, section)].filter((at) => isSelected(texts[at] ?? ''));
@@ -68,6 +69,23 @@ function withAdded(
   // A final backslash would join the new line to the previous value.
   const gap = /\\\r?$/.test(texts[last] ?? '') ? [end] : [];
   return texts.toSpliced(last + 1, 0, ...gap, wanted + end);
+}
+
+/** git allows a setting in the line of its header, which cannot be replaced alone. */
+function requireOwnLines(
+  lines: readonly IniLine[],
+  section: string,
+  isSelected: (line: string) => boolean,
+): void {
+  const at = lines.findIndex((line) => {
+    const setting = line.is === 'header' && /^[^#;]*?\]\s*([\w-]+\s*=.*)/.exec(line.text)?.[1];
+    return line.section === section && setting && isSelected(setting);
+  });
+  if (at !== -1)
+    throw new AppError(
+      'INVALID',
+      `line ${at + 1} has the setting beside its section header; move it to its own line`,
+    );
 }
 
 /** Programs disagree on what continues a value, so the further lines are not removed by a guess. */

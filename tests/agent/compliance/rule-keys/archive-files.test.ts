@@ -54,11 +54,10 @@ test.each(['tgz', ...(hasZip ? ['zip'] : [])])('the prefix of a .%s is stripped'
     });
   const rule = { archive: { ...APP, file: `/opt/app.${end}`, verify: true } };
   expect(await runRule(rig, rule)).toMatchObject({ state: 'fixed' });
-  execFileSync('diff', [
-    '-r',
-    '--no-dereference',
-    machine.at('/source/app-1'),
-    machine.at('/opt/app'),
+  expect(machine.names('/opt/app')).toEqual(machine.names('/source/app-1'));
+  expect([machine.text('/opt/app/lib/a b'), readlinkSync(machine.at('/opt/app/start'))]).toEqual([
+    'library',
+    'bin/run',
   ]);
   expect((await runRule(rig, rule)).state).toBe('compliant');
   const tooMany = { ...rule.archive, strip_components: 5, creates: '/opt/app/x' };

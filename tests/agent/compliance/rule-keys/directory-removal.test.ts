@@ -6,6 +6,8 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { isNewer } from '@/agent/compliance/inspection/directories/release-order';
 import { directory } from '@/agent/compliance/rule-types/directory';
 import { allowlistRefusal } from '@/agent/compliance/safeguards/allowlist';
+import { previewRules } from '@/agent/preview/preview-rules';
+import { rulePack } from '../compliance-rig';
 import { runRule, runRules } from '../enforce-rules';
 import { SiteRig, write } from '../pass/site-rig';
 
@@ -222,6 +224,25 @@ test('a release that is a home directory stays, and does not keep the others', a
   symlinkSync('/app/releases/1', rig.machine.at('/home/app'));
   await runRule(rig, keep(1));
   expect(left()).toEqual(['1', '3']);
+});
+
+test('the preview of a release lists the one that it displaces', async () => {
+  release('1', '2');
+  const rules = [{ name: 'new', directory: { directory: '/app/releases/3' } }, keep(2)];
+  const draft = rulePack({ site: JSON.stringify({ summary: 'x', mode: 'enforce', rules }) });
+  const { passes } = rig.open;
+  const deps = {
+    passes,
+    nodes: { members: () => [], nodeId: '' },
+    evaluator: passes.deps.evaluator,
+  };
+  const [, pruning] = await previewRules([], [draft], new Set(['test']), deps);
+  expect(pruning.changes).toMatchObject([
+    { text: expect.stringContaining('remove /app/releases/1 ') },
+  ]);
+  expect(left()).toEqual(['1', '2']);
+  await runRules(rig, rules);
+  expect(left()).toEqual(['2', '3']);
 });
 
 test('nothing is removed unless the processes can be listed', async () => {

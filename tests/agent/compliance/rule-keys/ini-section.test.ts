@@ -66,6 +66,11 @@ test.each(['[db]\nport = 1 \\\n3\n', '[db]\nport = 1\n# and\n  3\n'])(
   },
 );
 
+test('a setting beside its header is not overlooked', async () => {
+  machine.put('/etc/ini', '[db] port = 1\n');
+  await expect(machine.inspect(fileLine, { ...PORT, present: false })).rejects.toThrow('own line');
+});
+
 test('only forbidden lines of the section are reported', async () => {
   machine.put('/etc/ini', '[web]\nport = 1\n[db]\nport = 1\n');
   const { differences } = await machine.inspect(fileLine, { ...PORT, present: false });
