@@ -4,7 +4,7 @@ import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { withoutSecrets } from '../definitions/rule-secrets';
 import type { AuthoredCommand } from '../planning/change';
-import { type Allowlist, isCommandListed, isListedExactly } from '../safeguards/allowlist';
+import { type Allowlist, isCommandListed } from '../safeguards/allowlist';
 import { isAbnormalExit, type Launch, launchOf } from './command-launch';
 
 export interface CommandProbesDeps {
@@ -75,9 +75,8 @@ export class CommandProbes {
     if (service === 'container') throw new AppError('INVALID', unavailableInContainer('a probe'));
     const allowlist = readAllowlist();
     if (!isCommandListed(allowlist, probe)) return { is: 'unlisted' };
-    const { user = 'root', variables = [], hasInput = false } = probe.context ?? {};
+    const { user = 'root' } = probe.context ?? {};
     if (service === 'confined' && !['root', '0'].includes(user)) return { is: 'confined' };
-    const isOwnersChoice = isListedExactly(allowlist, probe) && variables.length === 0 && !hasInput;
-    return probe.isUndeployed && !isOwnersChoice ? { is: 'undeployed' } : undefined;
+    return probe.isUndeployed ? { is: 'undeployed' } : undefined;
   }
 }

@@ -179,11 +179,6 @@ export function isCommandListed(
   return isListed(entryOf(command), entries);
 }
 
-/** Whether an entry is the whole command, not `*` or a prefix. */
-export function isListedExactly({ exec }: Allowlist, command: AuthoredCommand): boolean {
-  return entryOf(command) !== '*' && exec.includes(entryOf(command));
-}
-
 function entryOf({ words, context }: AuthoredCommand): string {
   return contextPrefix(context) + words.join(' ');
 }

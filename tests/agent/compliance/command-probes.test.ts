@@ -307,7 +307,7 @@ async function previewed(deployed: object[], drafted: object, parameters: unknow
   return state;
 }
 
-test('a preview runs a probe only if it is deployed, or listed exactly', async () => {
+test('a preview runs a probe only if it is deployed', async () => {
   const probing = (more = {}) => touching({ probe: ['touch', at('/probed')], ...more });
   for (const entry of ['*', 'touch']) {
     allow(entry);
@@ -327,7 +327,7 @@ test('a preview runs a probe only if it is deployed, or listed exactly', async (
   for (const edit of edits) expect(await previewed([probing()], probing(edit))).toBe('unknown');
   expect(await previewed([probing()], probing({ run: ['other'] }))).toBe('compliant');
   allow(`touch ${at('/probed')}`);
-  expect(await previewed([], probing())).toBe('compliant');
+  expect(await previewed([], probing())).toBe('unknown');
   allow();
   expect(await previewed([probing()], probing())).toBe('unknown');
 });
