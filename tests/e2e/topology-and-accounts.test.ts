@@ -146,6 +146,39 @@ async function makeToken(page: Page): Promise<string> {
   return token;
 }
 
+describe('a token for a pipeline', () => {
+  test('is created with rules:deploy, a pack limit and approval, and refused another pack', async () => {
+    const api = consoleApi(launched);
+    const userId =
+      (await api.users.list.query()).find(({ email }) => email === ada.email)?.id ?? '';
+    await api.users.edit.mutate({ userId, role: 'admin', grants: ['enforce'], disabled: false });
+    await personApi(launched.url, session)('account.reauthenticate', { password: ada.password });
+    const { page, faults } = await revisit({ browser, launched, session }, '/settings/tokens');
+    const dialog = page.getByRole('dialog');
+    await open(page.getByRole('button', { name: 'New token' }), dialog);
+    await dialog.getByLabel('Name', { exact: true }).fill('shop pipeline');
+    await dialog.getByLabel('rules:deploy', { exact: true }).check();
+    await dialog.getByLabel('Limit to packs').fill('shop, shop-db');
+    await dialog.getByLabel('Require approval').check();
+    await dialog.getByRole('button', { name: 'Create token' }).click();
+    const token = await dialog.locator('code', { hasText: /^opsk_/ }).innerText();
+    await dialog.getByRole('button', { name: 'I have saved the token' }).click();
+
+    const row = page.getByRole('row', { name: /shop pipeline/ });
+    for (const text of ['rules:deploy', 'Limited to packs: shop, shop-db', 'Approval required'])
+      await row.getByText(text, { exact: true }).waitFor();
+    const changes = [{ path: 'blog/pack.yaml', text: 'name: blog\n' }];
+    const response = await fetch(`${launched.url}/api/trpc/packs.push`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      body: JSON.stringify({ json: { scope: 'global', base: 0, changes, reason: 'Test' } }),
+    });
+    expect(await response.text()).toContain('is limited to the pack');
+    expect(response.status).toBe(403);
+    expect(faults).toEqual([]);
+  });
+});
+
 describe('a session that is ended elsewhere', () => {
   test('redirects its open pages to sign-in', async () => {
     const { page: other } = await openPage(browser, launched.url);
