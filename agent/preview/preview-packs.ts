@@ -8,7 +8,8 @@ import type { PackFileChange } from '@/common/packs/pack-revision';
 import { type CheckPreviewDeps, previewChecks } from './preview-checks';
 import { previewDetectors } from './preview-detectors';
 import { previewRules, type RulePreviewDeps } from './preview-rules';
-import { previewSshLockout } from './preview-ssh-lockout';
+import { mayLockOut, previewSshLockout } from './preview-ssh-lockout';
+import { redefinedSecrets } from './redefined-secrets';
 
 export interface PreviewDeps extends CheckPreviewDeps, RulePreviewDeps {
   readonly present: PackTree;
@@ -26,10 +27,17 @@ export async function previewPacks(
   { tree, faults }: Draft,
   deps: PreviewDeps,
 ): Promise<PackPreview> {
+  const touched = new Set(changes.map(({ path }) => path.split('/')[0]));
+  const [secret] = deps.isRestricted
+    ? redefinedSecrets(deps.present, { tree, faults }, touched)
+    : [];
+  if (secret !== undefined) {
+    const doubt = `all effects: a preview with the scope rules:preview may not redefine the secret ${secret}`;
+    return { faults: [], checks: [], rules: [], unknown: [doubt] };
+  }
   if (faults.length > 0) {
     return { faults: faults.slice(0, ITEMS_MAX), checks: [], rules: [], unknown: [] };
   }
-  const touched = new Set(changes.map(({ path }) => path.split('/')[0]));
   const ofThose = ({ packs }: PackTree) => packs.filter(({ name }) => touched.has(name));
   const [before, after] = [ofThose(deps.present), ofThose(tree)];
   const { checks, unknown } = await previewChecks(before, after, deps);
@@ -43,10 +51,12 @@ export async function previewPacks(
     evaluator,
     onDrafted: (found) => steps.push(...found),
   });
-  const { host, present, passes } = deps;
+  const { host, present, passes, isRestricted } = deps;
   const { scratchDirectory } = passes.deps.machine;
   const sshLockout =
-    host && (await previewSshLockout(steps, { host, packs: present.packs, scratchDirectory }));
+    host &&
+    !isRestricted &&
+    (await previewSshLockout(steps, { host, packs: present.packs, scratchDirectory }));
   const detectors = await previewDetectors(before, after, deps);
   const movesGroups =
     changes.some(({ path }) => /^[^/]+\/roles\//.test(path)) ||
@@ -54,6 +64,8 @@ export async function previewPacks(
   const doubts = movesGroups
     ? ['effects on checks, rules and templates that use the changed groups or services']
     : [];
+  if (isRestricted && mayLockOut(steps))
+    doubts.push('whether administrators can still log in, which depends on private files');
   return {
     faults: [],
     ...(detectors.length > 0 && { detectors: detectors.slice(0, ITEMS_MAX) }),

@@ -10,6 +10,7 @@ import { describePlan } from '@/agent/compliance/planning/describe-plan';
 import { fileOrder, reportedId } from '@/agent/compliance/planning/file-order';
 import type { PassDeps } from '@/agent/compliance/planning/pass-deps';
 import { Plan, type PlanRequest } from '@/agent/compliance/planning/plan';
+import { PreviewRestriction } from '@/agent/compliance/planning/preview-restriction';
 import { enforcedRules } from '@/agent/compliance/planning/related-files';
 import type { Step } from '@/agent/compliance/planning/step';
 import { command, probeOf } from '@/agent/compliance/rule-types/command';
@@ -23,8 +24,15 @@ import { RenderedTemplates } from './rendered-templates';
 export interface RulePreviewDeps extends Pick<OpenCompliance, 'passes'> {
   readonly evaluator: Pick<Evaluator, 'language' | 'surroundings'>;
   readonly nodes: KnownNodes;
+  /** No result may depend on a private file or a secret. */
+  readonly isRestricted?: boolean;
   /** Receives the inspected steps of the draft. */
   readonly onDrafted?: (steps: readonly Step[]) => void;
+}
+
+interface Planned extends PlannedRule {
+  /** For a rule that could not be inspected: it differs if the rule does. */
+  readonly mark: string | undefined;
 }
 
 const DIFF_LENGTH = 8_000;
@@ -47,6 +55,7 @@ export async function previewRules(
     ...deps.passes.deps,
     evaluator: deps.evaluator,
     deployedProbes: await probesOf(present, deps.passes.deps),
+    restriction: deps.isRestricted ? new PreviewRestriction() : undefined,
   };
   const was = await planned(present, { touched, hasRemoval }, passDeps);
   const will = await planned(drafted, { touched, hasRemoval }, passDeps, deps.onDrafted);
@@ -100,7 +109,7 @@ function previewedChange(
   };
 }
 
-function textOf(rule: PlannedRule | undefined): string {
+function textOf(rule: Planned | undefined): string {
   return JSON.stringify([
     rule?.state,
     rule?.mode,
@@ -108,6 +117,7 @@ function textOf(rule: PlannedRule | undefined): string {
     rule?.differences,
     rule?.planned,
     rule?.overriddenBy,
+    rule?.mark,
   ]);
 }
 
@@ -159,19 +169,31 @@ async function planned(
   { touched, hasRemoval }: { touched: ReadonlySet<string | undefined>; hasRemoval: boolean },
   deps: PassDeps,
   onSteps?: (steps: readonly Step[]) => void,
-): Promise<ReadonlyMap<string, PlannedRule>> {
+): Promise<ReadonlyMap<string, Planned>> {
   const own = [...order.values()].filter(({ pack }) => touched.has(pack));
   const keys = new Set(own.flatMap(({ key, after }) => [key, ...after]));
   const files = all.filter((file) => keys.has(file.key) || (hasRemoval && mayRestoreAccess(file)));
   const ids = new Map(files.map(({ key, compiled }) => [key, compiled.id]));
   const machine = { ...deps.machine, undeployed: 'preview' } as const;
-  const plan = await describePlan({ files, all, order }, files, { ...deps, machine }, onSteps);
+  let marks: (string | undefined)[] = [];
+  const plan = await describePlan({ files, all, order }, files, { ...deps, machine }, (steps) => {
+    marks = steps.map((step) => (deps.restriction?.hasRefused(step) ? markOf(step) : undefined));
+    onSteps?.(steps);
+  });
   return new Map(
-    plan.map((rule) => [
+    plan.map((rule, at) => [
       `${rule.rules} ${rule.name}`,
-      { ...rule, rules: ids.get(rule.rules) ?? '' },
+      { ...rule, rules: ids.get(rule.rules) ?? '', mark: marks[at] },
     ]),
   );
+}
+
+/** A rule with a secret has no resolved values, so the other parameters of its pack stand for them. */
+function markOf({ rule, isEnforced, resolved, file }: Step): string {
+  const values =
+    resolved ??
+    file.pack.parameters.map(({ name, value, definition }) => [name, definition.secret || [value]]);
+  return JSON.stringify([rule.version, isEnforced, values]);
 }
 
 function mayRemoveAccess(file: LoadedRules): boolean {

@@ -33,8 +33,8 @@ export async function previewSshLockout(
   steps: readonly Step[],
   deps: SshLockoutDeps,
 ): Promise<SshLockout | undefined> {
-  const due = steps.filter((step) => step.isEnforced && step.planned.length > 0);
-  if (deps.host.user.uid !== 0 || !due.some(affectsLogins)) return undefined;
+  if (deps.host.user.uid !== 0 || !mayLockOut(steps)) return undefined;
+  const due = steps.filter(isDue);
   const read = await accountReader(deps.packs);
   if (read === undefined) return undefined;
   const before = await read(deps.host);
@@ -52,6 +52,14 @@ export async function previewSshLockout(
   if (lost.length === 0) return undefined;
   const isCertain = possible.length === 0 && (after.length === 0 || !due.some(mayAddAdmin));
   return { administrators: lost.slice(0, NAMES_MAX), isCertain };
+}
+
+export function mayLockOut(steps: readonly Step[]): boolean {
+  return steps.filter(isDue).some(affectsLogins);
+}
+
+function isDue({ isEnforced, planned }: Step): boolean {
+  return isEnforced && planned.length > 0;
 }
 
 function affectsLogins(step: Step): boolean {

@@ -75,6 +75,8 @@ export const agentRequest = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('traces'), fromMs: moment, untilMs: moment }),
   /** Returns a `PackPreview` of a draft on the node's current data. */
   z.strictObject({ ask: z.literal('preview-packs'), ...packDraft.shape }),
+  /** The same, but no result depends on a private file or a secret. */
+  z.strictObject({ ask: z.literal('preview-restricted'), ...packDraft.shape }),
   /** Returns the `PackImpact` of a draft. */
   z.strictObject({ ask: z.literal('pack-impact'), ...packDraft.shape }),
   /** Returns `CheckExplanationPart[]` for one file of a draft. */

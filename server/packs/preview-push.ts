@@ -11,6 +11,13 @@ import type { RequestService } from '@/server/platform/requests/request-service'
 
 type Node = Pick<PackNodeRow, 'nodeId' | 'name'>;
 
+export interface PreviewOptions {
+  /** Replaces the draft for the nodes that run these revisions. */
+  readonly earlier?: ReadonlyMap<number, PackDraft>;
+  /** No result may depend on a private file. A node that cannot ensure this is not asked. */
+  readonly isRestricted?: boolean;
+}
+
 /** Maximum concurrent agent requests, leaving capacity for other callers. */
 export const PARALLEL_MAX = 50;
 /** Agent frames are limited to a megabyte, and a character may need three bytes. */
@@ -35,13 +42,12 @@ export function keepingManifests(draft: PackDraft, present: readonly string[]): 
 /**
  * Asks each node what a draft would change. Unresponsive nodes are distinguished from unchanged
  * ones.
- * @param earlier replaces the draft for the nodes that run these revisions
  */
 export async function previewPush(
   { scope, base, changes }: PackDraft,
   nodes: readonly (Node & Pick<PackNodeRow, 'revision'>)[],
   { ask }: RequestService,
-  earlier: ReadonlyMap<number, PackDraft> = new Map(),
+  { earlier = new Map(), isRestricted }: PreviewOptions = {},
 ): Promise<Pick<FleetPreview, 'answers' | 'silent'>> {
   const draft = { scope, base, changes: withoutMonitors(changes) };
   const length = draft.changes.reduce((sum, { text }) => sum + (text?.length ?? 0), 0);
@@ -51,6 +57,7 @@ export async function previewPush(
   }
   const answers = new Map<string, { nodes: Node[]; preview: PackPreview }>();
   const silent: (Node & { reason: string })[] = [];
+  const request = isRestricted ? 'preview-restricted' : 'preview-packs';
   const waiting = [...nodes];
   async function work(): Promise<void> {
     for (let node = waiting.shift(); node !== undefined; node = waiting.shift()) {
@@ -58,7 +65,7 @@ export async function previewPush(
       try {
         const own = earlier.get(node.revision) ?? draft;
         const asked = { ...own, changes: withoutMonitors(own.changes) };
-        const response = await ask(nodeId, { ask: 'preview-packs', ...asked });
+        const response = await ask(nodeId, { ask: request, ...asked });
         const preview = packPreview.parse(response);
         const key = JSON.stringify(preview);
         const same = answers.get(key) ?? { nodes: [], preview };

@@ -62,6 +62,7 @@ import { commitBesideRollout } from './rollouts/commit-beside-rollout';
 import { draftsDuringRollout } from './rollouts/draft-during-rollout';
 import { addRollout, lockOpenRollout, revisionFor } from './rollouts/rollout-store';
 import { tokenNeedsApproval } from './rollouts/token-policy';
+import { concealSecrets } from './secrets/conceal-secrets';
 import type { FileSecretTools } from './secrets/file-secrets';
 import { secretDifferences } from './secrets/replaced-secrets';
 import { changedSecrets, planSecrets } from './secrets/revision-secrets';
@@ -155,7 +156,8 @@ export function createRevisionService(deps: RevisionServiceDeps) {
     async mask(draft: PackDraft, by: Actor): Promise<PackDraft['changes']> {
       authorisePackFiles(by, draft.changes);
       await validateTexts(database, draft);
-      return (await maskDraft(database, deps, draft)).changes;
+      const { draft: shown } = await withoutGuesses(deps, draft, by);
+      return (await maskDraft(database, deps, shown)).changes;
     },
 
     unmatched: async (scope: string): Promise<string[]> =>
@@ -178,7 +180,8 @@ export function createRevisionService(deps: RevisionServiceDeps) {
      * @throws {AppError} FORBIDDEN for rules without the `enforce` grant, since plans reveal files
      */
     async preview(given: ValidatedDraft, by: Actor): Promise<FleetPreview> {
-      const draft = await ownDraft(database, given, by);
+      const own = await ownDraft(database, given, by);
+      const { draft, warnings: uncompared } = await withoutGuesses(deps, own, by);
       const { faults, storedFaults, warnings } = await faultsOf(deps, draft);
       authoriseRules(draft.changes, by, deps.clock.wallMs(), {
         ruled: await packsWithRules(database),
@@ -187,11 +190,11 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       const nodes = await listNodes(database, draft.scope, deps.clock.wallMs());
       const forNodes = await draftForNodes(database, await maskDraft(database, deps, draft));
       const allFaults = [...(await dryRunFaults(deps, draft, by)), ...faults];
-      const previews = await previewOnNodes(deps, forNodes, nodes);
+      const previews = await previewOnNodes(deps, forNodes, nodes, mayOnlyPreview(by));
       return {
         faults: allFaults,
         storedFaults,
-        warnings: [...sshLockoutWarnings(previews.answers), ...warnings],
+        warnings: [...sshLockoutWarnings(previews.answers), ...warnings, ...uncompared],
         ...previews,
         ...(await findDeletedRules(database, draft)),
       };
@@ -391,6 +394,21 @@ function mayDeployRules({ source, user }: Actor): boolean {
   return hasRuleScope(source, 'rules:deploy') && user.grants.includes('enforce');
 }
 
+/** Such a token is given to merge requests, whose authors must not learn about private files. */
+function mayOnlyPreview(by: Actor): boolean {
+  return hasRuleScope(by.source, 'rules:preview') && !mayDeployRules(by);
+}
+
+async function withoutGuesses<Draft extends PackDraft>(
+  deps: RevisionServiceDeps,
+  draft: Draft,
+  by: Actor,
+): Promise<{ readonly draft: Draft; readonly warnings: readonly string[] }> {
+  if (!mayOnlyPreview(by)) return { draft, warnings: [] };
+  await validateTexts(deps.database, draft);
+  return concealSecrets(deps.database, deps, draft);
+}
+
 async function lockoutWarnings(
   deps: RevisionServiceDeps,
   { scope, base, changes, refuseSshLockout = false }: Omit<PackPush, 'follows'>,
@@ -506,9 +524,11 @@ async function previewOnNodes(
   { database, requests }: RevisionServiceDeps,
   draft: PackDraft,
   nodes: readonly PackNodeRow[],
+  isRestricted = false,
 ): Promise<Pick<FleetPreview, 'answers' | 'silent'>> {
   const running = nodes.map(({ revision }) => revision);
-  return previewPush(draft, nodes, requests, await draftsDuringRollout(database, draft, running));
+  const earlier = await draftsDuringRollout(database, draft, running);
+  return previewPush(draft, nodes, requests, { earlier, isRestricted });
 }
 
 function overtaken(scope: string, base: number, present: number): AppError {

@@ -100,9 +100,13 @@ describe.runIf(process.getuid?.() === 0)('a host with only a token', { timeout: 
     });
     const review = await withToken('--scope', 'rules:preview');
     const stdout = await succeeds(review('packs', 'preview', draft, '--diff', '--strict'));
-    expect(stdout).toContain(`write ${join(out, 'private')}`);
+    expect(stdout).toContain(`may not read ${join(out, 'private')}`);
+    expect(stdout).not.toContain(`write ${join(out, 'private')}`);
     expect(stdout).toContain('-public-marker');
     expect(stdout).not.toContain('private-marker');
+    const unrestricted = await succeeds(pipeline('packs', 'preview', draft));
+    expect(unrestricted).toContain(`write ${join(out, 'private')}`);
+    expect(unrestricted).not.toContain('private-marker');
     expect(readFileSync(join(out, 'public'), 'utf8')).toBe('public-marker\n');
     expect(await rig.revision()).toBe(0);
   });

@@ -16,6 +16,8 @@ import { AppError } from '@/common/base/errors';
 import { FUNCTIONS, type FunctionDoc } from '@/common/expression/function-table';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import { toOutstandingReport } from '@/common/packs/node-convergence';
+import type { PackPreview } from '@/common/packs/pack-preview';
+import type { PackDraft } from '@/common/packs/pack-revision';
 import type { Operations } from '../operations';
 import { completePath } from './complete-path';
 import { kvHandlers } from './kv-handlers';
@@ -51,6 +53,18 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
       throw new AppError('CONFLICT', 'This agent receives no packs from a server.');
     return deps.withDraft(asked, use);
   };
+  const preview = (asked: PackDraft, isRestricted: boolean): Promise<PackPreview> => {
+    const around = { ...deps.monitoring.planning(), evaluator: evaluators.reserved };
+    return withDraft(asked, (draft) =>
+      previewPacks(asked.changes, draft, {
+        ...around,
+        present: packs(),
+        host: deps.host,
+        ownEvaluator: evaluators.own,
+        isRestricted,
+      }),
+    );
+  };
   return {
     evaluate: ({ expression, pack }) => operations.evaluate(expression, pack || undefined),
     complete({ text, pack }) {
@@ -77,17 +91,8 @@ export function createRequestHandlers(deps: CreateRequestHandlersDeps): RequestH
       const { pollDevice } = await import('@/agent/monitoring/devices/poll-device');
       return pollDevice(target, { ...polling, device });
     },
-    'preview-packs': (asked) => {
-      const around = { ...deps.monitoring.planning(), evaluator: evaluators.reserved };
-      return withDraft(asked, (draft) =>
-        previewPacks(asked.changes, draft, {
-          ...around,
-          present: packs(),
-          host: deps.host,
-          ownEvaluator: evaluators.own,
-        }),
-      );
-    },
+    'preview-packs': (asked) => preview(asked, false),
+    'preview-restricted': (asked) => preview(asked, true),
     'pack-impact': async (asked) => {
       const { draftImpact } = await import('@/agent/preview/draft-impact');
       const node = { groups: deps.monitoring.planning().groups, names: deps.names?.() ?? [] };

@@ -47,6 +47,7 @@ const LIMITS_MS: { readonly [One in Ask]?: number } = {
   'plan-rules': 15_000,
   'recheck-rules': 15_000,
   'preview-packs': 15_000,
+  'preview-restricted': 15_000,
   'pack-impact': 15_000,
   'explain-draft': 15_000,
   'enforce-rules': 45_000,
@@ -62,6 +63,7 @@ const USER_CONTENT_REQUESTS: readonly Ask[] = [
   ...(['evaluate', 'complete', 'preview-packs', 'explain-draft', 'probe'] as const),
   ...(['kv-list', 'kv-get', 'kv-put', 'kv-delete', 'exec'] as const),
   ...(['patch-status', 'poll-device', 'pack-impact', 'sample-connections'] as const),
+  'preview-restricted',
 ];
 /** Requests with side effects, which are logged locally. */
 const MUTATING_REQUESTS: readonly Ask[] = [

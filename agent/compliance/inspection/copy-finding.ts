@@ -39,6 +39,7 @@ export async function copyFinding(
   if (kind === undefined) throw new AppError('NOT_FOUND', `the source ${written} does not exist`);
   if (kind !== 'file') throw new AppError('INVALID', `the source ${written} is not a regular file`);
   if (source === path) throw new AppError('INVALID', `${path} cannot be its own source`);
+  await requireVisible([source, path], machine);
   await using file = await openSource(root, source);
   await requireAllowed(file, source, 0, machine);
   const accounts = await machine.accounts();
@@ -76,6 +77,11 @@ function withTrustedLinks(files: FileReader): FileReader {
     throw new AppError('FORBIDDEN', message);
   };
   return { ...files, link };
+}
+
+/** A restricted view refuses a private file, before it is opened directly. */
+async function requireVisible(paths: readonly string[], machine: MachineView): Promise<void> {
+  if (machine.refuse) for (const path of paths) await machine.files.hash(path, 'sha256');
 }
 
 async function requireAllowed(

@@ -30,7 +30,7 @@ export interface MachineView {
   readonly root: string;
   /** Asks a program for its effective configuration. */
   readonly ask: AskProgram;
-  readonly remote: RemoteLookups;
+  readonly remote: Pick<RemoteLookups, 'ask'>;
   /** Where an inspection may stage files for a program. */
   readonly scratchDirectory: string;
   /** Set only on Windows. */
@@ -47,6 +47,12 @@ export interface MachineView {
   readonly fileGuard?: FileGuard | undefined;
   /** Set if the rules are a draft from the server, or files that `opsbro compliance check` reads. */
   readonly undeployed?: 'preview' | 'check' | undefined;
+  /**
+   * Set in a restricted preview, where it ends the inspection. Call it before reading content
+   * other than through this view.
+   * @param what completes "this preview may not"
+   */
+  readonly refuse?: ((what: string) => never) | undefined;
   accounts(): Promise<Accounts>;
   /** Looks up currently installed packages by name. */
   packages(): Promise<InstalledPackages>;

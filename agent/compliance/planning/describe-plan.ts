@@ -76,7 +76,8 @@ async function describeStep(step: Step, commands: Commands, plan: Plan): Promise
       fix: fixOf(step, plan.deps),
     };
   }
-  if (!step.isEnforced || step.resolved === undefined || !isProvisional(step, plan))
+  const isRefused = plan.deps.restriction?.hasRefused(step);
+  if (!step.isEnforced || step.resolved === undefined || isRefused || !isProvisional(step, plan))
     return { ...described, state, reason };
   return {
     ...described,

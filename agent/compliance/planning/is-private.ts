@@ -10,8 +10,13 @@ export async function isPrivate(change: Change, files: FileReader): Promise<bool
   if (change.is !== 'file' && change.is !== 'remove' && change.is !== 'remove-tree') return false;
   const will = change.is === 'file' ? change.rights.mode : undefined;
   if (will !== undefined && (will & MAY_OTHERS_READ) === 0) return true;
-  if (await lacks(change.path, MAY_OTHERS_READ, files)) return true;
-  for (let at = posix.dirname(change.path); at !== '/'; at = posix.dirname(at)) {
+  return isPrivatePath(change.path, files);
+}
+
+/** Whether other users may not read a path, or not enter one of its parents. */
+export async function isPrivatePath(path: string, files: FileReader): Promise<boolean> {
+  if (await lacks(path, MAY_OTHERS_READ, files)) return true;
+  for (let at = posix.dirname(path); at !== '/'; at = posix.dirname(at)) {
     if (await lacks(at, MAY_OTHERS_ENTER, files)) return true;
   }
   return false;

@@ -14,6 +14,7 @@ import type { InterruptionGuard } from '../safeguards/interruption';
 import type { PauseSwitch } from '../safeguards/pause-switch';
 import type { RemediationSlot } from '../safeguards/remediation-slot';
 import type { RuleKind } from './file-order';
+import type { PreviewRestriction } from './preview-restriction';
 
 /** What rules and generators store separately, because their IDs can be equal. */
 export interface KindState {
@@ -30,6 +31,8 @@ export interface PassDeps {
   readonly probes: CommandProbes;
   /** Set in the preview of a draft: the identities of the probes that this host already has. */
   readonly deployedProbes?: ReadonlySet<string>;
+  /** Set in a preview for a caller who may not learn anything about private files. */
+  readonly restriction?: PreviewRestriction | undefined;
   readonly zoneRuns: ZoneRuns;
   /** The file system root. */
   readonly root: string;

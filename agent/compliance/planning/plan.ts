@@ -71,7 +71,7 @@ export class Plan implements AsyncDisposable {
     this.#declarations = new Declarations(
       steps,
       () => this.#resolveOthers(steps, all),
-      deps.machine,
+      deps.restriction?.view(deps.machine) ?? deps.machine,
     );
   }
 
@@ -179,9 +179,10 @@ export class Plan implements AsyncDisposable {
       step.setResolution(overridden);
       await step.inspect(machine);
     }
+    const asked = this.deps.restriction?.view(machine) ?? machine;
     if (
       step.planned.length > 0 &&
-      step.setConflicts(await this.#declarations.conflictsOf(step, machine))
+      step.setConflicts(await this.#declarations.conflictsOf(step, asked))
     )
       await step.inspect(machine);
     await this.#inspectInterrupted(step);
@@ -207,17 +208,18 @@ export class Plan implements AsyncDisposable {
     return others;
   }
 
-  async #resolve({ file, rule, secrets }: Step): Promise<ResolvedRule | Unresolved> {
+  async #resolve(step: Step): Promise<ResolvedRule | Unresolved> {
+    const { file, rule, secrets } = step;
     const condition = this.#conditions.get(file) ?? this.#whyNotApplicable(file);
     this.#conditions.set(file, condition);
     const { parameters } = file;
-    return (
+    const found =
       (await condition) ??
-      resolveRule(rule, {
+      (await resolveRule(rule, {
         secrets,
         surroundings: (roots) => this.deps.evaluator.surroundings({ ...roots, parameters }),
-      })
-    );
+      }));
+    return this.deps.restriction?.withoutSecrets(step) ?? found;
   }
 
   async #whyNotApplicable(file: LoadedRules): Promise<Unresolved | undefined> {

@@ -361,7 +361,11 @@ export class Step {
 
   #inspectItem(item: number, machine: MachineView): Promise<Finding> {
     const guards = commandGuards(this, item, this.#deps);
-    return this.rule.type.inspect(this.resolved?.items[item], machine, guards);
+    const wanted = this.resolved?.items[item];
+    return (
+      this.#deps.restriction?.inspect(this, wanted, machine, guards) ??
+      this.rule.type.inspect(wanted, machine, guards)
+    );
   }
 
   hold({ code, reason, state: own }: Hold, state = own): void {

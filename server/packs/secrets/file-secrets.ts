@@ -250,7 +250,7 @@ function textKey(sha256: string): BoundSecret {
 }
 
 /** A placeholder is not a valid number or Boolean. */
-function textSecrets({ secrets, definitions }: LayeredParameters): string[] {
+export function textSecrets({ secrets, definitions }: LayeredParameters): string[] {
   return secrets.filter((name) => definitions.get(name)?.type.startsWith('string'));
 }
 
@@ -258,6 +258,6 @@ function hasPlaceholder(text: string): boolean {
   return text.search(SECRET_PLACEHOLDER) >= 0;
 }
 
-function isPlaceholder(value: unknown): value is string {
+export function isPlaceholder(value: unknown): value is string {
   return typeof value === 'string' && value.match(SECRET_PLACEHOLDER)?.[0] === value;
 }

@@ -1,6 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import {
+  afterAll,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  test,
+  vi,
+} from 'vitest';
 import type { User } from '@/common/admin/user';
 import { createCaller } from '@/server/api/app-router';
 import {
@@ -12,6 +21,7 @@ import {
   writeTexts,
 } from '@/tests/support/console-rig';
 import { addUser } from '../access/auth/browser';
+import { addNodes } from '../fleet/nodes/fleet';
 
 const scope = 'global';
 const DEPLOY = ['rules:deploy'];
@@ -139,6 +149,31 @@ describe('the scope rules:deploy', () => {
     },
   );
 
+  test.each([
+    { command: { run: 'load', creates: '/done', stdin: '{{parameters.key}}' } },
+    { command: { run: 'load', probe: 'check', environment: { KEY: '{{parameters.key}}' } } },
+    {
+      'get-url': {
+        ...{ url: 'https://example.org/a', file: '/opt/a', sha256: 'a'.repeat(64) },
+        headers: { 'X-Key': '{{parameters.key}}' },
+      },
+    },
+  ])('is needed to set or remove the secret of %j', async (rule) => {
+    const text = JSON.stringify({ summary: 'App', mode: 'enforce', rules: [rule] });
+    await pushAs(owner, { ...pack('shop'), 'shop/compliance/app.yaml': text });
+    const { packs: deployer } = await (await pipeline(DEPLOY)).api();
+    const { packs } = await (await pipeline(['packs:write', 'rules:preview'])).api();
+    const { value: _, ...key } = secret('shop');
+    const needs = 'needs the scope rules:deploy';
+    await expect(packs.setSecret(secret('shop'))).rejects.toThrow(needs);
+    await deployer.setSecret(secret('shop'));
+    const push = { scope, base: await rig.revision(), changes: [], reason: 'Test' };
+    const stagedSecrets = [secret('shop', 'other')];
+    await expect(packs.push({ ...push, stagedSecrets })).rejects.toThrow(needs);
+    await expect(packs.removeSecret(key)).rejects.toThrow(needs);
+    await deployer.removeSecret(key);
+  });
+
   test('changes a detector that its rules depend on', async () => {
     const { run } = await pipeline(DEPLOY);
     const rules = [{ name: 'motd', 'file-content': { file: '/etc/motd', content: 'a' } }];
@@ -243,6 +278,54 @@ describe('the scope rules:preview', () => {
       refused('lacks the scope rules:deploy'),
     );
     expect(await counts()).toEqual(before);
+  });
+
+  test('cannot confirm a guess of a secret in a pack file', async () => {
+    const path = 'shop/parameters.yaml';
+    const entry = (value: string, name = 'key') =>
+      `${name}: { type: string, default: "${value}", secret: true, help: Key. }`;
+    const filesWith = (text: string): Texts => ({ ...pack('shop'), [path]: `${text}\n` });
+    await pushAs(owner, filesWith(entry('hunter2')));
+    const [placeholder = ''] = /<secret:\w+>/.exec((await rig.texts())[path] ?? '') ?? [];
+    const { run, api } = await pipeline(['rules:preview']);
+    const { packs } = await api();
+    const base = await rig.revision();
+    const draftOf = (text: string) => ({ scope, base, changes: [{ path, text: `${text}\n` }] });
+    for (const name of ['key', 'other'])
+      expect((await packs.mask(draftOf(entry('hunter2', name))))[0]?.text).not.toContain(
+        placeholder,
+      );
+    const right = await packs.preview(draftOf(entry('hunter2')));
+    expect(right).toEqual(await packs.preview(draftOf(entry('wrong'))));
+    expect(right).toMatchObject({
+      faults: [],
+      warnings: [expect.stringContaining('cannot compare a secret')],
+    });
+    await expect(packs.preview(draftOf(`<<: { ${entry('hunter2')} }`))).rejects.toThrow(/<<|merge/);
+    const pulled = rig.folder(filesWith(entry(placeholder)));
+    expect((await run('packs', 'preview', pulled, '--diff')).stdout).toContain('No changes');
+    const written = rig.folder(filesWith(entry('hunter2')));
+    const { run: deploy } = await pipeline(DEPLOY);
+    expect((await deploy('packs', 'preview', written, '--diff')).stdout).toContain('No changes');
+  });
+
+  test('lists an agent that cannot restrict its preview as not previewed', async () => {
+    const { prisma } = rig.server.database;
+    await addNodes(rig.server, [{ id: 'old', ageMs: 0 }], Date.now());
+    onTestFinished(async () => void (await prisma.node.delete({ where: { id: 'old' } })));
+    await prisma.node.update({ where: { id: 'old' }, data: { capabilities: ['ordered-rules'] } });
+    const draft = { scope, base: await rig.revision(), changes: changesOf(pack('shop')) };
+    for (const [scopes, reason] of [
+      [['rules:preview'], 'does not support previews for a token'],
+      [['rules:preview', ...EVERYTHING], 'does not support previews for a token'],
+      [DEPLOY, 'is not connected'],
+    ] as const) {
+      const { packs } = await (await pipeline([...scopes])).api();
+      expect(await packs.preview(draft)).toMatchObject({
+        answers: [],
+        silent: [{ nodeId: 'old', reason: expect.stringContaining(reason) }],
+      });
+    }
   });
 
   test('is not implied by other scopes', async () => {

@@ -54,6 +54,7 @@ export async function archiveContents(
   machine: MachineView,
 ): Promise<ArchiveContents> {
   const { archive, path, stripComponents } = change;
+  machine.refuse?.('read an archive');
   await using held = await openParent(machine.root, archive);
   const isFile = (await machine.files.facts(archive))?.kind === 'file';
   if (held === undefined || !isFile) return `${archive} does not exist or is not a regular file`;
