@@ -90,14 +90,16 @@ describe.each<[Kind, string]>([
   ['compliance', 'command'],
   ['generators', '/etc/b'],
 ])('%s, before %s', (kind, point) => {
-  test.each(WITHDRAWALS)('a failing change is restored if its rule is %s', async (_, withdraw) => {
+  test.each(WITHDRAWALS)('a failing change is restored if its rule is %s', async (how, withdraw) => {
     deploy(kind, 'bad');
     const resume = await runUntil(kind, point);
     withdraw(kind);
     await resume();
     await rig.open.passes.settled();
     expect(rig.files('a', 'b')).toEqual(['old', 'old']);
-    expect(rig.calls()).toEqual(['reload bad bad', 'reload old old']);
+    // A command that has not begun is not run for a definition that was replaced.
+    const isReplaced = point !== 'command' && !['made inapplicable', 'waived'].includes(how);
+    expect(rig.calls()).toEqual(isReplaced ? [] : ['reload bad bad', 'reload old old']);
     expect(history(kind)).toContain('the previous files were restored');
   });
 
@@ -150,9 +152,9 @@ test('files that 0.4.0 kept for a stopped service stay', async () => {
   expect([rig.files('a', 'b'), rig.calls()]).toEqual([['bad', 'bad'], []]);
 });
 
-test('a change whose rule is deleted meanwhile stays if its command succeeds', async () => {
+test('a change whose rule is deleted during its command stays if that succeeds', async () => {
   deploy('compliance', 'new');
-  const resume = await runUntil('compliance', '/etc/b');
+  const resume = await runUntil('compliance', 'command');
   rig.deploy({});
   await resume();
   start();
