@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Host } from '@/agent/collectors/host';
 import type { ReportSink, SectionSink } from '@/agent/collectors/report-sink';
+import { Listeners } from '@/agent/collectors/sockets/listeners';
 import { drainForUndo } from '@/agent/compliance/applying/restore/drain-for-undo';
 import { undoRevision } from '@/agent/compliance/applying/restore/undo-revision';
 import type { RunZone } from '@/agent/compliance/applying/zone-runs';
@@ -15,7 +16,6 @@ import { CheckStore } from '@/agent/monitoring/checks/check-store';
 import { Detection } from '@/agent/monitoring/detection/detection';
 import type { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import type { Evaluator } from '@/agent/monitoring/expression/evaluator';
-import { Listeners } from '@/agent/monitoring/roles/listeners';
 import { ReachableEndpoints } from '@/agent/monitoring/roles/reachable-endpoints';
 import { RestartMemory } from '@/agent/monitoring/roles/restart-memory';
 import { Roles } from '@/agent/monitoring/roles/roles';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { findEndpoints, Listeners } from '@/agent/monitoring/roles/listeners';
+import { findEndpoints, Listeners } from '@/agent/collectors/sockets/listeners';
 import type { CollectorParameters } from '../define-collector';
 import type { Host } from '../host';
 import { processesOf } from './running-programs';

@@ -1,4 +1,5 @@
 import type { Host } from '@/agent/collectors/host';
+import type { Listeners } from '@/agent/collectors/sockets/listeners';
 import { clipped } from '@/common/base/text';
 import {
   ENDPOINTS_MAX,
@@ -7,7 +8,6 @@ import {
   targetText,
 } from '@/common/fleet/service-members';
 import { isHostLocalAddress, reachableIpv6Addresses } from './host-addresses';
-import type { Listeners } from './listeners';
 import type { FoundStatus } from './role-entry';
 
 export interface ReachableEndpointsDeps {

@@ -1,3 +1,4 @@
+import { findEndpoints, type Listener, type Listeners } from '@/agent/collectors/sockets/listeners';
 import { findDefinition } from '@/agent/packs/find-definition';
 import type { Pack, PackFile } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
@@ -16,7 +17,6 @@ import type { DeclaredProbe } from '@/common/monitoring/service-probe';
 import type { Evaluator } from '../expression/evaluator';
 import { checkScope, isNamed } from './check-scope';
 import { CHECKS_ROOT, compileRole } from './compiled-role';
-import { findEndpoints, type Listener, type Listeners } from './listeners';
 import type { ReachableEndpoints } from './reachable-endpoints';
 import type { RestartMemory } from './restart-memory';
 import { descriptorOf, type FoundStatus, type RoleEntry } from './role-entry';

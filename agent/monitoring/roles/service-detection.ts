@@ -1,4 +1,9 @@
 import { z } from 'zod';
+import {
+  findEndpoints,
+  type Listener,
+  type SocketSigns,
+} from '@/agent/collectors/sockets/listeners';
 import type { DefinitionFile, Pack } from '@/agent/packs/pack-tree';
 import { parameterScope } from '@/agent/packs/parameter-scope';
 import { grouped } from '@/common/base/grouped';
@@ -21,7 +26,6 @@ import { ENDPOINTS_MAX, type ServiceEndpoint } from '@/common/fleet/service-memb
 import type { CheckReport } from '@/common/monitoring/check-report';
 import type { DeclaredProbe } from '@/common/monitoring/service-probe';
 import { type CompiledRole, compileRole } from './compiled-role';
-import { findEndpoints, type Listener, type SocketSigns } from './listeners';
 import type { FoundStatus, RoleEntry } from './role-entry';
 import { roleHealth } from './role-health';
 

@@ -1,7 +1,7 @@
 import type { Host } from '@/agent/collectors/host';
+import { Listeners } from '@/agent/collectors/sockets/listeners';
 import type { MachineView } from '@/agent/compliance/inspection/machine-view';
 import type { Interruption } from '@/agent/compliance/safeguards/interruption';
-import { Listeners } from '@/agent/monitoring/roles/listeners';
 import type { RoleDescriptor } from '@/common/monitoring/role';
 
 export interface AffectedServicesDeps {

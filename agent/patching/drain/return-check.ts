@@ -1,5 +1,5 @@
 import type { Host } from '@/agent/collectors/host';
-import { Listeners } from '@/agent/monitoring/roles/listeners';
+import { Listeners } from '@/agent/collectors/sockets/listeners';
 import type { RoleDescriptor } from '@/common/monitoring/role';
 import { type HealthWatchDeps, runChecksNow } from '../health-watch';
 
