@@ -1,3 +1,4 @@
+import { isUrl } from '@/common/base/parse-url';
 import { writtenRules } from './secret-commands';
 
 /** The keys of a `get-url` rule that may contain a secret. */
@@ -9,7 +10,7 @@ export const SECRET_DOWNLOAD_KEYS: readonly string[] = ['headers', 'username', '
  */
 export function downloadTarget(url: string): string | undefined {
   const start = /^https?:\/\/[^/?#\\]+/.exec(url)?.[0] ?? '';
-  return URL.canParse(start) && !start.includes('{{')
+  return isUrl(start) && !start.includes('{{')
     ? `downloads from ${new URL(start).origin}`
     : undefined;
 }

@@ -1,3 +1,4 @@
+import { parseUrl } from '@/common/base/parse-url';
 /** A function, so that no journal, log or report can contain the values. */
 export type RequestHeaders = () => Readonly<Record<string, string>>;
 
@@ -29,7 +30,7 @@ export async function httpGet(
 
 /** The errors omit the location, which can contain a token. */
 function redirectTarget(location: string, from: URL): URL {
-  const target = URL.canParse(location, from.href) ? new URL(location, from) : undefined;
+  const target = parseUrl(location, from);
   if (
     target === undefined ||
     !/^https?:$/.test(target.protocol) ||

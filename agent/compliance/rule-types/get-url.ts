@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { isLoopback } from '@/common/alerting/channels/loopback';
+import { isUrl } from '@/common/base/parse-url';
 import { pathClaims, pathObject, valueClaims } from '../definitions/claims';
 import { defineRuleType, type Finding, withGoal } from '../definitions/define-rule-type';
 import {
@@ -83,7 +84,7 @@ export const getUrl = defineRuleType({
     .refine((wanted) => wanted.checksum_url === undefined || hashOf(wanted) === undefined, {
       error: 'expected either a hash or checksum_url',
     })
-    .refine(({ url, checksum_url }) => checksum_url === undefined || URL.canParse(url), {
+    .refine(({ url, checksum_url }) => checksum_url === undefined || isUrl(url), {
       path: ['url'],
       error: 'expected a URL',
     })
@@ -172,7 +173,7 @@ function headersOf({ headers, username, password }: Credentials): RequestHeaders
 
 /** Nobody on the network can read or change the request. */
 function isProtected(url: string): boolean {
-  if (!URL.canParse(url)) return false;
+  if (!isUrl(url)) return false;
   const { protocol, hostname } = new URL(url);
   return protocol === 'https:' || (protocol === 'http:' && isLoopback(hostname));
 }

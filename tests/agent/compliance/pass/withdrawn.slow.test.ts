@@ -90,18 +90,21 @@ describe.each<[Kind, string]>([
   ['compliance', 'command'],
   ['generators', '/etc/b'],
 ])('%s, before %s', (kind, point) => {
-  test.each(WITHDRAWALS)('a failing change is restored if its rule is %s', async (how, withdraw) => {
-    deploy(kind, 'bad');
-    const resume = await runUntil(kind, point);
-    withdraw(kind);
-    await resume();
-    await rig.open.passes.settled();
-    expect(rig.files('a', 'b')).toEqual(['old', 'old']);
-    // A command that has not begun is not run for a definition that was replaced.
-    const isReplaced = point !== 'command' && !['made inapplicable', 'waived'].includes(how);
-    expect(rig.calls()).toEqual(isReplaced ? [] : ['reload bad bad', 'reload old old']);
-    expect(history(kind)).toContain('the previous files were restored');
-  });
+  test.each(WITHDRAWALS)(
+    'a failing change is restored if its rule is %s',
+    async (how, withdraw) => {
+      deploy(kind, 'bad');
+      const resume = await runUntil(kind, point);
+      withdraw(kind);
+      await resume();
+      await rig.open.passes.settled();
+      expect(rig.files('a', 'b')).toEqual(['old', 'old']);
+      // A command that has not begun is not run for a definition that was replaced.
+      const isReplaced = point !== 'command' && !['made inapplicable', 'waived'].includes(how);
+      expect(rig.calls()).toEqual(isReplaced ? [] : ['reload bad bad', 'reload old old']);
+      expect(history(kind)).toContain('the previous files were restored');
+    },
+  );
 
   test.each(WITHDRAWALS)('the next agent restores it if its rule is %s', async (_, withdraw) => {
     deploy(kind, 'bad');
