@@ -36,6 +36,9 @@ import { undoOf, undoOfFile } from './restore/undo-change';
 import { runCommand } from './run-command';
 import { unpack } from './unpack';
 
+const RESULT_UNKNOWN =
+  'its result is unknown and it may still be running, because the agent exited meanwhile';
+
 export interface EnforcerDeps extends StateView {
   readonly clock: Clock;
   readonly log: Log;
@@ -292,6 +295,8 @@ export class Enforcer {
     await rollBackParts(partsOf(entry), writer, fresh);
     // The entry of a revert that never happened would hide its change from a rollback.
     const isRevert = rule.startsWith(UNDO) && writesFile(change);
+    if (change.is === 'command' && entry.type === 'command')
+      return journal.finish(entry, { ...change, effect: RESULT_UNKNOWN });
     if (change.is !== 'tree' && !isRevert) return journal.finish(entry);
     const reason = await this.#settleFailed(entry);
     if (reason !== undefined && change.is === 'tree')

@@ -182,6 +182,19 @@ test.each(['rollback', 'undo'])('a full journal keeps the backup during its %s',
   expect(rig.machine.text('/etc/a')).toBe('before');
 });
 
+test('a rollback says that the result of an interrupted command is unknown', async () => {
+  const run = `[touch, ${rig.machine.at('/srv/done')}]`;
+  rig.load({
+    a: `summary: x\nmode: enforce\nrules:\n  - command: {run: ${run}, creates: /srv/done}\n`,
+  });
+  const [{ changes }] = await rig.run('a');
+  const entry = rig.machine.at(`/data/compliance/changes/${changes[0]}.json`);
+  renameSync(entry, `${entry}.begun`);
+  rig.open = rig.start();
+  const [event] = await rig.open.passes.exclusively(() => undo(0));
+  expect(event?.text).toContain('its result is unknown and it may still be running');
+});
+
 test('a rollback that an exit interrupted before its first write is completed', async () => {
   rig.load({ ours: rules('one') });
   await rig.run('ours');
