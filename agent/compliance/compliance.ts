@@ -247,6 +247,11 @@ export class Compliance {
       const message = `Only an enforced command rule with once_per_zone can be retried, and ${retried} is not one.`;
       throw new AppError('CONFLICT', message);
     }
+    const state = entry.report.rules.find((rule) => rule.name === retried)?.state;
+    if (state === 'compliant' || state === 'fixed') {
+      const message = `${retried} has succeeded for the value that is deployed, so nothing was repeated. If a rollback has restored that value, deploy the failed one again without waves, and then retry.`;
+      throw new AppError('CONFLICT', message);
+    }
     this.#deps.turn.take();
     this.#deps.dormant?.activate(entry.compiled.id);
     entry.isLaunched = entry.compiled.file.root !== undefined && this.#deps.auditOnly !== true;

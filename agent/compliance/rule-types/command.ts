@@ -232,7 +232,7 @@ function endedFinding(what: string, run: EndedRun, rule: string): Finding {
     return heldFinding('failed', 'unknown', text);
   }
   const { is, host, reason } = run;
-  const retry = `to repeat it, run ${retryCommand(rule)}`;
+  const retry = `to repeat it, run ${retryCommand(rule)} (after a rollback, first deploy this value again without waves)`;
   if (is === 'failed')
     return heldFinding(
       'failed',

@@ -189,9 +189,22 @@ test('a failure is reported everywhere, and only a retry that names the rule rep
     { state: 'fixed' },
   ]);
   await other.wait(20);
-  await other.migrate('Migration');
+  await expect(other.migrate('Migration')).rejects.toThrow('nothing was repeated');
   expect([runs().length, one.files('a'), other.files('a')]).toEqual([3, ['v1'], ['v1']]);
   await expect(other.migrate('a')).rejects.toThrow('is not one');
+});
+
+test('after a rollback, a retry says how to repeat the run, and that works', async () => {
+  const host = new Host(1).release('v1');
+  await host.migrate();
+  writeFileSync(shared('broken'), '');
+  await host.release('v2').migrate();
+  rmSync(shared('broken'));
+  await host.release('v1').migrate();
+  await expect(host.migrate('Migration')).rejects.toThrow('deploy the failed one again');
+  expect(await host.release('v2').migrate()).toMatchObject({ reason: reason('after a rollback') });
+  expect(await host.migrate('Migration')).toMatchObject({ state: 'fixed' });
+  expect([runs(), host.files('a')]).toEqual([['v1', 'v2', 'v2'], ['v2']]);
 });
 
 test('a retry that is requested during a run does not repeat its failure', async () => {
@@ -234,7 +247,8 @@ test.each([
     .toBe(isLost ? 'unknown' : 'compliant');
   expect(runs()).toHaveLength(isLost ? 0 : 1);
   if (isLost) expect((await dying.migrate())?.reason).toContain('on web-4 has no result');
-  await other.migrate('Migration');
+  const retry = other.migrate('Migration');
+  await (isLost ? retry : expect(retry).rejects.toThrow('nothing was repeated'));
   expect([runs(), other.files('a')]).toEqual([['v1'], ['v1']]);
 });
 
