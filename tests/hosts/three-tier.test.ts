@@ -24,7 +24,7 @@ describe.skipIf(!canRunHosts)('the three-tier site, deployed with a token', () =
     );
   const sql = (query: string) =>
     sh(site.hosts[0], `cd /; runuser -u postgres -- psql -XAt orders -c "${query}"`);
-  const serves = (release: string) =>
+  const serves = (release = site.release.release) =>
     expect.poll(() => site.serving(), SLOW).toEqual([`app-1 ${release} 0`, `app-2 ${release} 0`]);
   const migrations = () => sql("SELECT string_agg(release, ' ' ORDER BY at) FROM migrations");
 
@@ -62,7 +62,7 @@ describe.skipIf(!canRunHosts)('the three-tier site, deployed with a token', () =
     password = 'the-second-password';
     await pipeline('opsbro packs secrets set orders db_password --remote', password);
     await deploy();
-    await serves('1.3.0');
+    await serves();
     expect(await sh(site.hosts[1], 'grep password /etc/orders.conf')).toContain(password);
     const readable = `grep -rlF ${password} /etc /var/lib /var/log /run 2>/dev/null |
       xargs -r stat -c '%a %n' | grep -v '^600' || :; journalctl | grep -F ${password} || :`;
@@ -72,7 +72,7 @@ describe.skipIf(!canRunHosts)('the three-tier site, deployed with a token', () =
   test('a password that was changed by hand is reported and repaired', async () => {
     await sql("ALTER ROLE orders PASSWORD 'by hand'");
     expect(await site.serving()).toEqual([]);
-    await serves('1.3.0');
+    await serves();
     const events = await sh(site.hosts[0], 'opsbro compliance history --json');
     const repairs = JSON.parse(events).filter(({ rule, to }) => rule === 'Role' && to === 'fixed');
     expect(repairs).toHaveLength(3);
@@ -92,6 +92,6 @@ describe.skipIf(!canRunHosts)('the three-tier site, deployed with a token', () =
     await expect
       .poll(() => sh(site.hosts[1], 'grep port /etc/orders.conf'), SLOW)
       .toBe('port=5433');
-    await serves('1.3.0');
+    await serves();
   });
 });
