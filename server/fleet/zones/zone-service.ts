@@ -137,7 +137,11 @@ function treeChanges(deps: ZoneServiceDeps) {
     },
 
     /** @throws {AppError} NOT_FOUND for an unknown node or zone */
-    async moveNode(nodeId: string, name: string, by: Actor): Promise<{ warning?: string }> {
+    async moveNode(
+      nodeId: string,
+      name: string,
+      by: Actor,
+    ): Promise<{ warning: string } | undefined> {
       const { text, warning } = await database.transaction(async (sql) => {
         found(await listZones(sql), name);
         return moveNode(sql, deps, { nodeId, zone: name, by });
@@ -147,7 +151,7 @@ function treeChanges(deps: ZoneServiceDeps) {
         bus.publish({ kind: 'node', nodeId });
         await deps.timeline.record({ kind: 'node-edited', nodeId, actor: by.user.name, text });
       }
-      return warning === undefined ? {} : { warning };
+      return warning === undefined ? undefined : { warning };
     },
   };
 }
