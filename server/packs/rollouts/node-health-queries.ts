@@ -133,7 +133,8 @@ const IS_DEPENDENT = `CASE WHEN rule.state = 'error' THEN ${reportedSql('isDepen
 /**
  * The rules that cannot be satisfied, have drifted from compliance or are about to change their
  * node. Findings of a new rule are expected and not blamed on the revision. A generator with a
- * missing template value does count, because it writes nothing.
+ * missing template value does count, because it writes nothing. An event can arrive before the
+ * state, so drift counts only if both show it.
  */
 async function findRuleSignals(sql: Sql, asked: Observed): Promise<readonly NodeSignal[]> {
   const { nodeIds = null, sinceMs, nowMs } = asked;
@@ -146,14 +147,15 @@ async function findRuleSignals(sql: Sql, asked: Observed): Promise<readonly Node
          ELSE CASE rule.state WHEN 'error' THEN ' fails: ' WHEN 'drifted' THEN ' has drifted: '
            ELSE ' writes nothing: ' END || COALESCE(event.text, '') END AS text
      FROM "NodeRule" rule LEFT JOIN LATERAL (
-       SELECT text, "from", at FROM "RuleEvent" event
+       SELECT text, "from", "to", at FROM "RuleEvent" event
        WHERE event.rules = rule.rules AND event.rule = rule.rule AND event."nodeId" = rule."nodeId"
        ORDER BY at DESC, id DESC LIMIT 1) event ON true
        CROSS JOIN LATERAL (SELECT COALESCE(${REASON}, '') AS reason) why
        CROSS JOIN LATERAL (SELECT why.reason IN ($4, $7, $9) OR starts_with(why.reason, $5) AS "isAhead") ahead
      WHERE ($1::text[] IS NULL OR rule."nodeId" = ANY($1::text[])) AND (rule.state = 'error' OR "isAhead"
        OR (rule.state = 'unknown' AND split_part(rule.rules, '.', 2) = 'generators')
-       OR (rule.state = 'drifted' AND event."from" IN ('compliant', 'fixed') AND event.at > $2
+       OR (rule.state = 'drifted' AND event."to" = 'drifted'
+         AND event."from" IN ('compliant', 'fixed') AND event.at > $2
          AND NOT starts_with(why.reason, $6) AND NOT starts_with(why.reason, $8)))`,
     [
       nodeIds,

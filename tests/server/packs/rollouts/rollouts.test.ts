@@ -369,6 +369,18 @@ test.each([
   await server.database.query('TRUNCATE "NodeRule"');
 });
 
+test.each([
+  ['drifted', 'undone'],
+  ['compliant', 'running'],
+])('reported drift whose last event leads to %s leaves its wave %s', async (to, state) => {
+  await server.database.query('TRUNCATE "NodeRule"');
+  await pushAndDrift('');
+  await server.database.query(`UPDATE "RuleEvent" SET "from" = 'fixed', "to" = $1`, [to]);
+  await pass(3 * LOOK);
+  expect(await last()).toMatchObject({ state, wave: 1 });
+  await server.database.query('TRUNCATE "NodeRule"');
+});
+
 const AHEAD = [WAITS_FOR_TURN, LEGACY_WAITS_FOR_TURN, `${FLEET_IS_PAUSED} by Olga`];
 
 test.each(AHEAD)(
