@@ -94,6 +94,8 @@ export async function startFleet(rig: AlertRig, names = ['web', 'app', 'db']) {
         await job.wake();
         await job.wake();
         await rig.pass(stepMs);
+        // The job's timer has started a round, which must not overlap the test's next step.
+        await job.wake();
       }
       if (errors.length > 0) throw new Error(errors.join('\n'));
       return rig.receiver.titles.slice(before);
