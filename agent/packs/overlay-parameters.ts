@@ -41,6 +41,7 @@ export function overlayParameters(
 } {
   const definitions = new Map<string, ParameterDefinition>();
   const declared = new Map<string, LevelEntry[]>();
+  const secretNames = new Set<string>();
   const faults: PackError[] = [];
   const warnings: PackError[] = [];
   const parse = (
@@ -62,13 +63,15 @@ export function overlayParameters(
   for (const { level, entry, isOriginal, isPushed } of files) {
     const { read = [], faults: wrong } = readLastGood(entry, memory, (text) => {
       const yaml = parse(entry, level, text, isOriginal);
-      const result = readParameters(yaml, { ...contextAt(level), isOriginal });
+      const known = isPushed ? definitions : withSecrecy(definitions, secretNames);
+      const result = readParameters(yaml, { ...contextAt(level), known, isOriginal });
       const { allowed, refused } = isPushed
         ? withoutPrograms(result.entries, definitions)
         : { allowed: result.entries, refused: [] };
       return { read: allowed, faults: [...result.faults, ...refused] };
     });
     faults.push(...wrong.map((message) => ({ pack, level, path: entry.path, message })));
+    updateSecretNames(secretNames, read, isPushed);
     for (const each of read) {
       definitions.set(each.name, each.definition);
       declared.set(each.name, [{ ...each, level }, ...(declared.get(each.name) ?? [])]);
@@ -92,6 +95,30 @@ export function overlayParameters(
   return { parameters: withSecrets(parameters, node?.secrets ?? []), faults, warnings };
 }
 
+/** Only a file of the host can end a parameter's secrecy. */
+function updateSecretNames(
+  secretNames: Set<string>,
+  entries: readonly ParameterEntry[],
+  isPushed: boolean,
+): void {
+  for (const { name, definition } of entries)
+    if (definition.secret) secretNames.add(name);
+    else if (!isPushed) secretNames.delete(name);
+}
+
+/** A value in a file of the host stays secret, whatever a deployed definition says. */
+function withSecrecy(
+  definitions: ReadonlyMap<string, ParameterDefinition>,
+  secretNames: ReadonlySet<string>,
+): ReadonlyMap<string, ParameterDefinition> {
+  return new Map(
+    [...definitions].map(([name, definition]) => [
+      name,
+      secretNames.has(name) ? { ...definition, secret: true } : definition,
+    ]),
+  );
+}
+
 /** Naming programs remotely would give full control of this host. */
 function withoutPrograms(
   entries: readonly ParameterEntry[],
@@ -111,7 +138,10 @@ function withoutPrograms(
 
 function parameterOf([strongest, ...weaker]: readonly LevelEntry[]): PackParameter[] {
   if (strongest === undefined) return [];
-  const hides = weaker.map(({ level, place, value }) => ({ level, place, value }));
+  const hides = weaker.map(({ level, place, value, definition }) => {
+    const isWithheld = definition.secret && !strongest.definition.secret && value !== '';
+    return { level, place, value: isWithheld ? '(secret)' : value };
+  });
   return [{ ...strongest, hides }];
 }
 

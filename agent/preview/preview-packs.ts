@@ -28,13 +28,8 @@ export async function previewPacks(
   deps: PreviewDeps,
 ): Promise<PackPreview> {
   const touched = new Set(changes.map(({ path }) => path.split('/')[0]));
-  const [secret] = deps.isRestricted
-    ? redefinedSecrets(deps.present, { tree, faults }, touched)
-    : [];
-  if (secret !== undefined) {
-    const doubt = `all effects: a preview with the scope rules:preview may not redefine the secret ${secret}`;
-    return { faults: [], checks: [], rules: [], unknown: [doubt] };
-  }
+  const doubt = redefinedSecretDoubt(deps, { tree, faults }, touched);
+  if (doubt !== undefined) return { faults: [], checks: [], rules: [], unknown: [doubt] };
   if (faults.length > 0) {
     return { faults: faults.slice(0, ITEMS_MAX), checks: [], rules: [], unknown: [] };
   }
@@ -74,6 +69,18 @@ export async function previewPacks(
     ...(sshLockout && { sshLockout }),
     unknown: [...doubts, ...unknown].slice(0, ITEMS_MAX),
   };
+}
+
+function redefinedSecretDoubt(
+  { present, isRestricted = false }: PreviewDeps,
+  draft: Draft,
+  touched: ReadonlySet<string | undefined>,
+): string | undefined {
+  const [secret] = redefinedSecrets(present, draft, touched, isRestricted);
+  if (secret === undefined) return undefined;
+  return isRestricted
+    ? `all effects: a preview with the scope rules:preview may not redefine the secret ${secret}`
+    : `all effects: this change removes "secret: true" from ${secret}, and would show its value`;
 }
 
 /** Checks and rules are previewed with the node's present groups. */

@@ -57,6 +57,19 @@ function preview(drafted: object[], around: Around = {}) {
   );
 }
 
+test('no preview shows the value of a secret that its draft declares public', async () => {
+  const rules = [content('/etc/new', '{{parameters.key}}')];
+  const previewWith = (value: string) => {
+    const draftedParameters = [{ ...KEY, definition: { type: 'string' }, value }];
+    return preview(rules, { parameters: [KEY], draftedParameters, isRestricted: false });
+  };
+  expect(await previewWith(SECRET)).toEqual({
+    ...{ faults: [], checks: [], rules: [] },
+    unknown: [expect.stringContaining('removes "secret: true" from test.key')],
+  });
+  expect((await previewWith('public')).rules).toHaveLength(1);
+});
+
 describe('a restricted preview', () => {
   const file = '/etc/private';
   const url = 'https://example.org/a';

@@ -7,11 +7,13 @@ import { LastGoodCache } from '@/agent/packs/last-good-cache';
 import { nodeSettingsPath, saveNodeSettings } from '@/agent/packs/node-settings-file';
 import { loadPackTree } from '@/agent/packs/pack-loader';
 import { packLocations, pushedDirectory } from '@/agent/packs/pack-locations';
+import { parameterScope } from '@/agent/packs/parameter-scope';
 import { packDescriptorOf } from '@/agent/reporting/pack-descriptor';
 
 const OVERRIDES = 'pushed/global/packs/redis/parameter-overrides.yaml';
 const ZONE = 'pushed/zone/packs/redis/parameters.yaml';
 const LOCAL = 'local/redis/parameters.yaml';
+const PASSWORD = { segments: ['password'] };
 const SECRET = {
   ...{
     pack: 'redis',
@@ -84,6 +86,30 @@ test('a secret is not reported when redefined, and only the host can redirect it
   expect(load(LOCAL, 'port: 1').text('password')).toBe('hunter2');
   receive(SECRET, { ...SECRET, name: 'host', value: 'other.example' });
   expect(() => load().text('password')).toThrow('withheld');
+});
+
+test.each([
+  ['as a plain string', LOCAL, 'type: string, default: ""'],
+  ['with secret: false', LOCAL, 'type: string, default: "", secret: false'],
+  ['as a number', LOCAL, 'type: int, default: 1'],
+  ['with choices', LOCAL, 'type: string, default: a, choices: [a]'],
+  ['as a list', LOCAL, 'type: strings, default: []'],
+  ['as a mapping', LOCAL, 'type: mapping, default: {}'],
+  ['above the value', 'global/redis/parameters.yaml', 'type: string, default: ""'],
+])('a password of the host stays secret if a deployment redefines it %s', (_, path, keys) => {
+  receive();
+  load(path, 'password: swordfish');
+  const { pack, faults } = load(ZONE, `password: { ${keys}, help: x }`);
+  expect(JSON.stringify([packDescriptorOf(pack), faults])).not.toContain('swordfish');
+  expect(JSON.stringify(parameterScope(pack).lookup(PASSWORD))).not.toContain('swordfish');
+});
+
+test('a deployment can make its own value public, and the host its own', () => {
+  receive();
+  const definition = (value: string) => `password: { type: string, default: ${value}, help: x }`;
+  expect(parameterScope(load(ZONE, definition('one')).pack).lookup(PASSWORD)).toBe('one');
+  expect(load(LOCAL, 'password: two').text('password')).toBe('two');
+  expect(parameterScope(load(LOCAL, definition('three')).pack).lookup(PASSWORD)).toBe('three');
 });
 
 test('a server that cannot decrypt a secret does not delete it from the node', () => {
