@@ -421,6 +421,7 @@ export class Agent {
         name: () => this.#peers.zone,
         hostName: () => this.name,
         versionOf: (id) => this.#peers.versionOf(id),
+        peers: this.#peers,
         raft: () => this.modules.find('raft'),
       },
       bus: this.#bus,

@@ -27,6 +27,7 @@ import { buildVersion, compareBuildVersions } from '@/common/fleet/agent-build';
 import type { RaftStatus } from '@/common/fleet/raft-status';
 import type { Hold } from '../planning/rule-outcome';
 import type { Step } from '../planning/step';
+import { PeerResults, type RunPeers } from './peer-results';
 
 /** This host's zone. */
 export interface RunZone {
@@ -34,6 +35,7 @@ export interface RunZone {
   hostName(): string;
   /** The version of a member's agent, if this host knows it. */
   versionOf(id: string): string | undefined;
+  readonly peers: RunPeers;
   /** `undefined` unless Raft is running on this host. */
   raft():
     | { state(): Promise<RaftStatus>; lock(request: LockRequest): Promise<LockResult> }
@@ -105,6 +107,7 @@ export class ZoneRuns {
   readonly #stored: StoredState<z.output<typeof stored>>;
   readonly #results: Map<string, Result>;
   readonly #zones: Set<string>;
+  readonly #peerResults: PeerResults | undefined;
   /** The runs of each step's items. */
   readonly #inspected = new WeakMap<Step, Map<string, RunIdentity>>();
   /** A later process cannot know whether a recorded attempt was started, so it has another ID. */
@@ -128,6 +131,9 @@ export class ZoneRuns {
     const { results = {}, zones = [] } = this.#stored.read() ?? {};
     this.#results = new Map(Object.entries(results));
     this.#zones = new Set(zones);
+    const resultOf = (key: string): Result | undefined => this.#results.get(key);
+    this.#peerResults =
+      deps.zone && new PeerResults({ clock: deps.clock, peers: deps.zone.peers, resultOf });
   }
 
   /** @returns `undefined` for the step that is performing a run */
@@ -312,10 +318,12 @@ export class ZoneRuns {
   async #claim(key: string, step: Step): Promise<number | Hold> {
     try {
       const { locks, voters } = await this.#status();
-      const state = this.#stateFrom(key, readRunRecord(key, locks), step);
+      const record = readRunRecord(key, locks);
+      const state = this.#stateFrom(key, record, step);
       const isRetry = hasEnded(state) && this.#isRetried(key, state, step);
       if (state.is !== 'open' && !isRetry) return WAITING;
-      const hold = this.#voterHold(voters);
+      const known = Math.max(record.latest?.attempt ?? 0, isRetry ? state.attempt : 0);
+      const hold = this.#voterHold(voters) ?? (await this.#askPeers(key, known));
       if (hold !== undefined) return hold;
       const evicted = eviction(key, new Set(this.#inspected.get(step)?.keys()), locks);
       for (const request of evicted) await this.#require(request);
@@ -330,6 +338,24 @@ export class ZoneRuns {
       this.#reserved.get(step)?.delete(key);
       return outageHold(error);
     }
+  }
+
+  /**
+   * Restores a record that Raft has lost from the hosts that have seen the run.
+   * @param knownAttempt the latest attempt that this host knows of
+   */
+  async #askPeers(key: string, knownAttempt: number): Promise<Hold | undefined> {
+    const { result, awaited = [] } = (await this.#peerResults?.ask(key)) ?? {};
+    if (result === 'succeeded' || (result !== undefined && result.attempt > knownAttempt)) {
+      await this.#finish(key, result === 'succeeded' ? result : { ...result, reason: '' });
+      return WAITING;
+    }
+    const [name] = awaited;
+    if (name === undefined) return undefined;
+    return {
+      code: 'pending',
+      reason: `waiting for ${name} to report whether it has seen this run`,
+    };
   }
 
   async #claimAttempt(key: string, attempt: number): Promise<number | Hold> {

@@ -46,6 +46,9 @@ class Host extends SiteRig {
   isCut = false;
   drains = 0;
   zoneName = 'default';
+  /** Gossip knows that it is down, or still lists it although it does not respond. */
+  presence: 'up' | 'down' | 'silent' = 'up';
+  respond;
 
   constructor(node: number) {
     super();
@@ -68,6 +71,7 @@ class Host extends SiteRig {
         name: () => this.zoneName,
         hostName: () => `web-${this.node}`,
         versionOf: (id) => (versions.has(id) ? versions.get(id) : '0.5.0'),
+        peers: this.#peers(),
         raft: () => raft,
       },
       drain: { isActive: false, isFailing: async () => false, request, ready: async () => {} },
@@ -86,6 +90,26 @@ while [ -e slow ]; do sleep 0.05; done; [ ! -e broken ] || { echo no table >&2; 
 
   async migrate(retried?: string) {
     return (await this.open.compliance.run('app', retried)).rules[0];
+  }
+
+  #peers() {
+    const idOf = (host: Host) => `host-${hosts.indexOf(host)}`;
+    return {
+      selfId: idOf(this),
+      alive: () =>
+        hosts
+          .filter(({ presence, isCut }) => presence !== 'down' && !isCut)
+          .filter(({ zoneName }) => zoneName === this.zoneName)
+          .map((host) => ({ id: idOf(host), name: `web-${host.node}`, agentVersion: '0.5.0' })),
+      serve: (_topic, handler) => {
+        this.respond = handler;
+      },
+      async request(id, _topic, body) {
+        const host = hosts.find((each) => idOf(each) === id);
+        if (host.presence !== 'up') throw new AppError('UNREACHABLE', 'no response');
+        return host.respond({}, body);
+      },
+    };
   }
 
   async #lock(request: LockRequest) {
@@ -359,6 +383,57 @@ test('a new Raft cluster gets the successes that hosts have seen', async () => {
   await expect.poll(async () => (await inZone(() => zone.node(1).state())).locks).toHaveLength(1);
   expect(await new Host(5).release('v1').migrate()).toMatchObject({ state: 'compliant' });
   expect(runs()).toEqual(['v1']);
+});
+
+test.each([
+  ['a success', false, { state: 'compliant' }],
+  ['a failure', true, { state: 'error', reason: reason('web-4') }],
+])('after Raft has lost %s, a new host learns of it from the others', async (_, fails, result) => {
+  if (fails) writeFileSync(shared('broken'), '');
+  await new Host(4).release('v1').migrate();
+  await replaceCluster();
+  const added = new Host(5).release('v1');
+  await added.migrate();
+  const rule = await added.migrate();
+  expect(rule).toMatchObject(result);
+  expect(rule.reason).not.toContain('no table');
+  expect(runs()).toEqual(['v1']);
+  expect(await lockNames()).toHaveLength(1);
+});
+
+test('a rollback to a value that Raft has lost does not repeat it on a new host', async () => {
+  const old = new Host(4);
+  for (const version of ['v1', 'v2']) await old.release(version).migrate();
+  await replaceCluster();
+  const added = new Host(5).release('v1');
+  await added.migrate();
+  expect(await added.migrate()).toMatchObject({ state: 'compliant' });
+  expect(runs()).toEqual(['v1', 'v2']);
+});
+
+test('a retry does not repeat a success that only another host has seen', async () => {
+  writeFileSync(shared('broken'), '');
+  const [one, other] = [4, 5].map((node) => new Host(node).release('v1'));
+  await one.migrate();
+  rmSync(shared('broken'));
+  await other.migrate();
+  await other.migrate('Migration');
+  await replaceCluster();
+  await one.migrate('Migration');
+  expect(await one.migrate()).toMatchObject({ state: 'compliant' });
+  expect(runs()).toEqual(['v1', 'v1']);
+});
+
+test('a run waits two minutes for a member that does not respond, and not for one that is down', async () => {
+  const [host, other] = [new Host(4).release('v1'), new Host(5)];
+  other.presence = 'silent';
+  expect(await host.migrate()).toMatchObject({ reason: reason('waiting for web-5') });
+  await host.wait(110, 10);
+  expect(runs()).toEqual([]);
+  await host.wait(30, 10);
+  expect(runs()).toEqual(['v1']);
+  other.presence = 'down';
+  expect(await host.release('v2').migrate()).toMatchObject({ state: 'fixed' });
 });
 
 test('a host that may not run the command waits, and leaves it to the others', async () => {
