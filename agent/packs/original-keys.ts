@@ -31,7 +31,7 @@ const KNOWN_KEYS: Readonly<Record<string, readonly string[]>> = {
     ...NOTES,
     ...['generate_if', 'if_group', 'path', 'template', 'command'],
     ...['partial_start', 'partial_end', 'if_partial_missing', 'keep_on_failure', 'independent'],
-    'keep_on_disconnect',
+    ...['keep_on_disconnect', 'restarts'],
   ],
 };
 

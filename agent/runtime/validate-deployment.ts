@@ -1,3 +1,4 @@
+import { undrainedCommands } from '@/agent/compliance/generators/undrained-commands';
 import type { PackLocation } from '@/agent/packs/pack-locations';
 import { withoutMonitors } from '@/common/monitoring/monitor-path';
 import { roleOf } from '@/common/packs/pack-file-role';
@@ -27,11 +28,12 @@ export function createDeploymentValidator(packsDirectory: string): ValidateDeplo
     const places = [builtIn, placeOf('global', files.global), placeOf('zone', files.zone ?? [])];
     const { faults, tree } = await validatePacks(places, { hosts: hostsOf(files), core });
     const relative = (message: string): string => message.replace(ROOTS, '');
+    const warnings = tree.warnings
+      .filter(({ code }) => code !== 'no-node-settings')
+      .map(({ message }) => message);
     return {
       faults: faults.map(relative),
-      warnings: tree.warnings
-        .filter(({ code }) => code !== 'no-node-settings')
-        .map(({ message }) => relative(message)),
+      warnings: [...warnings, ...tree.packs.flatMap(undrainedCommands)].map(relative),
     };
   };
 }

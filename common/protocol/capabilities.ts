@@ -29,7 +29,7 @@ export const CAPABILITIES = {
   'renumbered-rollouts': 'receiving other edits as a canary of a rollout',
   'ordered-rules': 'keys of rules, generators and parameters that are newer than version 0.3.0',
   'independent-steps':
-    'keep_on_failure, keep_on_disconnect and independent in rules and generators',
+    'keep_on_failure, keep_on_disconnect, independent and restarts in rules and generators',
   'connection-samples': 'finding the clients of services',
   'zone-nodes': 'waiting for the key-value data of offline nodes',
   'zone-modules': 'the DNS and Raft switches of zones',

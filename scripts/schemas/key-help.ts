@@ -198,6 +198,8 @@ export const KEY_HELP: Readonly<Record<PackSchemaName, KeyHelp>> = {
     match: 'RE2 pattern. The one rendered line replaces the matching lines.',
     check: 'Command that validates the new file, such as [haproxy, -c, -f, "{file}"].',
     command: 'Command to run after a change.',
+    restarts:
+      'The services that the command restarts, if it is a script. [] says that it restarts none.',
     ...CHANGE_KEYS,
   },
   dashboard: {

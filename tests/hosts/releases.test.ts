@@ -101,6 +101,42 @@ describe.skipIf(!canRunHosts)('two members behind HAProxy without retries', () =
     await serves('v2');
   }, 400_000);
 
+  test.each([
+    ['a key', '', {}],
+    ['members', "{{ enrolled_members('lb') | length }}", { restarts: 'shop' }],
+  ])(
+    "a generator's script loses no request when its file follows %s",
+    async (name, text, more) => {
+      const key = name.replace(' ', '-');
+      const generator = { summary: 'Data', if: "is_in_group('app')", path: `/etc/shop-${key}` };
+      const command = ['sh', '-c', 'systemctl restart shop'];
+      await shop.deploy(
+        {},
+        { ...WAVES, waves: ['all'] },
+        {
+          [`shop/generators/${key}.yaml`]: {
+            ...generator,
+            template: `${key}.tpl`,
+            command,
+            ...more,
+          },
+          [`shop/generators/templates/${key}.tpl`]: `${text}{{ kv_get('${key}', 'old') }}`,
+        },
+      );
+      await rolloutEnds('done');
+      await sh(shop.balancer, `opsbro kv-store put ${key} new`);
+      // A declared restart would wait ten minutes for the previous one.
+      const launch = (host) => sh(host, `opsbro compliance launch shop.generators.${key}`);
+      await vi.waitFor(async () => {
+        if ('restarts' in more) await Promise.all(shop.members.map(launch));
+        for (const host of shop.members)
+          expect(await sh(host, `cat ${generator.path}`)).toMatch(/new/);
+      }, WAIT);
+      await serves('v2');
+    },
+    300_000,
+  );
+
   test('a member whose agent is killed during its drain returns', async () => {
     await shop.deploy({ release: 'v4' });
     const drained = await shop.findDrained();

@@ -4,8 +4,8 @@ import { causeText, dependsOn, independenceHint, partnersOf } from '../planning/
 import type { Plan } from '../planning/plan';
 import {
   controlsService,
+  declaredCommand,
   isPreparation,
-  postCommand,
   reloadedServices,
 } from '../planning/post-command';
 import type { Hold } from '../planning/rule-outcome';
@@ -214,6 +214,8 @@ export class Activation {
     if (first === undefined) return undefined;
     const { deps } = this.#plan;
     const sharedWith = owners.slice(1).map(({ author }) => author);
+    const declared = owners.map(({ rule }) => rule.restarts).filter((one) => one !== undefined);
+    const command = declaredCommand(words, declared.length > 0 ? declared.flat() : undefined);
     await this.#plan.invalidate();
     try {
       const { made, services } = await runVerified(words, deps, {
@@ -230,7 +232,7 @@ export class Activation {
             deps.states.update(key, { attempted });
           }
           deps.states.save();
-          return deps.enforcer.make(postCommand(words), first.author, { sharedWith });
+          return deps.enforcer.make(command, first.author, { sharedWith });
         },
       });
       if (made.is === 'refused') return made;
@@ -350,7 +352,10 @@ export class Activation {
   }
 
   #interrupts(change: readonly Step[]): boolean {
-    const commands = change.flatMap((step) => this.#attempted.get(step) ?? []);
-    return commands.some((words) => postCommand(words).interrupts === true);
+    return change.some((step) =>
+      this.#attempted
+        .get(step)
+        ?.some((words) => declaredCommand(words, step.rule.restarts).interrupts === true),
+    );
   }
 }

@@ -45,6 +45,8 @@ export interface CompiledRule {
   readonly type: RuleType;
   /** A generator's output path, as defined. */
   readonly target?: string;
+  /** The services that a generator says its command restarts. */
+  readonly restarts?: readonly string[] | undefined;
   /** Changes when the rule does, not when it moves in its file. */
   readonly version: string;
   readonly condition: Program | null;

@@ -91,3 +91,7 @@ export const rightsSchema = {
 };
 
 export type DesiredPermissions = z.output<z.ZodObject<typeof rightsSchema>>;
+
+export const serviceName = z
+  .string()
+  .regex(/^[A-Za-z0-9][\w.@:$\\-]{0,250}$/, 'expected the name of a service, such as ssh');

@@ -21,6 +21,7 @@ import { asTyped, withItemRoot } from '../definitions/for-each';
 import { linePattern } from '../definitions/line-pattern';
 import { generatorLanguage, generatorScope, type KnownNodes } from './cluster-values';
 import { generatedFile } from './generated-file';
+import { memberUse } from './member-use';
 import { type GeneratorDefinition, generatorSchema } from './read-generator';
 
 const VERSION_LENGTH = 12;
@@ -62,10 +63,7 @@ export function compileGenerator(
     definition: { summary, condition: read.if, mode, intervalMs, after: read.after, rules: [] },
     condition,
     collectors: new Set(collectorsOf(condition.tree)),
-    listsMembers: /\b(?:ok_nodes|gossip_get_alive_nodes|service_members)\b|opsbro::draining/.test(
-      text,
-    ),
-    readsMembers: /\b(?:nodes|ok_nodes|gossip_\w+_nodes|(?:service|enrolled)_members)\b/.test(text),
+    ...memberUse(text),
     services,
     rules: [
       {
@@ -78,6 +76,7 @@ export function compileGenerator(
         },
         type: generatedFile,
         target: read.path,
+        restarts: read.restarts,
         version: createHash('sha256')
           .update(JSON.stringify([read, text]))
           .digest('hex')
@@ -111,6 +110,10 @@ function readGenerator(file: DefinitionFile, language: Language) {
   }
   if (read.match !== undefined && read.partial_start !== undefined) {
     const message = `${file.at(['match'])}: expected either match, for one line, or partial_start and partial_end`;
+    throw new AppError('INVALID', message);
+  }
+  if (read.restarts?.length && read.command === undefined) {
+    const message = `${file.at(['restarts'])}: restarts only describes what command does; add a command, such as systemctl restart ${read.restarts[0]}`;
     throw new AppError('INVALID', message);
   }
   if (read.match !== undefined) linePattern(read.match, `${file.at(['match'])}: match`);

@@ -2,11 +2,16 @@ import { z } from 'zod';
 import { duration, expression, itemList, line, summary } from '@/common/base/definition-schema';
 import type { ComplianceMode } from '@/common/compliance/compliance';
 import { afterNames, changeKeys, command } from '@/common/compliance/read-compliance';
-import { path, rightsSchema } from '../definitions/parameter-schemas';
+import { path, rightsSchema, serviceName } from '../definitions/parameter-schemas';
 
 /** Delimits the generated part of a file. The rest is left unchanged. */
 const mark = z.string().min(1).max(1_024).optional();
 const INTERVAL_MS = 5_000;
+
+const unitNames = z.preprocess(
+  (value) => (typeof value === 'string' ? [value] : value),
+  z.array(serviceName).max(32),
+);
 
 const written = {
   path: path.describe('Output file.'),
@@ -17,6 +22,8 @@ const written = {
   partial_start: mark,
   partial_end: mark,
   if_partial_missing: z.enum(['append']).optional(),
+  /** What `command` restarts, where its words do not show that. */
+  restarts: unitNames.optional(),
   ...changeKeys,
 };
 
@@ -59,6 +66,7 @@ const originalForm = z
     path,
     template,
     command: rest.command,
+    restarts: rest.restarts,
     partial_start: rest.partial_start,
     partial_end: rest.partial_end,
     if_partial_missing: rest.if_partial_missing,

@@ -22,6 +22,19 @@ export function postCommand(words: readonly string[]): CommandChange {
   return { ...command, object: first, interrupts: true, ...alsoStops };
 }
 
+/** A command after a change, with the services that its author says it restarts. */
+export function declaredCommand(
+  words: readonly string[],
+  restarts: readonly string[] | undefined,
+): CommandChange {
+  const command = postCommand(words);
+  if (restarts === undefined) return command;
+  const { mayInterrupt: _, ...known } = command;
+  const declared = restarts.map((unit) => `service ${nameOf(unit)}`);
+  const [object, ...alsoStops] = new Set([...interruptedBy(command), ...declared]);
+  return object === undefined ? known : { ...known, object, interrupts: true, alsoStops };
+}
+
 /** What a command does, for running it once. All restarts of a service are equivalent. */
 export function effectsOf(words: readonly string[]): readonly string[] {
   const verb = words.includes('stop') ? 'stop' : 'restart';

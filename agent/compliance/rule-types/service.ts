@@ -9,7 +9,7 @@ import {
   joinFindings,
   manualFinding,
 } from '../definitions/define-rule-type';
-import { yesOrNo } from '../definitions/parameter-schemas';
+import { serviceName, yesOrNo } from '../definitions/parameter-schemas';
 import { isBusActivated } from '../inspection/bus-activation';
 import type { MachineView } from '../inspection/machine-view';
 import type { ServiceFacts, ServiceVerb } from '../inspection/service-managers';
@@ -29,10 +29,7 @@ export const service = defineRuleType({
     'The service manager reports the given state. Under systemd, a stopped or disabled service cannot be started by a socket, timer or path unit, by an Accept=yes socket of the same name, or through its BusName. This does not prove that a running service responds, or that a dependent unit cannot start a stopped one.',
   supportsWindows: true,
   parameters: z.strictObject({
-    service: z
-      .string()
-      .regex(/^[A-Za-z0-9][\w.@:$\\-]{0,250}$/, 'expected the name of a service, such as ssh')
-      .describe('Service name. The .service suffix is optional.'),
+    service: serviceName.describe('Service name. The .service suffix is optional.'),
     running: yesOrNo.optional().describe('Whether it should run now.'),
     enabled: yesOrNo.optional().describe('Whether it should start at boot.'),
   }),

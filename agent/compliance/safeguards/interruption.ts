@@ -1,5 +1,5 @@
 import { type Change, interruptedBy } from '../planning/change';
-import { postCommand } from '../planning/post-command';
+import { declaredCommand, postCommand } from '../planning/post-command';
 import type { Step } from '../planning/step';
 
 /** A system service that a change restarts or stops. */
@@ -29,8 +29,8 @@ export interface InterruptionGuard {
 }
 
 /** The planned changes and commands of a step that interrupt a service. */
-export function interruptingChanges({ planned, commands }: Step): readonly Change[] {
-  return [...planned, ...commands.map(postCommand)].filter((one) => interruptedBy(one).length > 0);
+export function interruptingChanges(step: Step): readonly Change[] {
+  return changesOf(step).filter((one) => interruptedBy(one).length > 0);
 }
 
 /** The restarts and stops that a step names. */
@@ -41,13 +41,16 @@ export function interruptionsOf(step: Step): readonly Interruption[] {
 /** Also those that its packages and scripts may cause. */
 export function possibleInterruptionsOf(step: Step): readonly Interruption[] {
   const author = { pack: step.pack, rules: step.file.key, rule: step.rule.definition.name };
-  const all = [...step.planned, ...step.commands.map(postCommand)].flatMap((change) =>
-    interruptionsBy(change, author),
-  );
-  // A list that follows the cluster must not wait for a drain, which would change such lists again.
-  const followsCluster =
-    step.file.kind === 'generators' && !step.isChanged && !step.hasSameDesiredState;
-  return followsCluster || step.isRemoval ? all.filter(({ unit }) => unit !== undefined) : all;
+  const all = changesOf(step).flatMap((change) => interruptionsBy(change, author));
+  // A list of members must not wait for a drain, which would change such lists again.
+  const { listsMembers, readsMembers } = step.file.compiled;
+  const hasNewData = !step.isChanged && !step.hasSameDesiredState;
+  const followsMembers = (listsMembers || readsMembers) && hasNewData;
+  return followsMembers ? all.filter(({ unit }) => unit !== undefined) : all;
+}
+
+function changesOf({ planned, commands, rule }: Step): readonly Change[] {
+  return [...planned, ...commands.map((words) => declaredCommand(words, rule.restarts))];
 }
 
 /** Also recognises a restart that a `command` rule runs. */

@@ -29,7 +29,7 @@ const GENERATIONS: readonly Generation[] = [
   {
     has: ['ordered-rules'],
     lacks: 'independent-steps',
-    isUnknown: (syntax) => Object.hasOwn(changeKeys, syntax),
+    isUnknown: (syntax) => Object.hasOwn(changeKeys, syntax) || syntax === 'restarts',
   },
   { has: ['ordered-rules'], lacks: 'service-probes', isUnknown: (syntax) => syntax === 'probe' },
   {

@@ -145,7 +145,7 @@ export class Shop implements AsyncDisposable {
   async deploy(
     values: { release?: string; settings?: string },
     rollout?: Waves,
-    more: Record<string, object> = {},
+    more: Record<string, object | string> = {},
   ): Promise<void> {
     this.#parameters = { ...this.#parameters, ...values };
     const parameters = Object.entries(this.#parameters).map(([name, value]) => [

@@ -16,16 +16,21 @@ test('each agent is warned about the keys that its own version lacks', async () 
     { command: { run: 'true', probe: 'true' } },
   ];
   const changes = [
-    { path: 'site/generators/a.yaml', text: '{ path: /a, after: b, independent: true }' },
+    {
+      path: 'site/generators/a.yaml',
+      text: '{ path: /a, after: b, independent: true, restarts: [] }',
+    },
     { path: 'site/generators/b.yaml', text: '{ path: /b }' },
     { path: 'site/compliance/c.yaml', text: JSON.stringify({ summary: 'C', rules }) },
   ];
   expect(
     await findOldAgentWarnings(server.database, { scope: 'global', base: 0, changes }),
   ).toEqual([
-    expect.stringContaining('a.yaml: the agent on v3 does not support: after, independent.'),
+    expect.stringContaining(
+      'a.yaml: the agent on v3 does not support: after, independent, restarts.',
+    ),
     expect.stringContaining('v3 does not support: system-user.groups, system-user.system, command'),
-    expect.stringContaining('a.yaml: the agent on v4 does not support: independent.'),
+    expect.stringContaining('a.yaml: the agent on v4 does not support: independent, restarts.'),
     expect.stringContaining('v4 does not support: system-user.system, command.probe.'),
   ]);
 });

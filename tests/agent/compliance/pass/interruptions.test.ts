@@ -6,6 +6,7 @@ import { viewOf } from '../../reporting/small-cluster';
 import { SiteRig, write } from './site-rig';
 
 const RELEASE = "{{ kv_get('release', 'v1') }}";
+const MEMBERS = '{{ nodes | length }}';
 const LIMITED = /^interruption: service web was interrupted recently/;
 
 /** The engine's side of a drain. The drain itself is tested with HAProxy in tests/hosts. */
@@ -171,14 +172,60 @@ test.each([
   expect(Object.values(rig.outstanding())).toEqual(Array(3).fill(`slot: ${WAITS_FOR_DRAIN}`));
 });
 
-test('a list that follows the cluster runs its script without a drain', async () => {
-  const command = ['env', ...rig.reload];
-  rig.deploy({ generators: { b: { text: RELEASE, command } } });
-  await rig.wait();
+/** Deploys a generator with a script, then changes the cluster's data while no drain is granted. */
+async function followCluster(text: string, more = {}): Promise<void> {
+  rig.deploy({ generators: { b: { text, command: ['env', ...rig.restart], ...more } } });
+  await rig.wait(660, 60);
   guard.mayInterrupt = false;
   rig.keyValues.store.put('release', 'v2');
+  rig.members = ['self', 'other'].map((name) => viewOf(name, 'alive'));
+  await rig.wait(310, 10);
+}
+
+test.each([
+  ['a key', RELEASE, {}],
+  ['members, if it restarts a service', MEMBERS, { restarts: 'web' }],
+  ['members, if it restarts several', MEMBERS, { restarts: ['web.service', 'worker'] }],
+])('a script waits for a drain when its file follows %s', async (_, text, more) => {
+  await followCluster(text, more);
+  expect(rig.outstanding()).toEqual({ b: `slot: ${WAITS_FOR_DRAIN}` });
+  expect(rig.calls()).toHaveLength(1);
+  guard.mayInterrupt = true;
+  await rig.wait();
+  expect([rig.calls().length, rig.outstanding()]).toEqual([1, {}]);
+});
+
+test.each([
+  ['members', MEMBERS, {}, '2'],
+  ['a key, if it restarts nothing', RELEASE, { restarts: [] }, 'v2'],
+])('a script needs no drain when its file follows %s', async (_, text, more, expected) => {
+  await followCluster(text, more);
+  expect([rig.files('b'), guard.isActive]).toEqual([[expected], false]);
+});
+
+test('a declared restart is limited, so that drains cannot trigger each other', async () => {
+  const command = ['env', ...rig.restart];
+  rig.deploy({ generators: { b: { text: MEMBERS, command, restarts: 'web' } } });
+  await rig.wait();
+  rig.members = ['self', 'other'].map((name) => viewOf(name, 'alive'));
   await rig.wait(10);
-  expect([rig.files('b'), guard.isActive]).toEqual([['v2'], false]);
+  expect(rig.outstanding().b).toMatch(LIMITED);
+});
+
+test('the script of an access removal waits for a drain', async () => {
+  const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEeFhEJvyh9ZmEYMUr0kC9xkv0o0GKvFhJ9mGbJ1o8Zl';
+  rig.machine.put('/etc/passwd', `leaver:x:${process.getuid()}:0::/home/leaver:/bin/sh\n`);
+  rig.machine.put('/home/leaver/.ssh/authorized_keys', `${key}\n`, 0o600);
+  guard.mayInterrupt = false;
+  const removal = { user: 'leaver', keys: [key], present: false };
+  const rule = {
+    name: 'key',
+    'authorized-keys': removal,
+    post_commands: [['env', ...rig.restart]],
+  };
+  rig.deploy({ rules: { web: [rule] } });
+  await rig.wait();
+  expect(rig.outstanding()).toEqual({ key: `slot: ${WAITS_FOR_DRAIN}` });
 });
 
 test('a command that stops no service needs no drain', async () => {
