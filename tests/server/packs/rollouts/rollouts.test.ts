@@ -332,11 +332,11 @@ async function pushAndDrift(reason: string, isDependent?: true): Promise<void> {
   const values = [first?.nodeId ?? '', new Date(clock.wallMs())];
   const { query } = server.database;
   await query('TRUNCATE "NodeDocument", "NodeRule", "RuleEvent"');
-  const told = JSON.stringify({ rules: [{ name: 'text', reason, isDependent }] });
+  const reported = JSON.stringify({ rules: [{ name: 'text', reason, isDependent }] });
   await query(
     `INSERT INTO "NodeDocument" ("nodeId", kind, key, json, at, epoch, sequence)
      VALUES ($1, 'rules', 'linux.motd', $3::jsonb, $2, '', 0)`,
-    [...values, told],
+    [...values, reported],
   );
   await query(
     `INSERT INTO "NodeRule" ("nodeId", rules, rule, state, since)
