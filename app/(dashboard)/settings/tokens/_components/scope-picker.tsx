@@ -21,9 +21,9 @@ export function ScopePicker({ scopes, chosen, onChange }: ScopePickerProps) {
       <legend className="mb-1.5 font-medium">Scopes</legend>
       <ul className="max-h-64 divide-y divide-line overflow-y-auto rounded-md border border-line">
         {scopeAreas(scopes).map((area) => (
-          <li key={area.area} className="flex flex-wrap items-start gap-x-4 px-3 py-1.5">
+          <li key={area.area} className="flex items-start gap-x-4 px-3 py-1.5">
             <AreaLabel area={area} />
-            <span className="ml-auto flex gap-4">
+            <span className="ml-auto flex shrink-0 gap-4">
               {[area.read, area.write].map(
                 (scope) =>
                   scope !== undefined && (
