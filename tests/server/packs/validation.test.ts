@@ -501,3 +501,14 @@ test('what a node has installed can be used without a flag', async () => {
   });
   expect(ask).toHaveBeenCalledWith('n1', { ask: 'functions' });
 });
+
+test('packs check and a push both warn of a script that runs without a drain', async () => {
+  const folder = rig.folder(
+    pack('listed', {
+      'generators/a.yaml': 'summary: A\npath: /etc/a\ntemplate: a.tpl\ncommand: /opt/restart\n',
+      'generators/templates/a.tpl': '{{ nodes | length }}',
+    }),
+  );
+  for (const result of [await checkFolder(folder), await push(folder)])
+    expect(JSON.stringify(result).match(/without a drain/g)).toHaveLength(1);
+});

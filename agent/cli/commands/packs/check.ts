@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
+import { undrainedCommands } from '@/agent/compliance/generators/undrained-commands';
 import type { PackLocation } from '@/agent/packs/pack-locations';
 import { validatePacks } from '@/agent/runtime/validate-packs';
 import { overrideWarnings } from '@/common/monitoring/override-errors';
@@ -40,6 +41,7 @@ export default defineCommand({
     const warnings = [
       ...tree.warnings.map(({ message }) => message),
       ...tree.packs.flatMap((pack) => overrideWarnings(pack, mounts)),
+      ...tree.packs.flatMap(undrainedCommands),
       ...push.warnings,
     ];
     const notices = [
