@@ -30,9 +30,11 @@ export function declaredCommand(
   const command = postCommand(words);
   if (restarts === undefined) return command;
   const { mayInterrupt: _, ...known } = command;
+  if (restarts.length === 0) return known;
   const declared = restarts.map((unit) => `service ${nameOf(unit)}`);
-  const [object, ...alsoStops] = new Set([...interruptedBy(command), ...declared]);
-  return object === undefined ? known : { ...known, object, interrupts: true, alsoStops };
+  const [object = '', ...alsoStops] = new Set([...interruptedBy(command), ...declared]);
+  // Its effect stays unknown, so that a wrong name cannot prevent the drain.
+  return { ...command, object, interrupts: true, alsoStops };
 }
 
 /** What a command does, for running it once. All restarts of a service are equivalent. */

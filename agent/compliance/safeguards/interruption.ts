@@ -46,7 +46,8 @@ export function possibleInterruptionsOf(step: Step): readonly Interruption[] {
   const { listsMembers, readsMembers } = step.file.compiled;
   const hasNewData = !step.isChanged && !step.hasSameDesiredState;
   const followsMembers = (listsMembers || readsMembers) && hasNewData;
-  return followsMembers ? all.filter(({ unit }) => unit !== undefined) : all;
+  const isUrgent = followsMembers && step.rule.restarts === undefined;
+  return isUrgent ? all.filter(({ unit }) => unit !== undefined) : all;
 }
 
 function changesOf({ planned, commands, rule }: Step): readonly Change[] {
@@ -60,8 +61,11 @@ export function interruptionsBy(
 ): readonly Interruption[] {
   if (change.is !== 'command') return [];
   const { words, interrupts, mayInterrupt } = change;
-  if (mayInterrupt !== undefined) return [{ ...author, isStop: mayInterrupt === 'stop' }];
+  const unnamed =
+    mayInterrupt === undefined ? [] : [{ ...author, isStop: mayInterrupt === 'stop' }];
+  if (unnamed.length > 0 && !interrupts) return unnamed;
   const isStop = words.includes('stop');
   const named = interruptedBy(interrupts ? change : postCommand(words));
-  return named.map((object) => ({ ...author, unit: object.replace(/^service /, ''), isStop }));
+  const units = named.map((object) => object.replace(/^service /, ''));
+  return [...units.map((unit) => ({ ...author, unit, isStop })), ...unnamed];
 }

@@ -15,7 +15,10 @@ class Guard implements InterruptionGuard {
   isServiceFailing = false;
   mayInterrupt = true;
   isFailing = async (): Promise<boolean> => this.isServiceFailing;
-  async request(): Promise<boolean> {
+  /** The units of the last request; `undefined` stands for any service. */
+  units: unknown[] = [];
+  async request(interruptions): Promise<boolean> {
+    this.units = interruptions.map(({ unit }) => unit);
     this.isActive ||= !this.mayInterrupt;
     return this.mayInterrupt;
   }
@@ -201,6 +204,11 @@ test.each([
 ])('a script needs no drain when its file follows %s', async (_, text, more, expected) => {
   await followCluster(text, more);
   expect([rig.files('b'), guard.isActive]).toEqual([[expected], false]);
+});
+
+test('a misspelt name in restarts does not prevent the drain of the real service', async () => {
+  await followCluster(MEMBERS, { restarts: 'wbe' });
+  expect(guard.units).toEqual(['wbe', undefined]);
 });
 
 test('a declared restart is limited, so that drains cannot trigger each other', async () => {
