@@ -4,6 +4,7 @@ import { type Change, type CommandChange, objectOf, writesFile } from '../planni
 import type { Plan } from '../planning/plan';
 import type { Hold } from '../planning/rule-outcome';
 import type { Step } from '../planning/step';
+import { retryAdvice } from '../rule-types/command';
 import { requireRunning } from './agent-stopping';
 import type { Enforced } from './enforcer';
 import { restoreIfRejected } from './restore/rejected-change';
@@ -56,7 +57,10 @@ async function applyItem(step: Step, item: number, plan: Plan): Promise<Hold | u
     if (key === undefined) return await work();
     return await plan.deps.zoneRuns.perform(key, step, work, (error) => plan.failureText(error));
   } catch (error) {
-    throw await restoreIfRejected(error, { step, item, earlier }, plan);
+    const failure = await restoreIfRejected(error, { step, item, earlier }, plan);
+    if (key === undefined || !AppError.is(failure)) throw failure;
+    const advice = retryAdvice(step.key);
+    throw new AppError(failure.code, `the run failed; ${advice}; ${failure.message}`);
   }
 }
 

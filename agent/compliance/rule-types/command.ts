@@ -232,7 +232,7 @@ function endedFinding(what: string, run: EndedRun, rule: string): Finding {
     return heldFinding('failed', 'unknown', text);
   }
   const { is, host, reason } = run;
-  const retry = `to repeat it, run ${retryCommand(rule)} (after a rollback, first deploy this value again without waves)`;
+  const retry = retryAdvice(rule);
   if (is === 'failed')
     return heldFinding(
       'failed',
@@ -241,6 +241,11 @@ function endedFinding(what: string, run: EndedRun, rule: string): Finding {
     );
   const text = `${what} on ${host} has no result, because that agent stopped or is unreachable; check that it has ended, and what it did; ${retry}`;
   return heldFinding('failed', 'unknown', text);
+}
+
+/** @param rule a step's key */
+export function retryAdvice(rule: string): string {
+  return `to repeat it, run ${retryCommand(rule)} (after a rollback, first deploy this value again without waves)`;
 }
 
 function retryCommand(rule: string): string {

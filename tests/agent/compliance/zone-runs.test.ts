@@ -188,7 +188,10 @@ test('neither a rollback, a new leader nor a later host repeats a value', async 
 test('a failure is reported everywhere, and only a retry that names the rule repeats it', async () => {
   writeFileSync(shared('broken'), '');
   const [one, other] = [new Host(1).release('v1'), new Host(2).release('v1')];
-  expect(await one.migrate()).toMatchObject({ state: 'error', reason: reason('no table') });
+  expect(await one.migrate()).toMatchObject({
+    state: 'error',
+    reason: expect.stringMatching(/--retry Migration.*code 3: no table/s),
+  });
   const retry =
     'failed on web-1; to repeat it, run opsbro compliance launch test.app --retry Migration';
   expect(await other.migrate()).toMatchObject({ state: 'error', reason: reason(retry) });

@@ -52,7 +52,7 @@ export function RemediateDialog({
         ) : (
           <div>
             <h3 className="pb-1 font-medium [overflow-wrap:anywhere]">{title}</h3>
-            {planned?.state === 'drifted' && <Evidence {...member} reason="" />}
+            {planned?.state === 'drifted' && <Evidence {...member} reason={reasonOf(member)} />}
           </div>
         )}
         {planned?.fix && <PermissionNotice grant="enforce" action="Fix now" />}
@@ -92,6 +92,11 @@ export function RemediateDialog({
       </div>
     </Dialog>
   );
+}
+
+/** Without differences, the reason says what a fix would repeat, such as a failed migration. */
+function reasonOf({ differences, reason }: RuleMember): string {
+  return differences.length === 0 ? reason : '';
 }
 
 function runsOnlyWithFile(rule: ReportedPlan[number] | undefined): boolean {
