@@ -1,4 +1,5 @@
 import { AppError } from '@/common/base/errors';
+import { formatPlural } from '@/common/base/format';
 import type { ValuesOf } from '@/common/node/cli/command';
 import {
   ROLLOUT_STATE_LABELS,
@@ -165,6 +166,9 @@ function summaryOf(rollout: RolloutView): string {
   const label = unconfirmedRollbacks > 0 ? 'stopped' : ROLLOUT_STATE_LABELS[state];
   const what = `Revision ${revision} of ${scope} is ${label}: ${confirmedText(rollout)}`;
   const hold = holdText(rollout);
+  const missing = rollout.fleet - rollout.applied;
+  if (state === 'done' && missing > 0)
+    return `${what}. It is not confirmed on ${formatPlural(missing, 'node')}.`;
   if (hold === '') return `${what}.`;
   return `${what}, wave ${wave} (${plan.waves[wave - 1] ?? 'all'}) of ${plan.waves.join(', ')}; ${hold}.`;
 }

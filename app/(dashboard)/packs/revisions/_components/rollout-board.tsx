@@ -77,6 +77,8 @@ function WaveTile({ rollout, index }: { readonly rollout: RolloutView; readonly 
   const applied = own.filter((node) => node.state === 'taken').length;
   const isOver = index + 1 < wave || state === 'done';
   const percent = index + 1 === wave && !isOver ? (heldMs / plan.holdMs) * 100 : 0;
+  const appliedPercent =
+    state === 'undone' || own.length === 0 ? 100 : (applied / own.length) * 100;
   const ownText =
     state === 'undone' ? formatPlural(own.length, 'node') : `${applied} of ${own.length} applied`;
   const emptyText = isOver ? 'skipped' : 'pending';
@@ -88,7 +90,7 @@ function WaveTile({ rollout, index }: { readonly rollout: RolloutView; readonly 
         <span className="min-w-0 font-medium [overflow-wrap:anywhere]">{plan.waves[index]}</span>
         <span className="whitespace-nowrap text-small text-ink-3">{text}</span>
       </span>
-      <Meter percent={isOver ? 100 : percent} />
+      <Meter percent={isOver ? appliedPercent : percent} />
     </li>
   );
 }
