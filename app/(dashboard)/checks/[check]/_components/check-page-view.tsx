@@ -150,6 +150,8 @@ function Note({ detail, page }: { readonly detail: CheckDetail; readonly page: C
 function CheckParameters({ detail }: { readonly detail: CheckDetail }) {
   const { parameters, definitions } = detail;
   const pack = definitions[0]?.card.pack;
+  // A secret must not be passed as an argument.
+  const example = parameters.find(({ parameter }) => !parameter.isSecret)?.parameter.name;
   return (
     <Card flush title="Effective parameters" note="before group, node and item overrides">
       {parameters.length === 0 ? (
@@ -161,11 +163,11 @@ function CheckParameters({ detail }: { readonly detail: CheckDetail }) {
       ) : (
         <>
           <ParameterTable parameters={parameters} of={detail.nodesLookedAt} />
-          {pack !== undefined && (
+          {pack !== undefined && example !== undefined && (
             <p className="px-4 py-3 text-small text-ink-3 [overflow-wrap:anywhere]">
               To set a value on the host itself, run{' '}
               <code className="font-mono text-ink-2">
-                opsbro packs parameters set {pack} {parameters[0]?.parameter.name} VALUE
+                opsbro packs parameters set {pack} {example} VALUE
               </code>
             </p>
           )}
