@@ -20,6 +20,9 @@ const RULES = [
   'rules',
 ];
 
+/** Released versions ignored these in a generator, whatever their value. */
+const LATER_GENERATOR_KEYS = ['keep_on_failure', 'keep_on_disconnect', 'independent', 'restarts'];
+
 /** The keys of each definition in the original's form, by its top-level key. */
 const KNOWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   check: CHECK,
@@ -30,8 +33,8 @@ const KNOWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   generator: [
     ...NOTES,
     ...['generate_if', 'if_group', 'path', 'template', 'command'],
-    ...['partial_start', 'partial_end', 'if_partial_missing', 'keep_on_failure', 'independent'],
-    ...['keep_on_disconnect', 'restarts'],
+    ...['partial_start', 'partial_end', 'if_partial_missing'],
+    ...LATER_GENERATOR_KEYS,
   ],
 };
 
@@ -66,23 +69,28 @@ export function unknownOriginalKeys({
 /** Release 1 ignored these keys of a rule file, so a working file can hold anything there. */
 const LATER_RULE_KEYS = ['display_name', 'environments', 'variables', 'if'];
 
-/** Every non-empty subset, smallest first. */
-const KEY_SETS = LATER_RULE_KEYS.reduce<string[][]>(
-  (sets, key) => sets.concat(sets.map((set) => [...set, key])),
-  [[]],
-)
-  .slice(1)
-  .sort((left, right) => left.length - right.length);
+const KEY_SETS: Readonly<Record<string, readonly string[][]>> = {
+  compliance: subsetsOf(LATER_RULE_KEYS),
+  generator: subsetsOf(LATER_GENERATOR_KEYS),
+};
 
-/** Makes a rule file valid by ignoring as few of those keys as possible, if that is enough. */
+/** Every non-empty subset, smallest first. */
+function subsetsOf(keys: readonly string[]): string[][] {
+  return keys
+    .reduce<string[][]>((sets, key) => sets.concat(sets.map((set) => [...set, key])), [[]])
+    .slice(1)
+    .sort((left, right) => left.length - right.length);
+}
+
+/** Makes a rule file or generator valid by ignoring as few of those keys as possible, if that is enough. */
 export function withoutInvalidKeys<File extends Pick<PackFile, 'root' | 'document'>>(
   invalid: File,
   fault: string,
   validate: (file: File) => string | undefined,
 ): { readonly file: File; readonly warning: string } | undefined {
-  if (invalid.root !== 'compliance') return undefined;
+  const sets = KEY_SETS[invalid.root ?? ''] ?? [];
   const document: object = Object(invalid.document);
-  for (const keys of KEY_SETS.filter((set) => set.every((key) => key in document))) {
+  for (const keys of sets.filter((set) => set.every((key) => key in document))) {
     const rest = Object.entries(document).filter(([key]) => !keys.includes(key));
     const file = { ...invalid, document: Object.fromEntries(rest) };
     if (validate(file) !== undefined) continue;

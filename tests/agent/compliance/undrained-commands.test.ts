@@ -46,3 +46,23 @@ test.each([
 ])('%j is rejected', async (keys, error) => {
   expect((await validateGenerator(keys)).faults).toEqual([expect.stringContaining(error)]);
 });
+
+test.each([
+  'restarts: 3',
+  'restarts: shop',
+  'restarts: see the wiki',
+  'restarts:',
+  'independent: sometimes',
+  'keep_on_failure: [a]',
+  'keep_on_disconnect: 7',
+])("%j in the original's format is ignored with a warning", async (line) => {
+  const global = Object.entries({
+    'shop/package.yml': 'name: shop\nversion: 1.0.0\n',
+    'shop/generators/db.yml': `generator:\n  path: /etc/db\n  template: db.tpl\n  ${line}\n`,
+    'shop/generators/templates/db.tpl': 'text',
+  }).map(([path, text]) => ({ path, text }));
+  expect(await validate({ global, hosts: NO_HOST_DEFINITIONS, codeFiles: [] })).toEqual({
+    faults: [],
+    warnings: [expect.stringContaining(`(ignoring ${line.split(':')[0]})`)],
+  });
+});
