@@ -242,6 +242,7 @@ function createEnforcer(
     files: machine.files,
     service: (name) => machine.service(name),
     windows: machine.windows,
+    labels: machine.labels,
     writer: new FileWriter({
       root,
       run: (words) => run(words, COPY_MS),

@@ -1,4 +1,9 @@
-import { ACCEPT_UPDATES, checkUpdate, WITH_HELD } from '@/agent/collectors/service/dnf-updates';
+import {
+  ACCEPT_UPDATES,
+  checkUpdate,
+  checkUpdateOfDnf5,
+  WITH_HELD,
+} from '@/agent/collectors/service/dnf-updates';
 import { AppError } from '@/common/base/errors';
 import { failureText } from './update-failure';
 import type { PlanRequest, UpdatePlan } from './update-plan';
@@ -12,11 +17,16 @@ const KERNEL = /^kernel(?:-(?:rt|uek|64k|debug))?(?:-core)?$/;
 export async function dnfPlan(
   command: readonly string[],
   { query, attempt, isSelected }: PlanRequest,
+  isDnf5: boolean,
 ): Promise<UpdatePlan> {
-  const dnf = (...words: string[]) => query(...ACCEPT_UPDATES, ...command, '--assumeyes', ...words);
-  const updates = [...(await checkUpdate(dnf)).values()].filter(({ name }) => isSelected(name));
+  const dnf = (...words: string[]) => {
+    const answer = words.includes('--assumeno') ? [] : ['--assumeyes'];
+    return query(...ACCEPT_UPDATES, ...command, ...answer, ...words);
+  };
+  const list = isDnf5 ? checkUpdateOfDnf5 : checkUpdate;
+  const updates = [...(await list(dnf)).values()].filter(({ name }) => isSelected(name));
   const names = updates.map(({ name }) => name);
-  const held = [...(await checkUpdate(dnf, ...WITH_HELD)).values()].filter(
+  const held = [...(await list(dnf, ...WITH_HELD)).values()].filter(
     ({ name }) => isSelected(name) && !names.includes(name),
   );
   let output = '';

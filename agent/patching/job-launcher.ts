@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { isSea } from 'node:sea';
 import { findAgentService } from '@/agent/platform/agent-service';
+import { runtimeCommand } from '@/agent/platform/own-command';
 import { runPlugin } from '@/agent/platform/plugin-process';
 import { shellQuote } from '@/agent/platform/shell-quote';
 import type { Clock } from '@/common/base/clock';
@@ -53,7 +54,11 @@ const UNIT = [
 
 /** The command line that runs this agent's own program. */
 export function opsbroCommand(...words: readonly string[]): string[] {
-  return [process.execPath, ...(isSea() ? [] : [process.argv[1] ?? '']), ...words];
+  return [
+    ...runtimeCommand(process.execPath),
+    ...(isSea() ? [] : [process.argv[1] ?? '']),
+    ...words,
+  ];
 }
 
 export function createJobLauncher(deps: JobLauncherDeps): JobLauncher {

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { release } from 'node:os';
+import { DNF5 } from '@/agent/collectors/service/dnf-updates';
 import {
   MANAGERS,
   type PackageManager,
@@ -40,7 +41,7 @@ const MANUAL = 'Update this host with its own tools.';
 export function findUpdateManager(exists: (path: string) => boolean = existsSync): UpdateManager {
   const found = MANAGERS.find(({ sign }) => exists(sign));
   if (found?.name === 'apt') return apt(found);
-  if (found?.name === 'dnf') return dnf(found);
+  if (found?.name === 'dnf') return dnf(found, exists(DNF5));
   const other = found?.name ?? (process.platform === 'win32' ? 'Windows Update' : undefined);
   const what = other === undefined ? 'this host has neither' : `this host uses ${other}`;
   throw new AppError('INVALID', `Patching supports apt and dnf, but ${what}. ${MANUAL}`);
@@ -86,14 +87,14 @@ function apt({ install }: PackageManager): UpdateManager {
   };
 }
 
-function dnf({ name }: PackageManager): UpdateManager {
+function dnf({ name }: PackageManager, isDnf5: boolean): UpdateManager {
   const program = [name, '--setopt=exit_on_lock=1'];
   const command = [...program, '--assumeyes'];
   const format = ['--queryformat', '%{name} %{evr}\n'];
   return {
     refresh: [...command, '--refresh', '--setopt=*.skip_if_unavailable=0', 'makecache'],
     installed: async (query) => versionsIn(await query('rpm', '-qa', ...format), /^(\S+) (\S+)$/gm),
-    plan: (request) => dnfPlan(program, request),
+    plan: (request) => dnfPlan(program, request, isDnf5),
     // rpm has no state between installed and absent.
     broken: async () => [],
     upgrade: (names, isDownloadOnly) => [

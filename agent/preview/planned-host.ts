@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { FilePermissions, Host } from '@/agent/collectors/host';
+import { PRIVATE_MOUNT } from '@/agent/collectors/security-policy';
 import type { Change, Permissions } from '@/agent/compliance/planning/change';
 
 interface PlannedFile {
@@ -16,7 +17,8 @@ const SSH_DIRECTORY = '/etc/ssh';
 const [FILE_TYPE, DIRECTORY_TYPE] = [0o100000, 0o040000];
 
 /** Arguments: the staging directory, then the command. The copy exists only in this namespace. */
-const WITH_STAGED_FILES = `stage=$1; shift
+const WITH_STAGED_FILES = `${PRIVATE_MOUNT}
+stage=$1; shift
 mount -n -t tmpfs -o mode=755 none "$stage/copy" && cp -a ${SSH_DIRECTORY}/. "$stage/copy" &&
   cp -R --remove-destination "$stage/files/." "$stage/copy" &&
   mount -n --bind "$stage/copy" ${SSH_DIRECTORY} && exec "$@"`;

@@ -159,7 +159,7 @@ export function stateLabel(state: ComplianceState | 'absent'): string {
   return state === 'drifted' ? 'failing' : state;
 }
 
-/** `permissions of /etc/passwd: 0644 expected, 0600 found`. */
+/** Describes a difference, as in `permissions of /etc/passwd: expected 0644, found 0600`. */
 export function differenceText({ what, expected, found }: Difference): string {
   return `${what}: expected ${expected}, found ${found}`;
 }

@@ -1,6 +1,12 @@
 import { AppError } from '@/common/base/errors';
 import type { Finding } from '../definitions/define-rule-type';
-import { type Change, type CommandChange, objectOf, writesFile } from '../planning/change';
+import {
+  type Change,
+  type CommandChange,
+  objectOf,
+  onlySetLabels,
+  writesFile,
+} from '../planning/change';
 import type { Plan } from '../planning/plan';
 import type { Hold } from '../planning/rule-outcome';
 import type { Step } from '../planning/step';
@@ -48,6 +54,9 @@ async function applyItem(step: Step, item: number, plan: Plan): Promise<Hold | u
   if (hold !== undefined) return hold;
   if (differences.length === 0) return undefined;
   if (changes.length === 0) return { code: 'manual', reason: remark };
+  // Its commands and safeguards were omitted for the labels.
+  if (step.onlySetsLabels && !onlySetLabels(changes))
+    return { code: 'pending', reason: 'its files changed during the run' };
   // This item may have drifted since the plan was made, and have commands of its own.
   if (step.isOpen && step.resolved?.itemCommands) step.owed = step.commands;
   const earlier = step.writeIds.length;

@@ -21,6 +21,8 @@ import { type Allowlist, allowlistRefusal } from '../safeguards/allowlist';
 import type { ChangeBudget } from '../safeguards/change-budget';
 import type { PauseSwitch } from '../safeguards/pause-switch';
 import type { ChangeAuthor, RemediationLoops } from '../safeguards/remediation-loops';
+import { labelNewPaths } from '../selinux/label-new-paths';
+import type { LabelReader } from '../selinux/label-reader';
 import { isRestored, type StateView, withState } from './command-state';
 import type { LockoutGuard } from './lockout/lockout-guard';
 import { backUp } from './restore/back-up';
@@ -43,6 +45,7 @@ export interface EnforcerDeps extends StateView {
   readonly clock: Clock;
   readonly log: Log;
   readonly writer: FileWriter;
+  readonly labels?: LabelReader | undefined;
   readonly run: (words: readonly string[], timeoutMs: number) => Promise<PluginExit>;
   readonly pause: Pick<PauseSwitch, 'reason'>;
   /**
@@ -365,6 +368,10 @@ export class Enforcer {
       throw await this.#recordFailure(entry, error);
     });
     await this.#finish(entry, applied);
+    // The rule's next inspection reports a label that is still wrong.
+    await labelNewPaths(entry, this.#deps).catch((error: unknown) => {
+      this.#deps.log.warn('failed to set SELinux labels', { id, reason: messageOf(error) });
+    });
     this.#deps.log.info('change applied', { change: changeText(change), rule, id });
     return id;
   }

@@ -1,3 +1,4 @@
+import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import type { FileWriter } from '../files/file-writer';
 import { launchOf } from '../inspection/command-launch';
@@ -11,6 +12,9 @@ export interface RunCommandDeps {
 
 /** Enough program output to show the cause of a failure. */
 const OUTPUT_LENGTH_MAX = 500;
+const NOT_FOUND = 127;
+/** BusyBox has none of them. */
+const ACCOUNT_TOOL = /^(?:user(?:add|mod|del)|group(?:add|mod))$/;
 
 /**
  * Runs a change's command.
@@ -35,5 +39,12 @@ export async function runCommand(
   const output = end.is === 'failed' ? end.reason : end.stderr.trim() || end.stdout.trim();
   const how = end.is === 'failed' ? 'failed' : `exited with code ${end.code}`;
   const detail = output && `: ${output.slice(-OUTPUT_LENGTH_MAX)}`;
-  throw new AppError('INVALID', `${words.join(' ')} ${how}${detail}`);
+  throw new AppError('INVALID', `${words.join(' ')} ${how}${detail}${adviceOf(words, end)}`);
+}
+
+function adviceOf([program = '']: readonly string[], end: PluginExit): string {
+  const isMissing = end.is === 'failed' ? end.reason.includes('ENOENT') : end.code === NOT_FOUND;
+  return isMissing && ACCOUNT_TOOL.test(program)
+    ? '; install the shadow tools, on Alpine with "apk add shadow"'
+    : '';
 }

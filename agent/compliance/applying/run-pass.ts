@@ -235,6 +235,7 @@ export class Pass {
     if (waiting.some(({ applied }) => applied.length > 0)) await this.#activation.finish();
   }
 
+  /** Records that a step complies, and clears its failure, once it has no commands left to run. */
   #settle(step: Step): void {
     const { enforcer, states, clock } = this.#plan.deps;
     if (!step.isCompliant || step.owed.length > 0) return;

@@ -120,6 +120,7 @@ export class DormantRules {
   }
 }
 
+/** Reads the reason as version 0.1.0 stored it. */
 function failedCondition(result: RuleResult | undefined): string | undefined {
   return /^(.*) is not true here$/s.exec(result?.reason ?? '')?.[1];
 }

@@ -7,6 +7,7 @@ import { isTrue, Missing } from '@/common/expression/values';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
 import { failedOutcome, outcome, type RuleOutcome } from '../planning/rule-outcome';
 import type { CompiledEnvironment, CompiledRule } from './compiled-rules';
+import { falseConditionReason } from './condition-reason';
 import type { RuleType } from './define-rule-type';
 import { itemScopes } from './for-each';
 import type { RuleSecrets } from './rule-secrets';
@@ -115,7 +116,8 @@ async function resolveItem(
 ): Promise<Resolution> {
   const around = await contextOfCheck(rule, (variables) => surroundings({ ...roots, variables }));
   const ifRule = await holds(rule.condition, around);
-  if (ifRule !== true) return notApplicable(ifRule, `${rule.condition?.text} is not true here`);
+  if (ifRule instanceof Missing) return notApplicable(ifRule, '');
+  if (!ifRule) return notApplicable(false, await falseConditionReason(rule.condition, around));
   const environment = await environmentOf(rule, around);
   if (environment === undefined || environment instanceof Missing) {
     return notApplicable(environment ?? false, 'no matching environment');

@@ -16,6 +16,7 @@ import type { PluginExit } from '@/agent/platform/plugin-process';
 import { missingBytes, type ReadSpace, readSpace } from '@/agent/uplink/outbox/disk-floor';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
+import { failureOf } from '../inspection/program-answers';
 import type {
   DownloadChange,
   FileChange,
@@ -27,7 +28,7 @@ import type {
   RemoveChange,
   TreeRemoval,
 } from '../planning/change';
-import { openParent, type PathHandle } from './directory-handle';
+import { type DirectoryHandle, openParent, type PathHandle } from './directory-handle';
 import { download, writePieces } from './download';
 import { failureReason } from './failure-reason';
 import { openFile } from './file-reader';
@@ -59,6 +60,7 @@ const OUTPUT_LENGTH_MAX = 500;
 const DIRECTORY_MODE = 0o755;
 /** The mode until the owner is set. */
 const UNFINISHED_MODE = 0o700;
+const LABELS_PER_CALL = 200;
 
 /**
  * Changes files safely as root in directories that others can write: through open handles,
@@ -142,9 +144,36 @@ export class FileWriter {
     return await use(held.folder.pathForOthers);
   }
 
+  /**
+   * Sets the SELinux type of entries of one directory.
+   * @throws {AppError} INVALID
+   */
+  async setLabels(directory: string, names: readonly string[], type: string): Promise<void> {
+    await using held = await openParent(this.#deps.root, posix.join(directory, '.opsbro'));
+    if (held === undefined) return;
+    for (let start = 0; start < names.length; start += LABELS_PER_CALL)
+      await this.#label(held.folder, names.slice(start, start + LABELS_PER_CALL), type);
+  }
+
+  /** Node cannot write extended attributes. A hard link may lead to another user's file. */
+  async #label(folder: DirectoryHandle, names: readonly string[], type: string): Promise<void> {
+    const failure = (name: string, reason: string): AppError =>
+      new AppError('INVALID', `cannot label ${posix.join(folder.path, name)}: ${reason}`);
+    for (const name of names) {
+      const stats = await lstat(folder.at(name));
+      if (!stats.isDirectory() && stats.nlink > 1)
+        throw failure(name, `it has ${stats.nlink} hard links`);
+    }
+    const paths = names.map((name) => `${folder.pathForOthers}/${name}`);
+    const end = await this.#deps.run(['chcon', '-h', '-t', type, '--', ...paths]);
+    if (end.is === 'failed' || end.code !== 0) throw failure(names[0] ?? '', failureOf(end));
+  }
+
   async #applyAt(held: PathHandle, change: FilesChange, fresh: string): Promise<FilesChange> {
     if (change.is === 'download') return this.#replaceByDownload(held, change, fresh);
     if (change.is === 'file') await this.#replaceText(held, change, fresh);
+    else if (change.is === 'rights' && change.label)
+      await this.#label(held.folder, [held.name], change.label);
     else if (change.is === 'rights') await setRights(held, change);
     else if (change.is === 'directory') await makeDirectory(held, change.rights);
     else if (change.is === 'link') await replaceLink(held, change, fresh);

@@ -1,14 +1,17 @@
 import type { Stats } from 'node:fs';
-import { type FileHandle, lstat, mkdir, open, rename, rm, rmdir } from 'node:fs/promises';
+import { type FileHandle, link, lstat, mkdir, open, rename, rm, rmdir } from 'node:fs/promises';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
 import { hasErrno } from '@/common/node/atomic-file';
 import type { Permissions } from '../planning/change';
-import { openSubdirectory, type PathHandle } from './directory-handle';
+import { type DirectoryHandle, openSubdirectory, type PathHandle } from './directory-handle';
 import { setPermissions, TEMP_FILE } from './temp-file';
 
 /** The default mode of new files. */
 const FILE_MODE = 0o644;
+/** A hard link to the old file, in the private directory. */
+const OLD_LINK = 'old';
+const COPY_ATTRIBUTES = ['cp', '--attributes-only', '--preserve=mode,ownership,xattr', '--'];
 
 export interface Replacement {
   /** A unique temporary name beside the file. */
@@ -48,7 +51,8 @@ export async function replaceFile(held: PathHandle, replacement: Replacement, ru
       try {
         if (!isPrivate(await lstat(place.at('.')), await file.stat())) throw changed(path);
         await write(file);
-        if (old !== undefined) await copyAttributes({ source: old, target: file, path }, run);
+        if (old !== undefined)
+          await copyAttributes({ source: old, target: file, held, place, fresh }, run);
         await setPermissions(file, old === undefined ? { mode: FILE_MODE, ...rights } : rights);
         await file.sync();
         await approve(file);
@@ -87,14 +91,17 @@ export async function removeTempFile({ folder }: PathHandle, fresh: string): Pro
   const found = await unlessMissing(lstat(folder.at(fresh)));
   if (found?.isDirectory() !== true) return rm(folder.at(fresh), { force: true });
   await using place = await openSubdirectory(folder, fresh);
-  if (place !== undefined) await rm(place.at(fresh), { force: true });
+  for (const name of [fresh, OLD_LINK]) if (place) await rm(place.at(name), { force: true });
   await rmdir(folder.at(fresh));
 }
 
 interface Copying {
   readonly source: FileHandle;
   readonly target: FileHandle;
-  readonly path: string;
+  readonly held: PathHandle;
+  /** The private directory, in which the target is named `fresh`. */
+  readonly place: DirectoryHandle;
+  readonly fresh: string;
 }
 
 /**
@@ -102,17 +109,44 @@ interface Copying {
  * attributes, so `cp` does it through the file descriptors. BusyBox `cp`, as on Alpine, cannot copy
  * only attributes; there, only the mode and owner are kept.
  */
-async function copyAttributes({ source, target, path }: Copying, run: Run): Promise<void> {
-  const what = ['--attributes-only', '--preserve=mode,ownership,xattr'];
-  const end = await run(['cp', ...what, '--', pathOfOpen(source), pathOfOpen(target)]);
+async function copyAttributes(copying: Copying, run: Run): Promise<void> {
+  const {
+    source,
+    target,
+    held: { path },
+  } = copying;
+  let end = await run([...COPY_ATTRIBUTES, pathOfOpen(source), pathOfOpen(target)]);
+  if (end.is === 'ended' && end.code !== 0 && (await isUutils(run)))
+    end = await copyByName(copying, run);
   if (end.is === 'ended' && end.code === 0) return;
   if (end.is === 'ended' && end.stderr.includes('BusyBox')) {
     const { mode, uid, gid } = await source.stat();
     return setPermissions(target, { mode: mode & 0o7777, uid, gid });
   }
   const output = end.is === 'failed' ? end.reason : end.stderr.trim();
-  const message = `${path} was not changed: failed to preserve its attributes (requires cp from GNU coreutils): ${output}`;
+  const message = `${path} was not changed: failed to preserve its attributes (requires cp from GNU coreutils or uutils): ${output}`;
   throw new AppError('INVALID', message);
+}
+
+async function isUutils(run: Run): Promise<boolean> {
+  const end = await run(['cp', '--version']);
+  return end.is === 'ended' && end.stdout.includes('uutils');
+}
+
+/**
+ * The `cp` of uutils rejects the link of a descriptor. Others may be able to replace the file's own
+ * name, so it gets one in the private directory.
+ */
+async function copyByName({ source, held, place, fresh }: Copying, run: Run): Promise<PluginExit> {
+  await link(held.folder.at(held.name), place.at(OLD_LINK));
+  try {
+    const [linked, opened] = [await lstat(place.at(OLD_LINK)), await source.stat()];
+    if (linked.ino !== opened.ino) throw changed(held.path);
+    const paths = [OLD_LINK, fresh].map((name) => `${place.pathForOthers}/${name}`);
+    return await run([...COPY_ATTRIBUTES, ...paths]);
+  } finally {
+    await rm(place.at(OLD_LINK));
+  }
 }
 
 /** A path to an open file for other processes, valid even after a rename. */

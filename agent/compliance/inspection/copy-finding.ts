@@ -39,6 +39,7 @@ export async function copyFinding(
   if (kind === undefined) throw new AppError('NOT_FOUND', `the source ${written} does not exist`);
   if (kind !== 'file') throw new AppError('INVALID', `the source ${written} is not a regular file`);
   if (source === path) throw new AppError('INVALID', `${path} cannot be its own source`);
+  machine.requireLabel?.(path);
   await requireVisible([source, path], machine);
   await using file = await openSource(root, source);
   await requireAllowed(file, source, 0, machine);

@@ -7,6 +7,7 @@ import {
 import { isContainerAgent, unavailableInContainer } from '@/agent/platform/container';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import type { FileGuard } from '@/agent/platform/private-files';
+import { hasSelinux } from '@/agent/platform/selinux';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
@@ -14,6 +15,7 @@ import { systemClock } from '@/common/node/system-clock';
 import type { OtherClaims } from '../definitions/claims';
 import { createFileReader, type FileReader } from '../files/file-reader';
 import type { Change } from '../planning/change';
+import { createLabelReader, type LabelReader } from '../selinux/label-reader';
 import { type Accounts, readAccounts } from './accounts';
 import { previewChange, type SimulatedChange } from './packages/simulate-change';
 import type { ProviderReader } from './packages/simulated-providers';
@@ -35,6 +37,10 @@ export interface MachineView {
   readonly scratchDirectory: string;
   /** Set only on Windows. */
   readonly windows?: WindowsMachine | undefined;
+  /** Set only where SELinux is enabled. */
+  readonly labels?: LabelReader | undefined;
+  /** With `labels`: receives a path that the rule would create, to compare its label with the policy. */
+  readonly requireLabel?: ((path: string) => void) | undefined;
   /** In a pass: the paths that its rules create, and that must not be directories beforehand. */
   readonly reservedPaths?: (() => readonly string[]) | undefined;
   /** In a pass: whether a rule manages the content or the existence of a path. */
@@ -99,14 +105,17 @@ export function createMachineView({
   const packages = createPackagesReader((path) => (root === '/' ? path : `${root}${path}`), run);
   const ask = (words: readonly string[]) => run(words, ASK_MS);
   const windows = isWindows ? createWindowsMachine(ask) : undefined;
-  return {
-    files,
-    root,
-    ask: cachingAnswers(
+  const caching = (): AskProgram =>
+    cachingAnswers(
       (words, options) =>
         (options?.isPrivileged ? runPrivileged : run)(words, options?.timeoutMs ?? ASK_MS),
       () => systemClock.nowMs(),
-    ),
+    );
+  return {
+    files,
+    root,
+    ask: caching(),
+    labels: hasSelinux(root) ? createLabelReader({ root, files, ask: caching() }) : undefined,
     remote: new RemoteLookups(() => clock.nowMs()),
     windows,
     scratchDirectory,

@@ -15,6 +15,7 @@ import {
   effectiveOptions,
   unescapeOctal,
 } from './formats/fstab';
+import { isAlpine } from './is-alpine';
 import type { MachineView } from './machine-view';
 import { optionsFinding } from './mount-options';
 import { joinLines, linesOf, textFinding } from './text-finding';
@@ -75,14 +76,15 @@ async function mountedFinding(
   // A bind mount shows the options of its source.
   if (other.differences.length > 0 || isBind(source.options)) return other;
   const [, point = '', type = '', options = ''] = mounted;
-  const [object, words] = [`mount ${point}`, remountWords(point)];
+  const object = `mount ${point}`;
+  const words = await remountWords(point, source.options, machine.files);
   const remount: Change = { is: 'command', object, words, timeoutMs: COMMAND_MS };
   return optionsFinding(source.options, { point, type, options, remount }, machine);
 }
 
-/** mount reads the options from fstab, which is updated first. */
-function remountWords(point: string): string[] {
-  return ['mount', '-o', 'remount', '--', point];
+/** mount reads the options from fstab, which is updated first. That of BusyBox does not. */
+async function remountWords(point: string, options: string, files: FileReader): Promise<string[]> {
+  return ['mount', '-o', (await isAlpine(files)) ? `remount,${options}` : 'remount', '--', point];
 }
 
 /** File systems that the kernel lists under the type that mounts them. ext4 also mounts ext2. */
@@ -167,7 +169,7 @@ async function liveFinding(
   }
   const missing = missingOptions(source.options, options);
   if (missing.length === 0) return { commands: [] };
-  const again = remountWords(point);
+  const again = await remountWords(point, source.options, files);
   return differing(`mounted with ${missing.join()}`, `mounted with ${options}`, again);
 }
 

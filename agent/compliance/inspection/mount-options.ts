@@ -1,3 +1,4 @@
+import { PRIVATE_MOUNT } from '@/agent/collectors/security-policy';
 import {
   COMPLIANT,
   deferredFinding,
@@ -21,8 +22,8 @@ export interface LiveMount {
 type Values = ReadonlyMap<string, string>;
 
 /** Lists an empty tmpfs with the given options from a temporary mount namespace. */
-const TMPFS_FORM =
-  'mount -n -t tmpfs -o "$1" opsbro-probe /tmp && grep "^opsbro-probe " /proc/self/mounts';
+const TMPFS_FORM = `${PRIVATE_MOUNT}
+mount -n -t tmpfs -o "$1" opsbro-probe /tmp && grep "^opsbro-probe " /proc/self/mounts`;
 const REMOUNTABLE = ['size', 'nr_inodes', 'huge'];
 /** These only initialise the root directory of a tmpfs. The values are the defaults. */
 const INITIAL = { mode: '1777', uid: '0', gid: '0' } as const;

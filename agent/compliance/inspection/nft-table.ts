@@ -6,9 +6,13 @@ import { linesOf } from './text-finding';
 /** What decides whether packets reach a chain. */
 export interface TableOutline {
   readonly isDormant: boolean;
+  /** Only the program that created it can change it, as with firewalld 2.2 and newer. */
+  readonly isOwned: boolean;
   /** The names of its chains, sets, maps and other objects. */
   readonly names: ReadonlySet<string>;
   readonly hooked: readonly string[];
+  /** Those of them that filter packets for this host. */
+  readonly inputs: readonly string[];
   /**
    * The verdicts of each chain in order, and of each verdict map under `@NAME`. One that follows a
    * match starts with `if`.
@@ -25,7 +29,7 @@ for map in $maps; do
 $(nft --stateless list map "$1" "$2" "$map")" || exit 1
 done
 printf '%s\n' "$table" | sed 's/"[^"]*"/""/g' | grep -oE \
-  -e '^	flags .*|^	[a-z][^{]* [{]|^		type [a-z]+ hook' \
+  -e '^	flags .*|^	[a-z][^{]* [{]|^		type [a-z]+ hook [a-z]+' \
   -e '^		(counter|log|accept|drop|return|reject|goto|jump)( .*)?$' \
   -e '(jump|goto|vmap) [^ ,{]+|vmap [{]| return( |,|$)' | uniq`;
 
@@ -42,7 +46,7 @@ export async function readTableOutline(
 
 function parseOutline(lines: readonly string[]): TableOutline {
   const names = new Set<string>();
-  const hooked: string[] = [];
+  const hooks = new Map<string, string>();
   const verdicts = new Map<string, string[]>();
   let chain = '';
   for (const line of lines) {
@@ -51,11 +55,14 @@ function parseOutline(lines: readonly string[]): TableOutline {
     if (name !== undefined && kind === 'chain') {
       chain = name;
       verdicts.set(chain, []);
-    } else if (line.startsWith('\t\ttype ')) hooked.push(chain);
+    } else if (line.startsWith('\t\ttype ')) hooks.set(chain, line);
     else if (!/^\t[a-z]/.test(line)) verdicts.get(chain)?.push(verdictOf(line));
   }
   const isDormant = lines.some((line) => /^\tflags .*dormant/.test(line));
-  return { isDormant, names, hooked, verdicts };
+  const isOwned = lines.some((line) => /^\tflags .*owner/.test(line));
+  const hooked = [...hooks.keys()];
+  const inputs = hooked.filter((name) => hooks.get(name)?.endsWith(' input'));
+  return { isDormant, isOwned, names, hooked, inputs, verdicts };
 }
 
 function verdictOf(line: string): string {

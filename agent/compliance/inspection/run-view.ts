@@ -32,6 +32,7 @@ export class RunView implements MachineView, AsyncDisposable {
   readonly ask: MachineView['ask'];
   readonly remote: MachineView['remote'];
   readonly windows: MachineView['windows'];
+  readonly labels: MachineView['labels'];
   readonly scratchDirectory: string;
   readonly provider: MachineView['provider'];
   readonly preview: MachineView['preview'];
@@ -62,6 +63,7 @@ export class RunView implements MachineView, AsyncDisposable {
     this.ask = machine.ask;
     this.remote = machine.remote;
     this.windows = machine.windows;
+    this.labels = machine.labels;
     this.scratchDirectory = machine.scratchDirectory;
     this.provider = machine.provider;
     this.preview = machine.preview;
@@ -94,6 +96,7 @@ export class RunView implements MachineView, AsyncDisposable {
       root: this.root,
       ask: this.ask,
       remote: this.remote,
+      labels: this.labels,
       scratchDirectory: this.scratchDirectory,
       isManaged: this.isManaged,
       otherClaims: this.otherClaims,

@@ -11,7 +11,7 @@ export interface ServiceFacts {
   readonly realName?: string | undefined;
   /** It is enabled only until a reboot, or only some of its sockets and timers are. */
   readonly isPartlyEnabled?: boolean;
-  /** It exited and is being restarted, so it is neither running nor stopped. */
+  /** It exited and is being restarted, or crashed under OpenRC, so it is neither running nor stopped. */
   readonly isRestarting?: boolean;
   /** Known only to systemd. `pid` is 0 without a main process, and `result` is why the last one ended. */
   readonly process?: { readonly pid: number; readonly restarts: number; readonly result: string };
@@ -23,6 +23,8 @@ export interface ServiceFacts {
   readonly instanceSocket?: string | undefined;
   /** Its name on the system bus, unless it is masked, and the unit names that refer to it. */
   readonly bus?: { readonly name: string; readonly units: readonly string[] } | undefined;
+  /** An OpenRC runlevel before `default` that starts it. */
+  readonly earlyRunlevel?: string | undefined;
   /** systemd rejects its unit file. */
   readonly isInvalid?: boolean;
   /** The service manager's own term, such as `failed` or `masked`. */
@@ -166,22 +168,40 @@ function factsOf(
   };
 }
 
+const OPENRC_CRASHED = 32;
+
 const openrc: ServiceManager = {
   name: 'OpenRC',
   sign: '/run/openrc/softlevel',
-  async facts(name, { files }) {
+  async facts(name, { files, ask }) {
     const has = async (path: string) => (await files.facts(path)) !== undefined;
-    return factsOf(openrc, [
+    const isStarted = await has(`/run/openrc/started/${name}`);
+    const facts = factsOf(openrc, [
       await has(`/etc/init.d/${name}`),
-      await has(`/run/openrc/started/${name}`),
+      isStarted,
       await has(`/etc/runlevels/default/${name}`),
     ]);
+    let earlyRunlevel: string | undefined;
+    for (const level of ['boot', 'sysinit'])
+      if (await has(`/etc/runlevels/${level}/${name}`)) earlyRunlevel = level;
+    // A service stays marked as started after its process has died.
+    const end = isStarted ? await ask(['rc-service', name, 'status']) : undefined;
+    const hasCrashed = end?.is === 'ended' && end.code === OPENRC_CRASHED;
+    const crash = { isRunning: false, isRestarting: true, runs: 'crashed', manager: afterCrash };
+    return { ...facts, earlyRunlevel, ...(hasCrashed && crash) };
   },
   commands(verb, name) {
     if (verb === 'enable') return [['rc-update', 'add', name, 'default']];
     if (verb === 'disable') return [['rc-update', 'delete', name, 'default']];
     return [['rc-service', name, verb]];
   },
+};
+
+/** OpenRC ignores `start` while a service is marked as started. */
+const afterCrash: ServiceManager = {
+  ...openrc,
+  commands: (verb, name) =>
+    verb === 'start' ? [['rc-service', name, 'restart']] : openrc.commands(verb, name),
 };
 
 const init: ServiceManager = {

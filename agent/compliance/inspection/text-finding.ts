@@ -48,6 +48,7 @@ export async function textFinding(
   const isBinary = text?.includes('\0') === true && hasEscapedBytes(text);
   if (isBinary && (content !== edit('') || !hasEscapedBytes(content)))
     throw new AppError('INVALID', `${path} is not valid UTF-8 and contains binary data`);
+  requireLabelIfCreated(machine, path, () => content === '' || edit('') !== '');
   const checked = check === undefined ? {} : { check, isFree };
   const write: FileChange = { is: 'file', path, content, was: text ?? null, rights, ...checked };
   if (facts === undefined || text === undefined) {
@@ -62,6 +63,11 @@ export async function textFinding(
   if (differences.length === 0) return COMPLIANT;
   // Set permissions together with the content, which the old permissions might expose.
   return { differences, changes: [ofText.length > 0 ? write : { is: 'rights', path, rights }] };
+}
+
+/** A rule that only removes lines would not create the file, so its label is not compared. */
+function requireLabelIfCreated(machine: MachineView, path: string, creates: () => boolean): void {
+  if (machine.requireLabel !== undefined && creates()) machine.requireLabel(path);
 }
 
 /** The finding for a file that must not exist. */

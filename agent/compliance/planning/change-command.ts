@@ -32,6 +32,7 @@ function stepsOf(change: Change): string[] {
     case 'command':
       return commandSteps(change);
     case 'rights':
+      if (change.label) return [`chcon -h -t ${change.label} ${path}`];
       return permissionSteps(path, change.rights, change.isDirectory);
     case 'directory':
       return [

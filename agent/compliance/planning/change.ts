@@ -36,6 +36,8 @@ export interface PermissionsChange {
   readonly isDirectory?: boolean;
   /** See `FileChange`. */
   readonly wasRights?: Permissions;
+  /** An SELinux type to set instead of permissions. A restore does not revert it. */
+  readonly label?: string;
 }
 
 export interface DirectoryChange {
@@ -251,6 +253,11 @@ export function writesFile({ is }: Change): boolean {
   return is !== 'command' && is !== 'directory' && is !== 'remove-tree';
 }
 
+/** Whether the changes only correct SELinux labels, which no service has to reload. */
+export function onlySetLabels(changes: readonly Change[]): boolean {
+  return changes.length > 0 && changes.every((change) => 'label' in change);
+}
+
 /** The services that a change stops, if only for a moment. */
 export function interruptedBy(change: Change): readonly string[] {
   if (change.is !== 'command' || change.interrupts !== true) return [];
@@ -262,7 +269,7 @@ const NAMES_MAX = 5;
 /** Describes a change: `write /etc/motd`, `run apt-get install nginx`. */
 export function changeText(change: Change): string {
   if (change.is === 'command') return commandText(change);
-  if (change.is === 'rights') return `set permissions on ${change.path}`;
+  if (change.is === 'rights') return rightsText(change);
   if (change.is === 'directory') return `create directory ${change.path}`;
   if (change.is === 'link') return `point ${change.path} to ${change.target}`;
   if (change.is === 'remove') return `remove ${change.path}`;
@@ -271,6 +278,10 @@ export function changeText(change: Change): string {
   if (change.is === 'unpack') return unpackText(change);
   if (change.is === 'tree') return `change ${change.parts.length} files under ${change.path}`;
   return `write ${change.path}`;
+}
+
+function rightsText({ path, label }: PermissionsChange): string {
+  return label ? `set the SELinux label of ${path} to ${label}` : `set permissions on ${path}`;
 }
 
 function downloadText({ path, url, source }: DownloadChange): string {

@@ -1,6 +1,7 @@
 import { grouped } from '@/common/base/grouped';
 import { Missing } from '@/common/expression/values';
 import type { OtherClaims } from '../definitions/claims';
+import { falseConditionReason } from '../definitions/condition-reason';
 import type { LoadedRules } from '../definitions/loaded-rules';
 import {
   holds,
@@ -229,7 +230,9 @@ export class Plan implements AsyncDisposable {
       const found = isLaunched || (await holds(compiled.condition, around));
       if (found instanceof Missing) return { result: outcome('unknown', found.reason) };
       if (!found)
-        return { result: outcome('not-eligible', `${compiled.condition?.text} is not true here`) };
+        return {
+          result: outcome('not-eligible', await falseConditionReason(compiled.condition, around)),
+        };
     } catch (error) {
       return { result: outcome('error', failureText(error)) };
     }

@@ -10,7 +10,8 @@ import type { Override, ResolvedRule, Unresolved } from '../definitions/resolve-
 import { RuleSecrets } from '../definitions/rule-secrets';
 import type { MachineView } from '../inspection/machine-view';
 import type { ChangeAuthor } from '../safeguards/remediation-loops';
-import type { Change } from './change';
+import { inspectWithLabels } from '../selinux/label-finding';
+import { type Change, onlySetLabels } from './change';
 import { commandGuards } from './command-guards';
 import { ItemCommands } from './item-commands';
 import type { KindState, PassDeps } from './pass-deps';
@@ -164,7 +165,11 @@ export class Step {
   }
 
   get commands(): Commands {
-    return this.#commands.selected;
+    return this.onlySetsLabels ? [] : this.#commands.selected;
+  }
+
+  get onlySetsLabels(): boolean {
+    return onlySetLabels(this.planned) && !this.isOpen && this.owed.length === 0;
   }
 
   /** Its commands that still have to run. */
@@ -333,7 +338,8 @@ export class Step {
     problem ??= hold && { ...outcome(hold.state, hold.reason), hold: hold.code };
     const { differences, changes, remark } = joinFindings(findings.filter(({ hold }) => !hold));
     // One broken item must not keep the others from changing, such as from revoking a key.
-    const mayContinue = this.isEnforced && changes.length > 0 && this.commands.length === 0;
+    const mayContinue =
+      this.isEnforced && changes.length > 0 && this.#commands.selected.length === 0;
     if (problem !== undefined && !mayContinue)
       return this.#inspected({ ...problem, differences }, joinFindings(held).changes);
     const note = !this.isEnforced && this.owed.length > 0 ? OWED : this.override?.reason;
@@ -354,7 +360,8 @@ export class Step {
     const [first] = this.resolved?.postCommands.length ? this.#conflicts.values() : [];
     const conflict = this.#conflicts.get(item) ?? first;
     if (conflict !== undefined) return manualFinding(found.differences, conflict);
-    if (found.changes.length > 0) this.#commands.markAffected(item);
+    if (found.changes.length > 0 && !onlySetLabels(found.changes))
+      this.#commands.markAffected(item);
     const isPending = item === 0 && followUps.has(this.#journalName);
     return isPending ? followUps.addedTo(found, this.author) : found;
   }
@@ -362,9 +369,11 @@ export class Step {
   #inspectItem(item: number, machine: MachineView): Promise<Finding> {
     const guards = commandGuards(this, item, this.#deps);
     const wanted = this.resolved?.items[item];
-    return (
-      this.#deps.restriction?.inspect(this, wanted, machine, guards) ??
-      this.rule.type.inspect(wanted, machine, guards)
+    return inspectWithLabels(
+      machine,
+      (view) =>
+        this.#deps.restriction?.inspect(this, wanted, view, guards) ??
+        this.rule.type.inspect(wanted, view, guards),
     );
   }
 

@@ -54,6 +54,7 @@ export const archive = defineRuleType({
       ...(hasOwner && { owner: rightsOf(names, await machine.accounts()) }),
       ...(strip_components && { stripComponents: strip_components }),
     };
+    machine.requireLabel?.(creates);
     if ((await machine.files.facts(creates)) === undefined)
       return missingFinding(creates, change, machine);
     return verify || hasOwner ? extractedFinding(change, verify, machine) : COMPLIANT;

@@ -30,6 +30,7 @@ import { keyLinesAt } from '../inspection/users/key-files';
 import { type KeySources, readKeySources } from '../inspection/users/key-sources';
 import { otherKeySourceOf } from '../inspection/users/other-key-sources';
 import { revocationFinding } from '../inspection/users/revoke-keys';
+import { keyLabelFinding } from '../selinux/label-finding';
 import { directory } from './directory';
 
 /** Such a line loads even if sshd would ignore it, so that the file's other rules still apply. */
@@ -129,6 +130,7 @@ export const authorizedKeys = defineRuleType({
     const file = posix.join(folder, 'authorized_keys');
     const sources = await readKeySources(machine, account);
     const parsed = keys.flatMap((line) => parseAuthorizedKey(line) ?? []);
+    if (account.home !== '/') machine.requireLabel?.(posix.resolve('/', account.home));
     // sshd ignores a file that other users can write.
     return joinFindings([
       await homeFinding(account, machine.files),
@@ -137,6 +139,7 @@ export const authorizedKeys = defineRuleType({
         withKeys(text, keys, exclusive),
       ),
       sources.answers,
+      await keyLabelFinding(file, machine),
       await unreadFileFinding(account, file, sources),
       await ignoredKeysFinding({ account, keys: parsed }, sources.main, machine),
       exclusive ? await otherKeysFinding({ account, file, keys }, sources, machine) : COMPLIANT,

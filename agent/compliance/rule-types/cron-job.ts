@@ -111,10 +111,13 @@ export const cronJob = defineRuleType({
     const account = await missingUserFinding(user, machine);
     // cron would reject the file, and not read it again when the user is created.
     if (account.differences.length > 0 && !once_per_zone) return account;
+    const daemon = await daemonFinding(machine);
+    // Writing the file would fail without naming the cause.
+    if (daemon.differences.length > 0 && !(await machine.files.facts('/etc/cron.d'))) return daemon;
     return joinFindings([
       await filesFinding(job, once_per_zone === true, machine),
       await hardLinkFinding(file, machine),
-      await daemonFinding(machine),
+      daemon,
       account,
       await expiredUserFinding(once_per_zone ? 'root' : user, machine),
       once_per_zone ? await zoneJobFinding(name, machine) : COMPLIANT,

@@ -77,6 +77,7 @@ async function directoryFinding(
 ): Promise<Finding> {
   const accounts = await machine.accounts();
   const rights = rightsOf(wantedRights, accounts);
+  machine.requireLabel?.(wanted);
   const facts = await machine.files.facts(wanted);
   if (facts?.kind !== 'directory') {
     const found = facts === undefined ? 'nothing' : `a ${facts.kind}`;

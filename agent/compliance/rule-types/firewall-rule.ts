@@ -11,6 +11,8 @@ import {
   unverifiedFinding,
 } from '../definitions/define-rule-type';
 import { present, yesOrNo } from '../definitions/parameter-schemas';
+import { managedPortsFinding } from '../inspection/firewalls/managed-ports';
+import { portOpeningOf } from '../inspection/firewalls/port-opening';
 import type { MachineView } from '../inspection/machine-view';
 import {
   effectOf,
@@ -21,6 +23,7 @@ import {
   type NormalForm,
   normalFormOf,
   rulesOf,
+  type Traffic,
 } from '../inspection/nft-rules';
 import { readTableOutline, type TableOutline } from '../inspection/nft-table';
 import type { Change } from '../planning/change';
@@ -29,8 +32,10 @@ const COMMAND_MS = 10_000;
 const MARK_LENGTH = 12;
 const NO_OUTLINE: TableOutline = {
   isDormant: false,
+  isOwned: false,
   names: new Set(),
   hooked: [],
+  inputs: [],
   verdicts: new Map(),
 };
 const word = z.string().regex(/^[A-Za-z_][\w-]{0,63}$/, 'expected a name such as input');
@@ -39,7 +44,7 @@ export const firewallRule = defineRuleType({
   name: 'firewall-rule',
   summary: 'Manages an nftables rule. Reapplied on the first run after a reboot.',
   proof:
-    'The running chain has a rule with the same nft normal form, or has none with present: false; comments and counters are ignored. A present rule precedes any unconditional verdict, its table is not dormant, and its chain has a hook or is reached from one. This does not prove that a port is open or closed, because broader rules, the conditions of jumps and other chains also decide.',
+    'The running chain has a rule with the same nft normal form, or has none with present: false; comments and counters are ignored. A present rule precedes any unconditional verdict, its table is not dormant, and its chain has a hook or is reached from one. If it accepts incoming ports, an active firewalld or ufw admits them too; where they do, the default chain need not exist. This does not prove that a port is open or closed, because broader rules, the conditions of jumps and other chains also decide.',
   parameters: z.strictObject({
     family: z
       .enum(['inet', 'ip', 'ip6', 'arp', 'bridge', 'netdev'])
@@ -81,7 +86,9 @@ export const firewallRule = defineRuleType({
     if (text === undefined) {
       if (!present) return COMPLIANT;
       const differences = [{ what, expected: rule, found: 'no such chain' }];
-      return { differences, changes: [], remark: 'this rule does not create chains' };
+      const isDefault = place.join(' ') === 'inet filter input';
+      const managed = isDefault ? await managerFinding(effectOf(rule), family, machine) : undefined;
+      return insteadOfChange(managed, differences, 'this rule does not create chains');
     }
     const normal = await normalFormOf(rule, place, text, machine);
     const effect = normal.is === 'known' ? normal.effect : effectOf(rule);
@@ -120,13 +127,14 @@ async function presentFinding(
   const at = rules.findIndex(isWanted);
   const earlier = at === -1 ? rules : rules.slice(0, at);
   const final = earlier.find((each) => isFinal(each.effect, traffic));
-  if (at !== -1 && final === undefined) return reachFinding(comparison, table);
+  if (at !== -1 && final === undefined) return reachFinding(comparison, table, machine);
   if (marked !== undefined && !isWanted(marked))
     return manualFinding(
       differing(marked.text),
       `the rule that OpsBro added was edited; delete handle ${marked.handle}`,
     );
   const differences = differing(at === -1 ? 'no such rule' : 'an unreachable rule');
+  if (traffic.table.isOwned) return ownedFinding(place, traffic, differences, machine);
   // Inserting it earlier could open a port that has been closed so far.
   if (final !== undefined && !first)
     return manualFinding(
@@ -138,20 +146,64 @@ async function presentFinding(
 }
 
 /** A pack usually fills a chain before it adds the jump to it. */
-function reachFinding(
+async function reachFinding(
   { rule, place, what, effect }: Comparison,
   table: TableOutline | { readonly reason: string },
-): Finding {
+  machine: MachineView,
+): Promise<Finding> {
   if ('reason' in table) return unverifiedFinding(`that packets reach the ${what}`, table.reason);
   const [family = '', , chain = ''] = place;
   const differing = (found: string) => [{ what, expected: rule, found }];
   if (table.isDormant)
     return deferredFinding(differing('a dormant table'), "remove the table's dormant flag");
+  if (isIncoming(chain, { effect, family, table }))
+    return (await managerFinding(effect, family, machine)) ?? COMPLIANT;
   if (isReachable(chain, { effect, family, table })) return COMPLIANT;
   return deferredFinding(
     differing('an unreachable chain'),
     `add "jump ${chain}" to a chain with a hook, before any unconditional verdict`,
   );
+}
+
+async function ownedFinding(
+  [family = '', table = '', chain = '']: readonly string[],
+  traffic: Traffic,
+  differences: Finding['differences'],
+  machine: MachineView,
+): Promise<Finding> {
+  if (table !== 'firewalld')
+    return manualFinding(differences, 'only the program that created this table can change it');
+  const managed = isIncoming(chain, traffic)
+    ? await managerFinding(traffic.effect, family, machine)
+    : undefined;
+  const remark = 'only firewalld can change this table; use firewall-cmd';
+  return insteadOfChange(managed, differences, remark);
+}
+
+function isIncoming(chain: string, traffic: Traffic): boolean {
+  const table = { ...traffic.table, hooked: traffic.table.inputs };
+  return isReachable(chain, { ...traffic, table });
+}
+
+/** @returns `undefined` unless the rule opens ports, and firewalld or ufw is active */
+async function managerFinding(
+  effect: string,
+  family: string,
+  machine: MachineView,
+): Promise<Finding | undefined> {
+  const opening = ['inet', 'ip', 'ip6'].includes(family) && portOpeningOf(effect, family);
+  return opening ? managedPortsFinding(opening, machine) : undefined;
+}
+
+/** A rule that cannot be added is compliant only if firewalld or ufw is known to admit its ports. */
+function insteadOfChange(
+  managed: Finding | undefined,
+  differences: Finding['differences'],
+  remark: string,
+): Finding {
+  if (managed === undefined) return manualFinding(differences, remark);
+  if (managed.differences.length > 0) return manualFinding(managed.differences, managed.remark);
+  return managed.doubt ? manualFinding(differences, `${remark}; ${managed.doubt}`) : COMPLIANT;
 }
 
 async function absentFinding(

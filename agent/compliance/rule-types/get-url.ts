@@ -142,6 +142,7 @@ async function downloadFinding(
 ): Promise<Finding> {
   const accounts = await machine.accounts();
   const rights = rightsOf(wanted, accounts);
+  machine.requireLabel?.(target);
   const was = await hashNow(machine.files, target, hash?.algorithm ?? 'sha256');
   if (was === null || (hash !== undefined && was.digits !== hash.digits)) {
     const what = hash === undefined ? target : `${hash.algorithm} of ${target}`;

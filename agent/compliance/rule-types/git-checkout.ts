@@ -83,6 +83,7 @@ async function commitFinding(
   machine: MachineView,
 ): Promise<Finding> {
   const { files } = machine;
+  machine.requireLabel?.(directory);
   const head = await headOf(files, directory);
   const found = head && (await commitOf(files, directory, head));
   if (found === commit) return editsFinding(directory, commit, machine);
@@ -95,9 +96,10 @@ async function commitFinding(
   }
   const git = (words: readonly string[]) => ['git', '-C', TARGET, ...NO_HOOKS, ...words];
   const where = { is: 'command', object: directory, target: directory } as const;
+  // A hard link to a local repository would share its SELinux label.
   const fetch =
     found === undefined
-      ? ['clone', '--quiet', '--no-checkout', '--', url, '.']
+      ? ['clone', '--quiet', '--no-checkout', '--no-hardlinks', '--', url, '.']
       : ['fetch', '--quiet', '--', url, commit];
   const probe = { is: 'checkout', name: directory } as const;
   const commands: Change[] = [

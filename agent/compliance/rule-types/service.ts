@@ -55,6 +55,7 @@ export const service = defineRuleType({
       findingOf(name, { running, enabled: isFixed ? undefined : enabled }, facts),
       staticFinding(name, isFixed ? enabled : undefined, facts),
       invalidFinding(name, isWanted, facts),
+      enabled === false ? runlevelFinding(name, facts) : COMPLIANT,
       onDemand,
     ]);
   },
@@ -65,6 +66,15 @@ function invalidFinding(name: string, isWanted: boolean, { isInvalid }: ServiceF
   return manualFinding(
     isWanted && isInvalid ? [difference] : [],
     `systemd cannot start it; see "systemctl status ${name}"`,
+  );
+}
+
+/** Only reported, because the host may need such a service to boot. */
+function runlevelFinding(name: string, { earlyRunlevel: level }: ServiceFacts): Finding {
+  const what = `startup mode of service ${name}`;
+  return deferredFinding(
+    level === undefined ? [] : [{ what, expected: 'disabled', found: `in the runlevel ${level}` }],
+    `if nothing needs the service, run "rc-update delete ${name} ${level}"`,
   );
 }
 

@@ -41,8 +41,9 @@ export const symlink = defineRuleType({
             edit: (type) => (type === 'link' ? 'nothing' : type),
           },
         ],
-  async inspect({ link, target = '', present = true }, { files }) {
+  async inspect({ link, target = '', present = true }, { files, requireLabel }) {
     if (!present) return absentLinkFinding(link, files);
+    requireLabel?.(link);
     const facts = await files.facts(link);
     const was = facts?.kind === 'link' ? ((await files.link(link)) ?? null) : null;
     if (was === target) return COMPLIANT;

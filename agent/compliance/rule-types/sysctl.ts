@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { valueClaims } from '../definitions/claims';
 import {
   COMPLIANT,
   defineRuleType,
@@ -46,6 +45,10 @@ export const sysctl = defineRuleType({
         .transform((value) => words(String(value)))
         .pipe(z.string().regex(/^[^\0\n]{1,1024}$/, 'expected one line'))
         .describe('Value. Separate multiple numbers with spaces.'),
+      also_accept: z
+        .array(z.union([z.string(), z.number()]).transform((value) => words(String(value))))
+        .optional()
+        .describe('Other values that comply and are left unchanged, such as stricter ones.'),
       kept: yesOrNo
         .default(true)
         .describe(
@@ -63,10 +66,17 @@ export const sysctl = defineRuleType({
     .refine(({ key, interfaces }) => !interfaces || isAllInterfacesKey(key), {
       error: 'interfaces requires a key such as net.ipv4.conf.all.rp_filter',
     }),
-  manages: ({ key, value }) =>
-    valueClaims(`kernel parameter ${sysctlPath(key)}`, { value: canonicalSysctlValue(value) }),
-  async inspect({ key, value, kept: isKept, persist_changes, interfaces }, machine) {
+  manages: (wanted) => [
+    {
+      object: `kernel parameter ${sysctlPath(wanted.key)}`,
+      property: 'value',
+      edit: (found) => canonicalSysctlValue(targetValue(wanted, found)),
+    },
+  ],
+  async inspect(wanted, machine) {
+    const { key, kept: isKept, persist_changes, interfaces } = wanted;
     const running = await machine.files.text(`/proc/sys/${sysctlPath(key)}`);
+    const value = targetValue(wanted, words(running ?? ''));
     if (running === undefined) {
       const differences = [{ what: key, expected: value, found: 'no such setting' }];
       return {
@@ -95,6 +105,15 @@ export const sysctl = defineRuleType({
     };
   },
 });
+
+/** The value that is found if the rule accepts it, and otherwise the rule's own. */
+function targetValue(
+  { value, also_accept = [] }: { value: string; also_accept?: readonly string[] | undefined },
+  found: string,
+): string {
+  const actual = canonicalSysctlValue(found);
+  return also_accept.find((each) => canonicalSysctlValue(each) === actual) ?? value;
+}
 
 interface RunningDrift {
   /** The settings to report. */
@@ -152,6 +171,7 @@ async function persistenceFinding(
 ): Promise<Finding> {
   const expected = canonicalSysctlValue(value);
   const atBoot = await bootSetting(key, machine.files);
+  if (atBoot?.path === FILE) machine.requireLabel?.(FILE);
   if (atBoot?.value !== expected || others.length > 0) {
     const edit = await textFinding({ file: FILE }, machine, (text) =>
       [key, ...others].reduce((edited, each) => withSetting(edited, each, value), text),

@@ -10,8 +10,9 @@ import { accountId, accountName, path, yesOrNo } from '../definitions/parameter-
 import { readLinked } from '../files/read-linked';
 import type { GroupAccount, UserAccount } from '../inspection/accounts';
 import { listOrText } from '../inspection/formats/list-parameter';
+import { isAlpine } from '../inspection/is-alpine';
 import type { MachineView } from '../inspection/machine-view';
-import { EXPIRE, lockFinding } from '../inspection/users/account-lock';
+import { EXPIRE, lockFinding, NO_PASSWORD } from '../inspection/users/account-lock';
 import { directoryAccounts, directoryFinding } from '../inspection/users/directory-accounts';
 import { absentUserFinding, lockedUserFinding } from '../inspection/users/end-access';
 import { homeFinding, isHomeReserved } from '../inspection/users/home-directory';
@@ -209,6 +210,7 @@ async function creationFinding(
     ...(createsHome ? ['--create-home'] : []),
     ...(create_home === false ? ['--no-create-home'] : []),
     ...(locked ? EXPIRE : []),
+    ...(!locked && (await isAlpine(machine.files)) ? NO_PASSWORD : []),
   ];
   return {
     differences: [{ what: `user ${name}`, expected: 'a user', found: 'nothing' }],

@@ -17,13 +17,13 @@ rules:
   - name: Addresses of the kernel are hidden
     title: Kernel pointers are hidden
     why: "Exposed kernel pointers make kernel vulnerabilities easier to exploit."
-    if: "file_exists('/proc/sys/kernel/kptr_restrict') and not grep_file('2', '/proc/sys/kernel/kptr_restrict')"
-    sysctl: {key: kernel.kptr_restrict, value: 1, kept: false, persist_changes: true}
+    if: "file_exists('/proc/sys/kernel/kptr_restrict')"
+    sysctl: {key: kernel.kptr_restrict, value: 1, also_accept: [2], kept: false, persist_changes: true}
   - name: Programs do not debug their neighbours
     title: Use of ptrace is restricted
     why: "With unrestricted ptrace, a compromised process can read secrets from all processes of the same user."
-    if: "file_exists('/proc/sys/kernel/yama/ptrace_scope') and not grep_file('[23]', '/proc/sys/kernel/yama/ptrace_scope', regexp=True)"
-    sysctl: {key: kernel.yama.ptrace_scope, value: 1, kept: false, persist_changes: true}
+    if: "file_exists('/proc/sys/kernel/yama/ptrace_scope')"
+    sysctl: {key: kernel.yama.ptrace_scope, value: 1, also_accept: [2, 3], kept: false, persist_changes: true}
   - name: Privileged programs leave no memory behind
     title: Setuid core dumps are disabled
     why: "Core dumps of setuid programs can contain data that only root should read."
@@ -42,10 +42,10 @@ rules:
   - name: Foreign files in shared directories are not opened for writing
     title: Files in sticky directories are protected
     why: "An attacker who creates a file with a predictable name can read what root writes to it."
-    if: "file_exists('/proc/sys/fs/protected_regular') and not grep_file('1', '/proc/sys/fs/protected_regular')"
-    sysctl: {key: fs.protected_regular, value: 2, kept: false, persist_changes: true}
+    if: "file_exists('/proc/sys/fs/protected_regular')"
+    sysctl: {key: fs.protected_regular, value: 2, also_accept: [1], kept: false, persist_changes: true}
   - name: Magic keys do not reach the kernel
     title: Magic SysRq key is restricted
-    why: "SysRq lets anyone at a physical or virtual console kill processes or reboot without logging in."
-    if: "file_exists('/proc/sys/kernel/sysrq') and not grep_file('^(?:176|438|16)$', '/proc/sys/kernel/sysrq', regexp=True)"
-    sysctl: {key: kernel.sysrq, value: 0, kept: false, persist_changes: true}
+    why: "Unrestricted SysRq lets anyone at a console kill processes or dump kernel state without logging in. The distribution defaults 16, 176 and 438 prevent that and pass, although 176 and 438 still permit a reboot."
+    if: "file_exists('/proc/sys/kernel/sysrq')"
+    sysctl: {key: kernel.sysrq, value: 0, also_accept: [16, 176, 438], kept: false, persist_changes: true}

@@ -62,8 +62,8 @@ rules:
   - name: Packets come from where they say
     title: Reverse path filtering is enabled
     why: "Reverse path filtering drops packets with spoofed source addresses. Use 2 (loose mode) on multihomed hosts."
-    if: "not grep_file('2', '/proc/sys/net/ipv4/conf/all/rp_filter')"
-    sysctl: {key: net.ipv4.conf.all.rp_filter, value: 1, kept: false, persist_changes: true}
+    if: "file_exists('/proc/sys/net/ipv4/conf/all/rp_filter')"
+    sysctl: {key: net.ipv4.conf.all.rp_filter, value: 1, also_accept: [2], kept: false, persist_changes: true}
   - name: Impossible addresses are logged
     title: Martian packets are logged
     why: "Martian packets are an early sign of a routing error or spoofing."

@@ -11,8 +11,8 @@ const motd = (content: string) =>
   `summary: s\nmode: enforce\nrule: {file-content: {file: /etc/motd, content: ${content}}}`;
 
 /** Restarts the agent and waits for the first scheduled run. */
-async function restart(text: string): Promise<void> {
-  await open.compliance.stop();
+async function restart(text: string, isStopped = false): Promise<void> {
+  if (!isStopped) await open.compliance.stop();
   open = rig.start();
   open.compliance.load([rulePack({ motd: text })]);
   await rig.clock.advance(60_000);
@@ -64,8 +64,15 @@ test.each([
   const text = `if: is_in_group('shop')\n${motd('new')}`;
   await restart(text);
   expect(open.compliance.reports()).toMatchObject([{ rules: [{ state: 'not-eligible' }] }]);
+  await open.compliance.stop();
+  const stored = rig.machine.text('/data/compliance.json');
+  const inFirstRelease = "is_in_group('shop') is not true here";
+  rig.machine.put(
+    '/data/compliance.json',
+    stored.replace(/the condition .*? is false/, inFirstRelease),
+  );
   rmSync(rig.machine.at('/data/compliance/dormant-compliance.json'));
-  await restart(text);
+  await restart(text, true);
   rig.groups.push('shop');
   rig.machine.put('/data/desired-state.json', JSON.stringify({ ...NO_DESIRED_STATE, ...assigned }));
   await restart(text);

@@ -89,3 +89,24 @@ test.each([
   for (const line of right) expect([line, await differencesWith(line)]).toEqual([line, 0]);
   machine.remove();
 });
+
+test.each([
+  ['kernel.sysrq', [0, 16, 176, 438], [1, 64, 502]],
+  ['kernel.kptr_restrict', [1, 2], [0]],
+  ['kernel.yama.ptrace_scope', [1, 2, 3], [0]],
+  ['fs.protected_regular', [1, 2], [0]],
+  ['net.ipv4.conf.all.rp_filter', [1, 2], [0]],
+])('every value of %s passes or fails', async (key, passing, failing) => {
+  const path = `/proc/sys/${key.replaceAll('.', '/')}`;
+  const rule = rules.find(({ environments }) => environments[0]?.parameters.key === key);
+  expect(rule.condition).toBe(`file_exists('${path}')`);
+  const type = RULE_TYPES.find(({ name }) => name === 'sysctl');
+  const machine = new SmallMachine();
+  for (const value of [...passing, ...failing]) {
+    machine.put(path, `${value}\n`);
+    const { differences, changes } = await machine.inspect(type, rule.environments[0].parameters);
+    const isWrong = failing.includes(value);
+    expect([value, differences.length > 0, changes.length > 0]).toEqual([value, isWrong, isWrong]);
+  }
+  machine.remove();
+});

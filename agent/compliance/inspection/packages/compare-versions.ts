@@ -27,6 +27,8 @@ export function compareApkVersions(found: string, wanted: string): number {
       .replace(
         /_([a-z]+)/g,
         (suffix, name: string) => 'ABCDE'[APK_SUFFIXES.indexOf(name)] ?? suffix,
-      );
+      )
+      // A part with a leading zero is compared digit by digit: 4.09 is older than 4.5.
+      .replace(/(?<=\.)0\d+/g, (part) => [...part].join('_'));
   return compareVersions(toDebian(found), toDebian(wanted));
 }

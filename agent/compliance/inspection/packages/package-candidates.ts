@@ -73,7 +73,7 @@ export const INDEXES: Readonly<Record<string, PackageIndex>> = {
         /^(\S+)-[^\s-]+-r\d+\s*< (\S+)/gm,
       ),
     refresh: ['apk', 'update'],
-    sources: ['/etc/apk/repositories'],
+    sources: ['/etc/apk/repositories', '/etc/apk/repositories.d', '/lib/apk/repositories.d'],
     inputs: ['/var/cache/apk', '/etc/apk/world'],
   },
   pacman: {

@@ -141,7 +141,8 @@ function dnfLike(name: string): PackageManager {
       ],
       read: dnfTransaction,
     },
-    refresh: [name, '--assumeyes', 'makecache'],
+    // Otherwise dnf5 keeps an index until it expires, after two days by default.
+    refresh: [name, '--assumeyes', ...(name === 'dnf' ? ['--refresh'] : []), 'makecache'],
     sources: rpmFiles('/etc/yum.repos.d', redHatKey),
   };
 }

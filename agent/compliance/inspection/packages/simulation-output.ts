@@ -27,7 +27,8 @@ export const dnfTransaction: ReadTransaction = (output, exitCode) => {
     captures(output, new RegExp(`^(?:${heading})[^:\n]*:\n((?: .*\n)+)`, 'gm')).flatMap((section) =>
       captures(section, /^ (\S+)/gm),
     );
-  const installs = rows('Installing|Upgrading|Updating|Downgrading');
+  // dnf5 lists its progress under "Updating and loading repositories".
+  const installs = rows('Installing|Upgrading|Updating(?! and loading)|Downgrading');
   const replaced = [
     ...captures(output, /^ +replacing {2}(\S+)\.\w+\s/gm),
     // dnf5 has a column for the architecture.

@@ -103,7 +103,7 @@ async function logoutFinding(
   }
   return joinFindings([
     await lockFinding(name, true, machine.files),
-    sessionsFinding(account, processes),
+    await sessionsFinding(account, processes, machine.files),
     otherUidFinding(name, processes),
     await lingerFinding(name, machine.files),
   ]);

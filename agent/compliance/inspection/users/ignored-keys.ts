@@ -11,7 +11,7 @@ import { resolveLinks } from '../../files/read-linked';
 import type { UserAccount } from '../accounts';
 import type { MachineView } from '../machine-view';
 import type { KeyPolicy } from './key-sources';
-import { refusedLoginFinding } from './refused-login';
+import { lockedPasswordFinding, refusedLoginFinding } from './refused-login';
 
 /** See AUTHORIZED_KEYS FILE FORMAT in sshd(8). */
 const OPTION =
@@ -39,6 +39,7 @@ export async function ignoredKeysFinding(
   return joinFindings([
     manualFinding(differences, `sshd would ignore keys of ${account.name}; correct this manually`),
     refusedLoginFinding(account, policy),
+    await lockedPasswordFinding(account, policy, machine.files),
   ]);
 }
 

@@ -1,6 +1,8 @@
 import { matchesAny } from '@/agent/collectors/service/sshd-match';
 import { COMPLIANT, doubtfulFinding, type Finding } from '../../definitions/define-rule-type';
+import type { FileReader } from '../../files/file-reader';
 import type { UserAccount } from '../accounts';
+import { shadowEntryOf } from './account-lock';
 import type { KeyPolicy } from './key-sources';
 
 /**
@@ -29,4 +31,20 @@ export function refusedLoginFinding({ name, uid }: UserAccount, policy: KeyPolic
     }) ?? [];
   if (setting === undefined) return COMPLIANT;
   return doubtfulFinding(`the keys are deployed, but ${setting} of sshd refuses ${name}`);
+}
+
+/** Without PAM, sshd refuses an account whose password is locked. An expired one is meant to be. */
+export async function lockedPasswordFinding(
+  { name }: UserAccount,
+  policy: KeyPolicy,
+  files: FileReader,
+): Promise<Finding> {
+  // An sshd that was built without PAM does not print the setting.
+  const hasAnswered = policy.members('port').length > 0;
+  if (!hasAnswered || policy.members('usepam').includes('yes')) return COMPLIANT;
+  const { password, isExpired } = await shadowEntryOf(name, files);
+  if (isExpired || !password.startsWith('!')) return COMPLIANT;
+  return doubtfulFinding(
+    `the keys are deployed, but sshd without PAM refuses ${name}, whose password is locked; run "usermod --password '*' ${name}"`,
+  );
 }

@@ -1,6 +1,7 @@
 import { COMPLIANT, type Finding, manualFinding } from '../../definitions/define-rule-type';
 import type { FileReader } from '../../files/file-reader';
 import type { UserAccount } from '../accounts';
+import { isAlpine } from '../is-alpine';
 import { userCommand } from './user-command';
 
 export interface UserProcess {
@@ -76,16 +77,21 @@ export function otherUidFinding(name: string, processes: readonly UserProcess[])
 }
 
 /** Ends a user's sessions and the processes that outlived them. */
-export function sessionsFinding(
+export async function sessionsFinding(
   { name, uid }: UserAccount,
   processes: readonly UserProcess[],
-): Finding {
+  files: FileReader,
+): Promise<Finding> {
   const own = processes.filter(({ service, hasOtherUid }) => service === undefined && !hasOtherUid);
   if (own.length === 0) return COMPLIANT;
   const pids = own.filter(({ isInSlice }) => !isInSlice).map(({ pid }) => pid);
   const stop = ['systemctl', 'stop', `user-${uid}.slice`];
   // Sent as the user, so that a reused PID cannot end another user's process.
-  const kill = ['setpriv', `--reuid=${uid}`, 'sh', '-c', `kill -KILL ${pids.join(' ')}`];
+  const signal = `kill -KILL ${pids.join(' ')}`;
+  // The setpriv of BusyBox cannot change the user, and its su accepts an expired account.
+  const kill = (await isAlpine(files))
+    ? ['busybox', 'su', '-s', '/bin/sh', '-c', signal, '--', name]
+    : ['setpriv', `--reuid=${uid}`, 'sh', '-c', signal];
   return {
     differences: [{ what: `sessions of user ${name}`, expected: 'none', found: 'running' }],
     changes: [

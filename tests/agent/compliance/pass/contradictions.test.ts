@@ -65,6 +65,11 @@ test.each([
   ['installation', apt({}), apt({ installed: false })],
   ['version', apt({ version: '1.2' }), apt({ at_least: '1.10' })],
   ['setting allowusers', sshd({ AllowUsers: 'ada' }), sshd({ allowusers: 'bob' })],
+  [
+    'value',
+    { sysctl: { key: 'kernel.sysrq', value: 0, also_accept: [16] } },
+    sysctl('kernel.sysrq', 1),
+  ],
   ['value', sysctl('net.ipv4.ip_forward', 1), sysctl('net/ipv4/ip_forward', 0)],
   [
     'status',
@@ -263,3 +268,11 @@ describe('in a pass', () => {
     });
   });
 });
+
+test.each([0, 438])(
+  'a sysctl rule agrees with another that sets the accepted value %d',
+  (value) => {
+    const accepting = { sysctl: { key: 'kernel.sysrq', value: 0, also_accept: [438] } };
+    expect(contradicted(accepting, sysctl('kernel.sysrq', value))).toBeUndefined();
+  },
+);

@@ -13,12 +13,15 @@ const CHAIN = `table inet filter {
 }
 `;
 
-const OUTLINE = '\tchain input {\n\t\ttype filter hook\n';
+const OUTLINE = '\tchain input {\n\t\ttype filter hook input\n';
+
+/** Neither firewalld nor ufw is installed. */
+const files = { facts: async () => undefined };
 
 function inspect(parameters: unknown, chain: string | undefined) {
   // The normal form of every rule in these tests.
   const ask = async () => ({ is: 'ended', code: 0, stdout: CHAIN, stderr: '' });
-  const view = { firewallChain: async () => chain, ask } as unknown as MachineView;
+  const view = { firewallChain: async () => chain, ask, files } as unknown as MachineView;
   return firewallRule.inspect(firewallRule.parameters.parse(parameters), view);
 }
 
@@ -80,7 +83,7 @@ test('without a normal form, an added rule is recognised by its marker', async (
     words.join().includes('unshare')
       ? failure('unshare failed: Operation not permitted')
       : { is: 'ended', code: 0, stdout: OUTLINE, stderr: '' };
-  const view = { firewallChain: async () => chain, ask } as unknown as MachineView;
+  const view = { firewallChain: async () => chain, ask, files } as unknown as MachineView;
   const parameters = firewallRule.parameters.parse({ rule: 'tcp dport http accept' });
   const [add] = (await firewallRule.inspect(parameters, view)).changes;
   const added = add?.is === 'command' ? add.words.at(-1) : undefined;

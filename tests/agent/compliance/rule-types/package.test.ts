@@ -139,7 +139,10 @@ test.each([
 );
 
 test('apk suffixes sort around the release', async () => {
-  const versions = '1.2_alpha 1.2_pre2 1.2_rc1 1.2 1.2_svn1 1.2_git1 1.2_p1 1.2a 1.2.1'.split(' ');
+  const versions =
+    '1.2_alpha 1.2_pre2 1.2_rc1 1.2 1.2_svn1 1.2_git1 1.2_p1 1.2a 1.2.0015 1.2.002 1.2.09 1.2.1'.split(
+      ' ',
+    );
   expect(versions.toReversed().sort(compareApkVersions)).toEqual(versions);
   machine.put('/lib/apk/db/installed', 'P:nginx\nV:1.2_rc1-r0\n');
   machine.put('/etc/apk/world', '');
