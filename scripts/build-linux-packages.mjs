@@ -1,6 +1,6 @@
 // npm run build:linux-packages -- [--format deb|rpm] [--out DIR] [--release N]
 // Builds agent packages that embed the running Node.js binary, for this machine's architecture.
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -8,7 +8,14 @@ import { command } from './lib/command.mjs';
 import { isOwnNodePortable, nodeLicence } from './lib/node-runtime.mjs';
 import { checkNode, installPackages, projectVersion, root } from './lib/set-up.mjs';
 import { run, ScriptError, stage } from './lib/stages.mjs';
-import { buildDeb, buildRpm, DOCUMENTATION, EXECUTABLE } from './package/linux-packages.mjs';
+import {
+  buildDeb,
+  buildRpm,
+  COMMAND,
+  commandScript,
+  DOCUMENTATION,
+  EXECUTABLE,
+} from './package/linux-packages.mjs';
 
 const BUILDERS = new Map([
   ['deb', buildDeb],
@@ -82,5 +89,7 @@ async function buildPayload(work) {
     failure: 'Failed to build the executable.',
   });
   add(join(agent, `opsbro-linux-${process.arch}`), EXECUTABLE, 0o755);
+  writeFileSync(join(work, 'command'), commandScript());
+  add(join(work, 'command'), COMMAND, 0o755);
   return payload;
 }

@@ -42,6 +42,7 @@ export async function runProgram(
   const isDebug = words[0] === '-D' || words[0] === '--debug';
   const own = words.filter((word, at) => !isNoColor(word, at)).slice(isDebug ? 1 : 0);
   try {
+    if (typeof WebAssembly === 'undefined') await replaceFetch();
     const debug = isDebug ? { LOG_LEVEL: 'debug' } : {};
     return await dispatch(withCurrentSpelling(own), {
       ...places,
@@ -53,6 +54,11 @@ export async function runProgram(
     out.error(isExpected && !isDebug ? messageOf(error) : stackOf(error));
     return exitCodeOf(error);
   }
+}
+
+async function replaceFetch(): Promise<void> {
+  const { basicFetch } = await import('@/agent/platform/basic-fetch');
+  Object.assign(globalThis, { fetch: basicFetch });
 }
 
 function exitCodeOf(error: unknown): number {

@@ -1,3 +1,4 @@
+import { hasSelinux } from './selinux';
 import { shellQuote } from './shell-quote';
 
 export interface Detachment {
@@ -32,6 +33,14 @@ umask 022
 exec "$@"`;
 
 /**
+ * SELinux lets a confined program, such as modprobe, write to an anonymous pipe but not to a named
+ * one. Only bash can keep the command as the main process while it does.
+ */
+const THROUGH_PIPES = `relay() { trap '' HUP TERM; cat <&0 & }
+exec > >(relay) 2> >(relay >&2)
+exec "$@"`;
+
+/**
  * Wraps a command so that it, and whatever it leaves running, behaves as if started from a shell
  * and outlives the agent. The result must run in its own process group.
  */
@@ -40,7 +49,8 @@ export function detachedCommand(
   { pipes, killAfterMs, isService }: Detachment,
 ): string[] {
   const seconds = String(Math.ceil(killAfterMs / 1_000));
-  const command = ['sh', '-c', SCRIPT, 'sh', pipes, seconds, ...words];
+  const own = hasSelinux() ? ['bash', '-c', THROUGH_PIPES, 'bash', ...words] : words;
+  const command = ['sh', '-c', SCRIPT, 'sh', pipes, seconds, ...own];
   return isService ? inScope(command) : command;
 }
 

@@ -5,6 +5,7 @@ import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import { isWindows } from '@/common/node/is-windows';
+import { withJournalAccess } from './selinux';
 
 export interface PluginCall {
   readonly words: readonly string[];
@@ -53,7 +54,7 @@ export async function runPlugin(call: PluginCall, clock: Clock): Promise<PluginE
 }
 
 async function spawnPlugin(call: PluginCall, clock: Clock): Promise<PluginExit> {
-  const [program = '', ...given] = call.words;
+  const [program = '', ...given] = withJournalAccess(call.words);
   const variables = { ...call.environment, PATH: call.searchPath, LC_ALL: 'C' };
   const env = variables as unknown as NodeJS.ProcessEnv;
   const child = spawn(program, given, {

@@ -3,6 +3,7 @@ import type { Clock } from '@/common/base/clock';
 import { findAgentService } from './agent-service';
 import { type PluginCall, type PluginExit, runPlugin } from './plugin-process';
 import { programError } from './program-error';
+import { hasSelinux } from './selinux';
 import { shellQuote } from './shell-quote';
 
 /** Under `/run`. The sandboxed unit creates it; those of version 0.1.0 do not. */
@@ -31,6 +32,13 @@ wait
 exit $code`;
 
 /**
+ * SELinux lets a confined program, such as dmsetup, write to an anonymous pipe but not to a named
+ * one. It would succeed without any output.
+ */
+const THROUGH_PIPES = `exec 3>&1
+exit "$({ { { "$@" 3>&- 4>&- 5>&-; echo $? >&5; } 2>&4 | cat >&3; } 4>&1 | cat >&2; } 5>&1)"`;
+
+/**
  * As `runPlugin`, but a sandboxed agent runs the program in a transient systemd unit, without the
  * sandbox and its memory limit. The command must be built in or allowed by the host's owner.
  */
@@ -40,7 +48,8 @@ export async function runPrivileged(call: PluginCall, clock: Clock): Promise<Plu
   const error = programError(call.words[0] ?? '', call.searchPath);
   if (error !== undefined) return { is: 'failed', reason: error.message };
   const seconds = String(Math.ceil(call.timeoutMs / 1_000) + 1);
-  const words = ['sh', '-c', SCRIPT, 'sh', seconds, call.words.map(shellQuote).join(' ')];
+  const own = hasSelinux() ? ['sh', '-c', THROUGH_PIPES, 'sh', ...call.words] : call.words;
+  const words = ['sh', '-c', SCRIPT, 'sh', seconds, own.map(shellQuote).join(' ')];
   const exit = await runPlugin({ ...call, words }, clock);
   if (exit.is === 'failed' || exit.code !== NOT_RUN || exit.stdout !== '') return exit;
   return { is: 'failed', reason: `cannot run outside the sandbox: ${exit.stderr.trim()}` };

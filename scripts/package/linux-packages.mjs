@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { machine } from 'node:os';
 import { join } from 'node:path';
 import { command } from '../lib/command.mjs';
@@ -9,17 +9,19 @@ const DESCRIPTION = 'Collects metrics, runs checks and reports to an OpsBro serv
 /** Required by the official Node.js binaries. */
 const GLIBC_MIN = '2.28';
 
-export const EXECUTABLE = '/usr/bin/opsbro';
+export const COMMAND = '/usr/bin/opsbro';
+const PROGRAMS = '/usr/libexec/opsbro';
+export const EXECUTABLE = `${PROGRAMS}/opsbro`;
 export const DOCUMENTATION = `/usr/share/doc/${NAME}`;
 
 // The packages contain no unit: `opsbro agent service-install` generates one that matches the
 // host's enforcement allowlist. These scripts ignore a service that runs another installation.
-const HAS_SERVICE = `grep -qs ${EXECUTABLE} /etc/systemd/system/${NAME}.service /etc/init.d/${NAME}`;
+const HAS_SERVICE = `grep -qs ${COMMAND} /etc/systemd/system/${NAME}.service /etc/init.d/${NAME}`;
 
 const AFTER_INSTALL = `if ! ${HAS_SERVICE}; then
   echo 'To start the agent, run "opsbro agent join" and then "opsbro agent service-install".'
 else
-  ${EXECUTABLE} agent service-update || echo 'Failed to update the service ${NAME}.' >&2
+  ${COMMAND} agent service-update || echo 'Failed to update the service ${NAME}.' >&2
   if [ -d /run/systemd/system ]; then
     systemctl try-restart ${NAME}.service || echo 'Failed to restart ${NAME}.' >&2
   elif /etc/init.d/${NAME} status >/dev/null 2>&1; then
@@ -28,10 +30,21 @@ else
 fi`;
 
 const BEFORE_REMOVE = `if ${HAS_SERVICE}; then
-  ${EXECUTABLE} agent service-remove || echo 'Failed to remove the ${NAME} service.' >&2
+  ${COMMAND} agent service-remove || echo 'Failed to remove the ${NAME} service.' >&2
   echo 'The key, data and settings of the agent are kept, and its server will alert that it stopped.'
   echo 'To end the node, revoke it in the dashboard, and delete /var/lib/opsbro and /etc/opsbro/agent.yaml.'
 fi`;
+
+/** The script at `COMMAND`. It lets the executable run where SELinux denies executable memory. */
+export function commandScript() {
+  const installer = readFileSync(
+    new URL('../../agent/cli/service/install.sh', import.meta.url),
+    'utf8',
+  );
+  const [, selinux] = /^opsbro_selinux='(.+)'$/m.exec(installer) ?? [];
+  if (selinux === undefined) throw new Error('install.sh does not define opsbro_selinux.');
+  return `#!/bin/sh\n${selinux}\nexec ${EXECUTABLE} "$@"\n`;
+}
 
 /**
  * @typedef {object} PackageInput
@@ -112,7 +125,8 @@ ${BEFORE_REMOVE}
 
 %files
 %defattr(-,root,root,-)
-${EXECUTABLE}
+${COMMAND}
+${PROGRAMS}
 ${DOCUMENTATION}
 `,
   );

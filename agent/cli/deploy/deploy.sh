@@ -11,7 +11,7 @@ opsbro_prepare() {
   cd /
   PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:$PATH
   opsbro_check_machine
-  [ ! -e /usr/bin/opsbro ] ||
+  [ ! -e /usr/bin/opsbro ] || [ "$(readlink /usr/bin/opsbro)" = "$opsbro_bin" ] ||
     opsbro_fail 'OpsBro was installed here by a package manager. Upgrade it with that package manager.'
   if [ -n "$opsbro_archive" ]; then
     opsbro_choose_runtime

@@ -8,6 +8,7 @@
 # Installed files:
 #   /usr/local/lib/opsbro/<version>   the program; the link "current" points to the active version
 #   /usr/local/bin/opsbro             the command, a link into the above
+#   /usr/bin/opsbro                   a link to it, only if sudo does not search /usr/local/bin
 #   /etc/opsbro/agent.yaml            settings, initially empty
 #   /etc/opsbro/allowlist.yaml        only with --allow-remediation
 #   /var/lib/opsbro                   key, server address, logs and unsent reports
@@ -40,6 +41,10 @@ opsbro_config=/etc/opsbro/agent.yaml
 opsbro_data=/var/lib/opsbro
 opsbro_work=
 
+# Node crashes where SELinux denies executable memory, as Debian's policy does. There it interprets
+# JavaScript instead of compiling it. The command, the service and the packages all run this line.
+opsbro_selinux='if [ -e /sys/fs/selinux/enforce ] && grep -qs 1 /sys/fs/selinux/enforce && { grep -qs ^0 /sys/fs/selinux/booleans/allow_execmem || grep -qs ^1 /sys/fs/selinux/booleans/deny_execmem; }; then export NODE_OPTIONS="--jitless ${NODE_OPTIONS:-}"; fi'
+
 # ── output ─────────────────────────────────────────────────────────────────────────────────────────
 opsbro_fail() {
   printf '\nopsbro: %s\n' "$*" >&2
@@ -52,6 +57,11 @@ opsbro_say() {
 
 opsbro_has() {
   command -v "$1" >/dev/null 2>&1
+}
+
+# Runs Node or the single executable.
+opsbro_launch() {
+  (eval "$opsbro_selinux" && exec "$@")
 }
 
 # ── preflight checks ──────────────────────── ──────────────────────────────────────────────────────
@@ -129,7 +139,7 @@ opsbro_choose_runtime() {
 }
 
 opsbro_is_usable() {
-  opsbro_found=$("$1" -p process.versions.node 2>/dev/null </dev/null) || {
+  opsbro_found=$(opsbro_launch "$1" -p process.versions.node 2>/dev/null </dev/null) || {
     opsbro_node_trouble="$1 failed to start"
     return 1
   }
@@ -214,6 +224,11 @@ opsbro_executable_platform() {
   printf 'linux-%s\n' "$opsbro_arch"
 }
 
+opsbro_selinux_advice() {
+  grep -qs 1 /sys/fs/selinux/enforce || return 0
+  printf 'SELinux is enforcing: if "ausearch -m avc -c node" lists a denial, run the command as a user that SELinux does not confine. '
+}
+
 opsbro_node_advice() {
   if opsbro_has apk; then
     printf 'Install Node with "apk add nodejs" and run the command again.'
@@ -250,7 +265,7 @@ opsbro_fetch() {
 }
 
 opsbro_fetch_with_node() {
-  "$opsbro_node" - "$1" "$2" "$opsbro_pin" <<'NODE'
+  opsbro_launch "$opsbro_node" - "$1" "$2" "$opsbro_pin" <<'NODE'
 const [url, file, pin] = process.argv.slice(2);
 const { createHash } = require('node:crypto');
 const { createWriteStream } = require('node:fs');
@@ -287,7 +302,7 @@ opsbro_check_sum() {
   elif opsbro_has openssl; then
     opsbro_sum=$(openssl dgst -sha256 -r "$1" </dev/null)
   elif [ -n "$opsbro_node" ]; then
-    opsbro_sum=$("$opsbro_node" -p 'require("node:crypto").createHash("sha256").update(require("node:fs").readFileSync(process.argv[1])).digest("hex")' "$1" </dev/null)
+    opsbro_sum=$(opsbro_launch "$opsbro_node" -p 'require("node:crypto").createHash("sha256").update(require("node:fs").readFileSync(process.argv[1])).digest("hex")' "$1" </dev/null)
   else
     opsbro_fail 'sha256sum is required to verify the download. Install coreutils.'
   fi
@@ -310,6 +325,14 @@ opsbro_has_full_package() {
     */node_modules/opsbro/*) [ -x "$opsbro_bin" ] ;;
     *) return 1 ;;
   esac
+}
+
+# Its server needs WebAssembly, so it has no script that avoids executable memory.
+opsbro_check_full_package() {
+  (NODE_OPTIONS= && eval "$opsbro_selinux" && [ -z "$NODE_OPTIONS" ]) && return 0
+  opsbro_boolean='deny_execmem off'
+  [ ! -e /sys/fs/selinux/booleans/allow_execmem ] || opsbro_boolean='allow_execmem on'
+  opsbro_fail "SELinux denies the executable memory that the installed OpsBro server package needs. To install only the agent, run \"npm uninstall -g opsbro\". To allow it for all unconfined programs, run \"setsebool -P $opsbro_boolean\". Then run the command again."
 }
 
 opsbro_make_places() {
@@ -371,7 +394,7 @@ opsbro_unpack() {
   if gzip -dc "$opsbro_work/download" 2>/dev/null | head -c 4 | grep -q ELF; then
     gzip -dc "$opsbro_work/download" >"$opsbro_work/program" || return 1
     chmod 755 "$opsbro_work/program"
-    "$opsbro_work/program" version </dev/null >/dev/null || return 1
+    opsbro_launch "$opsbro_work/program" version </dev/null >/dev/null || return 1
     rm -f "$opsbro_work/download"
   else
     gzip -dc "$opsbro_work/download" | tar -xf - -C "$opsbro_work" || return 1
@@ -399,8 +422,8 @@ opsbro_move_runtime() {
 
 # The bundled Node may need a newer C library, or other libraries, than this host has.
 opsbro_check_runtime() {
-  opsbro_found=$("$opsbro_work/runtime/node" -p process.versions.node </dev/null) ||
-    opsbro_fail "the bundled Node does not run on this host; see the error above. Nothing was installed. $(opsbro_node_advice)"
+  opsbro_found=$(opsbro_launch "$opsbro_work/runtime/node" -p process.versions.node </dev/null) ||
+    opsbro_fail "the bundled Node does not run on this host; see the error above. Nothing was installed. $(opsbro_selinux_advice)$(opsbro_node_advice)"
   opsbro_is_new_enough "$opsbro_found" ||
     opsbro_fail "the bundled Node is $opsbro_found, but $opsbro_node_min or newer is required. Nothing was installed. $(opsbro_node_advice)"
 }
@@ -416,12 +439,11 @@ opsbro_is_whole() {
 
 # Activates the new version with two atomic renames.
 opsbro_switch() {
+  opsbro_write_script launch ''
   if [ -e "$opsbro_home/opsbro.mjs" ]; then
-    printf '#!/bin/sh\nexec "%s" %s/current/opsbro.mjs "$@"\n' "${opsbro_node:-$opsbro_lib/current/runtime/node}" "$opsbro_lib" >"$opsbro_home/bin/opsbro.new"
-    chmod 755 "$opsbro_home/bin/opsbro.new"
-    mv -f "$opsbro_home/bin/opsbro.new" "$opsbro_home/bin/opsbro"
+    opsbro_write_script opsbro "\"${opsbro_node:-$opsbro_lib/current/runtime/node}\" $opsbro_lib/current/opsbro.mjs "
   else
-    ln -sf ../program "$opsbro_home/bin/opsbro"
+    opsbro_write_script opsbro "$opsbro_lib/current/program "
   fi
   # New files inherit the SELinux label of their directory.
   (PATH=$PATH:/usr/sbin:/sbin && ! opsbro_has restorecon || restorecon -R "$opsbro_home" </dev/null) ||
@@ -430,6 +452,22 @@ opsbro_switch() {
   sync
   opsbro_link "${opsbro_home##*/}" "$opsbro_lib/current"
   opsbro_link "$opsbro_lib/current/bin/opsbro" "$opsbro_bin"
+  opsbro_link_for_sudo
+}
+
+# On RHEL and SUSE, the secure_path of sudo omits /usr/local/bin.
+opsbro_link_for_sudo() {
+  opsbro_sudo_path=$(LC_ALL=C sudo -V 2>/dev/null </dev/null | sed -n 's/^Value to override .*PATH with: //p')
+  case :$opsbro_sudo_path: in :: | *:/usr/local/bin:*) return 0 ;; esac
+  [ -e /usr/bin/opsbro ] || ln -s "$opsbro_bin" /usr/bin/opsbro ||
+    opsbro_say "sudo does not search /usr/local/bin; use \"sudo $opsbro_bin\""
+}
+
+# opsbro_write_script <name in bin> <words before its arguments>
+opsbro_write_script() {
+  printf '#!/bin/sh\n%s\nexec %s"$@"\n' "$opsbro_selinux" "$2" >"$opsbro_home/bin/$1.new"
+  chmod 755 "$opsbro_home/bin/$1.new"
+  mv -f "$opsbro_home/bin/$1.new" "$opsbro_home/bin/$1"
 }
 
 # Runs last, because the previous agent may need its files until the restart.
@@ -475,6 +513,7 @@ opsbro_join() {
   opsbro_make_places
   if opsbro_has_full_package; then
     opsbro_home=
+    opsbro_check_full_package
     opsbro_say 'using the agent of the installed OpsBro package'
   else
     opsbro_put_program

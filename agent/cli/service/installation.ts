@@ -8,6 +8,8 @@ import type { ServiceManager } from './service-manager';
 /** The paths that `install.sh` uses. */
 export const PROGRAM = '/usr/local/lib/opsbro';
 export const COMMAND = '/usr/local/bin/opsbro';
+/** A link to the command, where sudo does not search its directory. */
+const SUDO_LINK = '/usr/bin/opsbro';
 const CONFIG = '/etc/opsbro/agent.yaml';
 const ALLOWLIST = '/etc/opsbro/allowlist.yaml';
 /** Belongs to the file system. */
@@ -49,7 +51,7 @@ export function findInstallation(places: InstallationPaths): Installation {
   const files = [
     ...(data === undefined ? [] : [data]),
     ...[machine.path(CONFIG), machine.path(ALLOWLIST)].filter(isThere),
-    ...(isOurLink(command) ? [command] : []),
+    ...(isOurLink(command) ? [...[machine.path(SUDO_LINK)].filter(isCommandLink), command] : []),
     ...[machine.path(PROGRAM)].filter(isThere),
   ];
   return {
@@ -102,8 +104,12 @@ function isOurLink(path: string): boolean {
   return isLink(path) && readlinkSync(path).startsWith(`${PROGRAM}/`);
 }
 
+function isCommandLink(path: string): boolean {
+  return isLink(path) && readlinkSync(path) === COMMAND;
+}
+
 /**
- * Removes a link, but not its target.
+ * Deletes a file, or a directory with everything in it. A symbolic link is deleted, not followed.
  * @returns the mount points that remain
  */
 function removePart(path: string): string[] {

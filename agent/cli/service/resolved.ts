@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { socketAddressText } from '@/agent/config/socket-address';
 import { AppError, messageOf } from '@/common/base/errors';
 import { type Machine, runOrThrow } from '@/common/node/machine';
@@ -17,6 +18,15 @@ import { STANDBY_SOCKET, standbyService } from './standby-units';
 
 const SOCKET_FILE = `/etc/systemd/system/${STANDBY_NAME}.socket`;
 const STANDBY_FILE = `/etc/systemd/system/${STANDBY_NAME}.service`;
+
+/** Older versions send queries for a loopback server through its interface, where they are lost. */
+const VERSION_MIN = 252;
+const VERSION_WAIT_MS_MAX = 1_000;
+/** Each lasts a second at most. The standby needs several to start on a busy host. */
+const PROBE_ATTEMPTS = 10;
+const PROBE_PAUSE_MS = 250;
+/** The exit code of timeout(1). */
+const TIMED_OUT = 124;
 
 type DnsServer = Pick<DnsEndpoint, 'address' | 'port'>;
 
@@ -47,21 +57,43 @@ export async function connectResolved(
       ([file, text]) => readUnit(machine, file) === text,
     ) && (await succeeds('systemctl', 'start', `${STANDBY_NAME}.socket`));
   if (isCurrent && (await succeeds('resolvectl', 'query', probeName))) return service.file;
+  // A host that relies on the names keeps them, even if its lookups are slow.
+  const wasConnected = connectedServer(machine) !== undefined;
   await disconnectResolved(machine);
   await refuseDisruption(machine, dns.domain);
   try {
     for (const [file, text] of standby) placeFile(machine.path(file), text, 0o644);
     await service.install(unit);
     await runOrThrow(machine, 'systemctl', 'start', `${STANDBY_NAME}.socket`);
+    if (!wasConnected) await probeServers(machine, dns.domain);
     await runOrThrow(machine, 'resolvectl', 'query', probeName);
   } catch (error) {
     await disconnectResolved(machine);
     throw new AppError(
       'INVALID',
-      `Failed to connect systemd-resolved, and rolled back: ${messageOf(error).replace(/\.$/, '')}. This needs systemd 246 or later, "ip" and permission to create an interface; see "journalctl -u '${RESOLVED_LINK}*'".`,
+      `Failed to connect systemd-resolved, and rolled back: ${messageOf(error).replace(/\.$/, '')}. This needs systemd ${VERSION_MIN} or later, "ip" and permission to create an interface; see "journalctl -u '${RESOLVED_LINK}*'".`,
     );
   }
   return service.file;
+}
+
+/**
+ * Never fails, and waits a second at most, because the agent calls it as it starts.
+ * @returns a warning if the host is connected through a version whose lookups may stall
+ */
+export async function resolvedWarning(machine: Machine): Promise<string | undefined> {
+  const version = await Promise.race([
+    connectedVersion(machine).catch(() => undefined),
+    sleep(VERSION_WAIT_MS_MAX, undefined, { ref: false }),
+  ]);
+  if (version === undefined || Number(version) >= VERSION_MIN) return undefined;
+  return `With systemd-resolved ${version}, lookups of the agent's names may stall after a boot and fail while the agent restarts. Upgrade to systemd ${VERSION_MIN} or later, or run "opsbro agent dns-disconnect" and forward the domain with another resolver.`;
+}
+
+async function connectedVersion(machine: Machine): Promise<string | undefined> {
+  if (connectedServer(machine) === undefined) return undefined;
+  const { output } = await machine.run('resolvectl', ['--version']);
+  return /^systemd (\d+)/.exec(output)?.[1];
 }
 
 /** @returns the deleted files; empty if it was not connected */
@@ -101,6 +133,35 @@ export async function returnToAgent(machine: Machine, server: DnsServer): Promis
     if (code !== 0) return false;
   }
   return true;
+}
+
+/**
+ * Queries the agent and the standby through systemd-resolved, each as the only server.
+ * @throws {AppError} INVALID if one does not answer promptly
+ */
+async function probeServers(machine: Machine, domain: string): Promise<void> {
+  const agent = connectedServer(machine) as DnsServer;
+  const servers = { agent: socketAddressText(agent.address, agent.port), standby: STANDBY_SERVER };
+  for (const [name, server] of Object.entries(servers)) {
+    await runOrThrow(machine, 'resolvectl', 'dns', RESOLVED_LINK, server);
+    const problem = await probeProblem(machine, domain);
+    if (problem !== undefined)
+      throw new AppError('INVALID', `its query to the ${name} on ${server} ${problem}`);
+  }
+  if (!(await returnToAgent(machine, agent)))
+    throw new AppError('INVALID', `"resolvectl dns ${RESOLVED_LINK}" failed`);
+}
+
+/** Without a time limit, a lookup whose datagrams are lost succeeds over TCP in the end. */
+async function probeProblem(machine: Machine, domain: string): Promise<string | undefined> {
+  const words = ['1', 'resolvectl', 'query', '--type=SOA', domain];
+  for (let attempt = 1; ; attempt++) {
+    const { code, output } = await machine.run('timeout', words);
+    if (code === 0) return undefined;
+    if (attempt === PROBE_ATTEMPTS)
+      return code === TIMED_OUT ? 'got no answer within a second' : `failed: ${output}`;
+    if (code !== TIMED_OUT) await sleep(PROBE_PAUSE_MS);
+  }
 }
 
 function standbyFiles(machine: Machine): ReadonlyMap<string, string> {

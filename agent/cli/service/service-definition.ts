@@ -1,3 +1,4 @@
+import { runtimeCommand } from '@/agent/platform/own-command';
 import v8Flags from '@/agent/v8-flags.json';
 import type { Confinement } from './confinement';
 
@@ -37,8 +38,8 @@ export interface ServicePaths {
  */
 export function serviceDefinition(start: ProgramStart, places: ServicePaths): ServiceDefinition {
   const { dataDirectory, configFile, confinement } = places;
-  const program =
-    start.script === undefined ? [start.execPath] : [start.execPath, ...v8Flags, start.script];
+  const script = start.script === undefined ? [] : [...v8Flags, start.script];
+  const program = [...runtimeCommand(start.execPath), ...script];
   const config = configFile === undefined ? [] : ['--config', configFile];
   return {
     words: [...program, 'agent', 'start', '--data', dataDirectory, ...config],

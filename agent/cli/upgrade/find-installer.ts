@@ -1,10 +1,11 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { LAUNCHER, PACKAGE_COMMAND, PACKAGE_EXECUTABLE } from '@/agent/platform/own-command';
 import { AppError } from '@/common/base/errors';
 import type { Machine } from '@/common/node/machine';
 import { COMMAND, PROGRAM } from '../service/installation';
 import type { ProgramStart } from '../service/service-definition';
 import type { Installer } from './installer';
-import { PACKAGE_COMMAND, packageInstaller } from './package-installer';
+import { packageInstaller } from './package-installer';
 import { scriptInstaller } from './script-installer';
 
 /**
@@ -18,9 +19,11 @@ export async function findInstaller(
   unit: string,
 ): Promise<Installer> {
   const program = realpathSync(script ?? execPath);
-  const words = /^ExecStart=(.*)$/m.exec(unit)?.[1]?.split(' ') ?? [];
+  const line = /^ExecStart=(.*)$/m.exec(unit)?.[1] ?? '';
+  const words = line.split(' ').filter((word) => word !== LAUNCHER);
+  const command = program === PACKAGE_EXECUTABLE ? PACKAGE_COMMAND : program;
   const requireService = () => {
-    if (words.some((word) => resolved(word) === program)) return;
+    if (words.some((word) => resolved(word) === command)) return;
     throw new AppError(
       'CONFLICT',
       `The agent service does not run ${program}. Upgrade with the program that it runs.`,
@@ -39,7 +42,7 @@ export async function findInstaller(
     return scriptInstaller(machine, isInCurrent(resolved(node)) ? undefined : node, hostPlatform());
   }
   const installer =
-    program === PACKAGE_COMMAND ? await packageInstaller(machine, hostPlatform()) : undefined;
+    command === PACKAGE_COMMAND ? await packageInstaller(machine, hostPlatform()) : undefined;
   if (installer === undefined) throw new AppError('INVALID', unsupported(program));
   requireService();
   return installer;

@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
+import { PACKAGE_COMMAND } from '@/agent/platform/own-command';
 import { shellQuote } from '@/agent/platform/shell-quote';
 import { AppError } from '@/common/base/errors';
 import type { Machine } from '@/common/node/machine';
 import type { Installer, UpgradePlan, VerifiedFiles } from './installer';
 
-/** The name and the program of the packages that `scripts/package/linux-packages.mjs` builds. */
+/** The name of the packages that `scripts/package/linux-packages.mjs` builds. */
 const PACKAGE = 'opsbro-agent';
-export const PACKAGE_COMMAND = '/usr/bin/opsbro';
 
 type Words = readonly [string, ...string[]];
 
@@ -48,8 +48,9 @@ const FORMATS: readonly PackageFormat[] = [
     installed: ['rpm', '--query', '--queryformat', RPM_FIELDS, PACKAGE],
     describe: ['rpm', '--query', '--nosignature', '--queryformat', RPM_FIELDS, '--package'],
     isComplete: `rpm --verify --nodeps ${PACKAGE}`,
-    install: 'rpm --upgrade',
-    reinstall: 'rpm --upgrade --oldpackage --replacepkgs --replacefiles',
+    // The agent has verified the build's own signature. Fedora 45 would demand one in the package.
+    install: 'rpm --upgrade --nosignature',
+    reinstall: 'rpm --upgrade --nosignature --oldpackage --replacepkgs --replacefiles',
   },
 ];
 

@@ -1,5 +1,6 @@
 import { readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { runtimeCommand } from '@/agent/platform/own-command';
 import { shellQuote } from '@/agent/platform/shell-quote';
 import { AppError } from '@/common/base/errors';
 import { ANY_PLATFORM } from '@/common/fleet/agent-build';
@@ -50,8 +51,9 @@ export function scriptInstaller(
   }
 
   async function requireVersion(home: string, version: string): Promise<void> {
-    const words = [join(home, 'opsbro.mjs'), 'version'];
-    const { code, output } = await machine.run(node ?? join(home, 'runtime/node'), words);
+    const [program = '', ...words] = runtimeCommand(node ?? join(home, 'runtime/node'));
+    const query = [...words, join(home, 'opsbro.mjs'), 'version'];
+    const { code, output } = await machine.run(program, query);
     if (code === 0 && output.split('\n').includes(version)) return;
     rmSync(home, { recursive: true, force: true });
     const error = /^\w*Error\b.*/m.exec(output)?.[0] ?? `exit code ${code}`;

@@ -74,6 +74,7 @@ function exchange(
   });
 }
 
+/** Parses a response body; `undefined` unless it is a JSON object or array. */
 function parsed(text: string): Answer | undefined {
   try {
     const answer: unknown = JSON.parse(text);

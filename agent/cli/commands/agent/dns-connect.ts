@@ -4,7 +4,7 @@ import { systemMachine } from '@/common/node/machine';
 import { requireRoot } from '@/common/node/require-root';
 import { defineCommand } from '../../define-command';
 import { installedService } from '../../service/installed-service';
-import { connectResolved } from '../../service/resolved';
+import { connectResolved, resolvedWarning } from '../../service/resolved';
 import { timeoutOption } from '../../timeout-option';
 import { waitUntil } from '../../wait-until';
 
@@ -46,6 +46,8 @@ export default defineCommand({
       throw new AppError('CONFLICT', `The agent's DNS server is not ready. ${reason}`);
     }
     out.line(`Installed ${await connectResolved(machine, dns, name)}`);
+    const warning = await resolvedWarning(machine);
+    if (warning !== undefined) out.error(`Warning: ${warning}`);
     if ((await machine.run('getent', ['hosts', name])).code === 0) {
       out.line(`Names such as ${name} now resolve on this host.`);
       return 0;

@@ -16,6 +16,7 @@ import { defineCommand } from '../../define-command';
 import { configureService } from '../../service/configure-service';
 import { requireDataMount } from '../../service/data-mount';
 import { detectServiceManager } from '../../service/detect-manager';
+import { resolvedWarning } from '../../service/resolved';
 import { waitUntilConnected } from '../../service/wait-until-connected';
 
 const waitTime = z
@@ -45,6 +46,8 @@ export default defineCommand({
     // The service treats a directory without a key as a missing mount.
     if (!isWindows) openIdentity(config.dataDirectory);
     await configureService(manager, { ...config, configFile }, out);
+    const warning = await resolvedWarning(systemMachine());
+    if (warning !== undefined) out.error(`Warning: ${warning}`);
 
     const timeoutMs = parseDuration(options.wait ?? '');
     if (timeoutMs === undefined) return 0;

@@ -8,6 +8,7 @@ import { requireRoot } from '@/common/node/require-root';
 import { defineCommand } from '../../define-command';
 import { planService } from '../../service/configure-service';
 import { installedService } from '../../service/installed-service';
+import { resolvedWarning } from '../../service/resolved';
 import { systemdUnit, UNIT_HEADER } from '../../service/systemd-unit';
 
 export default defineCommand({
@@ -34,6 +35,8 @@ export default defineCommand({
       }
       return 0;
     }
+    const warning = await resolvedWarning(machine);
+    if (warning !== undefined) given.out.error(`Warning: ${warning}`);
     if (paths === undefined || !installed.startsWith(UNIT_HEADER)) {
       throw new AppError(
         'INVALID',

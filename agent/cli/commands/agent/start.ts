@@ -13,6 +13,7 @@ import { defineCommand, type ExitCode } from '../../define-command';
 import { applyExecutableFlags } from '../../executable-flags';
 import { needsRelaunch, relaunch } from '../../relaunch';
 import { requireServiceData } from '../../service/data-mount';
+import { resolvedWarning } from '../../service/resolved';
 
 const words = z.string().optional();
 
@@ -81,6 +82,8 @@ export default defineCommand({
     applyExecutableFlags();
     if (needsRelaunch()) return (await relaunch()) as ExitCode;
     if (isRelaunched()) warnings.push(OUTDATED_SERVICE);
+    const resolver = await resolvedWarning(systemMachine());
+    if (resolver !== undefined) warnings.push(resolver);
     warnings.push(...(await joinFromEnvironment(environment, config.dataDirectory)));
     const { runAgent } = await import('@/agent/run-agent');
     await runAgent(

@@ -46,6 +46,16 @@ test('uninstall lists everything first, then removes it', async () => {
   expect(found().parts).toEqual([]);
 });
 
+test.each([
+  ['/usr/local/bin/opsbro', []],
+  ['/opt/other/opsbro', ['opsbro']],
+])('a link from /usr/bin to %s leaves %j', async (target, left) => {
+  mkdirSync(join(folder, 'usr/bin'));
+  symlinkSync(target, join(folder, 'usr/bin/opsbro'));
+  await found().remove();
+  expect(readdirSync(join(folder, 'usr/bin'))).toEqual(left);
+});
+
 test('data is kept on request', async () => {
   const installation = findInstallation({
     machine: recordedMachine(folder),

@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { connectedServer, connectResolved } from '@/agent/cli/service/resolved';
+import { connectedServer, connectResolved, resolvedWarning } from '@/agent/cli/service/resolved';
 import { resolvedUnit } from '@/agent/cli/service/resolved-unit';
 import { systemd } from '@/agent/cli/service/systemd';
 import type { CommandResult } from '@/common/node/machine';
@@ -105,6 +105,74 @@ test.each([
   await expect(connectResolved(machine, DNS, NAME)).rejects.toThrow('rolled back');
   expect(machine.commands).toContain('systemctl disable --now --quiet opsbro-dns.service');
   expect(readdirSync(join(folder, 'etc/systemd/system'))).toEqual(['opsbro-agent.service']);
+});
+
+const PROBE = 'timeout 1 resolvectl query --type=SOA opsbro';
+
+/** A systemd-resolved whose first queries to one server time out. */
+function losing(server: string, count = Number.POSITIVE_INFINITY): RecordedMachine {
+  const usual = host();
+  let [current, lost] = ['', 0];
+  return {
+    ...usual,
+    async run(program, words) {
+      const result = await usual.run(program, words);
+      if (words[0] === 'dns') current = words.slice(2).join();
+      const isLost = usual.commands.at(-1) === PROBE && current === server && lost++ < count;
+      return isLost ? { code: 124, output: '' } : result;
+    },
+  };
+}
+
+test.each([
+  ['agent', '127.0.0.1:6766'],
+  ['standby', '127.0.67.66:6765'],
+])('the change is rolled back if queries to the %s stall', async (name, server) => {
+  await expect(connectResolved(losing(server), DNS, NAME)).rejects.toThrow(
+    `the ${name} on ${server} got no answer within a second. This needs systemd 252`,
+  );
+  expect(readdirSync(join(folder, 'etc/systemd/system'))).toEqual(['opsbro-agent.service']);
+});
+
+test('a standby that starts slowly is accepted, and the agent is the first server again', async () => {
+  const machine = losing('127.0.67.66:6765', 4);
+  await connectResolved(machine, DNS, NAME);
+  expect(machine.commands.findLast((command) => command.startsWith('resolvectl dns'))).toBe(
+    'resolvectl dns opsbro-dns 127.0.0.1:6766 127.0.67.66:6765',
+  );
+});
+
+test.each([6766, 53])(
+  'a connected host whose queries stall stays connected on port %d',
+  async (port) => {
+    await connectResolved(host(), DNS, NAME);
+    await connectResolved(losing('127.0.67.66:6765'), { ...DNS, port }, NAME);
+    expect(connectedServer(host())).toMatchObject({ port });
+  },
+);
+
+test.each([
+  ['systemd 247 (247.3-7+deb11u5)', expect.stringContaining('With systemd-resolved 247, lookups')],
+  ['systemd 252 (252.39-1~deb12u2)', undefined],
+])('only a connected host with an old version is warned: %s', async (output, warning) => {
+  const machine = host({ 'resolvectl --version': { output } });
+  expect(await resolvedWarning(machine)).toBeUndefined();
+  await connectResolved(machine, DNS, NAME);
+  expect(await resolvedWarning(machine)).toEqual(warning);
+});
+
+test.each([
+  ['hangs', () => new Promise<CommandResult>(() => undefined)],
+  ['cannot be started', () => Promise.reject(new Error('spawn ENOMEM'))],
+  ['is missing', async () => ({ code: 127, output: 'spawn resolvectl ENOENT' })],
+])('the version warning is omitted if resolvectl %s', async (_, run) => {
+  await connectResolved(host(), DNS, NAME);
+  expect(await resolvedWarning({ ...host(), run })).toBeUndefined();
+});
+
+test('the version warning is omitted if the unit cannot be read', async () => {
+  mkdirSync(join(folder, 'etc/systemd/system/opsbro-dns.service'));
+  expect(await resolvedWarning(host())).toBeUndefined();
 });
 
 test("removing the agent's service disconnects systemd-resolved", async () => {
