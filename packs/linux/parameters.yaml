@@ -26,6 +26,20 @@ memory_critical:
   max: 100
   unit: percent
   help: Critical threshold for memory usage.
+swap_warning:
+  type: float
+  default: 95
+  min: 0
+  max: 100
+  unit: percent
+  help: Swap usage at which the memory check warns, if memory is also short.
+swap_stall_warning:
+  type: float
+  default: 10
+  min: 0
+  max: 100
+  unit: percent
+  help: Share of the last minute spent waiting for memory at which full swap is a warning.
 disk_warning:
   type: float
   default: 85
@@ -78,6 +92,20 @@ tmpfs_critical:
   max: 100
   unit: percent
   help: Critical threshold for the space and inodes of file systems in memory.
+thin_pool_warning:
+  type: float
+  default: 85
+  min: 0
+  max: 100
+  unit: percent
+  help: Warning threshold for the data and metadata of LVM thin pools.
+thin_pool_critical:
+  type: float
+  default: 95
+  min: 0
+  max: 100
+  unit: percent
+  help: Critical threshold for the data and metadata of LVM thin pools.
 files_warning:
   type: float
   default: 80

@@ -14,6 +14,7 @@ import {
   type OnLine,
   problemText,
 } from '@/agent/collectors/logs/log-reading';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { formatDuration, parseConfiguredDuration } from '@/common/base/duration';
 import { containerOf } from '@/common/fleet/log-source';
 import { deadPattern } from '@/common/monitoring/dead-patterns';
@@ -104,14 +105,14 @@ export async function searchLog(context: CollectContext, task: SearchTask) {
   );
   const windowMs = parseConfiguredDuration(watch.window) ?? 0;
   // A failed read keeps its cursor, so its lines are counted by a later run.
-  countMatches(search, { count: failure === '' ? count : 0, wallMs: host.wallMs(), windowMs });
+  countMatches(search, { count: failure === '' ? count : 0, wallMs: steadyMs(host), windowMs });
   if (count > 0) agent.keepMatchedLines(check, lines);
   search.isBehind = reading.isBehind;
   search.totals.gaps += reading.gaps;
   search.totals.skipped_bytes += reading.skippedBytes;
   search.totals.long_lines += reading.longLines;
-  if (reading.gaps > 0) Object.assign(search, { lastGapMs: host.wallMs(), lastGap: reading.gap });
-  const hasGap = search.lastGapMs !== undefined && host.wallMs() - search.lastGapMs < windowMs;
+  if (reading.gaps > 0) Object.assign(search, { lastGapMs: steadyMs(host), lastGap: reading.gap });
+  const hasGap = search.lastGapMs !== undefined && steadyMs(host) - search.lastGapMs < windowMs;
   const gap = hasGap ? (search.lastGap ?? `Lines of ${watch.source} were skipped.`) : '';
   return {
     source: watch.source,

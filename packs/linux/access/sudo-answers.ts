@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import type { Host } from '@/agent/collectors/host';
+import { PRIVATE_MOUNT } from '@/agent/collectors/security-policy';
 import { LISTING_BYTES_MAX } from '@/agent/collectors/service/program-output';
 import { parseSudoListing, type SudoListing } from '@/agent/collectors/service/sudo-listing';
 import { grouped } from '@/common/base/grouped';
@@ -30,7 +31,8 @@ const SEPARATOR = '\n@@ exit ';
  * therefore runs without a network, log, mailer or resolver daemon, and PAM admits root unseen.
  * Arguments: sudo, the paths to hide, `--`, the accounts.
  */
-const SCRIPT = `sudo=$1; shift
+const SCRIPT = `${PRIVATE_MOUNT}
+sudo=$1; shift
 for path in /run/nscd /run/systemd/resolve /run/avahi-daemon /run/dbus /etc/pam.d; do
   [ ! -d "$path" ] || mount -n -t tmpfs -o mode=755 none "$path" || exit
 done

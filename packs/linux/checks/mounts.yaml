@@ -12,6 +12,7 @@ variables:
   problem: >-
     'is not responding' if {{item.unreachable}}
     else 'has the wrong file system: %s is not the configured %s' % ({{item.device}}, {{item.declared_device}})
+  doubt: "'cannot identify the file system at ' + {{item.name}} if is_missing({{item.unmeasured}}) else {{item.unmeasured}}"
   forget: "'select Forget, or run: opsbro monitoring forget ' + {{item.name}}"
   advice: "'' if {{variables.is_declared}} else '. It is not in /etc/fstab; if it is no longer needed, ' + {{variables.forget}}"
   caveat: >-
@@ -19,15 +20,15 @@ variables:
     if not is_missing({{item.identity}}) and {{item.identity}} != '' and ' ' not in {{item.identity}}
     and '/dev/' in {{item.device}} else ''
 skip_if: "{{item.unreachable}} and not {{item.remembered}}"
-critical_if: "{{item.unreachable}} or (not is_missing({{item.matches}}) and not {{item.matches}})"
+critical_if: "({{item.unreachable}} and is_missing({{item.unmeasured}})) or (not is_missing({{item.matches}}) and not {{item.matches}})"
 warning_if: >-
   {{variables.is_compared}} and not is_missing({{item.identity}})
   and {{item.identity}} not in ['', {{item.last_ok.identity}}] and not {{variables.is_redeclared}}
-unknown_if: "{{variables.is_compared}} and is_missing({{item.identity}})"
+unknown_if: "not is_missing({{item.unmeasured}}) or (not {{item.unreachable}} and {{variables.is_compared}} and is_missing({{item.identity}}))"
 ok_output: "{{item.name}} is mounted{{variables.caveat}}"
 critical_output: "{{item.name}} {{variables.problem}}"
 warning_output: "{{item.name}} has a different file system than before. If that is intended, {{variables.forget}}"
-unknown_output: "cannot identify the file system at {{item.name}}"
+unknown_output: "{{variables.doubt}}"
 when_missing: critical
 missing_warning_if: "not {{variables.is_declared}}"
 remember_if: >-

@@ -9,8 +9,9 @@ variables:
     if {{item.files_pct_used}} > {{item.pct_used}} else 'is %d %% full' % {{item.pct_used}}
 # A database may size its tmpfs to fit, so one that has always been nearly full is not listed.
 skip_if: >-
-  not {{item.remembered}} and {{item.name}}[:4] != '/run'
-  and {{parameters.tmpfs_warning}} <= {{variables.used}} < 100
+  is_missing({{item.pct_used}})
+  or (not {{item.remembered}} and {{item.name}}[:4] != '/run'
+  and {{parameters.tmpfs_warning}} <= {{variables.used}} < 100)
 remember_if: "True"
 critical_if: "{{variables.used}} >= {{parameters.tmpfs_critical}}"
 warning_if: "{{variables.used}} >= {{parameters.tmpfs_warning}}"

@@ -1,8 +1,10 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
+import { textUnlessDenied } from '@/agent/collectors/security-policy';
 import { fact, gauge, optional } from '@/agent/collectors/shape';
 import { declaredMounts } from '../mounts/declared-mounts';
+import { type FileSystemFault, fileSystemFault } from '../mounts/file-system-faults';
 import { declaredMode, parseFstab } from '../mounts/fstab';
 import { lastingMounts } from '../mounts/lasting-mounts';
 import { type MountItem, mountItems } from '../mounts/mount-items';
@@ -18,7 +20,7 @@ import { detectContainer } from '../virtualisation/container';
 /** Sources: `/proc/self/mountinfo`, `/etc/fstab`, mount units, udev's database and statfs(2). */
 export default defineCollector({
   name: 'disk_health',
-  summary: 'File systems that are mounted, became read-only or are filling up.',
+  summary: 'File systems that are mounted, have errors, became read-only or are filling up.',
   intervalMs: 30_000,
   timeoutMs: 15_000,
   shape: {
@@ -32,7 +34,7 @@ export default defineCollector({
       ),
     ),
     mounted: fact<MountItem[]>(
-      'Mounts other than removable, automounted and container ones: name, configured, unreachable, unit_link, temporary, device, declared_device, identity, matches.',
+      'Mounts other than removable, automounted and container ones: name, configured, unreachable, unmeasured, unit_link, temporary, device, declared_device, identity, matches.',
     ),
     declared: fact<string[]>(
       'Mount points that /etc/fstab or an enabled mount unit mounts at boot.',
@@ -42,27 +44,31 @@ export default defineCollector({
     ),
     has_fstab: fact<boolean>('Whether /etc/fstab exists and is not empty.'),
     tmpfs: fact<TmpfsUsage[]>(
-      'Writable file systems in memory that diskusage omits, such as /run: name, pct_used, files_pct_used.',
+      'Writable file systems in memory that diskusage omits, such as /run: name, and if measured, pct_used and files_pct_used.',
     ),
     file_systems: fact<
-      {
+      ({
         name: string;
         read_only: boolean;
         fstab: string;
         has_forecast: boolean;
         full_in_hours: number | null;
-      }[]
+      } & FileSystemFault)[]
     >(
-      'Each file system once: name, read_only, fstab (ro, rw or empty), has_forecast, full_in_hours.',
+      'Each file system once: name, read_only, fstab (ro, rw or empty), has_forecast, full_in_hours, fault (none, unprobed, unknown, warning or critical), fault_text.',
     ),
   },
   async collect({ host, memory, parameters, signal }) {
     const table = parseMountinfo(host.tryText('/proc/self/mountinfo') ?? '');
     const mounts = realMounts(table);
     if (mounts.length === 0) return notEligible('no file systems found in /proc/self/mountinfo');
-    const fstabText = host.tryText('/etc/fstab') ?? '';
+    const fstabText = textUnlessDenied(host, '/etc/fstab') ?? '';
     const fstab = parseFstab(fstabText);
-    const { hoursLeft, unreachable } = await measureAll(host, mounts);
+    // These start together, so that both share each system call.
+    const [faults, { hoursLeft, unreachable }] = await Promise.all([
+      Promise.all(mounts.map((mount) => fileSystemFault(host, mount))),
+      measureAll(host, mounts),
+    ]);
     const filling = new Map(
       [...hoursLeft]
         .filter(([, hours]) => hours < parameters.number('disk_forecast_hours'))
@@ -71,12 +77,13 @@ export default defineCollector({
     const declared = declaredMounts(host, fstab);
     const lasting = lastingMounts(host, table, fstab, declared);
     const mounted = await mountItems({ host, signal }, lasting, declared, unreachable);
-    const fileSystems = mounts.map((mount) => ({
+    const fileSystems = mounts.map((mount, at) => ({
       name: mount.point,
       read_only: isReadOnly(mount),
       fstab: declaredMode(fstab, mount.point),
       has_forecast: hoursLeft.has(mount.point),
       full_in_hours: filling.get(mount.point) ?? null,
+      ...(faults[at] as FileSystemFault),
     }));
     return {
       kind: 'data',
@@ -104,14 +111,14 @@ const history = perHost(() => ({ forecasts: new Map<string, SpaceForecast>() }))
 async function measureAll(
   host: Host,
   mounts: readonly Mount[],
-): Promise<{ hoursLeft: ReadonlyMap<string, number>; unreachable: ReadonlySet<string> }> {
+): Promise<{ hoursLeft: ReadonlyMap<string, number>; unreachable: ReadonlyMap<string, unknown> }> {
   const state = history(host);
   state.forecasts = new Map(
     mounts.map(({ point }) => [point, state.forecasts.get(point) ?? new SpaceForecast()]),
   );
-  const unreachable = new Set<string>();
+  const unreachable = new Map<string, unknown>();
   const results = [...state.forecasts].map(async ([point, forecast]) => {
-    const space = await host.space(point).catch(() => void unreachable.add(point));
+    const space = await host.space(point).catch((error) => void unreachable.set(point, error));
     if (space === undefined) return [];
     forecast.add({ atMs: host.nowMs(), availableBytes: space.availableBytes });
     const hours = forecast.hoursLeft();

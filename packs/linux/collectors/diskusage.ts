@@ -48,8 +48,13 @@ export default defineOpenCollector({
     if (host.portable !== undefined)
       return { kind: 'data', data: await askPortable(host.portable) };
     const mounts = realMounts(parseMountinfo(host.readText('/proc/self/mountinfo')));
-    const entries = await Promise.all(mounts.map((mount) => askMount(host, mount)));
-    return { kind: 'data', data: Object.fromEntries(entries.flat()) };
+    const errors: unknown[] = [];
+    const entries = await Promise.all(mounts.map((mount) => askMount(host, mount, errors)));
+    const data = Object.fromEntries(entries.flat());
+    // Otherwise the checks of all file systems would be OK, with nothing to check.
+    const isBlind = mounts.length > 0 && Object.values(data).every((one) => one.unreachable);
+    if (isBlind && errors[0] !== undefined) throw errors[0];
+    return { kind: 'data', data };
   },
 });
 
@@ -69,12 +74,13 @@ export function usageOf(space: FileSystemSpace) {
   };
 }
 
-async function askMount(host: Host, mount: Mount): Promise<[string, Usage][]> {
+async function askMount(host: Host, mount: Mount, errors: unknown[]): Promise<[string, Usage][]> {
   const facts = { ...nameOf(mount.point), device: mount.source, type: mount.type };
   try {
     const usage = usageOf(await host.space(mount.point));
     return usage === undefined ? [] : [[mount.point, { ...usage, ...facts, unreachable: false }]];
-  } catch {
+  } catch (error) {
+    errors.push(error);
     return [[mount.point, { ...facts, unreachable: true }]];
   }
 }

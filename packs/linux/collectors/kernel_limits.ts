@@ -3,7 +3,11 @@ import type { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { percentOf } from '@/agent/collectors/percent-of';
-import { gauge, optional } from '@/agent/collectors/shape';
+import { withDenialHint } from '@/agent/collectors/security-policy';
+import { fact, gauge, optional } from '@/agent/collectors/shape';
+import { steadyMs } from '@/agent/collectors/steady-time';
+import { messageOf } from '@/common/base/errors';
+import { conntrackDrops } from '../conntrack-overflow';
 import { increaseState, RecentIncrease } from '../recent-increase';
 import { detectContainer } from '../virtualisation/container';
 
@@ -17,9 +21,16 @@ export default defineCollector({
     conntrack_percent: optional(
       gauge('percent', 'Tracked connections as a percentage of nf_conntrack_max.'),
     ),
+    conntrack_drops: optional(
+      gauge(
+        'count',
+        'Packets and connections dropped by a full table. 0 after 10 minutes without one.',
+      ),
+    ),
+    conntrack_failure: optional(fact('Why conntrack_drops could not be read.')),
     recent_oom_kills: optional(gauge('count', 'OOM kills observed in the last 30 minutes.')),
   },
-  async collect({ host, memory }) {
+  async collect({ host, memory, signal }) {
     if (detectContainer(host) !== 'none')
       return notEligible("kernel limits belong to the container's host");
     const read = (name: string) =>
@@ -27,9 +38,18 @@ export default defineCollector({
     const [files, , filesMax] = read('fs/file-nr');
     const [tracked] = read('net/netfilter/nf_conntrack_count');
     const [trackedMax] = read('net/netfilter/nf_conntrack_max');
+    let failure: string | undefined;
+    const onFailure = (error: unknown): undefined => {
+      failure = withDenialHint(host, messageOf(error));
+    };
     const data = {
       files_percent: percentOf(files, filesMax),
       conntrack_percent: percentOf(tracked, trackedMax),
+      conntrack_drops:
+        tracked !== undefined && trackedMax
+          ? await conntrackDrops({ host, memory, signal }, tracked, trackedMax).catch(onFailure)
+          : undefined,
+      conntrack_failure: failure,
       recent_oom_kills: recentOomKills(host, memory),
     };
     if (Object.values(data).every((value) => value === undefined))
@@ -48,9 +68,9 @@ function recentOomKills(
 ): number | undefined {
   const total = /^oom_kill (\d+)/m.exec(host.tryText('/proc/vmstat') ?? '')?.[1];
   if (total === undefined) return undefined;
-  const readMs = host.wallMs();
+  const readMs = steadyMs(host);
   const saved = memory.get('kernel_limits', savedKills);
-  // After a long stop or a clock step, the kills since the last reading may not be recent.
+  // After a long stop, the kills since the last reading may not be recent.
   const isRecent = saved !== undefined && Math.abs(readMs - saved.readMs) < OOM_WINDOW_MS;
   const kills = new RecentIncrease(OOM_WINDOW_MS, isRecent ? saved : undefined);
   kills.record(readMs, Number(total));

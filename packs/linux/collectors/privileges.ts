@@ -3,6 +3,7 @@ import { defineCollector, notEligible } from '@/agent/collectors/define-collecto
 import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { fact } from '@/agent/collectors/shape';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { clipped } from '@/common/base/text';
 import { accountInventory } from '../access/account-inventory';
 import { isPackageManagerRunning } from '../package-manager-lock';
@@ -79,7 +80,7 @@ function record(host: Host, memory: CollectorMemory, found: readonly Grant[]): G
     mayBePackaged === true && before?.[digest] === undefined && isPackageManagerRunning(host);
   const grants = new Map([...byDigest(found)].filter((each) => !(before && isUndecided(each))));
   const ledger = updatedLedger(before ?? {}, grants, {
-    wallMs: host.wallMs(),
+    wallMs: steadyMs(host),
     isExpected: ({ mayBePackaged, source }) =>
       before === undefined || (mayBePackaged === true && isFromPackage(host, source)),
   });

@@ -1,3 +1,5 @@
+import { z } from 'zod';
+import type { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { compareDebVersions } from '@/agent/collectors/debian/deb-version';
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
@@ -17,13 +19,14 @@ export default defineCollector({
   summary: 'Updates that require a reboot.',
   intervalMs: 60_000,
   shape: { reasons: fact<string[]>('Reasons to reboot. Empty if there are none.') },
-  async collect({ host }) {
+  async collect({ host, memory }) {
     if (detectContainer(host) !== 'none')
       return notEligible('a container has no kernel of its own');
+    const isFromThisBoot = bootChanges(host, memory);
     const reasons = [
       ...FLAGS.filter((path) => host.exists(path)).map((path) => `${path} exists`),
-      ...newKernels(host).map((name) => `kernel ${name} is installed`),
-      ...replacedPackages(host).map((name) => `${name} was updated`),
+      ...newKernels(host, isFromThisBoot).map((name) => `kernel ${name} is installed`),
+      ...replacedPackages(host, isFromThisBoot).map((name) => `${name} was updated`),
     ];
     if (reasons.length === 0 && !host.exists(MODULES))
       return notEligible(`no kernels found in ${MODULES}`);
@@ -32,12 +35,11 @@ export default defineCollector({
 });
 
 /** A newer kernel that was already installed at boot was not selected, so a reboot would not load it. */
-function newKernels(host: Host): string[] {
+function newKernels(host: Host, isFromThisBoot: IsFromThisBoot): string[] {
   return host
     .list(MODULES)
     .filter(
-      (name) =>
-        isNewer(name, host.release) && isFromThisBoot(host, `${MODULES}/${name}/modules.dep`),
+      (name) => isNewer(name, host.release) && isFromThisBoot(`${MODULES}/${name}/modules.dep`),
     );
 }
 
@@ -54,8 +56,8 @@ function flavourOf(release: string): string {
 }
 
 /** Files keep their build time, but dpkg rewrites a package's file list when it unpacks it. */
-function replacedPackages(host: Host): string[] {
-  const isReplaced = (name: string) => isFromThisBoot(host, `/var/lib/dpkg/info/${name}.list`);
+function replacedPackages(host: Host, isFromThisBoot: IsFromThisBoot): string[] {
+  const isReplaced = (name: string) => isFromThisBoot(`/var/lib/dpkg/info/${name}.list`);
   const { release } = host;
   const kernels = [
     ...[`linux-image-${release}`, `linux-image-${release}-unsigned`],
@@ -69,10 +71,28 @@ function replacedPackages(host: Host): string[] {
   return [...kernels.filter(isReplaced), ...microcode.map(({ name }) => name)];
 }
 
+type IsFromThisBoot = (path: string) => boolean;
+
+const verdicts = z.object({ bootId: z.string(), files: z.record(z.string(), z.boolean()) });
+
+/** A clock step moves the kernel's boot time, so each version of a file is judged once per boot. */
+function bootChanges(host: Host, memory: CollectorMemory): IsFromThisBoot {
+  const bootId = host.tryText('/proc/sys/kernel/random/boot_id')?.trim() ?? '';
+  return (path) => {
+    const modifiedMs = host.modifiedMs(path);
+    if (modifiedMs === undefined) return false;
+    const saved = memory.get('reboot', verdicts);
+    const files = bootId !== '' && saved?.bootId === bootId ? saved.files : {};
+    const key = `${path} ${modifiedMs}`;
+    files[key] ??= isAfterBoot(host, modifiedMs);
+    memory.set('reboot', { bootId, files });
+    return files[key];
+  };
+}
+
 /** A time in the future comes from a wrong clock, and no reboot would clear it. */
-function isFromThisBoot(host: Host, path: string): boolean {
-  const modifiedMs = host.modifiedMs(path);
-  if (modifiedMs === undefined || modifiedMs > host.wallMs()) return false;
+function isAfterBoot(host: Host, modifiedMs: number): boolean {
+  if (modifiedMs > host.wallMs()) return false;
   return modifiedMs > Number(/^btime (\d+)/m.exec(host.tryText('/proc/stat') ?? '')?.[1]) * 1_000;
 }
 

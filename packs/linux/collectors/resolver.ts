@@ -17,6 +17,7 @@ const RESOLV_CONF = '/etc/resolv.conf';
 const SERVERS_MAX = 3;
 const DOMAINS_MAX = 6;
 const TIMEOUT_MS = 5_000;
+const NO_ANSWER = 'does not answer';
 
 /**
  * Asks the name servers of `/etc/resolv.conf` for the name of the OpsBro server. Without such a name,
@@ -52,7 +53,11 @@ export default defineCollector({
       .filter(({ server, problem }) => problem !== '' && (unanswered?.includes(server) ?? true))
       .map(({ server }) => server);
     memory.set('resolver', ignored);
-    return { kind: 'data', data: { findings: [assess(results, ignored, listed.length)] } };
+    const hasTimeout = results.some(
+      ({ server, problem }) => problem === NO_ANSWER && !ignored.includes(server),
+    );
+    const data = { findings: [assess(results, ignored, listed.length)] };
+    return { kind: 'data', data, ...(hasTimeout && { hasTimeout }) };
   },
 });
 
@@ -141,6 +146,6 @@ function problemOf(
     { nowMs: () => host.nowMs(), signal },
   ).then(
     () => '',
-    (error: Error) => PROBLEMS[String(Object(error.cause).code)] ?? 'does not answer',
+    (error: Error) => PROBLEMS[String(Object(error.cause).code)] ?? NO_ANSWER,
   );
 }

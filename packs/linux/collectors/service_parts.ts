@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { fact } from '@/agent/collectors/shape';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { surveyListeners } from '../parts/listeners';
 import { assess, type Part, type PartItem, partList, paused } from '../parts/part-ledger';
 import { surveyPrograms } from '../parts/programs';
@@ -45,7 +46,7 @@ export default defineCollector({
       return { kind: 'data', data };
     }
     const learnMs = parameters.number('service_learn_minutes') * 60_000;
-    const wallMs = host.wallMs();
+    const wallMs = steadyMs(host);
     const services = await readServices(host, latest, parameters.texts('units_ignored'));
     const users = assess(before.users, surveyUserServices(services), wallMs);
     const survey = await surveyPrograms({ host, signal, learnMs }, services, before.programs);

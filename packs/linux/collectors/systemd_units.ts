@@ -6,13 +6,14 @@ import {
 import { withinBytes } from '@/agent/collectors/findings';
 import type { Host } from '@/agent/collectors/host';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
-import { crashLoops } from '../systemd/crash-loops';
+import { messageOf } from '@/common/base/errors';
+import { crashLoops, type LoopProblem } from '../systemd/crash-loops';
 import { type Daemon, daemonsOf } from '../systemd/daemons';
 import { declaredServices } from '../systemd/declared-services';
 import { enabledServices, endedServices } from '../systemd/enabled-services';
 import { type EnabledUnit, enabledUnits } from '../systemd/enabled-units';
 import { shareServices } from '../systemd/latest-services';
-import { missingUnitFiles } from '../systemd/missing-unit-files';
+import { type MissingUnitFiles, missingUnitFiles } from '../systemd/missing-unit-files';
 import { isRunningOrFailed, readUnits, type Unit } from '../systemd/read-units';
 import {
   runningServices,
@@ -52,8 +53,8 @@ export default defineCollector({
     ),
     causes: optional(fact<Record<string, string>>('Why each unit in failed_units has failed.')),
     loops: optional(
-      fact<UnitProblem[]>(
-        'Crash-looping services with their cause, and services that just restarted.',
+      fact<LoopProblem[]>(
+        'Crash-looping services with their cause, possible ones with a doubt, and services that just restarted.',
       ),
     ),
     daemons: optional(
@@ -102,7 +103,11 @@ export default defineCollector({
     const trees = serviceTrees(host);
     if (trees === undefined) return notEligible('no control group file system is mounted');
     const running = runningServices(host, trees);
-    const units = await readUnits(host, signal);
+    let failure: string | undefined;
+    const onFailure = (error: unknown): undefined => {
+      failure ??= messageOf(error);
+    };
+    const units = await readUnits(host, signal).catch(onFailure);
     const links = units === undefined ? persistentUnitLinks(host) : unitLinks(host);
     const enabled = enabledServices(links);
     const failed = (units ?? []).filter(({ state }) => state === 'failed').map(({ name }) => name);
@@ -110,14 +115,16 @@ export default defineCollector({
     const services = Object.fromEntries(
       [...running].map(([name, path]) => [name, metricsOf(host, trees, path, rate)]),
     );
+    const facts = units && (await factsOf(context, units, links, onFailure));
     return {
       kind: 'data',
+      failure,
       data: {
         running: running.size,
         enabled: enabled.length,
         ended: ended_services?.length,
         ended_services,
-        ...(units && (await factsOf(context, units, links))),
+        ...facts,
         running_services: [...running.keys()].toSorted(),
         services,
       },
@@ -127,7 +134,13 @@ export default defineCollector({
 
 const SHORT_LIST_BYTES_MAX = 15_000;
 
-async function factsOf(context: CollectContext, all: readonly Unit[], links: UnitLinks) {
+/** A failed query omits only the facts that depend on it. */
+async function factsOf(
+  context: CollectContext,
+  all: readonly Unit[],
+  links: UnitLinks,
+  onFailure: (error: unknown) => undefined,
+) {
   const { host, parameters } = context;
   const ignored = parameters.texts('units_ignored');
   const isWatched = ({ name }: { readonly name: string }): boolean => !ignored.includes(name);
@@ -136,13 +149,25 @@ async function factsOf(context: CollectContext, all: readonly Unit[], links: Uni
   const boot = (host.tryText('/proc/sys/kernel/random/boot_id') ?? '').slice(0, 8);
   const [failures, loops] = [unitFailures(units), await crashLoops(context, units)];
   const active = listed.flatMap(({ name, state }) => (state === 'active' ? name : []));
-  const missing = await missingUnitFiles(context, links, active);
-  const deleted = [...missing.keys()].filter((name) => missing.get(name) === 'deleted');
-  const declared = declaredServices(host, links, missing);
+  const missing = await missingUnitFiles(context, links, active).catch(onFailure);
+  const jobs = await timerJobs(context, listed).catch(onFailure);
   const namesOf = (problems: readonly UnitProblem[]) =>
     problems.flatMap(({ name, cause }) => (cause === undefined ? [] : [name])).slice(0, 50);
-  const daemons = daemonsOf(context, units, declared);
-  shareServices(host, { daemons, declared, failed: namesOf(failures) });
+  const expectedUnits = (files: MissingUnitFiles) => {
+    const deleted = [...files.keys()].filter((name) => files.get(name) === 'deleted');
+    const declared = declaredServices(host, links, files);
+    const daemons = daemonsOf(context, units, declared);
+    shareServices(host, { daemons, declared, failed: namesOf(failures) });
+    return {
+      daemons: withinBytes(daemons.map((one) => ({ ...one, boot }))),
+      declared_services: withinBytes([...declared.keys()].sort()),
+      deleted_units: withinBytes(deleted, SHORT_LIST_BYTES_MAX),
+      enabled_units: withinBytes(
+        enabledUnits(host, listed, links, deleted).filter(isWatched),
+        SHORT_LIST_BYTES_MAX,
+      ),
+    };
+  };
   return {
     boot,
     failed_units: namesOf(failures),
@@ -156,19 +181,13 @@ async function factsOf(context: CollectContext, all: readonly Unit[], links: Uni
       failures.map((one) => (one.cause === undefined ? one : { ...one, boot })),
     ),
     loops: withinBytes(loops),
-    daemons: withinBytes(daemons.map((one) => ({ ...one, boot }))),
-    declared_services: withinBytes([...declared.keys()].sort()),
-    deleted_units: withinBytes(deleted, SHORT_LIST_BYTES_MAX),
     reloads: withinBytes(reloadFailures(listed), SHORT_LIST_BYTES_MAX),
     active_services: withinBytes(
       active.filter((name) => name.endsWith('.service')),
       SHORT_LIST_BYTES_MAX,
     ),
-    timer_jobs: withinBytes(await timerJobs(context, listed), SHORT_LIST_BYTES_MAX),
-    enabled_units: withinBytes(
-      enabledUnits(host, listed, links, deleted).filter(isWatched),
-      SHORT_LIST_BYTES_MAX,
-    ),
+    timer_jobs: jobs && withinBytes(jobs, SHORT_LIST_BYTES_MAX),
+    ...(missing && expectedUnits(missing)),
   };
 }
 

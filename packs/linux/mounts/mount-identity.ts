@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { Host } from '@/agent/collectors/host';
 import { programOutput } from '@/agent/collectors/service/program-output';
+import { messageOf } from '@/common/base/errors';
 import { perHost } from '../per-host';
 import type { Mount } from './mount-table';
 import { isNetwork } from './real-mounts';
@@ -10,6 +11,8 @@ export interface MountIdentity {
   readonly identity: string | undefined;
   /** Whether it has the declared UUID or label. `undefined` if that is not declared or not known. */
   readonly isDeclared: boolean | undefined;
+  /** Why a declared UUID could not be compared. */
+  readonly failure?: string | undefined;
 }
 
 /** The udev property of each tag of fstab(5). */
@@ -37,7 +40,7 @@ export async function identify(
   const [, folder = '', tag = folder.toUpperCase(), value = ''] = TAGGED.exec(declared) ?? [];
   if (mount.type === 'tmpfs')
     return { identity: 'tmpfs', isDeclared: tag in TAGS ? false : undefined };
-  const device = posix.basename(host.readLink(mount.source) ?? mount.source);
+  const device = deviceNameOf(host, mount);
   const record = udevRecord(host, mount, device);
   const property = (key: string | undefined): string | undefined =>
     key && new RegExp(`^E:${key}=(.+)$`, 'm').exec(record)?.[1];
@@ -45,12 +48,23 @@ export async function identify(
   const isDeclared = actual === undefined ? undefined : normalised(actual) === normalised(value);
   if (!EXT.test(mount.type))
     return { identity: await otherIdentity(host, mount, { device, uuid }, signal), isDeclared };
-  const id = idOfUuid(uuid ?? '') ?? (await readId(host, mount, device, signal));
-  if (id === undefined) return { identity: undefined, isDeclared };
+  const { id, failure } = await extId(host, mount, { device, uuid }, signal);
+  if (id === undefined)
+    return { identity: undefined, isDeclared, failure: tag === 'UUID' ? failure : undefined };
   return {
     identity: `ext ${id}`,
     isDeclared: tag === 'UUID' ? id === idOfUuid(value) : isDeclared,
   };
+}
+
+async function extId(
+  host: Host,
+  mount: Mount,
+  { device, uuid }: { device: string; uuid: string | undefined },
+  signal: AbortSignal,
+): Promise<Pick<Reading, 'id' | 'failure'>> {
+  const id = idOfUuid(uuid ?? '');
+  return id === undefined ? readId(host, mount, device, signal) : { id };
 }
 
 /** Without a UUID, XFS is known by the creation time of its root, and the rest only by type. */
@@ -65,15 +79,25 @@ async function otherIdentity(
   if (!source.startsWith('/dev/')) return type;
   if (host.exists('/run/udev/control')) return undefined;
   if (type !== 'xfs' || root !== '/') return type;
-  const created = await readId(host, mount, device, signal);
+  const { id: created } = await readId(host, mount, device, signal);
   return created === '0' ? type : created && `${type} ${created}`;
 }
 
-/** Btrfs lists the devices of each UUID in sysfs. The result has the form of a udev record. */
-function btrfsRecord(host: Host, device: string): string {
-  const uuid = host
+/** The kernel's name of the mounted device, such as `dm-3`. */
+export function deviceNameOf(host: Host, { source }: Mount): string {
+  return posix.basename(host.readLink(source) ?? source);
+}
+
+/** Btrfs lists the devices of each UUID in sysfs. */
+export function btrfsUuid(host: Host, device: string): string | undefined {
+  return host
     .list('/sys/fs/btrfs')
     .find((name) => host.list(`/sys/fs/btrfs/${name}/devices`).includes(device));
+}
+
+/** The result has the form of a udev record. */
+function btrfsRecord(host: Host, device: string): string {
+  const uuid = btrfsUuid(host, device);
   return uuid === undefined ? '' : `E:${TAGS.UUID}=${uuid}`;
 }
 
@@ -104,6 +128,7 @@ function idOfUuid(uuid: string): string | undefined {
 
 interface Reading {
   readonly id: string | undefined;
+  readonly failure?: string | undefined;
   readonly atMs: number;
   readonly attempts: number;
 }
@@ -124,17 +149,22 @@ async function readId(
   { point, deviceNumber, type }: Mount,
   device: string,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<Pick<Reading, 'id' | 'failure'>> {
   const [driver, format] = type === 'xfs' ? [type, ['-c', '%W']] : ['ext4', ['-f', '-c', '%i']];
   const key = `${deviceNumber} ${host.modifiedMs(`/sys/fs/${driver}/${device}`)}`;
   const known = ids(host).get(key);
-  if (known && isCurrent(known, host.nowMs())) return known.id;
+  if (known && isCurrent(known, host.nowMs())) return known;
+  let failure: string | undefined;
   const output = await programOutput(host, ['stat', ...format, point], {
     timeoutMs: 3_000,
     signal,
-  }).catch(() => '');
+  }).catch((error: unknown) => {
+    // A container does not see the host's mount points.
+    if (!host.isContainerAgent) failure = messageOf(error);
+    return '';
+  });
   const id = /^0*([\da-f]+)$/.exec(output.trim())?.[1];
   if (ids(host).size >= IDS_MAX) ids(host).clear();
-  ids(host).set(key, { id, atMs: host.nowMs(), attempts: (known?.attempts ?? 0) + 1 });
-  return id;
+  ids(host).set(key, { id, failure, atMs: host.nowMs(), attempts: (known?.attempts ?? 0) + 1 });
+  return { id, failure };
 }

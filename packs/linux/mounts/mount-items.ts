@@ -1,4 +1,6 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
+import { UnmeasuredSpaceError } from '@/agent/collectors/host';
+import { withDenialHint } from '@/agent/collectors/security-policy';
 import type { DeclaredMount, DeclaredMounts } from './declared-mounts';
 import { identify } from './mount-identity';
 import { type Mount, parseMountinfo } from './mount-table';
@@ -11,6 +13,8 @@ export type MountItem = {
   /** It is mounted at boot, by fstab or by a mount unit. */
   readonly configured: boolean;
   readonly unreachable: boolean;
+  /** Why it is unreachable or unidentified, if nothing shows that the file system itself has failed. */
+  readonly unmeasured?: string;
   readonly unit_link?: string;
   /** Local, read-only and not configured, like a snapshot or an image. */
   readonly temporary: boolean;
@@ -27,7 +31,7 @@ export async function mountItems(
   { host, signal }: Pick<CollectContext, 'host' | 'signal'>,
   mounts: readonly Mount[],
   declared: DeclaredMounts,
-  unreachable: ReadonlySet<string>,
+  unreachable: ReadonlyMap<string, unknown>,
 ): Promise<MountItem[]> {
   const mayBeTemporary = (mount: Mount): boolean =>
     mount.point !== '/' && !declared.has(mount.point) && !isNetwork(mount);
@@ -39,10 +43,14 @@ export async function mountItems(
   for (const mount of mounts) {
     const { point } = mount;
     const entry = declared.get(point);
+    const error = unreachable.get(point);
     items.push({
       name: point,
       configured: entry !== undefined,
       unreachable: unreachable.has(point),
+      ...(error instanceof UnmeasuredSpaceError && {
+        unmeasured: withDenialHint(host, error.message),
+      }),
       ...(entry?.unitLink && { unit_link: entry.unitLink }),
       temporary: mayBeTemporary(mount) && (isReadOnly(mount) || options.get(point)?.[0] === 'ro'),
       device: localOnly(mount.source),
@@ -57,12 +65,23 @@ async function identityFields(
   { host, signal }: Pick<CollectContext, 'host' | 'signal'>,
   mount: Mount,
   entry: DeclaredMount | undefined,
-): Promise<Pick<MountItem, 'identity' | 'matches'>> {
+): Promise<Pick<MountItem, 'identity' | 'matches' | 'unmeasured'>> {
   if (isReplaceable(mount, entry)) return { identity: '' };
-  const { identity, isDeclared } = await identify(host, mount, entry?.source ?? '', signal);
+  const { identity, isDeclared, failure } = await identify(
+    host,
+    mount,
+    entry?.source ?? '',
+    signal,
+  );
   return {
     ...(identity !== undefined && { identity }),
     ...(isDeclared !== undefined && { matches: isDeclared }),
+    ...(failure !== undefined && {
+      unmeasured: withDenialHint(
+        host,
+        `cannot identify the file system at ${mount.point}: ${failure}`,
+      ),
+    }),
   };
 }
 

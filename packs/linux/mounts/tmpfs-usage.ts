@@ -8,8 +8,9 @@ import { isReal, MOUNTS_MAX } from './real-mounts';
 /** Whole percentages, because every change of a fact is reported. */
 export type TmpfsUsage = {
   readonly name: string;
-  readonly pct_used: number;
-  readonly files_pct_used: number;
+  /** Both are absent if it could not be measured. */
+  readonly pct_used?: number;
+  readonly files_pct_used?: number;
 };
 
 /** Other mounts below /run and /dev belong to one service or container, and may be sized to fit. */
@@ -34,11 +35,11 @@ export async function tmpfsUsage(
     .slice(0, MOUNTS_MAX);
   const usages = mounts.map(async ({ point }) => {
     const space = await host.space(point).catch(() => undefined);
-    if (space === undefined) return [];
+    if (space === undefined) return { name: point };
     const pct_used = usedPercent(space.freeBytes, space.totalBytes);
     return { name: point, pct_used, files_pct_used: usedPercent(space.freeFiles, space.files) };
   });
-  return (await Promise.all(usages)).flat();
+  return Promise.all(usages);
 }
 
 /** A total of zero means no limit. */

@@ -1,4 +1,5 @@
 import type { Host } from '@/agent/collectors/host';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import type { HeldPort } from '../sockets/held-ports';
 import { isSupervisor } from '../supervisors/ask-supervisor';
 import {
@@ -68,7 +69,7 @@ function absenceOf(
   if (ofProgram !== undefined) return ofProgram;
   if (service.isChanging) return 'paused';
   if (isReplaced(part, present) || isReconfigured(host, part, service, present)) return 'removed';
-  const isRecent = host.wallMs() - part.missingSinceMs < START_MS;
+  const isRecent = steadyMs(host) - part.missingSinceMs < START_MS;
   if (isRecent && hasNewProcess(service, part, START_MS)) return 'waiting';
   return { problem: `${part.unit} is running, but no longer listens on ${part.title}` };
 }

@@ -1,6 +1,9 @@
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
+import { withDenialHint } from '@/agent/collectors/security-policy';
 import { programOutput } from '@/agent/collectors/service/program-output';
+import { steadyMs } from '@/agent/collectors/steady-time';
+import { messageOf } from '@/common/base/errors';
 import { perHost } from '../per-host';
 import type { Unit } from './read-units';
 import { causeOf, type UnitProblem } from './unit-failures';
@@ -18,7 +21,14 @@ const RETENTION_MS = STABLE_INTERVALS * PAUSE_MS_MAX;
 
 const restartHistory = z.object({
   /** The latest ones, oldest first. */
-  restarts: z.array(z.object({ atMs: z.number(), isCrash: z.boolean() })),
+  restarts: z.array(
+    z.object({
+      atMs: z.number(),
+      isCrash: z.boolean(),
+      /** Why the journal could not show whether it was a crash. */
+      failure: z.string().optional(),
+    }),
+  ),
   cause: z.string(),
   /** The longest time between two restarts. Set only during a loop. */
   intervalMs: z.number().optional(),
@@ -32,21 +42,29 @@ type History = z.infer<typeof restartHistory>;
 type Context = Pick<CollectContext, 'host' | 'memory' | 'signal'>;
 type Exit = Unit['properties'];
 
+export type LoopProblem = UnitProblem & {
+  /** Why it is unknown whether its restarts are a loop. */
+  readonly doubt?: string;
+};
+
 const lastRun = perHost(() => ({ atMs: 0, counts: new Map<string, number>() }));
 
 /** Services in a restart loop, and those that have not stayed up since their last restart. */
-export async function crashLoops(context: Context, all: readonly Unit[]): Promise<UnitProblem[]> {
+export async function crashLoops(context: Context, all: readonly Unit[]): Promise<LoopProblem[]> {
   const { host, memory } = context;
   // A getty restarts after every logout.
   const units = all.filter(({ name }) => !name.includes('getty'));
-  const [last, nowMs] = [lastRun(host), host.wallMs()];
+  const [last, nowMs] = [lastRun(host), steadyMs(host)];
   const increaseOf = (unit: Unit): number =>
     countOf(unit) - (last.counts.get(unit.name) ?? countOf(unit));
+  let failure: string | undefined;
   const exits = await failedExits(
     context,
     units.filter((unit) => increaseOf(unit) > 0),
-    last.atMs,
-  );
+    host.wallMs() - (nowMs - last.atMs),
+  ).catch((error: unknown): undefined => {
+    failure = withDenialHint(host, messageOf(error));
+  });
   const stored = memory.get(MEMORY_KEY, histories) ?? {};
   const kept = Object.fromEntries(
     Object.entries(stored).filter(([, one]) => nowMs - latestMs(one) < RETENTION_MS),
@@ -56,10 +74,13 @@ export async function crashLoops(context: Context, all: readonly Unit[]): Promis
     const before = stored[name];
     const history =
       increaseOf(unit) > 0
-        ? afterRestarts(before, increaseOf(unit), exits.get(name) ?? properties, nowMs)
+        ? afterRestarts(before, increaseOf(unit), exits?.get(name) ?? properties, {
+            atMs: nowMs,
+            failure,
+          })
         : before && afterUptime(before, unit);
     if (history && (history !== before || history.intervalMs !== undefined)) kept[name] = history;
-    return problemOf(unit, history);
+    return doubtOf(unit, history, nowMs) ?? problemOf(unit, history);
   });
   memory.set(MEMORY_KEY, kept);
   last.atMs = nowMs;
@@ -80,9 +101,13 @@ function afterRestarts(
   before: History | undefined,
   count: number,
   exit: Exit,
-  atMs: number,
+  { atMs, failure }: { readonly atMs: number; readonly failure: string | undefined },
 ): History {
-  const restart = { atMs, isCrash: CRASHES.includes(exit.Result ?? '') };
+  const restart = {
+    atMs,
+    isCrash: CRASHES.includes(exit.Result ?? ''),
+    ...(failure && { failure }),
+  };
   const added = Array.from({ length: Math.min(count, LOOP_RESTARTS) }, () => restart);
   const all = [...(before?.restarts ?? []), ...added];
   const restarts = all.slice(-LOOP_RESTARTS);
@@ -116,6 +141,22 @@ function afterUptime(history: History, unit: Unit): History {
   // The interval is 0 if all restarts fell between two polls.
   const isStable = unit.state === 'active' && unit.unchangedMs >= Math.max(1, stableMs);
   return isStable ? { cause, restarts: [], endedMs: latestMs(history) } : history;
+}
+
+/** Restarts that would be a loop if those with an unknown exit were crashes. */
+function doubtOf(
+  { name }: Unit,
+  history: History | undefined,
+  nowMs: number,
+): LoopProblem | undefined {
+  const doubt = history?.restarts.findLast(({ failure }) => failure)?.failure;
+  if (history === undefined || doubt === undefined || history.intervalMs !== undefined)
+    return undefined;
+  const assumed = history.restarts.map(({ atMs, isCrash, failure }) => ({
+    atMs,
+    isCrash: isCrash || failure !== undefined,
+  }));
+  return startsLoop(assumed, nowMs) ? { name, doubt } : undefined;
 }
 
 function problemOf(unit: Unit, history: History | undefined): UnitProblem[] {
@@ -153,7 +194,7 @@ async function failedExits(
     ...MESSAGE_IDS.map((id) => `MESSAGE_ID=${id}`),
     ...units.map(({ name }) => `UNIT=${name}`),
   ];
-  const output = await programOutput(host, words, { timeoutMs: 5_000, signal }).catch(() => '');
+  const output = await programOutput(host, words, { timeoutMs: 5_000, signal });
   for (const entry of output.split('\n\n')) {
     const field = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(entry)?.[1] ?? '';
     const facts = field('UNIT_RESULT')

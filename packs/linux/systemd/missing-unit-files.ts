@@ -20,6 +20,7 @@ const cache = perHost<{ mark?: string; missing: MissingUnitFiles }>(() => ({ mis
  * `apt remove` leaves a unit's links behind, just as `rm` does. To distinguish them, this remembers
  * which files belonged to a package. Without dpkg, those in `/usr/lib` count as packaged.
  * @param active the names of active units; the files are examined again when they change
+ * @throws {Error} if a file is missing and dpkg-query fails
  */
 export async function missingUnitFiles(
   context: Context,
@@ -36,8 +37,14 @@ export async function missingUnitFiles(
     ...active.filter((name) => links.has(name)),
   ].join();
   if (known.mark === mark && ![...known.missing.values()].includes('deleted')) return known.missing;
-  const owned = dpkgMs === undefined ? undefined : await packagedUnits(context, dpkgMs);
-  known.missing = examine(context, links, owned);
+  try {
+    const owned = dpkgMs === undefined ? undefined : await packagedUnits(context, dpkgMs);
+    known.missing = examine(context, links, owned);
+  } catch (error) {
+    if ([...links].some(([name, link]) => !isGenerated(link) && !hasUnitFile(host, name, link)))
+      throw error;
+    known.missing = new Map();
+  }
   known.mark = mark;
   return known.missing;
 }
@@ -82,7 +89,7 @@ function hasUnitFile(host: Host, name: string, link: string): boolean {
 
 const ownership = perHost<{ dpkgMs?: number; names?: ReadonlySet<string> }>(() => ({}));
 
-/** @returns the file names of the units of installed packages; `undefined` if dpkg fails */
+/** @returns the file names of the units of installed packages */
 async function packagedUnits(
   { host, signal }: Context,
   dpkgMs: number,
@@ -90,10 +97,7 @@ async function packagedUnits(
   const known = ownership(host);
   if (known.dpkgMs === dpkgMs) return known.names;
   const words = ['dpkg-query', '--search', '*/systemd/system/*'];
-  const output = await programOutput(host, words, { timeoutMs: 5_000, signal }).catch(
-    () => undefined,
-  );
-  if (output === undefined) return undefined;
+  const output = await programOutput(host, words, { timeoutMs: 5_000, signal });
   known.dpkgMs = dpkgMs;
   known.names = new Set(output.split('\n').map((line) => posix.basename(line)));
   return known.names;

@@ -44,15 +44,12 @@ const history = perHost(() => new Map<string, Reading>());
 const reloads = perHost(() => ({ mark: '' }));
 const RELOADS_MS_MAX = 10 * 60_000;
 
-/** @returns `undefined` if systemctl fails */
-export async function readUnits(host: Host, signal: AbortSignal): Promise<Unit[] | undefined> {
+/** @throws {Error} if systemctl fails */
+export async function readUnits(host: Host, signal: AbortSignal): Promise<Unit[]> {
   const systemctl = (...words: string[]) =>
-    programOutput(host, ['systemctl', ...words], { timeoutMs: 7_000, signal }).catch(
-      () => undefined,
-    );
+    programOutput(host, ['systemctl', ...words], { timeoutMs: 7_000, signal });
   const reloadMark = reloadMarkOf(host);
   const list = await systemctl('list-units', STATES, TYPES, '--plain', '--no-legend', '--full');
-  if (list === undefined) return undefined;
   const rows = [...list.matchAll(/^[* ]*(\S+) +(\S+) +(\S+) +(\S+)/gm)]
     .map(([, name = '', loadState = '', state = '', subState = '']) => {
       const isQueried = state !== 'active' || name.endsWith('.service');
@@ -73,7 +70,6 @@ export async function readUnits(host: Host, signal: AbortSignal): Promise<Unit[]
   const names = changed.map(({ name }) => name);
   const shown =
     names.length === 0 ? '' : await systemctl('show', `--property=${PROPERTIES}`, '--', ...names);
-  if (shown === undefined) return undefined;
   reloads(host).mark = reloadMark;
   const fresh = parseProperties(shown);
   const before = new Map(known);

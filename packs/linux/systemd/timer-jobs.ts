@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import { programOutput } from '@/agent/collectors/service/program-output';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { MINUTE_MS } from '@/common/base/duration';
 import { perHost } from '../per-host';
 import type { Unit } from './read-units';
@@ -37,7 +38,10 @@ const polls = perHost<{ atMs: number; names?: string; timers?: Record<string, Ti
   atMs: 0,
 }));
 
-/** The jobs of the active timers. Most runs are too short to be seen, so their triggers are counted. */
+/**
+ * The jobs of the active timers. Most runs are too short to be seen, so their triggers are counted.
+ * @throws {Error} if systemctl fails
+ */
 export async function timerJobs(
   context: CollectContext,
   units: readonly Unit[],
@@ -78,15 +82,15 @@ async function currentTimers(
   names: readonly string[],
   running: ReadonlyMap<string, Unit>,
 ): Promise<Record<string, Timer>> {
-  const [poll, nowMs, wallMs] = [polls(host), host.nowMs(), host.wallMs()];
+  const [poll, nowMs, wallMs] = [polls(host), host.nowMs(), steadyMs(host)];
   poll.timers ??= memory.get(MEMORY_KEY, z.record(z.string(), timer)) ?? {};
   const before = poll.timers;
   const hasNew = Object.values(before).some(({ firstMs }) => Math.abs(wallMs - firstMs) < POLL_MS);
   const isDue = poll.names !== `${names}` || nowMs - poll.atMs >= (hasNew ? NEW_POLL_MS : POLL_MS);
   if (!isDue || names.length === 0) return before;
-  Object.assign(poll, { atMs: nowMs, names: `${names}` });
   const words = ['systemctl', 'show', '--property=Id,Unit,LastTriggerUSec', '--', ...names];
-  const shown = await programOutput(host, words, { timeoutMs: 5_000, signal }).catch(() => '');
+  const shown = await programOutput(host, words, { timeoutMs: 5_000, signal });
+  Object.assign(poll, { atMs: nowMs, names: `${names}` });
   const found = shown.split('\n\n').flatMap((block): [string, Timer][] => {
     const field = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(block)?.[1] ?? '';
     const [name, job, trigger] = [field('Id'), field('Unit'), field('LastTriggerUSec')];

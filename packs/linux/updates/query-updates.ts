@@ -1,6 +1,12 @@
 import type { Host } from '@/agent/collectors/host';
 import { withDnfCache } from '@/agent/collectors/service/dnf-cache';
-import { ACCEPT_UPDATES, checkUpdate, WITH_HELD } from '@/agent/collectors/service/dnf-updates';
+import {
+  ACCEPT_UPDATES,
+  checkUpdate,
+  checkUpdateOfDnf5,
+  DNF5,
+  WITH_HELD,
+} from '@/agent/collectors/service/dnf-updates';
 import { LISTING_BYTES_MAX, truncationOf } from '@/agent/collectors/service/program-output';
 import { dnfFreshness, hasAdvisories } from './dnf-repositories';
 import { type Freshness, newestMs, pathsIn } from './list-freshness';
@@ -79,10 +85,11 @@ export function dnfUpdates(host: Host, query: Query): Promise<QueriedUpdates> {
     const dnf = (...words: string[]) => query(...ACCEPT_UPDATES, 'dnf', ...cached, ...words);
     const enabled = (await dnf('repolist')).match(/^\S+/gm) ?? [];
     const freshness = dnfFreshness(host, enabled);
-    const all = await checkUpdate(dnf, ...WITH_HELD);
+    const list = host.exists(DNF5) ? checkUpdateOfDnf5 : checkUpdate;
+    const all = await list(dnf, ...WITH_HELD);
     if (all.size === 0) return { updates: [], security: 0, held: 0, freshness };
-    const pending = await checkUpdate(dnf);
-    const security = await checkUpdate(dnf, ...WITH_HELD, '--security');
+    const pending = await list(dnf);
+    const security = await list(dnf, ...WITH_HELD, '--security');
     const held = [...all.values()].filter(({ name }) => !pending.has(name));
     const listed = [...pending.values(), ...held.filter(({ name }) => security.has(name))];
     const installed = versionsIn(

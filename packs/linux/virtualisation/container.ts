@@ -1,13 +1,19 @@
 import type { Host } from '@/agent/collectors/host';
 import { parseMountinfo } from '../mounts/mount-table';
 
+/** A process never moves into or out of a container. */
+const detected = new WeakMap<Host, string>();
+
 /**
  * The container type of PID 1, or `none`. The runtime's declaration takes precedence over guesses
  * from cgroup names.
  */
 export function detectContainer(host: Host): string {
-  if (isWholeMachine(host)) return 'none';
-  return declaredContainer(host) ?? guessedContainer(host) ?? 'none';
+  const container =
+    detected.get(host) ??
+    (isWholeMachine(host) ? 'none' : (declaredContainer(host) ?? guessedContainer(host) ?? 'none'));
+  detected.set(host, container);
+  return container;
 }
 
 /**

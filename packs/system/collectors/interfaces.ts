@@ -2,6 +2,7 @@ import { defineOpenCollector, notEligible } from '@/agent/collectors/define-coll
 import type { Host, InterfaceAddress } from '@/agent/collectors/host';
 import { counter, each, fact, group, optional } from '@/agent/collectors/shape';
 import { isOwnInterface } from '../network-interfaces';
+import { isConfigured } from '../port-use';
 
 const INTERFACE = group({
   state: optional(fact('Operational state (RFC 2863), such as up, down or dormant.')),
@@ -11,6 +12,13 @@ const INTERFACE = group({
   mtu: optional(fact<number>('MTU in bytes.')),
   speed: optional(fact<number>('Speed of the link, in Mbit/s.')),
   addresses: fact<readonly string[]>('IP addresses in CIDR notation.'),
+  name: optional(fact('The name, if it differs from the lower-case key.')),
+  in_use: optional(
+    fact<boolean>(
+      'Whether a wired hardware port has a carrier, and has an address or is part of a bond or bridge.',
+    ),
+  ),
+  bond_carrier: optional(fact<boolean>('For a member of a bond, whether the bond has a carrier.')),
 });
 
 /** Source: `/sys/class/net`, see Documentation/ABI/testing/sysfs-class-net of the kernel. */
@@ -37,6 +45,8 @@ function describe(host: Host, name: string, addresses: readonly InterfaceAddress
   const own = addresses.filter((address) => address.interface === name);
   const directory = `/sys/class/net/${name}`;
   const carrier = numberIn(host, `${directory}/carrier`);
+  const isPort = host.exists(`${directory}/device`) && !isWireless(host, directory);
+  const isBonded = isPort && host.exists(`${directory}/bonding_slave`);
   return {
     state: host.tryText(`${directory}/operstate`)?.trim(),
     carrier: carrier === undefined ? undefined : carrier === 1,
@@ -45,7 +55,15 @@ function describe(host: Host, name: string, addresses: readonly InterfaceAddress
     mtu: numberIn(host, `${directory}/mtu`),
     speed: speedOf(host, directory),
     addresses: own.map(({ address, netmask }) => `${address}/${prefixLength(netmask)}`),
+    name: name === name.toLowerCase() ? undefined : name,
+    in_use: isPort ? carrier === 1 && isConfigured(host, name, addresses) : undefined,
+    bond_carrier: isBonded ? numberIn(host, `${directory}/master/carrier`) === 1 : undefined,
   };
+}
+
+/** A radio loses its carrier in normal use. */
+function isWireless(host: Host, directory: string): boolean {
+  return /^DEVTYPE=w[lw]an$/m.test(host.tryText(`${directory}/uevent`) ?? '');
 }
 
 /** The 16-bit and 32-bit values for an unknown speed. */

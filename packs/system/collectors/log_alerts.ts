@@ -3,6 +3,7 @@ import { defineOpenCollector, notEligible } from '@/agent/collectors/define-coll
 import { LastOutput } from '@/agent/collectors/logs/last-output';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { watchKey } from '@/common/monitoring/watch-check';
 import { type LogSearch, logSearch, resumeSearch, searchLog } from '../log-search';
 
@@ -46,8 +47,8 @@ export default defineOpenCollector({
     const saved = memory.get('log_alerts', searches) ?? {};
     const next = Object.fromEntries(
       Object.entries(saved).flatMap(([check, search]): [string, LogSearch][] => {
-        const { suspendedMs = host.wallMs() } = search;
-        const isKept = host.wallMs() - suspendedMs < SUSPENSION_MS;
+        const { suspendedMs = steadyMs(host) } = search;
+        const isKept = steadyMs(host) - suspendedMs < SUSPENSION_MS;
         return isKept ? [[check, { ...search, suspendedMs, isBehind: false }]] : [];
       }),
     );

@@ -378,3 +378,54 @@ test.each(['first', 'second'])(
     expect(await see(started, 12)).toEqual([expect.stringContaining('crash-loops ok')]);
   },
 );
+
+const PROGRAM_FAILURES = [
+  { is: 'failed', reason: 'timed out after 5 s' },
+  { is: 'failed', reason: 'spawn EACCES' },
+  { is: 'ended', code: 2, stdout: '', stderr: 'Permission denied' },
+];
+
+/** The same host, on which the commands with this word fail. */
+function failing(host, word: string, exit: object) {
+  return { ...host, run: async (words) => (words.includes(word) ? exit : host.run(words)) };
+}
+
+test.each(PROGRAM_FAILURES)('dpkg-query with %j ends no alert of a deleted unit', async (exit) => {
+  const { agent, see, restart } = start();
+  const path = '/usr/lib/systemd/system/shop.service';
+  const dpkg = { modified: { '/var/lib/dpkg/info': 1 }, 'dpkg-query': `shop: ${path}\n` };
+  await see(systemd({ shop: { FragmentPath: path } }, 'first', dpkg));
+  agent.deleted.add(path);
+  const gone = systemd({}, 'first', { ...dpkg, links: { [`${WANTS}/shop.service`]: path } });
+  await see(gone);
+  restart({ keepsMemory: true });
+  expect(await see(failing(gone, 'dpkg-query', exit))).toEqual([]);
+  expect(agent.states('services')).toEqual({ 'shop.service': 'critical' });
+});
+
+test('a failed dpkg-query does not matter while every unit has its file', async () => {
+  const { agent, see } = start();
+  const host = systemd({ shop: {} }, 'first', { modified: { '/var/lib/dpkg/info': 1 } });
+  await see(failing(host, 'dpkg-query', PROGRAM_FAILURES[0]));
+  expect(agent.runner.report('services').state).toBe('ok');
+});
+
+test.each(PROGRAM_FAILURES)('journalctl with %j leaves a slow loop unknown', async (exit) => {
+  const { agent, see } = start();
+  const after = (NRestarts) => failing(systemd({ shop: { NRestarts } }), 'journalctl', exit);
+  for (const count of [0, 1, 2]) expect(await see(after(count), 24)).toEqual([]);
+  expect(await see(after(3))).toEqual([
+    expect.stringMatching(/^crash-loops unknown: shop.service .*journalctl failed/),
+  ]);
+  await see(after(3), 125);
+  expect(agent.runner.report('crash-loops').state).toBe('ok');
+});
+
+test.each(PROGRAM_FAILURES)('a timer query with %j is a failure, and is repeated', async (exit) => {
+  const { agent, see } = start();
+  const host = systemd({ job: { Id: 'job.timer', Unit: 'job.service' } });
+  await see(failing(host, '--property=Id,Unit,LastTriggerUSec', exit), 1);
+  expect(agent.data.systemd_units.timer_jobs).toBeUndefined();
+  await see(host, 1);
+  expect(agent.data.systemd_units.timer_jobs).toMatchObject([{ name: 'job.service' }]);
+});

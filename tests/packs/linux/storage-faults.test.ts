@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { UnmeasuredSpaceError } from '@/agent/collectors/host';
 import diskHealth from '@/packs/linux/collectors/disk_health';
 import diskusage from '@/packs/linux/collectors/diskusage';
 import mdraid from '@/packs/mdraid/collectors/mdraid';
@@ -43,6 +44,17 @@ test.each([
   expect(await see(mounted(broken, fstab), 6)).toEqual([]);
   expect(await see(mounted({ '/Data': { free: 0 } }))).toEqual(['mounts ok: /Data is mounted']);
   expect(await see(mounted({ '/Data': {} }))).toEqual(['disks ok: /Data is 50 % full']);
+});
+
+test('a mount that is denied, or waits behind hung ones, is unknown with the reason', async () => {
+  const { see } = start();
+  const host = mounted({ '/data': {} }, '/dev/sda /data ext4 defaults');
+  await see(host);
+  const error = new UnmeasuredSpaceError('/data', { cause: { code: 'EACCES' } });
+  const space = (path: string) => (path === '/data' ? Promise.reject(error) : host.space(path));
+  expect(await see({ ...host, space })).toEqual([
+    'mounts unknown: Cannot read /data: permission denied',
+  ]);
 });
 
 test('forgetting a mount closes all of its problems', async () => {

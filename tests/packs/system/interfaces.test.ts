@@ -48,6 +48,9 @@ test('an interface has its state, link, speed and addresses', async () => {
     mac: '02:00:00:00:00:01',
     mtu: 1_500,
     speed: 10_000,
+    in_use: true,
+    name: undefined,
+    bond_carrier: undefined,
     addresses: ['192.0.2.7/24', '2001:db8::7/64'],
   });
 });

@@ -30,9 +30,15 @@ async function bundleLogins(outfile: string): Promise<void> {
   });
 }
 
-/** Takes each host's inventory, and tries its certain claims with the real sshd and sudo. */
-export async function runLogins(hosts: readonly LoginHost[]): Promise<LoginResult[]> {
-  const directory = mkdtempSync(join(tmpdir(), 'logins-'));
+/**
+ * Takes each host's inventory, and tries its certain claims with the real sshd and sudo.
+ * @param root another system whose programs to use. It needs Node.js as /usr/local/bin/node.
+ */
+export async function runLogins(
+  hosts: readonly LoginHost[],
+  root?: string,
+): Promise<LoginResult[]> {
+  const directory = mkdtempSync(join(root ? join(root, 'srv') : tmpdir(), 'logins-'));
   try {
     const program = join(directory, 'try-logins.mjs');
     await bundleLogins(program);
@@ -44,15 +50,15 @@ export async function runLogins(hosts: readonly LoginHost[]): Promise<LoginResul
       '--fork',
       '--kill-child',
       '--mount-proc',
+      ...(root ? [`--root=${root}`] : []),
     ];
+    const command = root
+      ? ['/usr/local/bin/node', program.slice(root.length)]
+      : [process.execPath, program];
     const script = 'hostname web-1 && exec "$@"';
-    const child = spawn(
-      'unshare',
-      [...namespaces, 'sh', '-c', script, 'sh', process.execPath, program],
-      {
-        env: { NODE_ENV: 'test', PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C' },
-      },
-    );
+    const child = spawn('unshare', [...namespaces, 'sh', '-c', script, 'sh', ...command], {
+      env: { NODE_ENV: 'test', PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C' },
+    });
     child.stdin.end(JSON.stringify(hosts));
     const [output, errors, [code]] = await Promise.all([
       text(child.stdout),
