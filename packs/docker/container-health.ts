@@ -10,6 +10,8 @@ export const healthFailure = z.object({
   starts: z.number(),
   /** The failure before this one, if a restart repaired it. */
   repairedMs: z.number().optional(),
+  /** The start that was last unhealthy. After a backward step, it can be later than `atMs`. */
+  startedMs: z.number().optional(),
 });
 
 /** Outlasts restarts and replacements, with which a watchdog resets the engine's health status. */
@@ -29,12 +31,13 @@ export function afterResult(
   known: HealthFailure | undefined,
   { status, atMs, startedMs }: HealthResult,
 ): HealthFailure | undefined {
-  if (known === undefined) return status === 'unhealthy' ? { atMs, starts: 1 } : undefined;
-  const isRestarted = startedMs > known.atMs;
+  if (known === undefined)
+    return status === 'unhealthy' ? { atMs, starts: 1, startedMs } : undefined;
+  const isRestarted = startedMs > known.atMs && startedMs !== known.startedMs;
   if (status === 'starting') return known;
   if (status !== 'unhealthy') return isRestarted ? { ...known, starts: 0 } : undefined;
-  if (known.starts === 0) return { atMs, starts: 1, repairedMs: known.atMs };
-  return { ...known, atMs, starts: known.starts + Number(isRestarted) };
+  if (known.starts === 0) return { atMs, starts: 1, repairedMs: known.atMs, startedMs };
+  return { ...known, atMs, startedMs, starts: known.starts + Number(isRestarted) };
 }
 
 /** After a pause, Docker reports a container as unhealthy until its next health check. */

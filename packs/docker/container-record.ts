@@ -40,6 +40,8 @@ export const containerRecord = z.object({
   state: z.string().optional(),
   stateMs: time,
   restarts: z.number().optional(),
+  /** For a service on Podman, its health at the last inspection. */
+  serviceHealth: z.string().optional(),
   /** It was seen running, or it replaced a container that was. Cleared once it has a successor. */
   hasRun: flag,
   /** When it was last seen to begin running. */

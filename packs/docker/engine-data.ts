@@ -59,7 +59,10 @@ export function containerData(
     ],
     active: all(activeOf, 80_000),
     // Any user can start a rootless engine, and must not receive a service's traffic that way.
-    services: all((one) => (one.engine.uid ? [] : labelledServices(one.listed)), 20_000),
+    services: all(
+      (one) => (one.engine.uid ? [] : labelledServices(one.listed, one.serviceHealth)),
+      20_000,
+    ),
     unhealthy: names(unhealthyOf),
     restarting: names((one) => restartingOf(one, context)),
     restarted: names(({ known }) =>

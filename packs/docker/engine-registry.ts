@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { type Engine, ownerOf, podmanUsers } from '@/agent/collectors/containers/find-engines';
 import type { CollectContext } from '@/agent/collectors/define-collector';
+import { steadyMs } from '@/agent/collectors/steady-time';
+import { followClockStep } from './clock-step';
 import { isTemporary } from './container-record';
 import { engineHistory, RECENT_MS } from './container-tracker';
 import { EventFeed } from './event-feed';
@@ -13,6 +15,8 @@ const savedEngine = engineHistory.extend({
   isExpected: z.boolean(),
   /** When it was first missed. */
   missedMs: z.number().optional(),
+  /** How far the wall clock was ahead of the steady time at the last reading. */
+  clockOffsetMs: z.number().optional(),
 });
 
 const savedEngines = z.record(z.string(), savedEngine);
@@ -49,6 +53,11 @@ export class EngineRegistry {
     const known = this.#saved[socket];
     const sinceMs = host.wallMs();
     const history = known ?? { sinceMs, eventsMs: sinceMs - RECENT_MS, records: {} };
+    const clockOffsetMs = sinceMs - steadyMs(host);
+    if (known !== undefined) {
+      followClockStep(known, clockOffsetMs - (known.clockOffsetMs ?? clockOffsetMs));
+      known.clockOffsetMs = clockOffsetMs;
+    }
     const task = { engine, feed, imageCache, history, isFirst: !known };
     const reading = await readEngine(context, task, signal);
     // Without lingering, a user's containers end with the session.
@@ -59,7 +68,7 @@ export class EngineRegistry {
         !isTemporary(record) &&
         (outlivesSessions || Boolean(record.config?.policy)),
     );
-    this.#saved[socket] = { ...history, suffix, isExpected, missedMs: undefined };
+    this.#saved[socket] = { ...history, suffix, isExpected, missedMs: undefined, clockOffsetMs };
     const isBusy =
       reading.listed.some(({ State }) => State === 'running' || State === 'paused') ||
       reading.monitored.some(({ state, is_forgettable }) => state !== 'ok' && !is_forgettable);
@@ -93,9 +102,9 @@ export class EngineRegistry {
       this.#feeds.get(socket)?.close();
       this.#imageCaches.delete(socket);
       this.#idle.delete(socket);
-      saved.missedMs ??= host.wallMs();
+      saved.missedMs ??= steadyMs(host);
       const hasLoggedOut = saved.suffix !== '' && !saved.isExpected && !host.exists(socket);
-      if (hasLoggedOut || host.wallMs() - saved.missedMs > MISSED_MS) delete this.#saved[socket];
+      if (hasLoggedOut || steadyMs(host) - saved.missedMs > MISSED_MS) delete this.#saved[socket];
       return Object.values(this.#saved[socket]?.records ?? {}).flatMap(({ name, problemRuns }) =>
         problemRuns > 0 ? `${name}${saved.suffix}` : [],
       );

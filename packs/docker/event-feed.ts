@@ -36,6 +36,12 @@ export interface EventBatch {
   readonly untilMs: number;
 }
 
+interface FeedTimes {
+  /** The `untilMs` of the last batch. */
+  readonly sinceMs: number;
+  readonly wallMs: number;
+}
+
 const engineEvent = z.object({
   Action: z.string(),
   Actor: z.object({ ID: containerId, Attributes: z.record(z.string(), z.unknown()) }),
@@ -51,6 +57,8 @@ const FILTERS = encodeURIComponent('{"type":["container"]}');
 const EVENTS_MAX = 20_000;
 const INSPECTS_MAX = 200;
 const LIMIT_MS = 3_000;
+/** A time this far ahead is from before a backward step of the clock. */
+const FUTURE_MS = 5_000;
 
 /**
  * Reads an engine's events, which distinguish a stop from a crash. Docker keeps only its last 256,
@@ -60,8 +68,13 @@ const LIMIT_MS = 3_000;
 export class EventFeed {
   #stream: AbortController | undefined;
   #events: ContainerEvent[] = [];
+  /** Events up to this time were read before. */
+  #sinceMs = 0;
   #untilMs = 0;
   #inspects = 0;
+  /** Podman's events that were dated in the future when they were read, with their times. */
+  readonly #early = new Map<string, number>();
+  #hasPolled = false;
 
   /**
    * Docker also stops containers when it shuts down. So the events of a broken stream are dropped
@@ -81,19 +94,43 @@ export class EventFeed {
   }
 
   /** @returns `undefined` if events cannot be read */
-  async take(api: EngineApi, sinceMs: number, run: AbortSignal): Promise<EventBatch | undefined> {
-    if (api.podmanVersion === undefined)
+  async take(api: EngineApi, times: FeedTimes, run: AbortSignal): Promise<EventBatch | undefined> {
+    const { sinceMs, wallMs } = times;
+    if (api.podmanVersion === undefined) {
+      if (this.#sinceMs > wallMs + FUTURE_MS) this.#sinceMs = wallMs;
       return this.#stream?.signal.aborted === false ? this.#batch() : undefined;
+    }
+    const fromMs = sinceMs > wallMs + FUTURE_MS ? wallMs : sinceMs;
     try {
-      const path = `${this.#begin(sinceMs)}&stream=false`;
+      const path = `${this.#begin(fromMs)}&stream=false`;
       await this.#read(await api.open(path, timeLimit(run, LIMIT_MS)), (event) => {
         event.mayBeStop = hidesStops(api);
       });
     } catch {
       // The events that were read let the next run continue.
-      if (this.#untilMs === sinceMs) return undefined;
+      if (this.#untilMs === fromMs) return undefined;
     }
-    return this.#batch();
+    return this.#withoutRepeats(this.#batch(), times);
+  }
+
+  /** After a backward step, Podman returns its earlier events until the clock has passed them. */
+  #withoutRepeats({ events, untilMs }: EventBatch, { sinceMs, wallMs }: FeedTimes): EventBatch {
+    const isFuture = (atMs: number): boolean => atMs > wallMs + FUTURE_MS;
+    const keyOf = ({ id, action, atMs }: ContainerEvent): string => `${id} ${action} ${atMs}`;
+    // What an earlier agent has read of them is not known.
+    const isNew = (event: ContainerEvent): boolean =>
+      event.atMs > sinceMs &&
+      !this.#early.has(keyOf(event)) &&
+      (this.#hasPolled || !isFuture(event.atMs));
+    const fresh = events.filter(isNew);
+    this.#hasPolled = true;
+    for (const [key, atMs] of this.#early) if (atMs <= this.#sinceMs) this.#early.delete(key);
+    for (const event of events) if (event.atMs > wallMs) this.#early.set(keyOf(event), event.atMs);
+    const lastMs = events.findLast(({ atMs }) => atMs <= wallMs)?.atMs ?? 0;
+    return {
+      events: fresh,
+      untilMs: isFuture(untilMs) ? Math.max(this.#sinceMs, lastMs) : untilMs,
+    };
   }
 
   close(): void {
@@ -102,6 +139,7 @@ export class EventFeed {
 
   #begin(sinceMs: number): string {
     this.#events = [];
+    this.#sinceMs = sinceMs;
     this.#untilMs = sinceMs;
     return `/events?since=${Math.floor(sinceMs / 1_000)}&filters=${FILTERS}`;
   }
@@ -112,19 +150,18 @@ export class EventFeed {
   }
 
   async #read(body: AsyncIterable<Buffer>, onEvent?: (event: ContainerEvent) => void) {
-    const sinceMs = this.#untilMs;
     const splitter = new LineSplitter();
     for await (const chunk of body) {
       for (const { text } of splitter.lines(chunk)) {
         const event = parseEvent(text);
         if (event === undefined) throw new Error('invalid event');
-        this.#add(event, sinceMs, onEvent);
+        this.#add(event, onEvent);
       }
     }
   }
 
-  #add(event: ContainerEvent, sinceMs: number, onEvent?: (event: ContainerEvent) => void): void {
-    if (event.atMs <= sinceMs) return;
+  #add(event: ContainerEvent, onEvent?: (event: ContainerEvent) => void): void {
+    if (event.atMs <= this.#sinceMs) return;
     if (this.#events.length >= EVENTS_MAX) throw new Error('too many events');
     this.#untilMs = Math.max(this.#untilMs, event.atMs);
     if (!ACTIONS.includes(event.action) && event.health === '') return;

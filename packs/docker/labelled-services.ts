@@ -29,8 +29,18 @@ const publishedPort = z.object({
   Type: z.literal('tcp'),
 });
 
-/** One entry for each address on which a labelled container publishes its port. */
-export function labelledServices(listed: readonly ListedContainer[]): LabelledService[] {
+export function hasServiceLabel({ Labels }: ListedContainer): boolean {
+  return typeof Labels?.[NAME_LABEL] === 'string';
+}
+
+/**
+ * One entry for each address on which a labelled container publishes its port.
+ * @param inspectedHealth by container ID, for an engine that does not list it
+ */
+export function labelledServices(
+  listed: readonly ListedContainer[],
+  inspectedHealth?: ReadonlyMap<string, string>,
+): LabelledService[] {
   return listed.flatMap((container): LabelledService | LabelledService[] => {
     const label = container.Labels?.[NAME_LABEL];
     // A one-off container of Compose has the labels of its service.
@@ -44,7 +54,8 @@ export function labelledServices(listed: readonly ListedContainer[]): LabelledSe
       const text = `has the invalid ${NAME_LABEL} "${oneLine(label, 70)}"; use lower-case letters, digits and -`;
       return failure('invalid-label', text);
     }
-    const found = stateProblem(container) ?? servicePorts(container);
+    const health = inspectedHealth?.get(container.Id) ?? healthOf(container);
+    const found = stateProblem(container, health) ?? servicePorts(container);
     if (typeof found === 'string') return failure(label, found);
     const probe = container.Labels?.[PROBE_LABEL];
     return found.map(({ IP, PublicPort }) => ({
@@ -57,9 +68,8 @@ export function labelledServices(listed: readonly ListedContainer[]): LabelledSe
   });
 }
 
-function stateProblem(container: ListedContainer): string | undefined {
+function stateProblem(container: ListedContainer, health: string): string | undefined {
   if (container.State !== 'running') return `is ${container.State}`;
-  const health = healthOf(container);
   return health === 'unhealthy' || health === 'starting' ? `is ${health}` : undefined;
 }
 

@@ -17,6 +17,8 @@ import { healthOf, type KnownContainer } from './container-metrics';
 import { type EngineHistory, type MonitoredContainer, trackContainers } from './container-tracker';
 import type { EventFeed } from './event-feed';
 import type { Image, ImageCache } from './image-cache';
+import { hasServiceLabel } from './labelled-services';
+import { trackServiceHealth } from './podman-health';
 import { hasExited, readStoppedByUser } from './podman-stops';
 
 /** What one engine reported in one run. */
@@ -30,6 +32,8 @@ export interface EngineReading {
   /** The containers within `containers_max`. */
   readonly known: readonly KnownContainer[];
   readonly monitored: readonly MonitoredContainer[];
+  /** The health of Podman's containers with a service label, by ID. */
+  readonly serviceHealth: ReadonlyMap<string, string> | undefined;
 }
 
 export interface EngineTask {
@@ -75,11 +79,20 @@ export async function readEngine(
   const changed = tracked
     .slice(max)
     .filter((each) => hasChanged(each, history) || (isPodman && each.State === 'running'));
-  const inspected = new Set([...tracked.slice(0, max), ...changed.slice(0, CHANGED_MAX)]);
+  const services = isPodman && !engine.uid ? changed.filter(hasServiceLabel) : [];
+  const inspected = new Set([
+    ...tracked.slice(0, max),
+    ...changed.slice(0, CHANGED_MAX),
+    ...services,
+  ]);
   const containers = await mapConcurrently(AT_ONCE, tracked, async (each) =>
     inspected.has(each) ? inspectContainer(api, each, history, limit) : knownOf(each, undefined),
   );
-  const batch = await feed.take(api, history.eventsMs, context.signal);
+  const batch = await feed.take(
+    api,
+    { sinceMs: history.eventsMs, wallMs: context.host.wallMs() },
+    context.signal,
+  );
   const known = await mapConcurrently(AT_ONCE, containers.slice(0, max), (each) =>
     withStats(api, each, limit),
   );
@@ -90,14 +103,15 @@ export async function readEngine(
     ? readImages()
     : imageCache.get(imageKey, context.host.nowMs(), readImages));
   const wallMs = context.host.wallMs();
+  const monitored = trackContainers(history, { containers, batch, isFirst, isPodman, wallMs });
   return {
     kind: isPodman ? 'Podman' : 'Docker',
     version: info?.ServerVersion ?? api.podmanVersion ?? '',
     memoryBytes: info?.MemTotal ?? memoryOfHost(context),
     imageCount: info?.Images ?? images?.length ?? 0,
     images: images?.slice(0, IMAGES_MAX),
-    ...{ listed, known },
-    monitored: trackContainers(history, { containers, batch, isFirst, isPodman, wallMs }),
+    ...{ listed, known, monitored },
+    serviceHealth: isPodman ? trackServiceHealth(containers, history, wallMs) : undefined,
   };
 }
 

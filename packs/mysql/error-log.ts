@@ -12,6 +12,7 @@ import {
   trackErrors,
 } from '@/agent/collectors/service/logged-errors';
 import { journalUnitOf } from '@/agent/collectors/service/running-programs';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import type { Session } from './session';
 import { decoded, innodbTables, repairsOf, TIMESTAMP } from './table-repairs';
 
@@ -29,11 +30,14 @@ type ErrorLog = z.output<typeof errorLog>;
 
 /** "Should be repaired" with a path precedes the automatic repair after a crash. */
 const CORRUPT =
-  /^\d[^[]*\[ERROR\] .{0,80}?(?:Index for table '([^']+)' is corrupt|Incorrect key file for table '([^']+)'|Got error (?:126|127|134|180) when reading table '([^']+)'|Table '([^'/]+)' is marked as crashed|Table '([^']+)' is marked as crashed and last|Failed to read page \d+ from file '([^']+)')/;
+  /^\d[^[]*\[ERROR\] .{0,80}?(?:Index for table '([^']+)' is corrupt|Incorrect key file for table '([^']+)'|Got error (?:126|127|134|180) when reading table '([^']+)'|Table '([^'/]+)' is marked as crashed|Table '([^']+)' is marked as crashed and last|Failed to read page \d+ from file '([^']+)'|File (\S+): 'read' returned OS error)/;
+/** Oracle's MySQL names only the tablespace of a page that is damaged or beyond its file's end. */
+const CORRUPT_SPACE = /^\d[^[]*\[ERROR\] \[MY-0(?:11899|11906|12153)\] .{0,200}?\bspace[= ](\d+)/;
 /** Temporary tables have other paths. Their errors usually mean a full disk. */
 const TABLE = /^(?:\.\/([^/]+)\/)?([^/#.]+)(?:#[pP]#[^/.]*)?(?:\.\w+)?$/;
-const SAMPLE_BYTES = 262_144;
-const LINES_MAX = 5_000;
+/** Before MySQL aborts, it dumps a damaged page 100 times, which is 5 MB. */
+const BACKLOG_BYTES_MAX = 16_777_216;
+const JOURNAL_LINES_MAX = 5_000;
 /** Represents the tables beyond the limit, whose repair is not tracked. */
 const OTHERS = '(others)';
 
@@ -47,18 +51,31 @@ export async function followErrorLog(
   before: ErrorLog,
 ): Promise<ErrorLog> {
   const logged = new Map<string, string>();
-  let lines = 0;
+  const spaces = new Map<string, string>();
   const cursors = await readLog(context, session, before, (line) => {
+    const note = (found: Map<string, string>, name: string | undefined): void => {
+      if (name !== undefined && found.size < 4 * LOGGED_ERRORS_MAX)
+        found.set(name, TIMESTAMP.exec(line)?.[0] ?? '');
+    };
     const [, database, table] = TABLE.exec(CORRUPT.exec(line)?.slice(1).join('') ?? '') ?? [];
-    if (table !== undefined && logged.size < 4 * LOGGED_ERRORS_MAX)
-      logged.set(
-        decoded(database ? `${database}.${table}` : table),
-        TIMESTAMP.exec(line)?.[0] ?? '',
-      );
-    lines += 1;
-    return lines < LINES_MAX;
+    note(logged, table && decoded(database ? `${database}.${table}` : table));
+    note(spaces, CORRUPT_SPACE.exec(line)?.[1]);
   });
-  return { ...cursors, ...(await trackTables(session, before, logged, context.host.wallMs())) };
+  for (const [name, timestamp] of await nameSpaces(session, spaces)) logged.set(name, timestamp);
+  return { ...cursors, ...(await trackTables(session, before, logged, steadyMs(context.host))) };
+}
+
+/** A tablespace that is shared, or whose table is not visible, is reported by its ID. */
+async function nameSpaces(
+  session: Session,
+  spaces: ReadonlyMap<string, string>,
+): Promise<[name: string, timestamp: string][]> {
+  if (spaces.size === 0) return [];
+  const tables = [...((await innodbTables(session))?.values() ?? [])];
+  return [...spaces].map(([id, timestamp]) => {
+    const [name, ...others] = new Set(tables.flatMap((one) => (one.space === id ? one.name : [])));
+    return [name !== undefined && others.length === 0 ? name : `(tablespace ${id})`, timestamp];
+  });
 }
 
 /** @param logged the timestamps of the errors since the last run, by table */
@@ -72,7 +89,7 @@ async function trackTables(
   const ids = new Map(Object.entries(before.tableIds ?? {}));
   const innodb = found.size + ids.size > 0 ? await innodbTables(session) : undefined;
   for (const name of found.keys()) ids.delete(name);
-  for (const [id, name] of innodb ?? [])
+  for (const [id, { name }] of innodb ?? [])
     if (found.has(name)) ids.set(name, [...(ids.get(name) ?? []), id]);
   const repaired = new Set<string>();
   for (const [name, timestamp] of times) {
@@ -115,16 +132,22 @@ async function readLog(
   { host, signal }: CollectContext,
   session: Session,
   before: ErrorLog,
-  onLine: (line: string) => boolean,
+  readLine: (line: string) => void,
 ): Promise<ErrorLog> {
   const [paths = {}] = await session.rows(
     'SELECT @@log_error AS log, @@datadir AS data, @@pid_file AS pid',
   );
   const resolved = (path: unknown): string => posix.resolve(String(paths.data), String(path));
   const pid = /^\d+/.exec(host.tryText(resolved(paths.pid)) ?? '')?.[0] ?? '';
-  const options = { onLine, reading: newReading(), backlogBytesMax: SAMPLE_BYTES };
-  if (paths.log && host.exists(resolved(paths.log)))
-    return { file: await followFile(resolved(paths.log), before.file, options) };
+  const isFile = Boolean(paths.log) && host.exists(resolved(paths.log));
+  let lines = 0;
+  const onLine = (line: string): boolean => {
+    readLine(line);
+    lines += 1;
+    return isFile || lines < JOURNAL_LINES_MAX;
+  };
+  const options = { onLine, reading: newReading(), backlogBytesMax: BACKLOG_BYTES_MAX };
+  if (isFile) return { file: await followFile(resolved(paths.log), before.file, options) };
   const unit = journalUnitOf(host, pid);
   if (unit === undefined) return {};
   const rest = { host, signal, readMs: host.wallMs() };

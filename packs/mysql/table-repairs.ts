@@ -35,21 +35,33 @@ export function decoded(name: string): string {
   return name.replace(/@([\da-f]{4})/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 
+interface InnodbTable {
+  readonly name: string;
+  /** The ID of its tablespace. */
+  readonly space: string;
+}
+
 /**
- * InnoDB's tables and partitions by ID, which a rebuild changes and a rename does not.
+ * InnoDB's tables and partitions by ID, which a rebuild changes and a rename does not. Never use
+ * `innodb_tablespaces` instead: it reads every file, and an empty one stops MySQL.
  * @returns `undefined` without the PROCESS privilege
  */
 export async function innodbTables(
   session: Session,
-): Promise<ReadonlyMap<string, string> | undefined> {
+): Promise<ReadonlyMap<string, InnodbTable> | undefined> {
   const nameOf = (path: string): string => decoded(path.replace(/#.*/, '').replace('/', '.'));
   for (const view of ['innodb_sys_tables', 'innodb_tables']) {
     try {
       const rows = await session.rows(
-        `SELECT table_id AS id, name AS path FROM information_schema.${view}`,
+        `SELECT table_id AS id, name AS path, space AS space FROM information_schema.${view}`,
       );
       if (rows.length > 0)
-        return new Map(rows.map(({ id, path }) => [String(id), nameOf(String(path))]));
+        return new Map(
+          rows.map(({ id, path, space }) => [
+            String(id),
+            { name: nameOf(String(path)), space: String(space) },
+          ]),
+        );
     } catch (error) {
       if (!isRefusal(error) && Object(error).errno !== ER_UNKNOWN_TABLE) throw error;
     }

@@ -7,6 +7,7 @@ import {
 } from '@/agent/collectors/service/database-scan';
 import { isRefusal } from './queries';
 import type { Session } from './session';
+import { decoded } from './table-repairs';
 
 /**
  * MySQL 8 would return day-old counters, and NO_BACKSLASH_ESCAPES would break the quoting of
@@ -37,6 +38,10 @@ const LOCKED = new Set([1205, 1213, 1684]);
 const DAMAGED = new Set([
   29, 126, 127, 130, 134, 144, 145, 1017, 1030, 1033, 1034, 1194, 1195, 1712, 1812, 1877, 1932,
 ]);
+/** ER_CANT_GET_STAT and ER_TABLESPACE_MISSING, with which Oracle's MySQL lists such a table. */
+const NO_TABLESPACE = new Set([1013, 1812]);
+/** A warning names a table in quotes, or a partitioned one by its path. */
+const WARNED_TABLE = / table (?:`((?:[^`]|``)+)`\.`((?:[^`]|``)+)`|([\w@]+)\/([\w@]+))/;
 
 /** Finds tables that cannot be opened and, with `percent`, IDs that are near their limit. */
 export async function readTables(
@@ -64,6 +69,8 @@ export async function readTables(
         return { name, text: `cannot be opened: ${String(comment).slice(0, 200)}` };
       return column ? counter(`${name}.${column.field}`, column.type, Number(next)) : [];
     });
+    const named = new Set(findings.map(({ name }) => name));
+    findings.push(...withoutTablespace(warnings).filter(({ name }) => !named.has(name)));
     const hidden: unknown[] = [];
     for (const { name } of tables.filter(({ type }) => type === 'SEQUENCE'))
       await sequence(session, database, String(name)).then(
@@ -80,6 +87,17 @@ export async function readTables(
     if (LOCKED.has(Object(error).errno)) return busy;
     throw error;
   }
+}
+
+function withoutTablespace(warnings: readonly Readonly<Record<string, unknown>>[]): Finding[] {
+  const names = warnings.flatMap(({ Code, Message }) => {
+    const match = NO_TABLESPACE.has(Number(Code)) ? WARNED_TABLE.exec(String(Message)) : null;
+    if (match === null) return [];
+    const name = match.slice(1).filter(Boolean).join('.');
+    return match[1] === undefined ? decoded(name) : name.replaceAll('``', '`');
+  });
+  const text = 'cannot be opened: its .ibd file is missing, damaged or discarded';
+  return [...new Set(names)].map((name) => ({ name, text }));
 }
 
 function counter(name: string, columnType: unknown, next: number): Finding {

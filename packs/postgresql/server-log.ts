@@ -5,6 +5,7 @@ import { fileCursor } from '@/agent/collectors/logs/file-cursor';
 import { followFile } from '@/agent/collectors/logs/follow-file';
 import { newReading } from '@/agent/collectors/logs/log-reading';
 import { loggedErrors, trackErrors } from '@/agent/collectors/service/logged-errors';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import type { LocalCluster } from './local-cluster';
 
 export const serverLog = z.object({
@@ -36,8 +37,13 @@ const STREAM_ERROR =
   /^(?:streaming replication receiver "[^"]*" )?could not (?:connect to the primary server|receive data from WAL stream|start WAL streaming): (?!invalid)(.{1,250})|^(terminating walreceiver due to timeout|replication terminated by primary server)/;
 const ARCHIVE_ERROR = /^archive command (?:failed with exit code|was terminated by signal) \d+/;
 const EXHAUSTED = /^nextval: reached m\w+ value of sequence "(.{1,63})" \((-?\d+)\)$/;
+const BAD_PAGE =
+  /^(?:(?:invalid page|ignoring checksum failure) in block \d+|\d+ invalid pages among blocks [\d.]+) of relation "?((?:base|global|pg_tblspc)\/[\w/.]+).{0,100}/;
+/** The server rebuilds a free space map or a visibility map, whose pages a crash may tear. */
+const REBUILT_MAP = /_(?:fsm|vm)(?:\.\d+)?"?; zeroing out page/;
 const CORRUPT = [
-  /^(?:invalid page in block \d+ of relation|could not (?:read blocks? [\d.]+ in|open(?=.*No such file)) file) "?((?:base|global|pg_tblspc)\/[\w/.]+).{0,100}/,
+  BAD_PAGE,
+  /^could not (?:read blocks? [\d.]+ in|open(?=.*No such file)) file "?((?:base|global|pg_tblspc)\/[\w/.]+).{0,100}/,
   /^index "(.{1,63})" (?:contains (?:unexpected zero|corrupted) page at block \d+|is not a btree)/,
   /^(?:missing|unexpected) chunk .{1,80} in (pg_toast_\d+)/,
 ];
@@ -60,7 +66,8 @@ export async function followLog(
     const [, severity, message = ''] = entry ?? [];
     // The errors of clients have the severity ERROR, and their statements have a prefix.
     if (severity === 'LOG' || severity === 'FATAL') readServerMessage(log, severity, message);
-    if (severity === 'ERROR') readError(line.slice(0, entry?.index), message, exhausted, corrupt);
+    if (severity === 'ERROR' || isPageNotice(severity, message))
+      readError(line.slice(0, entry?.index), message, exhausted, corrupt);
     return true;
   };
   const options = { onLine, reading: newReading(), backlogBytesMax: SAMPLE_BYTES };
@@ -68,7 +75,7 @@ export async function followLog(
   log.cursor = await followFile(path, isSameFile ? before?.cursor : undefined, options);
   // A restart has loaded the configuration.
   if (known === undefined) log.problem = '';
-  const nowMs = host.wallMs();
+  const nowMs = steadyMs(host);
   // Only a scan shows that a sequence was repaired.
   log.exhausted = trackErrors(before?.exhausted, exhausted, nowMs, () => false);
   log.corrupt = trackErrors(before?.corrupt, corrupt, nowMs, (object, { text }) =>
@@ -87,7 +94,13 @@ function isReplaced(host: Host, directory: string, object: string, error: string
   if (root === undefined || host.list(`${directory}/${root}`).length === 0) return false;
   const bytes = host.sizeBytes(`${directory}/${object}`);
   if (error.startsWith('could not open')) return Boolean(bytes);
-  return bytes === undefined || (bytes === 0 && error.startsWith('invalid page'));
+  return bytes === undefined || (bytes === 0 && BAD_PAGE.test(error));
+}
+
+/** A bad page causes no error if it was only read ahead, or if a setting tolerates it. */
+function isPageNotice(severity: string | undefined, message: string): boolean {
+  const isNotice = severity === 'LOG' || severity === 'WARNING';
+  return isNotice && BAD_PAGE.test(message) && !REBUILT_MAP.test(message);
 }
 
 function logPath(host: Host, { pid, directory }: LocalCluster): string | undefined {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { CollectContext } from '@/agent/collectors/define-collector';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { fieldsOf, type Info } from './protocol/info';
 
 const KEY = 'redis_refusals';
@@ -34,7 +35,7 @@ export function writeProblem(
   info: Info,
   { host, memory }: Pick<CollectContext, 'host' | 'memory'>,
 ): string {
-  const nowMs = host.wallMs();
+  const nowMs = steadyMs(host);
   const before = memory.get(KEY, z.record(z.string(), errorSeries)) ?? {};
   const after: Record<string, ErrorSeries> = {};
   const problems: string[] = [];

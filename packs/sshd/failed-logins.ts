@@ -1,6 +1,7 @@
 import type { CollectContext } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { programOutput } from '@/agent/collectors/service/program-output';
+import { messageOf } from '@/common/base/errors';
 import { perHost } from '../linux/per-host';
 import { RecentIncrease } from '../linux/recent-increase';
 
@@ -21,6 +22,8 @@ const RATE_MINUTES = 3;
 export interface FailedLogins {
   readonly total: number | undefined;
   readonly perMinute: number | undefined;
+  /** Why the journal could not be read. */
+  readonly failure?: string;
 }
 
 const journals = perHost((): { state?: JournalState | null } => ({}));
@@ -29,7 +32,7 @@ interface JournalState {
   total: number;
   untilMs: number;
   mark: string;
-  hasFailed: boolean;
+  failure: string;
   readonly recent: RecentIncrease;
 }
 
@@ -48,7 +51,7 @@ export async function failedLogins({
     return { total, perMinute: perSecond === undefined ? undefined : perSecond * 60 };
   }
   await readJournal(host, state, signal);
-  if (state.hasFailed) return { total: undefined, perMinute: undefined };
+  if (state.failure) return { total: undefined, perMinute: undefined, failure: state.failure };
   state.recent.record(host.nowMs(), state.total);
   return { total: state.total, perMinute: state.recent.total(host.nowMs()) / RATE_MINUTES };
 }
@@ -67,7 +70,7 @@ function initialState(host: Host): JournalState {
     total: btmpCount(host) ?? 0,
     untilMs: host.wallMs(),
     mark: connectionMark(host),
-    hasFailed: false,
+    failure: '',
     recent,
   };
 }
@@ -77,18 +80,21 @@ async function readJournal(host: Host, state: JournalState, signal: AbortSignal)
   state.untilMs = Math.min(state.untilMs, nowMs);
   if (nowMs - state.untilMs < READ_MS_MIN) return;
   const mark = connectionMark(host);
-  const isIdle = mark === state.mark && !state.hasFailed && state.recent.total(host.nowMs()) === 0;
+  const isIdle = mark === state.mark && !state.failure && state.recent.total(host.nowMs()) === 0;
   if (isIdle && nowMs - state.untilMs < READ_MS_MAX) return;
   const range = [
     `--since=@${(state.untilMs / 1_000).toFixed(3)}`,
     `--until=@${(nowMs / 1_000).toFixed(3)}`,
   ];
   const words = ['journalctl', '--quiet', '--output=cat', ...range, ...MATCHES];
-  const output = await programOutput(host, words, { timeoutMs: 8_000, signal }).catch(
-    () => undefined,
-  );
+  let failure = '';
+  // An attempted user name may be a mistyped password.
+  const limits = { timeoutMs: 8_000, signal, isOutputPrivate: true };
+  const output = await programOutput(host, words, limits).catch((error: unknown): undefined => {
+    failure = messageOf(error);
+  });
   state.total += output?.match(FAILURE)?.length ?? 0;
-  Object.assign(state, { untilMs: nowMs, mark, hasFailed: output === undefined });
+  Object.assign(state, { untilMs: nowMs, mark, failure });
 }
 
 /**

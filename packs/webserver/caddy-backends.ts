@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Host } from '@/agent/collectors/host';
 import { isBigEndian, parseAddress } from '@/agent/collectors/sockets/socket-address';
 import { socketLines } from '@/agent/collectors/sockets/socket-lines';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { DAY_MS } from '@/common/base/duration';
 import { listeningPorts } from '../linux/sockets/listening';
 
@@ -65,7 +66,7 @@ export async function assessBackends(
 ): Promise<CaddyBackends> {
   const assessed = new Map<string, Backend>();
   for (const [address, known] of Object.entries(backends)) {
-    const silentMs = host.wallMs() - known.lastMs;
+    const silentMs = steadyMs(host) - known.lastMs;
     if (silentMs > (known.state === 'new' ? GAP_MS_MAX : DAY_MS)) continue;
     if (known.runs >= RUNS_MIN)
       assessed.set(address, await assess(host, address, known, configured));
@@ -90,12 +91,12 @@ async function assess(
   // Old connections to a host that has vanished stay established.
   const hasAccepted = known.hasAccepted || current.some((each) => !connections.includes(each));
   const next = { ...known, connections, upstreams, hasAccepted };
-  if (host.wallMs() - lastMs <= SILENCE_MS) return next;
+  if (steadyMs(host) - lastMs <= SILENCE_MS) return next;
   const isRemoved =
     upstreams.length > 0 &&
     [address, ...upstreams].every((each) => configured?.includes(each) === false);
   return isRemoved || ((await isListening(host, address, text)) ?? hasAccepted)
-    ? { text, lastMs: host.wallMs(), runs: 0, state: 'recovered' }
+    ? { text, lastMs: steadyMs(host), runs: 0, state: 'recovered' }
     : { ...next, state: 'silent' };
 }
 

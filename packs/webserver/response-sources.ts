@@ -8,6 +8,7 @@ import { newReading, type OnLine } from '@/agent/collectors/logs/log-reading';
 import { exchange } from '@/agent/collectors/network/exchange';
 import { timeLimit } from '@/agent/collectors/network/time-limit';
 import { journalUnitOf, processesOf } from '@/agent/collectors/service/running-programs';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { messageOf } from '@/common/base/errors';
 import { SERVICE_PROBE_AGENT } from '@/common/monitoring/service-probe';
 import { parseShowStat, type StatLine } from '../haproxy/show-stat';
@@ -166,7 +167,7 @@ async function readAccessLog(
   read: EntryReader,
   host: Host,
 ): Promise<ResponseSource> {
-  const { onLine, counts, result } = responseCounter(known, read, host.wallMs());
+  const { onLine, counts, result } = responseCounter(known, read, steadyMs(host));
   const reading = newReading();
   const cursor = await followFile(path, known.cursor, {
     onLine,
@@ -199,7 +200,7 @@ async function readCaddyJournal(
   const unit = pid && journalUnitOf(host, pid);
   if (!unit) return before;
   const known = before ?? { server: CADDY.name, recent: [], problem: '' };
-  const counter = responseCounter(known, caddyEntry, host.wallMs());
+  const counter = responseCounter(known, caddyEntry, steadyMs(host));
   const writes = /^syscw: \d+/m.exec(host.tryText(`/proc/${pid}/io`) ?? '')?.[0];
   if (writes !== undefined && writes === known.writes) {
     countRequests(host, CADDY_JOURNAL, counter.counts);
@@ -233,7 +234,7 @@ export async function readProxies(
   const sources: ResponseSources = {};
   for (const line of proxies.filter(({ kind }) => kind === 'backend')) {
     const name = `backend ${line.proxy}`;
-    sources[name] = backendSource(line, before[name], host.wallMs());
+    sources[name] = backendSource(line, before[name], steadyMs(host));
   }
   let probes = unroutedProbes(host, proxies);
   for (const line of proxies.filter(({ kind }) => kind === 'frontend')) {
@@ -242,7 +243,7 @@ export async function readProxies(
     countRequests(host, name, { requests, successes });
     const own = Math.min(probes, errors);
     probes -= own;
-    const batch = { atMs: host.wallMs(), requests: requests - own, errors: errors - own };
+    const batch = { atMs: steadyMs(host), requests: requests - own, errors: errors - own };
     const recent = withBatch(before[name]?.recent ?? [], {
       ...batch,
       successes: batch.errors > 0 ? 0 : batch.requests,

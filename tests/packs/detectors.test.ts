@@ -34,6 +34,7 @@ const noCluster = {
   driftedRules: () => [],
   agentProblems: () => [],
   agentCrashes: () => [],
+  agentReboots: () => [],
   collectorOutages: () => [],
   failedHandlers: () => [],
   isHostingDriverActive: () => false,

@@ -109,6 +109,13 @@ export const SAMPLES = {
   'linux.failed-units': { ...unit, cause: ['killed by signal 9'] },
   'linux.frozen': { ...unit, text: ['billing.service is frozen: its process is suspended'] },
   'linux.fstab': { name: ['/data'], problem: ['unmounted'] },
+  'linux.links': { name: ['eth1'], carrier: [false, true] },
+  'linux.thin-pools': {
+    name: ['vg0/pool'],
+    mode: ['rw'],
+    data_percent: [96, 40],
+    metadata_percent: [20],
+  },
   'linux.listeners': {
     name: ['tcp/8080'],
     item_title: ['port 8080'],
@@ -134,6 +141,9 @@ export const SAMPLES = {
     ],
   },
   'linux.mounts': { unreachable: [true], declared: [['/data']] },
+  'linux.unclean-reboot': {
+    text: ['rebooted after a kernel panic: sysrq triggered crash; see /sys/fs/pstore/dmesg-erst-1'],
+  },
   'linux.packages': {
     name: ['dpkg'],
     problem: ['package shop is half-configured; run dpkg --configure -a'],

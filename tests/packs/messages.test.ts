@@ -32,11 +32,11 @@ async function titleFor(pack, check, state: string): Promise<string | undefined>
   const roots = { collector: values, item: values, parameters: parameterScope(pack) };
   const [low, high] = sample('usual_range') ?? [];
   const history = { compare: () => ({ is: isOk ? 'usual' : 'unusual', low, high }) };
-  // The variables of this check come from a function that asks the agent.
+  // The variables of these checks come from a function that asks the agent.
   const around = await contextOfCheck(check, (variables) => ({
     ...surroundings(() => ({}))({
       ...roots,
-      variables: check.id === 'system.crashes' ? values : variables,
+      variables: ['system.crashes', 'linux.unclean-reboot'].includes(check.id) ? values : variables,
     }),
     history,
   }));

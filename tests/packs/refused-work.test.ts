@@ -1,4 +1,4 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { CollectorMemory } from '@/agent/collectors/collector-memory';
 import { DAY_MS } from '@/common/base/duration';
@@ -363,6 +363,39 @@ test.each([
   expect(await see(later, 9)).toEqual([expect.stringContaining('forgotten')]);
   log(`ERROR:  ${error}`);
   expect(await see(later)).toEqual(CORRUPT);
+});
+
+/** Scans of four tables: one bad page, and three with an error, zeroed and ignored. */
+const POSTGRESQL_18 = readFileSync(
+  'tests/fixtures/services/postgresql-18-invalid-pages.txt',
+  'utf8',
+).split('\n');
+
+test.each([
+  ['every severity', /./, ['16384', '16387', '16390', '16393']],
+  ['errors only', / ERROR: /, ['16384', '16387']],
+  ['pages that were only read ahead', / LOG: /, ['16384', '16387', '16390', '16393']],
+])('PostgreSQL 18 reports bad pages at the first scan: %s', async (_, kept, files) => {
+  const { agent, see, running } = await loggingPostgres();
+  const lines = POSTGRESQL_18.filter((line) => kept.test(line));
+  appendFileSync(`${agent.directory}/postgresql.log`, `${lines.join('\n')}\n`);
+  expect((await see(running(8_192), 9)).sort()).toEqual(
+    files.map((file) => expect.stringContaining(`critical: postgresql:5432/base/5/${file} is`)),
+  );
+  expect((await see(running(0))).sort()).toEqual(
+    files.map((file) => `corruption ok: postgresql:5432/base/5/${file} was replaced or removed`),
+  );
+});
+
+test.each([
+  'WARNING:  invalid page in block 0 of relation base/5/9_fsm; zeroing out page',
+  'LOG:  invalid page in block 0 of relation "base/5/9_vm"; zeroing out page',
+  `LOG:  statement: -- ${INVALID_PAGE}`,
+  `LOG:  ${NO_FILE}`,
+])('"%s" is no corruption', async (line) => {
+  const { see, running, log } = await loggingPostgres();
+  log(line);
+  expect(await see(running(8_192), 9)).toEqual([]);
 });
 
 test('without a login, an exhausted sequence stays critical until it is forgotten', async () => {

@@ -23,8 +23,8 @@ describe.runIf(canRunPodman()).each(PODMAN_ENGINES)('%s', (_, startEngine) => {
   });
   afterAll(() => engine[Symbol.asyncDispose]());
 
-  function withoutDocker(): ContainerRig {
-    const rig = new ContainerRig(engine, { socket: '/run/none/docker.sock' });
+  function withoutDocker(parameters = {}): ContainerRig {
+    const rig = new ContainerRig(engine, { socket: '/run/none/docker.sock', ...parameters });
     const { exists, tryText } = rig.host;
     Object.assign(rig.host, {
       exists: (path) => !path.endsWith('/dockerd') && exists(path),
@@ -123,6 +123,36 @@ END
       'containers warning: container left was stopped over 10 minutes ago',
       'containers warning: container reloaded was stopped over 10 minutes ago',
     ]);
+  });
+
+  test('a labelled container serves only while its health check passes', async () => {
+    // The test runs each health check itself.
+    const start = (name: string, port: number, options = '') =>
+      `podman run -d --name ${name} -p ${port}:80 --label opsbro.service=shop ${options} ${SERVE}`;
+    const check = "--health-cmd 'test -e /ready' --health-retries 1 --health-interval disable";
+    await engine.sh(`podman rm -af -t 0; ${start('plain', 8090)}; ${start('shop', 8091, check)}`);
+    const [rig, limited] = [withoutDocker(), withoutDocker({ containers_max: 1 })];
+    const services = async (one = rig) => {
+      await one.run();
+      return one.data.services.map(({ port, problem }) => problem || port).sort();
+    };
+    expect(await services()).toEqual([8090, 'container shop is starting']);
+    rig.aheadMs = 360_000;
+    expect(await services(), 'its health check never runs').toEqual([8090, 8091]);
+    await engine.sh(`podman healthcheck run shop || :; ${start('newer', 8092)}`);
+    const unhealthy = [8090, 8092, 'container shop is unhealthy'];
+    expect(await services()).toEqual(unhealthy);
+    expect(await services(limited)).toEqual(unhealthy);
+    {
+      const { get } = EngineApi.prototype;
+      using failing = vi.spyOn(EngineApi.prototype, 'get');
+      failing.mockImplementation(function (this: EngineApi, path, ...rest) {
+        return get.call(this, path.replace(/\w{64}\/json$/, 'missing/json'), ...rest);
+      });
+      expect(await services(), 'its inspection fails').toEqual(unhealthy);
+    }
+    await engine.sh('podman exec shop sh -c ": >/ready"; podman healthcheck run shop');
+    expect(await services()).toEqual([8090, 8091, 8092]);
   });
 
   test('an engine without containers is queried every five minutes, until one starts', async () => {

@@ -40,7 +40,9 @@ export function httpSdTargets(
     ({ member }) => inGroup(new Set(member.groups)) && (zone === null || member.zone === zone),
   );
   const found = service === null ? nodeTargets(nodes, role) : serviceTargets(nodes, service, ports);
-  if (port === undefined && service === null && found.length === 0) throw missingPort();
+  // After an error, Prometheus keeps its old targets, so a role without members must not fail.
+  if (port === undefined && service === null && role === null && found.length === 0)
+    throw missingPort();
   return found.flatMap(({ node: { member }, targets, isPassing }) => {
     if (health === 'passing' && !isPassing) return [];
     const sockets = preferredTargets(targets).map((target) => {

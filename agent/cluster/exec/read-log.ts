@@ -5,6 +5,7 @@ import type { CollectorParameters } from '@/agent/collectors/define-collector';
 import { encodingOf, LineSplitter } from '@/agent/collectors/logs/line-splitter';
 import type { LogLine } from '@/agent/collectors/logs/log-reading';
 import type { ModuleConfig } from '@/agent/config/module-settings';
+import { withJournalAccess } from '@/agent/platform/selinux';
 import { EXEC_LIMITS, type LogTask } from '@/common/fleet/exec';
 import { matchesPattern } from '@/common/fleet/exec-allowlist';
 import { containerOf } from '@/common/fleet/log-source';
@@ -68,7 +69,7 @@ export async function readLog(
     const write: ExecJob['write'] = (stream, text) =>
       stream === 'stdout' ? tail.push(text) : job.write(stream, text);
     words.push(`--unit=${task.source}`, `--lines=${count}`);
-    outcome = await runProcess(words, { signal: job.signal, write }, context);
+    outcome = await runProcess(withJournalAccess(words), { signal: job.signal, write }, context);
   }
   tail.writeTo(job);
   return outcome;

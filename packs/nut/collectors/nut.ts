@@ -5,6 +5,7 @@ import { exchange } from '@/agent/collectors/network/exchange';
 import { queryService } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
+import { steadyMs } from '@/agent/collectors/steady-time';
 import { isWholeList, parseUpsNames, parseVariables, type UpsReply } from '../nut-protocol';
 import { isOff, type UpsStatus, upsMetrics, upsStatus } from '../ups-status';
 
@@ -55,7 +56,7 @@ export default defineCollector({
           const latencyMs = host.nowMs() - begunMs;
           const replies: [name: string, reply: UpsReply][] = [];
           for (const name of names) replies.push([name, parseVariables(await list(`VAR ${name}`))]);
-          const offMs = timeOff(memory, replies, host.wallMs());
+          const offMs = timeOff(memory, replies, steadyMs(host));
           const measured = replies.flatMap(([name, reply]) =>
             typeof reply === 'string' ? [] : [[name, upsMetrics(reply)] as const],
           );

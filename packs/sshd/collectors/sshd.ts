@@ -56,6 +56,7 @@ export default defineCollector({
     const failed = await failedLogins(context);
     return {
       kind: 'data',
+      failure: failed.failure,
       data: {
         ...keys,
         // An unreadable include could override any authentication setting.

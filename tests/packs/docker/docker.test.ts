@@ -1,5 +1,5 @@
 // Only what a real engine cannot produce here. See tests/services/docker.test.ts for the rest.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ import { judgeShipped } from '../shipped-check';
 const WEB = { Id: 'a'.repeat(64), Names: ['/web'], Image: 'shop', State: 'running', Status: 'Up' };
 const INFO = { ServerVersion: '28.0.1', Images: 1, MemTotal: 8e9 };
 
-/** Serves JSON by the end of the path, or a status code. Other paths are 404. */
+/** Serves JSON by the end of the path, or a status code. Other paths are 404. With `/_ping`, it is Podman. */
 async function engine(responses: Record<string, unknown>, address?: number) {
   const folder = mkdtempSync(join(tmpdir(), 'opsbro-docker-'));
   const socket = join(folder, 'docker.sock');
@@ -27,6 +27,7 @@ async function engine(responses: Record<string, unknown>, address?: number) {
     const [path] = String(request.url).split('?');
     const given = Object.entries(all).find(([end]) => path.endsWith(end))?.[1] ?? 404;
     const found = typeof given === 'function' ? await given() : given;
+    if ('/_ping' in responses) response.setHeader('libpod-api-version', '5.4.2');
     response.statusCode = typeof found === 'number' ? found : 200;
     response.end(JSON.stringify(found));
   });
@@ -49,6 +50,21 @@ async function engine(responses: Record<string, unknown>, address?: number) {
 }
 
 describe('docker', () => {
+  test('an unhealthy Podman container leaves its service, also while inspections fail', async () => {
+    const { list, inspect } = JSON.parse(
+      readFileSync('tests/fixtures/services/podman-5.4-unhealthy.json', 'utf8'),
+    );
+    const inspections = [inspect];
+    const collect = await engine({
+      '/_ping': 'OK',
+      '/containers/json': list,
+      [`${list[0].Id}/json`]: () => inspections.shift() ?? 500,
+    });
+    expect((await collect(2)).services).toEqual([
+      { name: 'shop', problem: 'container shop is unhealthy' },
+    ]);
+  });
+
   test('reads the usage of cgroup v2, with CPU relative to one core', async () => {
     let seconds = 0;
     const stats = () => {

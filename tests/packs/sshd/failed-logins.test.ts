@@ -31,5 +31,9 @@ test('failed logins are read from the journal after a connection, at a steady ra
   expect(await after(9)).toEqual({ total: 6, perMinute: 2 });
   for (let at = 0; at < 3; at++) expect(await after(1)).toEqual({ total: 8, perMinute: 2 });
   code = 1;
-  expect(await after(3)).toEqual({ total: undefined, perMinute: undefined });
+  expect(await after(3)).toEqual({
+    total: undefined,
+    perMinute: undefined,
+    failure: 'journalctl failed: exit code 1',
+  });
 });

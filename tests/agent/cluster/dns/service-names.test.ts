@@ -105,6 +105,21 @@ test.each([
   expect(await render(members)).toEqual(sockets);
 });
 
+test.each([
+  'role=shop.web',
+  'role=shop.web&health=any',
+  'role=redis.service&zone=empty',
+  'role=redis.service&group=empty',
+  'service=shop',
+  'group=empty&port=9100',
+])('HTTP discovery lists no target for %s, which has no member', (search) => {
+  expect(httpSdTargets(catalogOf([redis(1)]), new URLSearchParams(search), new Map())).toEqual([]);
+});
+
+test('HTTP discovery requires a port for a group, even without members', () => {
+  expect(() => httpSdTargets([], new URLSearchParams('group=web'), new Map())).toThrow('?port=');
+});
+
 // The forms and the name of an address are those in Consul's "Perform static DNS queries".
 test.each([
   '_redis._tcp.service.opsbro',
