@@ -19,6 +19,7 @@ import { CollectorOutages } from './collectors/collector-outages';
 import { hostingDrivers } from './collectors/hosting-drivers';
 import { CollectorRunner } from './collectors/runner';
 import { ConnectionSampler } from './collectors/sockets/connection-sampler';
+import { openSteadyTime } from './collectors/steady-time';
 import { knownNodes } from './compliance/generators/cluster-values';
 import { syncRevocation } from './compliance/generators/sync-revocation';
 import { FleetRestrictions } from './compliance/safeguards/fleet/fleet-restrictions';
@@ -45,6 +46,7 @@ import { type AgentProblem, agentProblems } from './runtime/agent-problems';
 import { agentFileGuard, agentPrivatePaths } from './runtime/file-guard';
 import { isHostShuttingDown } from './runtime/host-shutdown';
 import { Monitoring } from './runtime/monitoring';
+import { type ReportedReboot, reportedReboots } from './runtime/reboots/reboot-log';
 import { ClusterUplink } from './uplink/cluster-uplink';
 import { machineIds } from './uplink/enrol/machine-ids';
 import { EnrolledMembers } from './uplink/enrolled-members';
@@ -111,6 +113,9 @@ export class Agent {
       log,
       path: join(config.dataDirectory, 'collectors.json'),
     });
+    const { sinceBootMs, wallMs } = host;
+    if (sinceBootMs !== undefined)
+      host.steadyMs = openSteadyTime({ sinceBootMs, wallMs }, machineIds(host).bootId, memory);
     this.#runner = this.#createRunner(memory);
     this.collectorOutages = new CollectorOutages({ memory, runner: this.#runner });
     this.#bus.on('collectorRan', (name) => this.collectorOutages.note(name));
@@ -171,6 +176,9 @@ export class Agent {
     this.groups.setConfigured(this.#deps.config.groups);
     this.groups.setGiven(uplink.desired.groups);
     uplink.onDesired((state) => this.#apply(state));
+    const { reboot, isNew } = this.#deps.rebootLog ?? {};
+    if (reboot && isNew)
+      uplink.sink.event({ kind: 'host-rebooted', atMs: clock.wallMs(), text: reboot.text });
     uplink.sink.event({
       kind: 'agent-started',
       atMs: clock.wallMs(),
@@ -282,6 +290,12 @@ export class Agent {
       age_seconds: Math.round(Math.abs(clock.wallMs() - atMs) / 1_000),
       cause,
     }));
+  }
+
+  /** The result of `agent_get_reboots()`. */
+  reboots(): ReportedReboot[] {
+    const { rebootLog, host } = this.#deps;
+    return reportedReboots(rebootLog, host.sinceBootMs?.() ?? 0);
   }
 
   info(): AgentInfo {

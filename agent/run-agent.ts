@@ -34,6 +34,7 @@ import { version } from './platform/version';
 import { protectDirectories } from './platform/windows/protect-directories';
 import type { CrashLog } from './runtime/crash-log';
 import { packValidators } from './runtime/pack-validators';
+import { openRebootLog, type RebootLog } from './runtime/reboots/reboot-log';
 import { watchCrashes } from './runtime/watch-crashes';
 import { machineIds } from './uplink/enrol/machine-ids';
 import { newEpoch } from './uplink/epoch';
@@ -147,11 +148,13 @@ async function live(
   const { dataDirectory } = config;
   const gossip = systemGossip({ clock: systemClock, log, dataDirectory });
   const places = { directory: pushedDirectory(dataDirectory), packs };
+  const { wasInterrupted } = crashLog;
   const parts = {
     config,
     log,
     host,
     crashLog,
+    rebootLog: await openRebootLog({ host, log, dataDirectory, wasInterrupted }),
     packs: await packs.open(),
     identity,
     gossip,
@@ -253,6 +256,7 @@ interface AgentParts {
   readonly log: Log;
   readonly host: Host;
   readonly crashLog: CrashLog;
+  readonly rebootLog: RebootLog;
   readonly packs: Packs;
   readonly identity: Identity;
   readonly gossip: GossipSeams;
@@ -294,6 +298,7 @@ async function createAgent({ places, ...parts }: AgentParts) {
     packs,
     process,
     crashLog,
+    rebootLog: parts.rebootLog,
     variables,
     gossip,
     store,

@@ -8,6 +8,7 @@ import type { Host } from './host';
 import { OpenResources } from './open-resources';
 import type { ReadyCollector } from './packed-collector';
 import { createRates, type Rates } from './rate';
+import { STARVATION_FIX, STARVATION_TEXT, StarvationWatch } from './starvation-watch';
 
 export interface CollectorLifecycleDeps extends Pick<CollectContext, 'memory' | 'agent'> {
   readonly clock: Clock;
@@ -20,6 +21,11 @@ export interface CollectorLifecycleDeps extends Pick<CollectContext, 'memory' | 
 /** The last good data of a collector, with its time. */
 export interface CollectedData extends Omit<Flattened, 'updates'> {
   readonly atMs: number;
+  /** The monotonic time. Absent in a recording. */
+  readonly nowMs?: number;
+  /** Why some values are missing. */
+  readonly failure?: string;
+  readonly hasTimeout?: true;
 }
 
 /** Whether a collector ran successfully, but found its service down. */
@@ -52,6 +58,8 @@ export interface CollectorCost {
 
 /** The approximate window of the mean, in runs. */
 const MEAN_RUNS = 16;
+/** A starved agent also has quiet moments, which must not pass for its recovery. */
+const HANG_WATCH_MS = 60_000;
 
 /** A collector's state, cost and last good data across runs. */
 export class CollectorLifecycle {
@@ -61,6 +69,8 @@ export class CollectorLifecycle {
   parameters: CollectorParameters;
   intervalMs: number;
   data: CollectedData | undefined;
+  /** The last run failed while the agent got too little CPU time. */
+  isStarved = false;
 
   readonly #deps: CollectorLifecycleDeps;
   readonly #flatten: Flatten;
@@ -81,6 +91,8 @@ export class CollectorLifecycle {
   /** Cached, because every value that an expression reads needs it. */
   #status: CollectorStatus | undefined;
   #hanging = false;
+  /** Watches an abandoned run that was starved. */
+  #hangWatch: StarvationWatch | undefined;
 
   constructor(
     { pack, collector, parameters }: Pick<ReadyCollector, 'pack' | 'collector' | 'parameters'>,
@@ -102,6 +114,7 @@ export class CollectorLifecycle {
   start(atMs: number): Promise<RunEnd> | undefined {
     if (this.#run !== undefined) {
       this.#skipped += 1;
+      this.#reviewHang();
       return undefined;
     }
     this.#end = this.#runOnce(atMs);
@@ -121,6 +134,7 @@ export class CollectorLifecycle {
   /** Aborts the current run and closes open resources for good. */
   end(): void {
     this.#run?.abort();
+    this.#hangWatch?.end();
     this.#retained.close();
   }
 
@@ -173,6 +187,7 @@ export class CollectorLifecycle {
     const cpuBegunMs = cpuMs();
     const askedBefore = this.#askedForRates;
     this.#retained.begin();
+    const watch = new StarvationWatch(clock, host);
     const run = startRun(this.collector, {
       clock,
       host,
@@ -185,13 +200,35 @@ export class CollectorLifecycle {
       flatten: this.#flatten,
     });
     this.#run = run;
-    const result = await run.result;
+    const found = await run.result;
+    this.isStarved = watch.end() && this.#hasNewFailure(found);
+    const result = this.isStarved ? withoutOutages(found) : found;
     this.#end = undefined;
     this.#release(run, result);
     this.#count(clock.nowMs() - begunMs, cpuMs() - cpuBegunMs);
     this.#lastRunMs = atMs;
     this.#settle(result, atMs);
     return { result, atMs, wantsRates: this.#askedForRates && !askedBefore };
+  }
+
+  /** Starvation does not explain what had failed before it. */
+  #hasNewFailure(result: RunResult): boolean {
+    if (result.kind === 'not-eligible' || result.kind === 'missing-configuration') return false;
+    if (result.kind !== 'data' || result.failure !== undefined)
+      return this.isStarved || this.#situation.state !== 'error';
+    if (result.hasTimeout && !this.data?.hasTimeout) return true;
+    const known = new Set(this.data?.samples.filter(isOutage).map(({ series }) => series.path));
+    return result.flattened.samples.some((one) => isOutage(one) && !known.has(one.series.path));
+  }
+
+  /** A run that still hangs when the agent has enough CPU time again has another cause. */
+  #reviewHang(): void {
+    if (!this.#hanging || !this.isStarved) return;
+    if (this.#hangWatch !== undefined && this.#hangWatch.ageMs < HANG_WATCH_MS) return;
+    const { clock, host } = this.#deps;
+    this.isStarved = this.#hangWatch?.end() ?? true;
+    this.#hangWatch = this.isStarved ? new StarvationWatch(clock, host) : undefined;
+    if (!this.isStarved) this.setStatus(runStatusOf({ kind: 'abandoned' }, this.collector));
   }
 
   /** Allows the next run, immediately or once an abandoned run has ended. */
@@ -206,6 +243,8 @@ export class CollectorLifecycle {
       this.#run = undefined;
       this.#retained.end();
       this.#hanging = false;
+      this.#hangWatch?.end();
+      this.#hangWatch = undefined;
     });
   }
 
@@ -226,21 +265,45 @@ export class CollectorLifecycle {
     this.#cpuMsMean += (cpuMs - this.#cpuMsMean) * weight;
   }
 
+  /** Records the result of a run: the collector's status, and its data or one more failure. */
   #settle(result: RunResult, atMs: number): void {
     const failed = result.kind === 'error' || result.kind === 'abandoned';
     if (failed) this.#failures += 1;
-    else this.data = dataOf(result, atMs);
+    else this.data = dataOf(result, { atMs, nowMs: this.#deps.clock.nowMs() });
     // The abandoned run keeps the old counters, so that its late updates cannot corrupt the next
     // rates.
     if (result.kind === 'abandoned') this.#rates = createRates();
-    this.setStatus(runStatusOf(result, this.collector));
+    const status = runStatusOf(result, this.collector);
+    this.setStatus(this.isStarved ? starvedStatus(status) : status);
   }
 }
 
-function dataOf(result: RunResult, atMs: number): CollectedData | undefined {
-  if (result.kind === 'data') return { ...result.flattened, atMs };
+/** A service or a target that did not respond. */
+function isOutage({ series, value }: Flattened['samples'][number]): boolean {
+  return value === 0 && /^\w+\.(?:available|.+\.up)$/.test(series.path);
+}
+
+/** A starved agent cannot distinguish a late response from a missing one. */
+function withoutOutages(result: RunResult): RunResult {
+  if (result.kind !== 'data') return result;
+  if (!result.hasTimeout && !result.flattened.samples.some(isOutage)) return result;
+  return { kind: 'error', reason: 'it got no response in time' };
+}
+
+function starvedStatus({ reason }: RunStatus): RunStatus {
+  return { state: 'error', reason: `${STARVATION_TEXT}: ${reason}`, fix: STARVATION_FIX };
+}
+
+function dataOf(
+  result: RunResult,
+  times: Pick<CollectedData, 'atMs' | 'nowMs'>,
+): CollectedData | undefined {
+  if (result.kind === 'data') {
+    const { kind: _kind, flattened, ...doubts } = result;
+    return { ...flattened, ...times, ...doubts };
+  }
   const facts = result.kind === 'missing-configuration' ? result.facts : undefined;
-  return facts && { samples: [], facts, factsJson: JSON.stringify(facts), atMs };
+  return facts && { samples: [], facts, factsJson: JSON.stringify(facts), ...times };
 }
 
 /** A collector's state, its reason and the suggested fix. */
@@ -252,7 +315,8 @@ const NOT_RUN_YET: RunStatus = { state: 'pending', reason: 'not run yet', fix: '
 function runStatusOf(result: RunResult, collector: Collector): RunStatus {
   switch (result.kind) {
     case 'data':
-      return { state: 'ok', reason: '', fix: '' };
+      if (result.failure === undefined) return { state: 'ok', reason: '', fix: '' };
+      return { state: 'error', reason: result.failure, fix: '' };
     case 'not-eligible':
       return { state: 'not-eligible', reason: result.reason, fix: '' };
     case 'missing-configuration':

@@ -14,12 +14,16 @@ interface MemoryFile {
 export class CollectorMemory {
   readonly #values: Map<string, unknown>;
   readonly #writer: StateWriter | undefined;
+  readonly #current = new Map<string, () => unknown>();
 
   /** @param file omitted by single runs, which must not change the agent's state */
   constructor(file?: MemoryFile) {
     const stored = file && new StoredState({ ...file, form: z.record(z.string(), z.unknown()) });
     this.#values = new Map(Object.entries(stored?.read() ?? {}));
-    const write = (): void => void stored?.write(Object.fromEntries(this.#values));
+    const write = (): void => {
+      for (const [key, read] of this.#current) this.#values.set(key, read());
+      stored?.write(Object.fromEntries(this.#values));
+    };
     this.#writer = file && new StateWriter({ clock: file.clock, write });
   }
 
@@ -38,6 +42,11 @@ export class CollectorMemory {
     if (JSON.stringify(value) === JSON.stringify(this.#values.get(key))) return;
     this.#values.set(key, value);
     this.#writer?.remember(isUrgent);
+  }
+
+  /** For a value that changes all the time, and causes no write by itself. */
+  addToEachWrite(key: string, read: () => unknown): void {
+    this.#current.set(key, read);
   }
 
   stop(): void {

@@ -1,11 +1,16 @@
 import { z } from 'zod';
+import { STARVED_COLLECTORS } from '@/common/fleet/collector';
 import { isServiceDown } from './collector-lifecycle';
 import type { CollectorMemory } from './collector-memory';
 import type { CollectorRunner } from './runner';
+import { STARVATION_FIX, STARVATION_TEXT } from './starvation-watch';
 
 export interface CollectorOutagesDeps {
   readonly memory: CollectorMemory;
-  readonly runner: Pick<CollectorRunner, 'has' | 'hasCredentials' | 'report' | 'status' | 'tree'>;
+  readonly runner: Pick<
+    CollectorRunner,
+    'has' | 'hasCredentials' | 'isStarved' | 'report' | 'status' | 'tree'
+  >;
 }
 
 const MEMORY_KEY = 'outages';
@@ -20,6 +25,8 @@ export class CollectorOutages {
   readonly #problems: Map<string, Problem>;
   /** Collectors whose previous run failed. */
   readonly #failed = new Set<string>();
+  /** Those whose last run was starved, and whether the run before it was too. */
+  readonly #starved = new Map<string, boolean>();
 
   constructor({ memory, runner }: CollectorOutagesDeps) {
     this.#runner = runner;
@@ -31,8 +38,27 @@ export class CollectorOutages {
   /** Records the outcome of a run. */
   note(name: string): void {
     if (!this.#runner.has(name)) return;
+    if (this.#runner.isStarved(name)) this.#starved.set(name, this.#starved.has(name));
+    else {
+      this.#starved.delete(name);
+      this.#record(name, this.#problemAfterRun(name, this.#problems.get(name)));
+    }
+    this.#noteStarvation();
+  }
+
+  /** One problem stands for all starved collectors, and lasts until each of them has run. */
+  #noteStarvation(): void {
+    const before = this.#problems.get(STARVED_COLLECTORS);
+    if (!before && this.#starved.size === 0) return;
+    const names = [...this.#starved.keys()].filter((name) => this.#runner.isStarved(name)).sort();
+    const problem = `${STARVATION_TEXT}, so these collectors time out: ${names.join(', ')}. ${STARVATION_FIX}`;
+    if (names.length === 0) this.#record(STARVED_COLLECTORS, before && '');
+    else if (before || names.some((name) => this.#starved.get(name)))
+      this.#record(STARVED_COLLECTORS, problem);
+  }
+
+  #record(name: string, problem: Problem | undefined): void {
     const before = this.#problems.get(name);
-    const problem = this.#problemAfterRun(name, before);
     if (problem === undefined || problem === before) return;
     this.#problems.set(name, problem);
     // A reason may change with every run, which is not worth an immediate write.
@@ -43,7 +69,7 @@ export class CollectorOutages {
   /** The applicable collectors that have had an outage. `problem` is empty once it is over. */
   list(): { name: string; problem: string }[] {
     return [...this.#problems].flatMap(([name, problem]) => {
-      if (problem === null || !this.#runner.has(name)) return [];
+      if (problem === null || !(this.#runner.has(name) || name === STARVED_COLLECTORS)) return [];
       return this.#runner.status(name)?.state === 'not-eligible' ? [] : [{ name, problem }];
     });
   }
@@ -52,7 +78,10 @@ export class CollectorOutages {
     // A report is built on every call, whereas the status is cached.
     const state = this.#runner.status(name)?.state;
     const isRepeated = this.#failed.delete(name);
-    if (state === 'ok') return this.#problemAfterData(name, before);
+    // The checks that lack a value report the failure of a part.
+    const isPartial =
+      state === 'error' && this.#runner.status(name)?.reason === this.#runner.tree(name)?.failure;
+    if (state === 'ok' || isPartial) return this.#problemAfterData(name, before);
     const isExpected = before !== undefined || this.#runner.hasCredentials(name);
     if (!isExpected || state === 'pending') return before;
     if (state === 'not-eligible') return before === undefined ? undefined : null;

@@ -8,12 +8,19 @@ import type {
   NotEligible,
 } from './define-collector';
 import type { Flatten, Flattened } from './flatten';
+import type { Host } from './host';
+import { isRootOfMachine, withDenialHint } from './security-policy';
 import { withFoundPort } from './service/found-port';
 import { WithheldSecret } from './withheld-secret';
 
 /** A run's validated result. */
 export type RunResult =
-  | { readonly kind: 'data'; readonly flattened: Flattened }
+  | {
+      readonly kind: 'data';
+      readonly flattened: Flattened;
+      readonly failure?: string;
+      readonly hasTimeout?: true;
+    }
   | NotEligible
   | MissingConfiguration
   | { readonly kind: 'error'; readonly reason: string }
@@ -72,24 +79,57 @@ async function collect(
   try {
     const hasPort = context.parameters.defaultPort !== undefined;
     const own = hasPort ? { ...context, parameters: await withFoundPort(context) } : context;
-    const outcome: unknown = await collector.collect(own);
-    return checkOutcome(outcome, flatten);
+    const { host } = context;
+    const attempt = async (): Promise<RunResult> =>
+      checkOutcome(await collector.collect(own), flatten);
+    const denials = host.denials?.count;
+    let result = checkOutcome(await collector.collect(own), flatten);
+    if (result.kind === 'not-eligible' && host.denials?.count !== denials)
+      result = (await withoutDenial(host, attempt)) ?? result;
+    if (result.kind !== 'data' || result.failure === undefined) return result;
+    return { ...result, failure: withDenialHint(host, result.failure) };
   } catch (error) {
     // After an ordinary error, checks would stay OK on the previous data.
     if (error instanceof WithheldSecret) {
       const { message: reason } = error;
       return { kind: 'missing-configuration', reason, fix: '', ...factsOf({ problem: reason }) };
     }
-    return { kind: 'error', reason: messageOf(error) || 'failed without an error message' };
+    const reason = messageOf(error) || 'failed without an error message';
+    return { kind: 'error', reason: withDenialHint(context.host, reason) };
   }
+}
+
+/**
+ * Repeats a run that found nothing while some collector was denied a file. Only a trace shows which
+ * one it was, and tracing every run would slow down an idle agent.
+ * @returns `undefined` if denials are to be expected
+ * @throws {Error} if it finds nothing again, and is itself denied a file
+ */
+async function withoutDenial(
+  host: Host,
+  attempt: () => Promise<RunResult>,
+): Promise<RunResult | undefined> {
+  if (host.denials === undefined || !isRootOfMachine(host)) return undefined;
+  const { value, deniedPath } = await host.denials.trace(attempt);
+  if (value.kind === 'not-eligible' && deniedPath !== undefined)
+    throw new Error(`Cannot read ${deniedPath}: permission denied`);
+  return value;
 }
 
 /** Packs are third-party code, so their results are validated. */
 function checkOutcome(outcome: unknown, flatten: Flatten): RunResult {
-  const { kind, data, reason, fix, facts } = Object(outcome) as Record<string, unknown>;
+  const { kind, data, reason, fix, facts, failure, hasTimeout } = Object(outcome) as Record<
+    string,
+    unknown
+  >;
   switch (kind) {
     case 'data':
-      return { kind, flattened: flatten(data) };
+      return {
+        kind,
+        flattened: flatten(data),
+        ...(failure ? { failure: String(failure) } : {}),
+        ...(hasTimeout === true && { hasTimeout }),
+      };
     case 'not-eligible':
       return { kind, reason: String(reason ?? '') };
     case 'missing-configuration':

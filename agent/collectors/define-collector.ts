@@ -29,7 +29,14 @@ export interface MissingConfiguration {
 
 /** A run's result. An exception gives the state `error`, with its message as the reason. */
 export type Outcome<Data> =
-  | { readonly kind: 'data'; readonly data: Data }
+  | {
+      readonly kind: 'data';
+      readonly data: Data;
+      /** Why some values are missing. The checks that read them are unknown, with this reason. */
+      readonly failure?: string | undefined;
+      /** A fact rests on a missing response. `available` or `up` of 0 implies this. */
+      readonly hasTimeout?: boolean;
+    }
   | NotEligible
   | MissingConfiguration;
 

@@ -1,4 +1,5 @@
 import type { PluginCall, PluginExit } from '@/agent/platform/plugin-process';
+import type { DenialWatch } from './denial-watch';
 
 /**
  * A collector's view of the host. Tests substitute a directory of recorded files.
@@ -23,11 +24,15 @@ export interface Host {
   wallMs(): number;
   /** The kernel's monotonic clock, which systemd's timestamps use. Absent on recorded hosts. */
   sinceBootMs?(): number;
+  /** Only the running agent sets it. Read it through `steadyMs` of `steady-time.ts`. */
+  steadyMs?(): number;
 
   /** @throws {HostFileError} when `path` is missing or unreadable. At most 4 MiB are read. */
   readText(path: string): string;
   /** As `readText`, with `undefined` where the file is missing or unreadable. */
   tryText(path: string): string | undefined;
+  /** The paths that `tryText` or `list` was denied. Absent on recorded hosts. */
+  readonly denials?: DenialWatch;
   /**
    * As `tryText`, for a path that another user controls: only a regular file of at most 4 MiB is
    * opened. Linux only, and absent on recorded hosts.
@@ -105,6 +110,10 @@ export interface FileSystemSpace {
   readonly availableBytes: number;
   readonly files: number;
   readonly freeFiles: number;
+  /** It is ext4 or XFS and returns I/O errors, as it does after the kernel has shut it down. */
+  readonly hasFailed?: boolean;
+  /** It is ext4 or XFS, and nothing shows whether the kernel has shut it down. */
+  readonly isUnprobed?: boolean;
 }
 
 export interface InterfaceAddress {
@@ -147,6 +156,9 @@ export class HostFileError extends Error {
     this.path = path;
   }
 }
+
+/** The space of a file system is unknown, although nothing shows that it has failed. */
+export class UnmeasuredSpaceError extends HostFileError {}
 
 function reason(cause: unknown): string {
   const code = (cause as { code?: unknown } | undefined)?.code;

@@ -52,6 +52,8 @@ export type CollectorReport = CollectorStatus & CollectorCost;
 
 /** The delay before the second run of a collector with rates, since the first has none. */
 const RATES_AFTER_MS = 1_000;
+/** A collector that runs rarely would otherwise prolong the alert of a starved agent. */
+const STARVED_RETRY_MS = 120_000;
 
 /** Runs each collector at its interval and reports the results to the sink. */
 export class CollectorRunner {
@@ -146,6 +148,10 @@ export class CollectorRunner {
 
   has(name: string): boolean {
     return this.#lives.has(name);
+  }
+
+  isStarved(name: string): boolean {
+    return this.#lives.get(name)?.isStarved === true;
   }
 
   hasCredentials(name: string): boolean {
@@ -271,7 +277,13 @@ export class CollectorRunner {
     const before = life.status;
     const end = await life.start(atMs);
     const isCurrent = this.#lives.get(life.collector.name) === life;
-    if (end === undefined || this.#stopped || !isCurrent) return;
+    if (this.#stopped || !isCurrent) return;
+    if (end === undefined) {
+      // The cause of a hang has changed.
+      if (life.status.reason !== before.reason)
+        this.#deps.onRun?.(life.collector.name, life.status);
+      return;
+    }
     try {
       this.#reporter.runEnded(before, life, end);
     } catch (error) {
@@ -284,6 +296,8 @@ export class CollectorRunner {
   #afterRun(life: CollectorLifecycle, before: CollectorStatus, end: RunEnd): void {
     const { name } = life.collector;
     if (end.wantsRates) this.#scheduler.runAfter(name, RATES_AFTER_MS);
+    else if (life.isStarved && life.intervalMs > STARVED_RETRY_MS)
+      this.#scheduler.runAfter(name, STARVED_RETRY_MS);
     const { state, reason } = life.status;
     if (state === before.state && reason === before.reason) return;
     if (state === 'error') this.#deps.log.warn('collector failed', { collector: name, reason });

@@ -20,14 +20,20 @@ import { findAgentService } from '@/agent/platform/agent-service';
 import { isContainerAgent } from '@/agent/platform/container';
 import { runSandboxed, sandboxHint } from '@/agent/platform/plugin-sandbox';
 import { runPrivileged } from '@/agent/platform/privileged-program';
+import { withJournalAccess } from '@/agent/platform/selinux';
 import type { Clock } from '@/common/base/clock';
+import { hasErrno } from '@/common/node/atomic-file';
 import { isWindows } from '@/common/node/is-windows';
+import { DenialWatch } from './denial-watch';
+import { FailureProbe } from './failure-probe';
 import { type Host, HostFileError, type InterfaceAddress } from './host';
 import { createPortableMachine } from './portable-machine';
 import { createSpaceReader } from './space-reader';
 import { windowsHost } from './windows-host';
 
 const ERROR_LENGTH_MAX = 500;
+/** Even root is routinely denied some processes, and homes on NFS or FUSE. */
+const PRIVATE_PATH = /^\/(?:proc\/\d|home\/|run\/user\/)/;
 
 /**
  * The machine that this process runs on.
@@ -41,10 +47,23 @@ export function createSystemHost(clock: Clock, privileged: readonly string[] = [
 function nativeHost(clock: Clock, privileged: readonly string[]): Host {
   const read = createTextReader();
   // A mount that did not propagate to the container would yield the figures of its parent.
-  const spaces = createSpaceReader(clock, (path) =>
-    statfs(isContainerAgent ? `/proc/1/root${path}` : path),
-  );
+  const root = isContainerAgent ? '/proc/1/root' : '';
+  const probe = new FailureProbe(clock, root, () => read('/proc/self/mountinfo'));
+  const spaces = createSpaceReader(clock, async (path) => {
+    const blocks = await statfs(root + path);
+    const hasFailed = await probe.hasFailed(path, blocks.type);
+    return { ...blocks, hasFailed: hasFailed === true, isUnprobed: hasFailed === undefined };
+  });
   const { platform } = process;
+  const denials = new DenialWatch();
+  function unlessUnreadable<Value>(path: string, otherwise: Value, get: () => Value): Value {
+    try {
+      return get();
+    } catch (error) {
+      if (hasErrno(error, 'EACCES') && !PRIVATE_PATH.test(path)) denials.note(path);
+      return otherwise;
+    }
+  }
   return {
     platform,
     get hostname() {
@@ -66,11 +85,12 @@ function nativeHost(clock: Clock, privileged: readonly string[]): Host {
         throw new HostFileError(path, { cause });
       }
     },
-    tryText: (path) => orElse(undefined, () => read(path)),
+    tryText: (path) => unlessUnreadable(path, undefined, () => read(path)),
+    denials,
     tryUntrustedText: (path) => orElse(undefined, () => readRegular(path, read)),
     openSocket,
     stream: streamFile,
-    list: (path) => orElse([], () => readdirSync(path)),
+    list: (path) => unlessUnreadable(path, [], () => readdirSync(path)),
     readLink: (path) => orElse(undefined, () => readlinkSync(path)),
     exists: existsSync,
     modifiedMs: (path) => orElse(undefined, () => statSync(path).mtimeMs),
@@ -260,11 +280,13 @@ const GARBAGE_BYTES_MAX = 512 * 1024;
 
 /** Implements `Host.streamOutput`. */
 async function* streamOutput(
-  [program = '', ...args]: readonly string[],
+  words: readonly string[],
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
+  const [program = ''] = words;
+  const [file = '', ...args] = withJournalAccess(words);
   const env = { LC_ALL: 'C' } as unknown as NodeJS.ProcessEnv;
-  const child = spawn(program, args, { env, signal, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(file, args, { env, signal, stdio: ['ignore', 'pipe', 'pipe'] });
   let message = '';
   const append = (text: unknown): void => {
     message = `${message}${text}`.slice(0, ERROR_LENGTH_MAX);

@@ -10,6 +10,7 @@ import type { PackError } from './pack-tree';
 export const REPLACEABLE_FUNCTIONS: ReadonlySet<string> = new Set([
   'agent_get_crashes',
   'agent_get_problems',
+  'agent_get_reboots',
   'collectors_get_outages',
   HISTORY_FUNCTION,
   'compliance_get_rules',

@@ -11,6 +11,7 @@ import type { Random } from '@/common/base/random';
 import type { ChannelSender } from '@/common/node/delivery/channel-sender';
 import type { PackDraft } from '@/common/packs/pack-revision';
 import type { CrashLog } from './crash-log';
+import type { RebootLog } from './reboots/reboot-log';
 
 /** Loads the packs with a draft applied, for a single use. */
 export type WithDraft = <Found>(
@@ -33,6 +34,7 @@ export interface AgentDeps {
   readonly process: ProcessMeter;
   /** How earlier agents of this data directory ended. */
   readonly crashLog?: Pick<CrashLog, 'startNote' | 'recent'> | undefined;
+  readonly rebootLog?: RebootLog | undefined;
   readonly gossip: GossipSeams;
   readonly courier: ChannelSender;
   /** The local sample store. Without one, samples are only reported. */

@@ -19,6 +19,9 @@ const crash = z.object({
   /** When the next agent noticed it. */
   atMs: z.number(),
   cause: z.string(),
+  /** Within the same boot, these date it whatever happens to the clock. */
+  bootId: z.string().optional(),
+  sinceBootMs: z.number().optional(),
 });
 
 export type Crash = z.output<typeof crash>;
@@ -54,14 +57,18 @@ export class CrashLog {
   readonly #runPath: string;
   readonly #runState: StoredState<Run>;
   readonly #crashState: StoredState<Crash[]>;
+  readonly #bootedNowMs: number;
   #run: Run | undefined;
   #crashes: Crash[] = [];
   /** Completes "agent started"; empty after a normal stop. */
   startNote = '';
+  /** The previous agent ran in an earlier boot, and neither stopped nor recorded a crash. */
+  wasInterrupted = false;
 
   constructor(deps: CrashLogDeps) {
     const { log, dataDirectory } = deps;
     this.#deps = deps;
+    this.#bootedNowMs = deps.clock.nowMs() - (deps.clock.wallMs() - deps.bootedMs);
     this.#runPath = join(dataDirectory, 'running.json');
     this.#runState = new StoredState({ log, path: this.#runPath, form: run });
     const path = join(dataDirectory, 'crashes.json');
@@ -98,16 +105,30 @@ export class CrashLog {
 
   /** The latest crash and those in the 24 hours before it, newest first; none a day after it. */
   recent(): readonly Crash[] {
-    const latestMs = this.#crashes[0]?.atMs ?? 0;
-    return Math.abs(this.#deps.clock.wallMs() - latestMs) < DAY_MS ? this.#crashes : [];
+    const crashes = this.#redated();
+    return Math.abs(this.#deps.clock.wallMs() - (crashes[0]?.atMs ?? 0)) < DAY_MS ? crashes : [];
+  }
+
+  #sinceBootMs(): number {
+    return this.#deps.clock.nowMs() - this.#bootedNowMs;
+  }
+
+  /** The crashes with their times by the present clock. */
+  #redated(): Crash[] {
+    const bootedMs = this.#deps.clock.wallMs() - this.#sinceBootMs();
+    return this.#crashes.map(({ atMs, cause, bootId, sinceBootMs }) => {
+      const isOfThisBoot = bootId && bootId === this.#deps.bootId && sinceBootMs !== undefined;
+      return { atMs: isOfThisBoot ? Math.round(bootedMs + sinceBootMs) : atMs, cause };
+    });
   }
 
   async #judge(previous: Run, recordedCause: string | undefined): Promise<void> {
     const { clock, log, host, bootId, bootedMs } = this.#deps;
     const hasRebooted = bootId === '' ? previous.startedMs < bootedMs : previous.bootId !== bootId;
     if (hasRebooted && recordedCause === undefined) {
-      this.startNote = ' after the host went down without stopping it';
-      log.warn('the host went down without stopping the previous agent');
+      this.wasInterrupted = true;
+      // Where there is a boot ID, the reboot is an event of its own.
+      if (bootId === '') this.startNote = ' after a reboot; the previous agent was not stopped';
       return;
     }
     const { invocationId, stack } = previous;
@@ -116,8 +137,10 @@ export class CrashLog {
       (invocationId === undefined ? undefined : await causeInJournal(host, invocationId)) ??
       UNKNOWN_CAUSE;
     const atMs = clock.wallMs();
-    const earlier = this.#crashes.filter((each) => Math.abs(atMs - each.atMs) < DAY_MS);
-    this.#crashes = [{ atMs, cause }, ...earlier].slice(0, CRASHES_MAX);
+    const times = this.#redated().map((each) => each.atMs);
+    const earlier = this.#crashes.filter((_, at) => Math.abs(atMs - (times[at] ?? 0)) < DAY_MS);
+    const latest = { atMs, cause, bootId, sinceBootMs: this.#sinceBootMs() };
+    this.#crashes = [latest, ...earlier].slice(0, CRASHES_MAX);
     this.#crashState.write(this.#crashes);
     this.startNote = ` after a crash: ${cause}`;
     log.error('the previous agent crashed', { cause, ...(stack !== undefined && { stack }) });

@@ -6,6 +6,7 @@ import WebSocket from 'ws';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { AgentRouter } from '@/server/ingest/agent-router';
+import { afterRunning } from './after-running';
 import { type Channel, channelOf } from './channel';
 import { linkEncoder } from './link-encoder';
 import { asAppError } from './server-error';
@@ -66,7 +67,7 @@ export class Connection {
 
   async call<Answer>(name: string, ask: () => Promise<Answer>): Promise<Answer> {
     if (this.#error !== undefined) throw this.#error;
-    const cancel = this.#clock.after(CALL_TIMEOUT_MS, () => {
+    const cancel = afterRunning(this.#clock, CALL_TIMEOUT_MS, () => {
       this.end(new AppError('UNREACHABLE', `The server did not respond to "${name}" within 10 s.`));
     });
     try {

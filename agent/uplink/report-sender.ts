@@ -1,4 +1,5 @@
 import type { Log } from '@/common/base/log';
+import type { AgentEvent } from '@/common/fleet/timeline';
 import type { ReportedCheckStatus } from '@/common/monitoring/check-status';
 import { documentForProtocol, isKnownToProtocol } from '@/common/protocol/node-document';
 import { REPORT_LIMITS, type Report, type SampleFrame } from '@/common/protocol/report';
@@ -8,7 +9,7 @@ import {
   SECTIONS,
 } from '@/common/protocol/report-sections';
 import { eachSample, frameLength, packFrame } from '@/common/protocol/sample-frame';
-import { ITEMS_PROTOCOL, SERVICES_PROTOCOL } from '@/common/protocol/version';
+import { ITEMS_PROTOCOL, REBOOTS_PROTOCOL, SERVICES_PROTOCOL } from '@/common/protocol/version';
 import type { EpochState } from './epoch-state';
 import { addLoss, type Loss } from './outbox/loss';
 import type { Outbox } from './outbox/outbox';
@@ -133,8 +134,13 @@ function understoodBy(protocol: number, report: Report): Report {
       ...(protocol < ITEMS_PROTOCOL && withoutItems({ ...report, checks })),
       facts,
       documents,
+      ...(protocol < REBOOTS_PROTOCOL && { events: report.events.map(withFormerKind) }),
     }).filter(([key]) => !newer.includes(key)),
   ) as Report;
+}
+
+function withFormerKind(event: AgentEvent): AgentEvent {
+  return event.kind === 'host-rebooted' ? { ...event, kind: 'agent-started' } : event;
 }
 
 function withoutCodes(status: ReportedCheckStatus): ReportedCheckStatus {

@@ -48,6 +48,9 @@ function excerpt(text: string, { start, end }: Span): string {
   return `  ${lead}${line}${to < lineEnd ? '…' : ''}\n  ${indent}${'^'.repeat(width)}`;
 }
 
+/** Thrown by a host query that cannot start, because earlier ones have timed out and still run. */
+export class BlockedQueryError extends Error {}
+
 /** Thrown by a host query for a file that must not be read. */
 export class PrivateFileError extends Error {
   constructor(path: string, reason: string) {

@@ -73,6 +73,8 @@ export interface ClusterFacts {
   agentProblems(): Value;
   /** The agent's recent crashes, each with `age_seconds` and `cause`. */
   agentCrashes(): Value;
+  /** The reboot that began this boot, if the agent knows of one. */
+  agentReboots(): Value;
   isHostingDriverActive(name: string): Value;
   /** A value from the zone's key-value store. */
   keyValue(key: string): Value;

@@ -16,7 +16,10 @@ function finiteText(kind: string, double: number, precision: number): string {
   return kind === 'e' ? scientificText(double, precision) : generalText(double, precision);
 }
 
-/** With `#`: there is always a point, and `g` keeps its zeros. */
+/**
+ * Formats a float for a format with the `#` flag, such as `%#g`. The result always has a decimal
+ * point, and `g` keeps its trailing zeros.
+ */
 export function alternateForm(type: string, value: Numeric, precision = PRECISION): string {
   const double = toDouble(value);
   const text = numberText(type, value, precision);

@@ -2,11 +2,11 @@ import type { Clock } from '@/common/base/clock';
 import { formatDuration } from '@/common/base/duration';
 import { messageOf } from '@/common/base/errors';
 import type { HostTools } from './define-function';
-import { OperationError, PrivateFileError } from './errors';
+import { BlockedQueryError, OperationError, PrivateFileError } from './errors';
 import type { EvaluationContext, HostQuery } from './frame';
 import type { HostFacts } from './host-facts';
 import { LIMITS, type Meter } from './limits';
-import { Missing, Refusal, type Value } from './values';
+import { Missing, QueryTimeout, Refusal, type Value } from './values';
 
 const TIMEOUT_MS = 5_000;
 
@@ -39,7 +39,8 @@ export async function queryHost(
   } catch (error) {
     if (error instanceof OperationError) throw error;
     if (error instanceof PrivateFileError) return new Refusal(error.message);
-    return new Missing(`${name}: ${messageOf(error)}`);
+    const reason = `${name}: ${messageOf(error)}`;
+    return error instanceof BlockedQueryError ? new QueryTimeout(reason) : new Missing(reason);
   }
 }
 
@@ -57,7 +58,7 @@ function withinTime(
   return new Promise((resolve, reject) => {
     const cancel = clock.after(limitMs, () => {
       control.abort();
-      resolve(new Missing(`${name} timed out after ${formatDuration(limitMs)}`));
+      resolve(new QueryTimeout(`${name} timed out after ${formatDuration(limitMs)}`));
     });
     answer.then(resolve, reject).finally(cancel);
   });

@@ -83,6 +83,9 @@ export class Missing {
   }
 }
 
+/** The result of a host query that did not end in time, which says nothing about the host. */
+export class QueryTimeout extends Missing {}
+
 /** A value that may exist, but has not been synchronised. No default or test can replace it. */
 export class Unknown extends Missing {}
 

@@ -14,6 +14,9 @@ export const COLLECTOR_STATES = [
   'missing-configuration',
 ] as const;
 
+/** Stands for all collectors that fail because their agent gets too little CPU time. */
+export const STARVED_COLLECTORS = 'cpu-starvation';
+
 /** Maximum lengths of status texts, in characters. */
 export const STATUS_TEXT_MAX = { summary: 512, reason: 1_024, fix: 1_024 } as const;
 

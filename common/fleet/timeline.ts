@@ -9,6 +9,7 @@ import { zoneName } from './member';
 const AGENT_EVENT_KINDS = [
   'agent-started',
   'agent-stopped',
+  'host-rebooted',
   'collector-state',
   'desired-state-applied',
   'samples-lost',
@@ -73,6 +74,7 @@ const KINDS_OF = {
     'node-clock',
     'agent-started',
     'agent-stopped',
+    'host-rebooted',
     'collector-state',
     'samples-lost',
     'clock-jumped',

@@ -1,4 +1,5 @@
 import { isProblem, type ResultState } from '@/common/base/check-state';
+import { STARVED_COLLECTORS } from '@/common/fleet/collector';
 import { CHECK_OUTPUT_LENGTH, type CheckEvent, type CheckResult } from './check';
 import { type CheckDelay, nextTransition, type ResultTransition } from './check-delay';
 import { changePercent, FLAP_RESULTS } from './check-flapping';
@@ -186,7 +187,9 @@ function confirmed(
   const events: CheckEvent[] = [];
   const about = submitted(life.last, at);
   if (found !== life.state) events.push({ kind: 'state', from: life.state, to: found, ...about });
-  const recent = [...life.recent, found].slice(-FLAP_RESULTS);
+  // A starved agent loses results on and off, which says nothing about the check's subject.
+  const isStarved = found === 'unknown' && life.last?.failedCollector === STARVED_COLLECTORS;
+  const recent = isStarved ? life.recent : [...life.recent, found].slice(-FLAP_RESULTS);
   const percent = changePercent(recent);
   const isFlapping = flapsAt(percent, life.isFlapping, policy);
   if (isFlapping !== life.isFlapping) {

@@ -15,7 +15,7 @@
  *   the paths that generators write.
  * - 13: check traits and reason codes; detected services and their endpoints.
  * - 14: the account inventory.
- * - 15: the safe requests of services; the causes of unknown access; dependent rules.
+ * - 15: the safe requests of services; the causes of unknown access; dependent rules; reboots.
  */
 export const PROTOCOL = 15;
 export const PROTOCOL_MIN = 2;
@@ -43,3 +43,6 @@ export const ACCOUNTS_PROTOCOL = 14;
 
 /** The first version with the safe requests of services. */
 export const SERVICE_PROBES_PROTOCOL = 15;
+
+/** The first version with the event `host-rebooted`. */
+export const REBOOTS_PROTOCOL = 15;

@@ -15,6 +15,7 @@ import { findCheckConditions, findFailingNodes } from './check-condition-queries
 import type { FrozenAgents } from './frozen-agents';
 import { nodeCondition, nodeKey } from './node-conditions';
 import { OutdatedNodes } from './outdated-nodes';
+import { findNotifiedReboots } from './reboot-queries';
 import { withCauses } from './shared-cause-queries';
 
 /** The inputs to re-evaluate. */
@@ -186,6 +187,7 @@ export class ConditionFeed {
     );
     for (const source of sources)
       expected.push(...((await source.expected?.(unknown, database, clock.wallMs())) ?? []));
+    expected.push(...(await findNotifiedReboots(database, unknown, clock.wallMs())));
     for (const id of nodeIds) this.#deferred.delete(id);
     for (const { nodeId } of expected) this.#deferred.add(nodeId ?? '');
     const found = all.filter((one) => !expected.includes(one));

@@ -48,6 +48,7 @@ export function postgresAddress(connectionString: string): PostgresAddress {
   };
 }
 
+/** Parses a PostgreSQL connection string, and throws unless it names a database. */
 function parsed(connectionString: string): URL {
   const url = parseUrl(connectionString);
   if (url === undefined || !/^postgres(ql)?:$/.test(url.protocol) || url.pathname.length < 2) {

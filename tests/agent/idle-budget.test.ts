@@ -31,7 +31,7 @@ const BUDGETS = {
   filesExamined: 222,
   programsStarted: 2.5,
   timersFired: 95,
-  checkRuns: 52,
+  checkRuns: 56,
 };
 
 const RULES_INSPECTED_MAX = 33;

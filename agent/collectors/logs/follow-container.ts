@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { timeLimit } from '../network/time-limit';
+import { steadyMs } from '../steady-time';
 import {
   type ContainerLog,
   type ContainerPlace,
@@ -114,8 +115,8 @@ function whileMissing(
   cursor: ContainerCursor | undefined,
   { host, reading }: ContainerOptions,
 ): ContainerCursor {
-  const missingMs = cursor === undefined ? 0 : (cursor.missingMs ?? host.wallMs());
-  if (host.wallMs() - missingMs >= DEPLOYMENT_MS)
+  const missingMs = cursor === undefined ? 0 : (cursor.missingMs ?? steadyMs(host));
+  if (steadyMs(host) - missingMs >= DEPLOYMENT_MS)
     reading.problem = `Container ${name} does not exist. Create it or correct the source.`;
   return { missingMs, runsBehind: 0 };
 }

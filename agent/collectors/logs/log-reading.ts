@@ -38,7 +38,7 @@ export interface LogReading {
 
 /** What is needed to miss no line. A sample ignores archives and unterminated lines. */
 export interface CompleteRead {
-  readonly host: Pick<Host, 'exists' | 'streamOutput' | 'wallMs'>;
+  readonly host: Pick<Host, 'exists' | 'streamOutput' | 'wallMs' | 'steadyMs'>;
   /** Ends decompression. */
   readonly signal: AbortSignal;
   readonly guard?: FileGuard | undefined;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { messageOf } from '@/common/base/errors';
 import type { Host } from '../host';
+import { steadyMs } from '../steady-time';
 
 const finding = z.object({
   name: z.string(),
@@ -68,11 +69,11 @@ export async function scanDatabases(
     const begunMs = host.nowMs();
     if (begunMs > endMs) break;
     const pauseMs = (Math.min(...known.durationsMs) - SLOW_MS) * BACKOFF;
-    if (Math.abs(host.wallMs() - known.atMs) < pauseMs) continue;
+    if (Math.abs(steadyMs(host) - known.atMs) < pauseMs) continue;
     const reading = await read(name).catch((error: unknown) => unread('failed', messageOf(error)));
     const durationMs = reading.gap?.kind === 'busy' ? 0 : host.nowMs() - begunMs;
     const durationsMs = [durationMs, ...known.durationsMs].slice(0, 2);
-    scan.set(name, withReading({ ...known, atMs: host.wallMs(), durationsMs }, reading));
+    scan.set(name, withReading({ ...known, atMs: steadyMs(host), durationsMs }, reading));
   }
   return Object.fromEntries(scan);
 }

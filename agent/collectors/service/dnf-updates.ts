@@ -7,8 +7,18 @@ export interface DnfUpdate {
 /** Runs dnf with these arguments. @returns its output @throws {Error} if it fails */
 export type DnfQuery = (...words: string[]) => Promise<string>;
 
-/** A prefix for dnf's command line: exit code 100 of `check-update` means that there are updates. */
-export const ACCEPT_UPDATES = ['sh', '-c', '"$@" || [ $? = 100 ]', 'sh'] as const;
+/**
+ * A prefix for dnf's command line. Exit code 100 of `check-update` means that there are updates,
+ * and a dry run ends with 1.
+ */
+export const ACCEPT_UPDATES = [
+  'sh',
+  '-c',
+  '"$@" || case "$? $*" in "100 "* | "1 "*" --assumeno "*) ;; *) exit 1 ;; esac',
+  'sh',
+] as const;
+
+export const DNF5 = '/usr/bin/dnf5';
 
 /** dnf 4 understands "all", and dnf 5 the asterisk. */
 export const WITH_HELD = [
@@ -37,4 +47,22 @@ export async function checkUpdate(
       { name, version, repository },
     ]),
   );
+}
+
+/**
+ * Like `checkUpdate`, with the packages that others replace. dnf 5 omits them from `check-update`,
+ * and its `list --obsoletes` ignores priorities and version locks, so this needs a dry run.
+ */
+export async function checkUpdateOfDnf5(
+  dnf: DnfQuery,
+  ...options: readonly string[]
+): Promise<Map<string, DnfUpdate>> {
+  const updates = await checkUpdate(dnf, ...options);
+  const table = await dnf('--assumeno', '--setopt=best=0', 'upgrade', ...options);
+  const rows = table.matchAll(/^ (\S+) +\S+ +(?:0:)?(\S+) +(\S+).*((?:\n +replacing .*)+)/gm);
+  for (const [, replacement, version = '', repository = '', lines = ''] of rows)
+    for (const [, name = ''] of lines.matchAll(/replacing (\S+)/g))
+      if (name !== replacement && !updates.has(name))
+        updates.set(name, { name, version, repository });
+  return updates;
 }

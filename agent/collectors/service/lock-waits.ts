@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { CollectContext } from '../define-collector';
 import { fact, gauge, optional } from '../shape';
+import { steadyMs } from '../steady-time';
 
 /** The sessions of a database server that wait for locks at one moment. */
 export interface LockSample {
@@ -43,7 +44,7 @@ export function trackLockWaits(
   sample: LockSample | undefined,
 ): LockWaits {
   const known = memory.get(name, episode);
-  const nowMs = host.wallMs();
+  const nowMs = steadyMs(host);
   const keys = [...new Set(sample?.keys)].slice(0, KEYS_MAX);
   let next = sample && { ...sample, keys, sinceMs: nowMs, lastMs: nowMs, misses: 0 };
   if (next && known?.keys.some((key) => keys.includes(key)))

@@ -20,7 +20,7 @@ export function truncationOf(
 export async function programOutput(
   host: Host,
   words: readonly string[],
-  limits: RunLimits,
+  { isOutputPrivate = false, ...limits }: RunLimits & { readonly isOutputPrivate?: boolean },
 ): Promise<string> {
   const { outputBytesMax = LISTING_BYTES_MAX } = limits;
   const exit = await host.run(words, { ...limits, outputBytesMax });
@@ -28,6 +28,7 @@ export async function programOutput(
   const truncation = truncationOf(exit.stdout, outputBytesMax);
   if (truncation !== undefined) throw new Error(`${words[0]} failed: ${truncation}`);
   if (exit.code === 0) return exit.stdout;
-  const reason = (exit.stderr || exit.stdout).trim().slice(-300) || `exit code ${exit.code}`;
+  const output = exit.stderr || (isOutputPrivate ? '' : exit.stdout);
+  const reason = output.trim().slice(-300) || `exit code ${exit.code}`;
   throw new Error(`${words[0]} failed: ${reason}`);
 }

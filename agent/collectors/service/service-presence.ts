@@ -7,6 +7,7 @@ import {
 } from '../define-collector';
 import type { Host } from '../host';
 import { isThisMachine, type ServiceAddress } from '../network/service-address';
+import { steadyMs } from '../steady-time';
 import { isEnabled } from './enabled-services';
 import { isRunning, processesOf } from './running-programs';
 import { type KnownService, recallService, rememberService } from './service-memory';
@@ -74,7 +75,7 @@ export class ServiceWatch {
     const known = recallService(memory, this.#signs.pack);
     if (known?.state === 'forgotten') return false;
     if (known?.wasInstalled && !this.#isInstalled(host)) return false;
-    if (known?.state === 'seen' && host.wallMs() < (known.untilMs ?? Number.POSITIVE_INFINITY))
+    if (known?.state === 'seen' && steadyMs(host) < (known.untilMs ?? Number.POSITIVE_INFINITY))
       return true;
     if (!this.#units(context).some((service) => isEnabled(host, service))) return false;
     if (known === undefined) this.#remember(context, { state: 'enabled', hadMetrics: false });
@@ -94,7 +95,7 @@ export class ServiceWatch {
     const known = recallService(context.memory, this.#signs.pack);
     // The cached process list can miss a service that has just restarted.
     const wasPermanent = known?.state === 'seen' && known.untilMs === undefined;
-    const untilMs = wasPermanent || this.runsOnHost(host) ? undefined : host.wallMs() + MISSED_MS;
+    const untilMs = wasPermanent || this.runsOnHost(host) ? undefined : steadyMs(host) + MISSED_MS;
     this.#remember(context, { state: 'seen', hadMetrics, untilMs });
   }
 

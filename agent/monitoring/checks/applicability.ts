@@ -2,7 +2,7 @@ import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { isGroupName } from '@/common/expression/group-set/group-set';
 import { createPath } from '@/common/expression/path';
-import { isTrue, Missing, Refusal, type Value } from '@/common/expression/values';
+import { isTrue, Missing, QueryTimeout, Refusal, type Value } from '@/common/expression/values';
 import { CollectorAbsence, CollectorFailure } from '../expression/collector-scope';
 import type { CompiledCheck } from './compiled-check';
 
@@ -10,7 +10,7 @@ import type { CompiledCheck } from './compiled-check';
 export type Applicability =
   | {
       readonly applies: true;
-      /** Set if the condition reads a failing collector or a private file. The check is then unknown and does not run. */
+      /** Set if the condition times out, or reads a failing collector or a private file. The check is then unknown and does not run. */
       readonly failure?: Missing;
     }
   | {
@@ -46,7 +46,9 @@ export async function applicability(
 }
 
 function withoutValue(value: Missing): Applicability {
-  return value instanceof CollectorFailure || value instanceof Refusal
+  return value instanceof CollectorFailure ||
+    value instanceof Refusal ||
+    value instanceof QueryTimeout
     ? { applies: true, failure: value }
     : { applies: false, reason: value.reason, isAbsent: value instanceof CollectorAbsence };
 }
@@ -54,6 +56,8 @@ function withoutValue(value: Missing): Applicability {
 /** Why a check's values are temporarily absent. */
 export type Interruption =
   | { readonly is: 'outage' }
+  /** Its condition may depend on the clock, which was set back. */
+  | { readonly is: 'clock-step' }
   | { readonly is: 'failure'; readonly failure: Missing }
   /** One collector has lost the service, and the one that reports its outage may not have run yet. */
   | { readonly is: 'unconfirmed' };

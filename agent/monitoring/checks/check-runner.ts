@@ -10,6 +10,7 @@ import type { Cancel, Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
 import type { Random } from '@/common/base/random';
+import { createPath } from '@/common/expression/path';
 import type { CheckEvent, CheckResult } from '@/common/monitoring/check';
 import { afterEnd, type CheckLifecycle, type Instant } from '@/common/monitoring/check-lifecycle';
 import type {
@@ -29,6 +30,7 @@ import { type CheckContextDeps, CheckContexts } from './check-contexts';
 import type { CheckEntry } from './check-entry';
 import { CheckHistory } from './check-history';
 import type { CheckStore, StoredChecks } from './check-store';
+import { CLOCK_COLLECTOR, ClockStepHold } from './clock-step-hold';
 import type { CompiledCheck } from './compiled-check';
 import { explainCheck } from './explain-check';
 import type { ItemRegistry } from './item-registry';
@@ -88,11 +90,19 @@ export class CheckRunner {
   readonly #unsteadyWriter: StateWriter;
   readonly #watch: StalenessWatch;
   readonly #warmUp: WarmUp;
+  readonly #stepHold: ClockStepHold;
   #cancelLook: Cancel | undefined;
 
   constructor(deps: CheckRunnerDeps) {
     this.#deps = deps;
     this.#warmUp = new WarmUp(deps.clock, deps.collectorState);
+    const synchronized = createPath('collector', [CLOCK_COLLECTOR, 'synchronized']);
+    this.#stepHold = new ClockStepHold({
+      clock: deps.clock,
+      entries: () => this.#entries.values(),
+      collectorState: deps.collectorState,
+      isSynchronized: () => deps.evaluator.surroundings().scope.lookup(synchronized) === true,
+    });
     const kept = deps.store.read(deps.clock.nowMs());
     this.#retained = new Map(kept.lives);
     this.#retainedItems = new Map(kept.items);
@@ -159,6 +169,7 @@ export class CheckRunner {
   /** Call when a collector's data is updated or removed. */
   collectorRan(name: string, timing?: CollectorTiming): void {
     this.#warmUp.collectorRan(name);
+    this.#stepHold.collectorRan(name, timing?.durationMs);
     this.#schedule.collectorRan(name, timing);
   }
 
@@ -369,9 +380,12 @@ export class CheckRunner {
   }
 
   #interruptionOf(entry: CheckEntry, { applies }: Applicability): Interruption | undefined {
-    if (applies || !entry.hasStateToKeep) return undefined;
-    if (entry.check.isFor?.(this.#deps.groups()) === false) return undefined;
-    return findInterruption(entry.check, this.#contexts.ofCheck(entry)());
+    if (applies || entry.check.isFor?.(this.#deps.groups()) === false) return undefined;
+    const found = entry.hasStateToKeep
+      ? findInterruption(entry.check, this.#contexts.ofCheck(entry)())
+      : undefined;
+    if (found?.is === 'failure') return found;
+    return this.#stepHold.holds(entry) ? { is: 'clock-step' } : found;
   }
 
   /** An outage of the service ends neither its other problems nor what was learned about it. */
@@ -381,7 +395,8 @@ export class CheckRunner {
       interruption?.is === 'unconfirmed' ? (entry.unconfirmedSinceMs ?? at.nowMs) : undefined;
     entry.unconfirmedSinceMs = sinceMs;
     const isRecent = sinceMs !== undefined && at.nowMs - sinceMs < UNCONFIRMED_MS_MAX;
-    if (interruption?.is !== 'outage' && !isRecent) return false;
+    const isLasting = interruption?.is === 'outage' || interruption?.is === 'clock-step';
+    if (!isLasting && !isRecent) return false;
     entry.wait(at);
     return true;
   }
@@ -403,7 +418,7 @@ export class CheckRunner {
 
   #take(entry: CheckEntry, found: CheckResult | ItemRun): void {
     const at = this.#at();
-    this.#happened(entry, entry.take(found, at));
+    this.#happened(entry, entry.take(this.#stepHold.review(entry, found), at));
     this.#schedule.pace(entry.check.id, entry.paceMs);
     if (entry.life.state === 'pending' && entry.life.soft?.state === 'unknown') {
       this.#schedule.tryAgain(entry.check.id);
@@ -441,6 +456,7 @@ export class CheckRunner {
   }
 
   #lookAll(lostMs: number): void {
+    this.#stepHold.look();
     for (const entry of this.#entries.values()) {
       // Nothing else re-evaluates whether a passive check applies.
       if (entry.check.definition.source.kind === 'passive') void this.#lookAgain(entry);

@@ -216,6 +216,7 @@ export class Detection {
     const isEarly = mayGiveMore && states.includes('pending');
     const isUnsettled =
       detected.state === 'error' ||
+      detected.isInterrupted === true ||
       (mayGiveMore && states.some((state) => UNSETTLED.includes(state)));
     const finding = { ...detected, isEarly, isUnsettled };
     entry.isCurrent = isUnsettled ? isNever : isUnchanged;

@@ -1,8 +1,9 @@
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import type { Template } from '@/common/expression/template';
-import { isTrue, Missing, Refusal } from '@/common/expression/values';
+import { isTrue, Missing, QueryTimeout, Refusal } from '@/common/expression/values';
 import type { DetectorState, ExplainedGroup } from '@/common/monitoring/detection';
+import { CollectorFailure } from '../expression/collector-scope';
 import { type CompiledDetector, groupsIn } from './compiled-detector';
 
 /** What one run of a detector found. */
@@ -13,6 +14,8 @@ export interface Detected {
   readonly gives: readonly string[];
   /** A value was missing or an error occurred, so a later run may find more groups. */
   readonly isPartial: boolean;
+  /** The condition timed out, or read a collector that is failing or behind. */
+  readonly isInterrupted?: boolean;
 }
 
 const GIVES_MAX = 64;
@@ -24,7 +27,13 @@ export async function evaluateDetector(
   try {
     const value = await detector.condition.resolve(around);
     if (value instanceof Refusal) return without('error', value.reason, true);
-    if (value instanceof Missing) return without('not-matched', value.reason, true);
+    if (value instanceof Missing) {
+      const isInterrupted = value instanceof QueryTimeout || value instanceof CollectorFailure;
+      return {
+        ...without('not-matched', value.reason, true),
+        ...(isInterrupted && { isInterrupted }),
+      };
+    }
     if (!isTrue(value)) return without('not-matched', '', false);
     return matched(detector.groups.map((template) => explainGroup(template, around)));
   } catch (error) {

@@ -28,6 +28,7 @@ export function createAgentEvaluators(deps: AgentEvaluatorsDeps): AgentEvaluator
   const collectors: CollectorValues = {
     names: () => runner.names(),
     report: (name) => runner.status(name),
+    isStarved: (name) => runner.isStarved(name),
     data: (name) => (runner.has(name) ? runner.tree(name) : undefined),
   };
   const own = createEvaluator({ ...deps, collectors, host: guardedFacts, ownerHost: facts });

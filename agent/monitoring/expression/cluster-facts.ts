@@ -61,6 +61,7 @@ interface KnownAgent {
   };
   problems?(): readonly { name: string; problem: string; resolved: string }[];
   crashes?(): readonly { age_seconds: number; cause: string }[];
+  reboots?(): readonly Readonly<Record<string, string | number>>[];
   readonly collectorOutages?: { list(): { name: string; problem: string }[] };
   readonly reactions?: {
     readonly handlers: { reports(): readonly { id: string; state: string; text: string }[] };
@@ -124,6 +125,7 @@ export function clusterFacts(
       listRules(agent, { mode: 'all', packs, hasGenerators: false }, violationItems),
     collectorOutages: () => fromJson(agent.collectorOutages?.list() ?? []),
     agentProblems: () => fromJson(agent.problems?.() ?? []),
+    agentReboots: () => fromJson(agent.reboots?.() ?? []),
     agentCrashes: () => fromJson(agent.crashes?.() ?? []),
     failedHandlers: () =>
       withHandlers(agent, (all) =>

@@ -6,6 +6,7 @@ import { nearest } from '@/common/base/nearest';
 import { CollectedTree } from '@/common/expression/collected-tree';
 import type { RootScope } from '@/common/expression/scope';
 import { Missing } from '@/common/expression/values';
+import { STARVED_COLLECTORS } from '@/common/fleet/collector';
 import type { CollectorMark } from './inputs';
 
 type CollectorCondition = Pick<CollectorReport, 'state' | 'reason' | 'intervalMs' | 'pack'>;
@@ -22,6 +23,7 @@ export interface CollectorValues {
   /** `undefined` for an unknown collector. */
   readonly report: (name: string) => CollectorCondition | undefined;
   readonly data: (name: string) => CollectedData | undefined;
+  readonly isStarved?: (name: string) => boolean;
 }
 
 /** Data is stale after this many intervals without a good run, subject to the minimum below. */
@@ -37,18 +39,24 @@ export function collectorScope(
   clock: Clock,
 ): RootScope & { readonly markOf: CollectorMark } {
   const trees = new WeakMap<CollectedData, CollectedTree>();
+  const failure = (name: string, reason: string): Missing =>
+    new CollectorFailure(reason, collectors.isStarved?.(name) ? STARVED_COLLECTORS : name);
   const freshOf = (name: string): CollectedData | Missing => {
     const data = collectors.data(name);
     const report = collectors.report(name);
     if (report === undefined) return unknown(name, collectors.names());
     const missing = (reason: string): Missing =>
-      report.state === 'error' ? new CollectorFailure(reason, name) : new Missing(reason, name);
+      report.state === 'error' ? failure(name, reason) : new Missing(reason, name);
     if (data === undefined && isAbsent(report))
       return new CollectorAbsence(reasonOf(name, report), name);
     if (data === undefined) return missing(reasonOf(name, report));
     if (isStale(data, report, clock)) {
       // An age would change the reason on every run, so the text uses a fixed value.
-      return missing(`collector ${name} has had no data since ${formatExact(data.atMs, 'UTC')}`);
+      const reason = `collector ${name} has had no data since ${formatExact(data.atMs, 'UTC')}`;
+      // Without an error, it has not had its turn.
+      return report.state === 'error'
+        ? failure(name, `${reason}: ${report.reason}`)
+        : new CollectorFailure(reason, STARVED_COLLECTORS);
     }
     return data;
   };
@@ -63,9 +71,10 @@ export function collectorScope(
       const tree = trees.get(data) ?? new CollectedTree(name, data);
       trees.set(data, tree);
       const value = tree.lookup(path);
-      return value instanceof Missing
-        ? (unconfigured(name, collectors.report(name), data) ?? value)
-        : value;
+      if (!(value instanceof Missing)) return value;
+      const report = collectors.report(name);
+      if (report && data.failure !== undefined) return failure(name, reasonOf(name, report));
+      return unconfigured(name, report, data) ?? value;
     },
     origin(path) {
       const [name = ''] = path.segments;
@@ -80,8 +89,9 @@ export function collectorScope(
   };
 }
 
-function isStale({ atMs }: CollectedData, { intervalMs }: CollectorCondition, clock: Clock) {
-  return clock.wallMs() - atMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * intervalMs);
+function isStale({ atMs, nowMs }: CollectedData, { intervalMs }: CollectorCondition, clock: Clock) {
+  const ageMs = nowMs === undefined ? clock.wallMs() - atMs : clock.nowMs() - nowMs;
+  return ageMs > Math.max(STALE_MS_MIN, STALE_INTERVALS * intervalMs);
 }
 
 /** Everything on which `lookup` depends. */

@@ -4,7 +4,7 @@ import { type FileHandle, lstat, open, opendir, stat } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
 import type { FileGuard } from '@/agent/platform/private-files';
-import { PrivateFileError } from '@/common/expression/errors';
+import { BlockedQueryError, PrivateFileError } from '@/common/expression/errors';
 import type { ClusterFacts, FileStatus, HostFacts } from '@/common/expression/host-facts';
 import { createPackageReader } from './installed-packages';
 import { addressOf, connects, nameOf } from './network-queries';
@@ -160,11 +160,11 @@ export class FileQueries {
 
   /**
    * Runs a call and stops waiting when the signal aborts.
-   * @throws {Error} immediately if too many earlier calls are hanging
+   * @throws {BlockedQueryError} immediately if too many earlier calls are hanging
    */
   async ask<Answer>(signal: AbortSignal, query: () => Promise<Answer>): Promise<Answer> {
     if (this.#hanging.size >= HANGING_MAX) {
-      throw new Error('earlier file system queries are still blocked');
+      throw new BlockedQueryError('earlier file system queries are still blocked');
     }
     const answer = query();
     const giveUp = () => {

@@ -2,7 +2,7 @@ import { open } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { HOST_EVENTS_MAX, type HostEvent } from '@/common/compliance/drift-cause';
 import { hasErrno } from '@/common/node/atomic-file';
-import { readLogins, readWtmpdb, utmpFormOf } from './login-log';
+import { type LoggedBoot, readLastBoot, readLogins, readWtmpdb, utmpFormOf } from './login-log';
 import { PACKAGE_LOGS } from './package-log';
 
 export interface HostEventsDeps {
@@ -40,6 +40,14 @@ export async function hostEvents(
     .filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
     .sort((left, right) => right.atMs - left.atMs)
     .slice(0, HOST_EVENTS_MAX);
+}
+
+export async function lastBoot({
+  root,
+  architecture,
+}: HostEventsDeps): Promise<LoggedBoot | undefined> {
+  const form = utmpFormOf(architecture);
+  return readLastBoot(await readTail(posix.join(root, LOGINS), form.sizeBytes), form);
 }
 
 /**

@@ -14,6 +14,7 @@ const USER_BYTES = 32;
 const HOST_AT = 76;
 const HOST_BYTES = 256;
 
+const RUN_LEVEL = 1;
 const BOOT_TIME = 2;
 const USER_PROCESS = 7;
 const WTMPDB_BOOT = 1;
@@ -44,6 +45,29 @@ export function readLogins(bytes: Buffer, { sizeBytes, secondsAt }: UtmpForm): H
     );
   }
   return traces;
+}
+
+export interface LoggedBoot {
+  readonly atMs: number;
+  readonly followsShutdown: boolean;
+}
+
+/** The last boot in the tail of `/var/log/wtmp`; `undefined` unless another precedes it. */
+export function readLastBoot(
+  bytes: Buffer,
+  { sizeBytes, secondsAt }: UtmpForm,
+): LoggedBoot | undefined {
+  const boots: LoggedBoot[] = [];
+  let followsShutdown = false;
+  for (let at = 0; at + sizeBytes <= bytes.length; at += sizeBytes) {
+    const entry = bytes.subarray(at, at + sizeBytes);
+    const type = entry.readInt16LE(0);
+    followsShutdown ||= type === RUN_LEVEL && textAt(entry, USER_AT, USER_BYTES) === 'shutdown';
+    if (type !== BOOT_TIME) continue;
+    boots.push({ atMs: entry.readUInt32LE(secondsAt) * 1_000, followsShutdown });
+    followsShutdown = false;
+  }
+  return boots.slice(1).at(-1);
 }
 
 /** Recent logins and boots from a wtmpdb database, in whole seconds like those from wtmp. */

@@ -80,6 +80,7 @@ function readOrder(text: string): PackDeployment {
   throw refusal(`Unsupported pack set: ${place}: ${issue?.message}.`);
 }
 
+/** Parses JSON. Invalid text gives `undefined`, which the caller's schema then rejects. */
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);

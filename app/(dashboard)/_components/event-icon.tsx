@@ -23,6 +23,7 @@ import {
   PackageMinus,
   Play,
   PlugZap,
+  Power,
   Server,
   ShieldQuestion,
   Square,
@@ -37,6 +38,7 @@ import type { TimelineKind } from '@/common/fleet/timeline';
 const ICONS: Readonly<Partial<Record<TimelineKind, LucideIcon>>> = {
   'agent-started': Play,
   'agent-stopped': Square,
+  'host-rebooted': Power,
   'collector-state': Gauge,
   'desired-state-applied': HardDriveDownload,
   'samples-lost': PackageMinus,

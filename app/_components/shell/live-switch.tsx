@@ -37,7 +37,7 @@ export function LiveSwitch() {
   );
 }
 
-/** Empty during the first second. */
+/** How long updates have been paused, as a suffix for "Paused". Empty during the first second. */
 function ageOf(ageMs: number): string {
   return ageMs < 1_000 ? '' : ` ${formatAge(ageMs)}`;
 }

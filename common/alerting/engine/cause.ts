@@ -1,4 +1,5 @@
 import { digestOf } from '@/common/base/digest';
+import { STARVED_COLLECTORS } from '@/common/fleet/collector';
 import type { Condition } from '../alert';
 import { failedCollectorOf } from '../condition-meaning';
 
@@ -62,12 +63,18 @@ export function changeCauses(kind: string, atMs: number): readonly string[] {
   return [step, step + 1].map((span) => `change:${kind}@${span}`);
 }
 
+function collectorText(name: string): string {
+  return name === STARVED_COLLECTORS
+    ? 'their agent gets too little CPU time'
+    : `they read the collector ${name}`;
+}
+
 /** Describes what an incident's checks may have in common; empty if grouped by check. */
 export function sharedText(cause: string): readonly string[] {
   const shared = splitCauses(cause).flatMap((one) => {
     const [, kind, name = ''] = /^(needs|role|change|collector):([^@]+)/.exec(one) ?? [];
     if (kind === 'needs') return [`they depend on ${name}`];
-    if (kind === 'collector') return [`they read the collector ${name}`];
+    if (kind === 'collector') return [collectorText(name)];
     if (kind === 'role') return [`they belong to ${name}`];
     const words = Object.entries(CHANGE_LABELS).find(([change]) => change === name)?.[1];
     return kind === 'change' && words !== undefined ? [words] : [];

@@ -15,7 +15,10 @@ export function catchUpMsOf(symptom: Condition): number {
   return declaredTraits(symptom).isDelayed ? DELAYED_CATCH_UP_MS : CATCH_UP_MS;
 }
 
-/** A title only counts that many problems of a node. */
+/**
+ * Maximum problems per node that are tried as the cause of its other problems. This bounds the
+ * comparisons; a further problem is still kept, but hides no symptoms.
+ */
 const LEADERS_MAX = 10;
 
 /** Two problems can be one fault only if the check of at least one declares a relation. */

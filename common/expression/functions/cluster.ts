@@ -285,6 +285,17 @@ export const CLUSTER_FUNCTIONS = [
     ask: (_given, { cluster }) => cluster.agentCrashes(),
   }),
   defineFunction({
+    name: 'agent_get_reboots',
+    group: 'gossip',
+    summary: "Lists the host's last reboot, if the agent also ran before it.",
+    parameters: [],
+    returns:
+      'a list with at most one mapping: shutdown (clean, unclean or unknown), text, age_seconds, and known_seconds since the agent noticed it',
+    examples: [['agent_get_reboots()', '[]']],
+    needs: 'host',
+    ask: (_given, { cluster }) => cluster.agentReboots(),
+  }),
+  defineFunction({
     name: 'handlers_get_failed',
     group: 'gossip',
     summary: 'Lists the pack handlers whose last run failed or whose files are invalid.',

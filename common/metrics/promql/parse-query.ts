@@ -37,6 +37,7 @@ export function parseQuery(text: string): Expression {
   return PARSED.get(text) ?? PARSED.put(text, parsed(text));
 }
 
+/** Parses a query and checks its types, without the cache. */
 function parsed(written: string): Expression {
   if (written.length > QUERY_LENGTH_MAX) {
     throw new QueryError(`Expected at most ${QUERY_LENGTH_MAX} characters`);

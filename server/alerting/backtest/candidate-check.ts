@@ -10,6 +10,7 @@ import { createPath, type Path } from '@/common/expression/path';
 import { pathsOf } from '@/common/expression/paths-of';
 import { createProgram, type Program, usesHistory } from '@/common/expression/program';
 import { ROOTS, type RootScope, treeScope } from '@/common/expression/scope';
+import { childrenOf, type Node } from '@/common/expression/syntax';
 import type { CheckType } from '@/common/monitoring/check-definition';
 import type { CheckDescriptor } from '@/common/monitoring/check-status';
 import type { CheckPrograms } from '@/common/monitoring/evaluate-check';
@@ -23,6 +24,8 @@ export interface CandidateCheck {
   readonly parameters: RootScope;
   /** The collector values it reads, such as `memory.phys_used`. */
   readonly reads: readonly Path[];
+  /** Those that it tests with `is_missing`, because some hosts lack them. */
+  readonly optionalReads: readonly Path[];
 }
 
 /** The reason a check cannot be backtested. */
@@ -64,17 +67,25 @@ export function candidateCheck(
     }
     const reads = paths.filter(({ root }) => root === 'collector');
     const forEach = descriptor.expressions.find(({ key }) => key === 'for_each')?.text;
-    if (forEach === undefined) return { programs, list: null, parameters, reads };
+    const optionalReads = all.flatMap(({ tree }) => testedPaths(tree));
+    const check = { programs, parameters, optionalReads };
+    if (forEach === undefined) return { ...check, list: null, reads };
     const [list] = pathsOf(createProgram(forEach, LANGUAGE).tree);
     if (list?.root !== 'collector') return { problem: 'the list of its items is not stored' };
     const fields = paths
       .filter(({ root, below }) => root === 'item' && below !== 'name')
       .map(({ segments }) => createPath('collector', [...list.segments, '*', ...segments]));
-    return { programs, list, parameters, reads: [...reads, ...fields] };
+    return { ...check, list, reads: [...reads, ...fields] };
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
     return { problem: `failed to parse its expressions: ${error.sentence}` };
   }
+}
+
+function testedPaths(node: Node): Path[] {
+  if (node.kind !== 'call' || node.function.name !== 'is_missing')
+    return childrenOf(node).flatMap(testedPaths);
+  return pathsOf(node).filter(({ root }) => root === 'collector');
 }
 
 /** Compiles the conditions and their variables, omitting output and applicability expressions. */

@@ -1,11 +1,13 @@
 import { HOUR_MS } from '@/common/base/duration';
 import type { Labels } from '@/common/base/metric';
-import { segmentsOf } from '@/common/expression/collected-tree';
+import { CollectedTree, segmentsOf } from '@/common/expression/collected-tree';
 import type { Path } from '@/common/expression/path';
+import { Missing } from '@/common/expression/values';
 import type { Samples } from '@/common/metrics/series/samples';
 import type { Sql } from '@/server/db/database';
 import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import { findSeriesOfCollectors, type StoredSeries } from '@/server/metrics/storage/series-queries';
+import { findSharedFacts } from '@/server/monitoring/inventory/inventory-queries';
 
 /** A node's series and its stored samples. */
 export interface HistoricalSeries extends Samples {
@@ -24,6 +26,8 @@ export interface ValueQuery {
   readonly nodeId: string;
   /** The collector values that the check reads. */
   readonly reads: readonly Path[];
+  /** Those that the node may lack altogether, such as the swap usage of a host without swap. */
+  readonly optionalReads: readonly Path[];
   /** Excludes the series of other mounts. */
   readonly mount: string | undefined;
   readonly fromMs: number;
@@ -37,7 +41,7 @@ export interface ValueQuery {
 export async function findHistoricalValues(
   sql: Sql,
   samples: Pick<SampleStore, 'samples' | 'range' | 'beginMs'>,
-  { nodeId, reads, mount, fromMs, untilMs }: ValueQuery,
+  { nodeId, reads, optionalReads, mount, fromMs, untilMs }: ValueQuery,
 ): Promise<readonly HistoricalValues[] | { readonly missing: string }> {
   const rows = await findSeriesOfCollectors(
     sql,
@@ -45,8 +49,16 @@ export async function findHistoricalValues(
     reads.map(({ segments: [name = ''] }) => name),
   );
   const placed = rows.map((row) => ({ row, segments: segmentsOf(row) }));
-  const unstored = reads.find((read) => !placed.some(({ segments }) => names(read, segments)));
-  if (unstored !== undefined) return { missing: `collector.${unstored.below}` };
+  const unstored = reads.filter((read) => !placed.some(({ segments }) => names(read, segments)));
+  for (const read of unstored) {
+    const isOptional = optionalReads.some(({ below }) => below === read.below);
+    // A parent of stored series, or a fact, has a value on the agent.
+    const isParent = placed.some(({ segments }) =>
+      names(read, segments.slice(0, read.segments.length)),
+    );
+    if (!isOptional || isParent || (await isFact(sql, nodeId, read)))
+      return { missing: `collector.${read.below}` };
+  }
   const found = placed.filter(({ segments }) => reads.some((read) => names(read, segments)));
   const series = found
     .map(({ row }) => row)
@@ -67,6 +79,14 @@ export async function findHistoricalValues(
   return [await hourly(samples, series, { nodeId, fromMs, untilMs: fineMs }), recent];
 }
 
+async function isFact(sql: Sql, nodeId: string, read: Path): Promise<boolean> {
+  const [name = ''] = read.segments;
+  const [stored] = await findSharedFacts(sql, name, [nodeId]);
+  if (stored === undefined) return false;
+  const tree = new CollectedTree(name, { samples: [], facts: JSON.parse(stored.facts) });
+  return !(tree.lookup(read) instanceof Missing);
+}
+
 /** Whether a path names exactly this series. Parent paths include facts, which are not stored. */
 function names({ segments }: Path, series: readonly string[]): boolean {
   return (
@@ -78,7 +98,7 @@ function names({ segments }: Path, series: readonly string[]): boolean {
 async function hourly(
   samples: Pick<SampleStore, 'range'>,
   wanted: readonly StoredSeries[],
-  { nodeId, fromMs, untilMs }: Omit<ValueQuery, 'reads' | 'mount'>,
+  { nodeId, fromMs, untilMs }: Pick<ValueQuery, 'nodeId' | 'fromMs' | 'untilMs'>,
 ): Promise<HistoricalValues> {
   const metrics = new Set(wanted.map(({ metric }) => metric));
   const { firstMs, stepMs, series } = await samples.range({

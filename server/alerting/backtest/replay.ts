@@ -39,7 +39,8 @@ export function createReplay(
     if (pack === undefined) return { problem: `the node has not reported pack ${descriptor.pack}` };
     const check = candidateCheck(descriptor, pack, parameters);
     if ('problem' in check) return check;
-    const query = { nodeId, reads: check.reads, mount, fromMs: sinceMs, untilMs };
+    const { reads, optionalReads } = check;
+    const query = { nodeId, reads, optionalReads, mount, fromMs: sinceMs, untilMs };
     const values = await findHistoricalValues(database, samples, query);
     if ('missing' in values) return { problem: `${values.missing} is not stored as a number` };
     const runs = await runsOf(check, values, descriptor.intervalMs);

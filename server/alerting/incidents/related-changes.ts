@@ -6,7 +6,9 @@ import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 import type { Sql } from '@/server/db/database';
 import { entriesAffecting, revisionOf } from '@/server/packs/revision-effects';
 import { findFormerNumber } from '@/server/packs/revision-store';
+import { RUN_KINDS } from '@/server/platform/timeline/change-kinds';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { changesWithReboots } from '../reboot-queries';
 
 /** The window before and after the start of an incident. */
 const AROUND_MS = 30 * 60_000;
@@ -16,6 +18,8 @@ const LATER_MAX = 3;
 const CANDIDATES_MAX = 30;
 /** A notification lists only changes within this time before the incident. */
 const BEFORE_MS = 10 * 60_000;
+/** A rule or generator that takes a host down does so at once. */
+const OUTAGE_BEFORE_MS = 60_000;
 /** Per message. */
 const NOTIFIED_MAX = 3;
 /** Related changes are not useful for more incidents than this in one message. */
@@ -35,6 +39,7 @@ const SHOWN_KINDS: readonly TimelineKind[] = [
   ...NOTIFIED_KINDS,
   'agent-started',
   'agent-stopped',
+  'host-rebooted',
   'member-died',
 ];
 
@@ -82,7 +87,10 @@ function startOf(
   return firing.length === 0 ? openedMs : Math.max(openedMs, earliestMs);
 }
 
-/** Adds the changes made shortly before each new incident to a message, newest first and once. */
+/**
+ * Adds the changes made shortly before each new incident to a message, newest first and once, and
+ * the reboots of nodes that have returned.
+ */
 export async function withRelated(
   message: AlertMessage,
   { database, entries }: Stores,
@@ -94,17 +102,11 @@ export async function withRelated(
     const subjects = find(incident.id)?.subjects ?? [];
     const nodeIds = new Set(subjects.flatMap(({ condition: { nodeId } }) => nodeId ?? []));
     const isNew = place < INCIDENTS_MAX && incident.changes.some(({ from }) => from === 'ok');
-    const found =
-      isNew && nodeIds.size > 0
-        ? await changesBefore(
-            entries,
-            [...nodeIds],
-            startOf(
-              incident.openedMs,
-              subjects.map(({ condition }) => condition),
-            ),
-          )
-        : [];
+    const conditions = subjects.map(({ condition }) => condition);
+    const startMs = startOf(incident.openedMs, conditions);
+    const before =
+      isNew && nodeIds.size > 0 ? await changesBefore(entries, [...nodeIds], startMs) : [];
+    const found = before.filter((entry) => !predatesOutage(entry, conditions));
     const checks = subjects.flatMap(({ condition: { check } }) => check ?? []);
     const related = [
       ...new Set((await entriesAffecting(database, found, checks)).toReversed().map(inWords)),
@@ -112,9 +114,18 @@ export async function withRelated(
       .filter((text) => !listed.has(text))
       .slice(0, NOTIFIED_MAX - listed.size);
     for (const text of related) listed.add(text);
-    incidents.push({ ...incident, related });
+    incidents.push({ ...incident, related, changes: await changesWithReboots(database, incident) });
   }
   return { ...message, incidents };
+}
+
+/** Whether an agent kept reporting long after this change, on a node that has now failed. */
+function predatesOutage(
+  { kind, nodeId, atMs }: TimelineEntry,
+  conditions: readonly Condition[],
+): boolean {
+  const node = conditions.find((one) => one.kind === 'node' && one.nodeId === nodeId);
+  return node !== undefined && RUN_KINDS.includes(kind) && atMs < node.sinceMs - OUTAGE_BEFORE_MS;
 }
 
 function inWords({ nodeName, text, actor }: TimelineEntry): string {

@@ -85,7 +85,7 @@ interface FleetRows {
   /** Those that the query selects. */
   readonly nodes: readonly NodeRow[];
   readonly leftOut: number;
-  /** Those of `impairedIds`, whatever the query. */
+  /** The nodes that may have a problem apart from their checks, even if the query omits them. */
   readonly impaired: readonly NodeRow[];
 }
 

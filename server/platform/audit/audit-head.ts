@@ -54,6 +54,7 @@ function textOf(path: string): string | undefined {
   }
 }
 
+/** Parses JSON; `undefined` if the text is invalid. */
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);

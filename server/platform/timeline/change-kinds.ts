@@ -11,6 +11,7 @@ export const CHANGE_KINDS: readonly TimelineKind[] = [
   'fleet-resumed',
   'group-added',
   'group-removed',
+  'host-rebooted',
   'member-changed',
   'member-died',
   'node-approved',

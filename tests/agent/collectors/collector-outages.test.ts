@@ -24,6 +24,7 @@ test.each([
   const runner = {
     has: () => true,
     hasCredentials: () => false,
+    isStarved: () => false,
     status,
     report: status,
     tree: () => ({

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { UnmeasuredSpaceError } from '@/agent/collectors/host';
 import { createSpaceReader, type FileSystemBlocks } from '@/agent/collectors/space-reader';
 import { FakeClock } from '../../support/fake-clock';
 
@@ -23,6 +24,8 @@ function fileSystems(...dead: string[]) {
   return { ask, asked, revive: (path: string) => answers.get(path)?.(BLOCKS) };
 }
 
+const control = async () => undefined;
+
 test('space is counted in bytes', async () => {
   const reader = createSpaceReader(new FakeClock(), fileSystems().ask);
   expect(await reader.read('/')).toEqual({
@@ -36,7 +39,7 @@ test('space is counted in bytes', async () => {
 
 test('an unresponsive file system times out after two seconds and is named', async () => {
   const clock = new FakeClock();
-  const reader = createSpaceReader(clock, fileSystems('/mnt/dead').ask);
+  const reader = createSpaceReader(clock, fileSystems('/mnt/dead').ask, control);
   const space = reader.read('/mnt/dead');
   const failure = expect(space).rejects.toThrow('Cannot read /mnt/dead: no response for 2 s');
   await clock.advance(2_000);
@@ -46,7 +49,7 @@ test('an unresponsive file system times out after two seconds and is named', asy
 test('a file system that hangs is not asked again until it has answered', async () => {
   const clock = new FakeClock();
   const { ask, asked, revive } = fileSystems('/mnt/dead');
-  const reader = createSpaceReader(clock, ask);
+  const reader = createSpaceReader(clock, ask, control);
   const first = expect(reader.read('/mnt/dead')).rejects.toThrow('no response for');
   await clock.advance(10_000);
   await first;
@@ -72,7 +75,7 @@ test('hung file systems never use the last thread: the fourth waits and names th
   const clock = new FakeClock();
   const dead = ['/mnt/a', '/mnt/b', '/mnt/c'];
   const { ask, asked, revive } = fileSystems(...dead);
-  const reader = createSpaceReader(clock, ask);
+  const reader = createSpaceReader(clock, ask, control);
   const lost = Promise.allSettled(dead.map((path) => reader.read(path)));
   const fourth = expect(reader.read('/home')).rejects.toThrow(
     'Cannot read /home: blocked by unresponsive mounts: /mnt/a, /mnt/b, /mnt/c',
@@ -92,4 +95,53 @@ test('an invalid path fails with the system error', async () => {
   await expect(reader.read('/there/is/no/such/path')).rejects.toThrow(
     'Cannot read /there/is/no/such/path: it does not exist',
   );
+});
+
+test('an agent that was paused during a call still gets its answer', async () => {
+  const clock = new FakeClock();
+  const { ask, revive } = fileSystems('/');
+  const reader = createSpaceReader(clock, ask, control);
+  const first = reader.read('/');
+  clock.freeze(60_000);
+  await clock.advance(0);
+  const second = reader.read('/');
+  revive('/');
+  expect(await Promise.all([first, second])).toMatchObject([{ files: 64 }, { files: 64 }]);
+});
+
+test('a query of many calls is not blamed for the slow turns of a starved agent', async () => {
+  const clock = new FakeClock();
+  const { ask, revive } = fileSystems('/data', '/mnt/dead');
+  const reader = createSpaceReader(clock, ask, control);
+  const space = reader.read('/data');
+  const dead = expect(reader.read('/mnt/dead')).rejects.toThrow('no response for');
+  for (let turn = 0; turn < 30; turn++) {
+    clock.freeze(980);
+    await clock.advance(20);
+  }
+  revive('/data');
+  expect(await space).toMatchObject({ files: 64 });
+  await clock.advance(2_500);
+  await dead;
+});
+
+test('no file system is blamed while the thread pool answers no call at all', async () => {
+  const clock = new FakeClock();
+  const { ask, revive } = fileSystems('/');
+  const space = createSpaceReader(clock, ask, () => new Promise(() => undefined)).read('/');
+  await clock.advance(60_000);
+  revive('/');
+  expect(await space).toMatchObject({ files: 64 });
+});
+
+test.each([
+  ['EACCES', true],
+  ['EIO', false],
+  ['ESTALE', false],
+])('%s leaves the state of a file system unknown: %s', async (code, isUnknown) => {
+  const ask = () => Promise.reject(Object.assign(new Error(code), { code }));
+  const error = await createSpaceReader(new FakeClock(), ask)
+    .read('/')
+    .catch((error) => error);
+  expect(error instanceof UnmeasuredSpaceError).toBe(isUnknown);
 });

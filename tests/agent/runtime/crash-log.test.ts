@@ -85,12 +85,26 @@ test('an exception during a requested stop is no crash', async () => {
 test.each([
   ['a new boot ID', {}, { bootId: 'second' }],
   ['a later boot time', { bootId: '' }, { bootId: '', bootedMs: Date.UTC(2026, 0, 2) }],
-])('a power failure, shown by %s, is named and not counted', async (_, before, after) => {
+])('a power failure, shown by %s, is noticed and not counted', async (_, before, after) => {
   await start(before);
   const crashLog = await start(after);
-  expect(crashLog.startNote).toBe(' after the host went down without stopping it');
+  expect(crashLog.wasInterrupted).toBe(true);
+  expect(crashLog.startNote).not.toContain('crash');
   expect(crashLog.recent()).toEqual([]);
 });
+
+test.each([48, -48])(
+  'a clock step of %i hours does not change the age of a crash',
+  async (hours) => {
+    const bootedMs = clock.wallMs();
+    await start({ bootedMs });
+    (await start({ bootedMs })).end();
+    clock.jumpWall(hours * HOUR_MS);
+    await clock.advance(1_000);
+    const [crash] = (await start({ bootedMs: bootedMs + hours * HOUR_MS })).recent();
+    expect(clock.wallMs() - crash.atMs).toBe(1_000);
+  },
+);
 
 test('a recorded crash counts although the host has rebooted since', async () => {
   (await start()).noteException('not an error');

@@ -54,3 +54,16 @@ test('a server on the previous protocol gets no unsupported data until it is upg
   expect(rig.server.reports.flatMap(({ checks }) => checks)).toMatchObject([{ check: 'a.b' }]);
   await rig.stop(uplink);
 });
+
+test.each([
+  [14, 'agent-started'],
+  [15, 'host-rebooted'],
+])('a server with protocol %i gets a reboot as %s', async (protocol, kind) => {
+  rig.server.protocol = protocol;
+  const { uplink } = await listening();
+  uplink.sink.event({ kind: 'host-rebooted', atMs: Date.now(), text: 'rebooted' });
+  await rig.report(uplink, 1);
+  await rig.until('it is there', () => rig.server.samples.length === 1);
+  expect(rig.server.reports.flatMap(({ events }) => events)).toMatchObject([{ kind }]);
+  await rig.stop(uplink);
+});

@@ -187,6 +187,22 @@ describe('reports', () => {
     await rig.stop(uplink);
   });
 
+  test('are not given up for the time in which the agent could not run', async () => {
+    const uplink = rig.run();
+    await rig.connected(uplink);
+    let respond: (() => void) | undefined;
+    rig.server.beforeCommit = () => new Promise((resolve) => (respond = resolve));
+    await rig.report(uplink, 1);
+    await rig.until('it is sent', () => respond !== undefined);
+    rig.clock.freeze(15_000);
+    await rig.clock.advance(1_000);
+    rig.server.beforeCommit = async () => undefined;
+    respond?.();
+    await rig.until('it is there', () => rig.server.samples.length === 1);
+    expect(uplink.status().state).toBe('connected');
+    await rig.stop(uplink);
+  });
+
   test('that are still open are flushed without a delay on shutdown', async () => {
     const uplink = rig.run();
     await rig.connected(uplink);

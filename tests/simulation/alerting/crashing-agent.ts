@@ -20,6 +20,13 @@ export const FAULTS = ['disk', 'billing.service', 'backup.service'] as const;
 export type Fault = (typeof FAULTS)[number];
 
 const PACK = checkPack({
+  reboot: `summary: Unclean reboots
+warning_if: "{{collector.host.reboot}} != ''"
+warning_output: "the host {{collector.host.reboot}}"
+ok_output: still running
+reason_code: unclean-reboot
+interval: 10s
+attempts: 1`,
   disk: 'summary: Disk\ncritical_if: "{{collector.host.is_full}}"\ninterval: 10s\nattempts: 1',
   services: `summary: Services
 for_each: "{{collector.host.running}}"
@@ -50,6 +57,10 @@ export class SimulatedNode {
   /** Its link to the server. Peers still reach it. */
   isCut = false;
   clockOffsetMs = 0;
+  /** A slow host uploads its notification log this long after it has connected. */
+  uploadDelayMs = 0;
+  /** How it rebooted, while that is a problem. */
+  uncleanReboot = '';
   process: AgentProcess;
   readonly #world: HandoverWorld;
 
@@ -175,7 +186,7 @@ export class AgentProcess {
       const has = (fault: Fault) => node.faults.has(fault);
       const running = ['ssh.service', ...(has('billing.service') ? [] : ['billing.service'])];
       const failed = has('backup.service') ? ['backup.service'] : [];
-      data = { host: { is_full: has('disk'), running, failed } };
+      data = { host: { is_full: has('disk'), running, failed, reboot: node.uncleanReboot } };
       checks.collectorRan('host');
       clock.after(COLLECT_MS, collect);
     };

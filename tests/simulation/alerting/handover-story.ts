@@ -158,6 +158,7 @@ export async function playHandoverStory(seed: number): Promise<readonly string[]
     ...{ seed, channels, groupWaitMs },
     nodes: seed % 2 === 0 ? 3 : 1,
   });
+  for (const node of world.nodes) node.uploadDelayMs = seed % 4 < 2 ? 0 : 3_000;
   const below = (end: number) => Math.floor(world.random.next() * end);
   const recipients = new Map(channels.map((id) => [id, new Recipient(world)]));
   const story: string[] = [];

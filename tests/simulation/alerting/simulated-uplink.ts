@@ -78,12 +78,17 @@ export class SimulatedUplink {
       if (!isReachable) return this.#fail();
       this.#connect(server);
     }
-    for (const upload of this.#uploads.splice(0)) upload();
+    this.#releaseUploads();
     await server.drain();
     const { outbox } = this.#node;
     const live = this.#live.splice(0);
     const backlog = outbox.filter((one) => !live.includes(one)).slice(0, BACKLOG_PER_STEP);
     for (const report of [...live, ...backlog]) await this.#send(server, report);
+  }
+
+  #releaseUploads(): void {
+    if (this.#clock.nowMs() < (this.#link?.sinceMs ?? 0) + this.#node.uploadDelayMs) return;
+    for (const upload of this.#uploads.splice(0)) upload();
   }
 
   #fail(): void {

@@ -182,7 +182,7 @@ describe('a remote expression', () => {
 
   /** Data that the agent and cluster already have. */
   const OPEN =
-    /^(hash|system_get_os|system_is_python.*|is_in_.*|is_leader|service_health|gossip_.*|compliance_.*|hosting_.*|handlers_.*|collectors_get_outages|agent_get_(problems|crashes)|kv_.*)$/;
+    /^(hash|system_get_os|system_is_python.*|is_in_.*|is_leader|service_health|gossip_.*|compliance_.*|hosting_.*|handlers_.*|collectors_get_outages|agent_get_(problems|crashes|reboots)|kv_.*)$/;
   const asking = FUNCTIONS.filter(({ needs, name }) => needs === 'host' && !OPEN.test(name));
 
   test.each(asking.map(({ name, examples }) => [name, examples[0]?.[0] ?? '']))(

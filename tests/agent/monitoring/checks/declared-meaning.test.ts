@@ -163,6 +163,8 @@ test("an older agent's built-in checks mean what the current ones declare", () =
     if (
       [
         'system.crashes',
+        'linux.links',
+        'linux.unclean-reboot',
         'linux.listeners',
         'linux.service-programs',
         'linux.user-services',
@@ -170,8 +172,8 @@ test("an older agent's built-in checks mean what the current ones declare", () =
     )
       continue;
     if (id.endsWith('.replication-sources')) continue;
-    // Its relation to a discarded channel is newer than the frozen adapter.
-    if (id === 'mysql.writes') continue;
+    // Their relations to a discarded channel and to a thin pool are newer than the frozen adapter.
+    if (['mysql.writes', 'linux.read-only'].includes(id)) continue;
     // Comparisons with the past are newer than traits.
     if (traits.isDelayed) continue;
     // The services of an older agent are not probed.

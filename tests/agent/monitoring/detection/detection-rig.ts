@@ -6,6 +6,7 @@ import { NodeGroups } from '@/agent/monitoring/detection/node-groups';
 import type { PackFile } from '@/agent/packs/pack-tree';
 import type { Json } from '@/common/base/json';
 import { seededRandom } from '@/common/base/random';
+import type { HostFacts } from '@/common/expression/host-facts';
 import type { CollectorState } from '@/common/fleet/collector';
 import type { GroupChange } from '@/common/monitoring/detection';
 import { FakeClock } from '@/tests/support/fake-clock';
@@ -42,6 +43,7 @@ export class DetectionRig {
   readonly detection: Detection;
   readonly told: GroupChange[] = [];
   data: Json = {};
+  host: HostFacts | undefined;
   states: Record<string, CollectorState> = {};
 
   /** Number of reported detector status changes. */
@@ -52,11 +54,12 @@ export class DetectionRig {
     const { clock, log } = this;
     const store = new GroupStore(join(directory, 'groups.json'), log);
     this.groups = new NodeGroups({ clock, log, store });
+    const around = surroundings(() => this.data, clock);
     this.detection = new Detection({
       clock,
       random: seededRandom(7),
       log,
-      evaluator: { language, surroundings: surroundings(() => this.data, clock) },
+      evaluator: { language, surroundings: (roots) => ({ ...around(roots), host: this.host }) },
       groups: this.groups,
       collectorState: (name) => this.states[name],
       onChange: () => {

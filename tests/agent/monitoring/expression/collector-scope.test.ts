@@ -105,7 +105,7 @@ test('data goes stale after five intervals without a successful run', async () =
   await clock.advance(MINUTE);
   const why = shown('{{collector.system.ctxt/s}} > 5');
   expect(why).toMatch(
-    /^missing \(collector system has had no data since \d{4}-\d\d-\d\d [\d:]+ UTC\)$/,
+    /^missing \(collector system has had no data since \d{4}-\d\d-\d\d [\d:]+ UTC: .+\)$/,
   );
   // The message stays constant, so that it is not reported as a change.
   await clock.advance(MINUTE);

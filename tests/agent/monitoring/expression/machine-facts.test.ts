@@ -33,6 +33,7 @@ const cluster: ClusterFacts = {
   handlers: () => fromJson([{ name: 'mail.mail', failed: true, detail: 'refused' }]),
   agentProblems: () => [],
   agentCrashes: () => [],
+  agentReboots: () => [],
   collectorOutages: () => fromJson([{ name: 'redis', problem: 'password required' }]),
   serviceHealth: () => 'passing',
   failedHandlers: () => ['mail.mail: connect ECONNREFUSED 127.0.0.1:25'],

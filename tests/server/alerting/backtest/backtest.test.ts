@@ -102,6 +102,16 @@ test('a built-in check is backtested with new values and compared with its histo
   });
 });
 
+test('a fact is not taken for a value that the node lacks', async () => {
+  await memoryOfADay();
+  const status = { status: {}, state: 'ok', statusAt: new Date(nowMs) };
+  await rig.database.prisma.nodeCollector.create({
+    data: { nodeId: 'db-1', collector: 'memory', facts: { swap_used: 'full' }, ...status },
+  });
+  const { notes } = await backtest({ check: 'linux.memory', parameters: { memory_warning: 95 } });
+  expect(notes).toEqual([expect.stringContaining('memory.swap_used is not stored as a number')]);
+});
+
 test('longer and shorter pending durations can be backtested', async () => {
   await memoryOfADay();
   const check = 'linux.memory';

@@ -172,6 +172,8 @@ describe('outdated statuses', () => {
     world.node.faults.add('disk');
     await world.pass(30);
     world.node.clockOffsetMs = -7_200_000;
+    // The agent must find the problem again, or it would attribute the recovery to the step.
+    await world.pass(15);
     world.heal(world.node, 'disk');
     await world.pass(120);
     expect(historyOf(world, 'disk')).toEqual(['server problem, server recovery']);

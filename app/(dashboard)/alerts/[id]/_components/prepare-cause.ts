@@ -16,7 +16,12 @@ export type Cause =
   | { readonly is: 'host'; readonly atMs: number; readonly changes: readonly HostChange[] };
 
 /** These accompany a reboot or an outage, but change nothing. */
-const SYMPTOMS: readonly string[] = ['agent-started', 'agent-stopped', 'member-died'];
+const SYMPTOMS: readonly string[] = [
+  'agent-started',
+  'agent-stopped',
+  'host-rebooted',
+  'member-died',
+];
 
 /** Packs whose name says nothing about what a check measures. */
 const GENERAL_PACKS: readonly string[] = ['linux', 'windows', 'system', 'monitors', 'custom'];
