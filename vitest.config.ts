@@ -6,7 +6,7 @@ import { suiteConfig } from './tests/support/suite-config.ts';
 const ISOLATED = 'tests/agent/collectors/portable-machine-failure.test.ts';
 /** Each of these has its own configuration. */
 const OTHER_SUITES =
-  'tests/{e2e,bench,fixtures,game-day,lab,hosts,package,services,upgrade,windows}/**';
+  'tests/{e2e,bench,fixtures,game-day,lab,hosts,package,services,upgrade,vm,windows}/**';
 /** Tests that wait for real processes or real time, and long simulations. */
 const SLOW = [
   'tests/scripts/launcher*.test.ts',

@@ -32,6 +32,7 @@ const PREPARATIONS = [
   preparation('releases', []),
   preparation('tarball', ['build']),
   preparation('packages', ['tarball']),
+  preparation('images', ['roots', 'releases']),
 ];
 
 /** @type {(name: string, needs: readonly string[]) => Step} */
@@ -94,6 +95,16 @@ const WINDOWS_AGENT = {
   isSensitive: true,
 };
 
+/** Its emulated guests need a core each. @type {Step} */
+const VIRTUAL_MACHINES = {
+  name: 'virtual machines',
+  command: ['npm', 'run', 'test:vm'],
+  environment: PACKAGES,
+  needs: ['packages', 'images'],
+  isIsolated: true,
+  isExclusive: true,
+};
+
 /** @type {(name: string, titles: string) => Step} */
 function gameDay(name, titles) {
   return {
@@ -127,7 +138,7 @@ export function fullRunSteps() {
       environment: { ...PACKAGES, ...REGISTRY_ACCESS },
       needs: ['tarball'],
     },
-    ...(process.getuid?.() === 0 ? [WINDOWS_AGENT] : []),
+    ...(process.getuid?.() === 0 ? [WINDOWS_AGENT, VIRTUAL_MACHINES] : []),
   ];
 }
 

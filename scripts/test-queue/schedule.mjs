@@ -16,6 +16,7 @@
  * @property {readonly string[]} [files] the test files, each of which must report a result
  * @property {Timing} timing
  * @property {boolean} [isIsolated] runs in its own process, network and mount namespaces
+ * @property {boolean} [isExclusive] starts only when nothing runs, and nothing joins it
  * @property {boolean} [isPreparation] other jobs wait for it
  * @property {boolean} [isSensitive] meets the product's own timeouts, so it has priority
  */
@@ -68,12 +69,14 @@ export function longestFirst(jobs) {
  */
 export function nextJob({ queued, running, passed }, cores) {
   if (running.length >= Math.max(cores * JOBS_PER_CORE, 1)) return undefined;
+  if (running.some(({ isExclusive }) => isExclusive)) return undefined;
   const load = running.reduce((sum, job) => sum + loadOf(job), 0);
   const hasSensitive = running.some(({ isSensitive }) => isSensitive);
   return queued.find(
     (job) =>
       job.needs.every((name) => passed.has(name)) &&
       !(job.isSensitive && hasSensitive) &&
+      !(job.isExclusive && running.length > 0) &&
       // Half of the job has to fit, so that small jobs do not overtake a large one forever.
       (running.length === 0 || load + loadOf(job) / 2 <= cores * LOAD_PER_CORE),
   );

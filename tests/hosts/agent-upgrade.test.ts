@@ -230,12 +230,13 @@ describe.skipIf(!canRunHosts)('agent upgrades', () => {
         await sh(
           host,
           `mkdir -p /etc/rpm && echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
+          echo '%_pkgverify_level all' >>/etc/rpm/macros # As on Fedora 45.
           mv /usr/bin/rpm /usr/bin/rpm.real
           printf '#!/bin/sh\\n[ "$1" != --upgrade ] || set -- "$@" --nodeps --noplugins\\nexec rpm.real "$@"\\n' >/usr/bin/rpm
           chmod 755 /usr/bin/rpm`,
         );
       },
-      add: 'rpm --upgrade /srv/old/*.rpm',
+      add: '! rpm --upgrade /srv/old/*.rpm || exit 1; rpm --upgrade --nosignature /srv/old/*.rpm',
       check: "rpm -V --nodeps opsbro-agent && rpm -q --qf '%{VERSION}-%{RELEASE}' opsbro-agent",
     },
   ] as const;

@@ -21,7 +21,7 @@ mount --bind /proc/sys/net /proc/sys/net; mount -o remount,bind,rw /proc/sys/net
 mkdir -p /var/lib/keeper/owner /var/lib/nfs; touch /var/lib/nfs/etab
 # A container cannot run the kernel's NFS server.
 mount -t tmpfs none /proc/fs; mkdir /proc/fs/nfsd; echo 8 >/proc/fs/nfsd/threads
-echo '{enforce: ["*"], files: [/], exec: [touch, rm, systemctl reload ssh]}' >/var/lib/keeper/owner/allowlist.yaml
+echo '{enforce: ["*"], files: [/], exec: [touch, rm, systemctl reload ssh, systemctl try-restart ssh]}' >/var/lib/keeper/owner/allowlist.yaml
 echo 'nas:/srv /media nfs noauto 0 0' >>/etc/fstab
 nft 'add table inet filter; add chain inet filter input { type filter hook input priority 0; }'
 tar -cf /srv/site.tar -C /etc skel
@@ -32,6 +32,13 @@ git -c user.name=a -c user.email=a@example.org commit -qm one`;
 const STATE = `find /etc /opt /home /var/lib/dpkg /var/lib/apt /var/lib/nfs -printf '%p %i %C@\\n'
 nft --handle list ruleset; ip route; ip -6 route show root fd00::/8; grep ' /mnt ' /proc/1/mountinfo || :
 sysctl net.ipv4.ip_local_port_range; systemctl show -p InvocationID ssh nightly.timer`;
+
+/** Debian lacks the generator with which Ubuntu derives the socket's port from sshd_config. */
+const GENERATOR_PATH = '/usr/lib/systemd/system-generators/sshd-socket-generator';
+const SOCKET_GENERATOR = `#!/bin/sh
+mkdir -p "$1/ssh.socket.d"
+{ echo [Socket]; echo ListenStream=; /usr/sbin/sshd -G | sed -n "s/^port /ListenStream=/p"; } >"$1/ssh.socket.d/addresses.conf"
+`;
 
 test('every rule type is covered', () => {
   const rules = makingRules({ key: '', url: '', sha256: '', commit: '', gateway: '' });
@@ -52,9 +59,9 @@ async function sh(script: string): Promise<string> {
  * Runs the rules with a fresh agent.
  * @returns a line for each rule
  */
-async function keep(rules: Rules, mode = 'enforce'): Promise<string[]> {
+async function keep(rules: Rules, mode = 'enforce', verb = 'reload'): Promise<string[]> {
   // A listener that has not read its files proves nothing.
-  const reload = (type) => type === 'sshd' && { post_commands: ['systemctl reload ssh'] };
+  const reload = (type) => type === 'sshd' && { post_commands: [`systemctl ${verb} ssh`] };
   const all = rules.map(([type, wanted]) => ({ [type]: wanted, ...reload(type) }));
   const file = { summary: 'x', mode, rules: all };
   writeFileSync(join(host.root, 'srv/rules.yaml'), JSON.stringify(file));
@@ -118,6 +125,36 @@ describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
   });
 
   test('removal rules also converge in one run', () => converges(UNMAKING_RULES));
+
+  test('rules see the socket that starts sshd', async () => {
+    const answers = async (port: number) =>
+      (await host.sh(`ssh-keyscan -t ed25519 -p ${port} 127.0.0.1`)).code === 0;
+    const off = { running: false, enabled: false };
+    await sh('systemctl enable --now ssh.socket');
+    expect(await keep([['service', { service: 'ssh', ...off }]])).toEqual([
+      expect.stringMatching(/^service drifted .*ssh\.socket/),
+    ]);
+    expect(await answers(22)).toBe(true);
+
+    const port: Rules = [['sshd', { settings: { Port: 2222 } }]];
+    await sh('echo Port 2222 >/etc/ssh/sshd_config.d/port.conf; systemctl restart ssh');
+    expect((await keep(port))[0]).toMatch(/^sshd drifted .*systemctl edit ssh\.socket/);
+    expect(await answers(2222)).toBe(false);
+
+    // As on Ubuntu, where restarting the socket therefore restarts the service too.
+    await sh('systemctl add-requires ssh.service ssh.socket');
+    await sh(`printf '%s' '${SOCKET_GENERATOR}' >${GENERATOR_PATH}; chmod 755 ${GENERATOR_PATH}`);
+    expect(await keep(port, 'enforce', 'try-restart')).toEqual(['sshd fixed by changes']);
+    expect([await answers(22), await answers(2222)]).toEqual([false, true]);
+    expect(await keep(port)).toEqual(['sshd compliant']);
+
+    await keep([
+      ['service', { service: 'ssh.socket', ...off }],
+      ['service', { service: 'ssh', ...off }],
+    ]);
+    expect(await keep([['service', { service: 'ssh', ...off }]])).toEqual(['service compliant']);
+    expect(await answers(2222)).toBe(false);
+  });
 
   test('a package rule removes only the packages that it allows', async () => {
     await archive.publish('site-app', '1', { control: 'Depends: site-tool\nProvides: site\n' });

@@ -46,6 +46,10 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
         for home in /root /home/admin /home/guest; do mkdir -p $home/.ssh; echo '${key}' >$home/.ssh/authorized_keys; done`);
       expect(prepared).toMatchObject({ code: 0 });
     }
+    // As on RHEL.
+    await target.sh(
+      `sed -i 's|secure_path=.*|secure_path=/sbin:/bin:/usr/sbin:/usr/bin|' /etc/sudoers`,
+    );
     expect(await opsbro('agent start --daemon --zone lan --packs /srv')).toMatchObject({ code: 0 });
   });
 
@@ -86,6 +90,12 @@ describe.skipIf(!canRunHosts)('opsbro deploy', () => {
       expect(seen).toContain('opsbro.mjs');
       expect(seen).not.toContain(secret);
     }
+  });
+
+  test('sudo finds the command, which is linked only where secure_path needs it', async () => {
+    for (const host of [target, bare])
+      expect(await host.sh('su admin -c "sudo opsbro agent info"')).toMatchObject({ code: 0 });
+    expect(bare.files().filter((path) => path.startsWith('usr/bin/opsbro'))).toEqual([]);
   });
 
   test('upgrades, and rolls back an agent that does not start', async () => {

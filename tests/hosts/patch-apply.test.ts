@@ -9,14 +9,14 @@ import { canRunHosts } from './support/can-run-hosts';
 import { debianRoot } from './support/debian-root';
 import { mountRoot, sh, startHost, type TestHost } from './support/host';
 import { type Network, openNetwork } from './support/network';
-import { otherRoot } from './support/other-root';
+import { newerRoot, otherRoot } from './support/other-root';
 import { PackageArchive } from './support/package-archive';
 import { RpmArchive } from './support/rpm-archive';
 import { must, run } from './support/run';
 import { copySmallAgent } from './support/small-agent';
 import { unmountRoot } from './support/unmount-root';
 
-const COLLECTORS = ['package_updates', 'reboot', 'stale_programs'].map(
+const COLLECTORS = ['package_updates', 'packages', 'reboot', 'stale_programs'].map(
   (name) => `linux/collectors/${name}.mjs`,
 );
 
@@ -276,12 +276,15 @@ describe.skipIf(!canRunHosts)('updates with apt', () => {
   });
 });
 
-describe.skipIf(!canRunHosts)('updates with dnf', () => {
+describe.skipIf(!canRunHosts).each([
+  [4, otherRoot],
+  [5, newerRoot],
+])('updates with dnf %i', (version, lower) => {
   let host: Awaited<ReturnType<typeof openRoot>>;
   let archive: RpmArchive;
 
   beforeAll(async () => {
-    host = await openRoot(await otherRoot());
+    host = await openRoot(await lower());
     archive = await RpmArchive.open(host.root);
     const names = ['tool', 'excluded', 'glibc', 'ssl'];
     for (const name of names) await archive.publish(name, '1');
@@ -304,6 +307,13 @@ describe.skipIf(!canRunHosts)('updates with dnf', () => {
   });
   afterAll(() => host?.close());
 
+  test('the inventory lists the packages, without the signing key', async () => {
+    const { output } = await host.sh('opsbro collectors run packages --json');
+    expect(JSON.parse(output).data.facts.installed).toEqual(
+      ['excluded', 'glibc', 'ssl', 'tool'].map((name) => `${name} 1-1`),
+    );
+  });
+
   test('security, named and all updates change exactly their packages', async () => {
     expect((await host.opsbro('apply --security --download-only')).json.outcome).toBe('downloaded');
     const { json: listed } = await host.opsbro('list');
@@ -323,6 +333,10 @@ describe.skipIf(!canRunHosts)('updates with dnf', () => {
 
   test('a package that another replaces is an update', async () => {
     await archive.publish('libc-next', '1', 'Obsoletes: glibc < 3\n');
+    expect((await host.opsbro('apply --all --download-only')).json.outcome).toBe('downloaded');
+    expect((await host.opsbro('list')).json).toEqual([
+      { name: 'glibc', installed: '2-1', candidate: '1-1', security: false },
+    ]);
     expect((await host.opsbro('apply --all')).json).toMatchObject({
       outcome: 'updated',
       packages: [{ name: 'libc-next' }],
@@ -355,7 +369,9 @@ describe.skipIf(!canRunHosts)('updates with dnf', () => {
 
   test('a held lock and a missing repository give clear results', async () => {
     const hold =
-      'sleep 20 >/dev/null 2>&1 & printf $! >/var/cache/dnf/metadata_lock.pid; trap "kill $!" EXIT';
+      version === 4
+        ? 'sleep 20 >/dev/null 2>&1 & printf $! >/var/cache/dnf/metadata_lock.pid; trap "kill $!" EXIT'
+        : 'sleep 60 | dnf remove tool >/root/asked 2>&1 & until grep -q "Is this ok" /root/asked; do sleep 0.2; done';
     expect((await host.opsbro('apply --all --lock-wait 0', hold)).json.message).toMatch(
       /holds the lock/,
     );

@@ -95,3 +95,9 @@ test('every file is planned once: in batches, with the preparations that they ne
     'build',
   ]);
 });
+
+test('an exclusive job neither joins other jobs nor is joined by them', () => {
+  const guests = job('guests', 10, 100, { isExclusive: true });
+  expect(firstToStart([guests, job('short', 1, 10)], 4)).toEqual(['guests']);
+  expect(firstToStart([guests, job('long', 1, 200)], 4)).toEqual(['long']);
+});

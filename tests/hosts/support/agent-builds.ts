@@ -19,6 +19,7 @@ import { signBuild } from '@/common/node/signed-build';
 import {
   buildDeb,
   buildRpm,
+  COMMAND,
   DOCUMENTATION,
   EXECUTABLE,
 } from '@/scripts/package/linux-packages.mjs';
@@ -115,9 +116,11 @@ async function payloadOf(program: string): Promise<string> {
   const payload = join(dirname(program), 'payload');
   mkdirSync(dirname(join(payload, DOCUMENTATION)), { recursive: true });
   await must('cp', '-alfT', program, join(payload, DOCUMENTATION));
-  mkdirSync(dirname(join(payload, EXECUTABLE)), { recursive: true });
   const script = `#!/usr/local/bin/node\nimport('${DOCUMENTATION}/opsbro.mjs');\n`;
-  writeFileSync(join(payload, EXECUTABLE), script, { mode: 0o755 });
+  for (const path of [COMMAND, EXECUTABLE]) {
+    mkdirSync(dirname(join(payload, path)), { recursive: true });
+    writeFileSync(join(payload, path), script, { mode: 0o755 });
+  }
   return payload;
 }
 

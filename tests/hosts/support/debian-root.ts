@@ -11,7 +11,8 @@ import { must } from './run';
  * and database server. `docker` adds Docker and Compose to `services`. `podman` has both engines,
  * `balancer` HAProxy, and `rules` the programs of every rule type. `website` has Python, for
  * Ansible, and a local package repository; that of `discovery` has Redis and systemd-resolved.
- * `stock` is Debian 12, and the others are Debian 13.
+ * `firewall` has firewalld and ufw, and `busybox` has OpenRC, sshd and BusyBox.
+ * `stock` and `resolver`, which has systemd-resolved, are Debian 12. The others are Debian 13.
  */
 export type RootKind =
   | 'systemd'
@@ -27,9 +28,12 @@ export type RootKind =
   | 'website'
   | 'tiers'
   | 'discovery'
+  | 'resolver'
+  | 'firewall'
+  | 'busybox'
   | 'rules';
 
-type Release = 'bookworm' | 'trixie';
+type Release = 'bookworm' | 'trixie' | 'forky';
 
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
 const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
@@ -55,6 +59,10 @@ const PACKAGES: Record<RootKind, readonly string[]> = {
   website: ['dbus', 'python3', 'python3-apt'],
   tiers: ['dbus', 'python3', 'python3-apt'],
   discovery: ['dbus'],
+  resolver: ['systemd', 'systemd-sysv', 'dbus', 'systemd-resolved'],
+  firewall: ['dbus', 'firewalld', 'ufw', 'nftables'],
+  // Without the second, sshd would bring systemd.
+  busybox: ['busybox', 'systemd-standalone-sysusers', 'openssh-server'],
   rules: ['cron', 'nftables', 'kmod', 'libxml2'],
   // A final minus removes a package.
   stock: ['systemd', 'systemd-sysv', 'wget', 'curl-'],
@@ -82,6 +90,8 @@ const BASE: Partial<Record<RootKind, RootKind>> = {
   website: 'ssh',
   tiers: 'ssh',
   discovery: 'systemd',
+  firewall: 'systemd',
+  busybox: 'openrc',
   rules: 'ssh',
   openrc: 'init',
 };
@@ -95,7 +105,7 @@ const patiently = promisify(execFile);
  * @returns its directory
  */
 export function debianRoot(kind: RootKind): Promise<string> {
-  const release = kind === 'stock' ? 'bookworm' : 'trixie';
+  const release = kind === 'stock' || kind === 'resolver' ? 'bookworm' : 'trixie';
   const base = BASE[kind];
   const build = async (draft: string) => {
     await extendRoot(draft, PACKAGES[kind], base ? debianRoot(base) : bootstrappedRoot(release));
@@ -189,5 +199,7 @@ function bootstrap(draft: string, release: Release): Promise<unknown> {
     `--include=${ALWAYS.join(',')}`,
     release,
     draft,
+    // An older debootstrap does not know newer releases, which all use the script of sid.
+    ...(release === 'forky' ? ['http://deb.debian.org/debian', 'sid'] : []),
   ]);
 }

@@ -80,7 +80,8 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
       `--network-namespace-path=/run/netns/${namespace}`,
     ],
     // For nftables and new interfaces. Other init systems would take the interface down at a reboot.
-    ...(hasServices || ['discovery', 'rules', 'tiers'].includes(kind)
+    ...(hasServices ||
+    ['busybox', 'discovery', 'firewall', 'resolver', 'rules', 'tiers'].includes(kind)
       ? ['--capability=CAP_NET_ADMIN']
       : []),
     ...(hasDocker ? prepareDockerHost(root, directory) : []),
@@ -128,7 +129,7 @@ export async function startHost(options: HostOptions): Promise<TestHost> {
 }
 
 /** @returns the script's output @throws {Error} if it fails */
-export async function sh(host: TestHost, script: string): Promise<string> {
+export async function sh(host: Pick<TestHost, 'name' | 'sh'>, script: string): Promise<string> {
   const { code, output } = await host.sh(script);
   if (code !== 0) throw new Error(`Exit code ${code} on ${host.name}:\n${output}`);
   return output.trim();
@@ -186,11 +187,14 @@ async function inside(container: ChildProcess, script: string): Promise<Ran> {
 }
 
 const SYSTEMD_UP = 'systemctl is-system-running | grep -qE "running|degraded"';
+const OPENRC_UP = '[ "$(cat /run/openrc/softlevel)" = default ] && runlevel | grep -q " [2-5]$"';
 
 /** Detects that each init system has finished booting. */
 const UP: Record<RootKind, string> = {
   systemd: SYSTEMD_UP,
   stock: SYSTEMD_UP,
+  discovery: SYSTEMD_UP,
+  resolver: SYSTEMD_UP,
   postgres: SYSTEMD_UP,
   services: SYSTEMD_UP,
   docker: SYSTEMD_UP,
@@ -198,9 +202,11 @@ const UP: Record<RootKind, string> = {
   balancer: SYSTEMD_UP,
   website: SYSTEMD_UP,
   rules: SYSTEMD_UP,
+  firewall: SYSTEMD_UP,
   ssh: 'systemctl is-active ssh',
   init: 'runlevel | grep -q " [2-5]$"',
-  openrc: '[ "$(cat /run/openrc/softlevel)" = default ] && runlevel | grep -q " [2-5]$"',
+  openrc: OPENRC_UP,
+  busybox: OPENRC_UP,
 };
 
 async function booted(kind: RootKind, sh: TestHost['sh']): Promise<void> {
