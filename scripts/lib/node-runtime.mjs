@@ -16,7 +16,8 @@ import { tarOf } from './tar.mjs';
 
 /** @typedef {Map<string, Buffer>} Runtimes a tar.gz of `runtime/` by platform, such as `linux-x64` */
 
-const SYSTEM_LIBRARY = /^(?:ld-|lib(?:c|m|dl|rt|pthread|gcc_s|stdc\+\+)\.)/;
+/** The install command and the packages install libatomic where it is missing. */
+const SYSTEM_LIBRARY = /^(?:ld-|lib(?:atomic|c|m|dl|rt|pthread|gcc_s|stdc\+\+)\.)/;
 const SUFFIX = '.tar.gz';
 
 /**

@@ -64,6 +64,7 @@ export async function buildDeb({ payload, work, out, version, release }) {
   const tree = join(work, 'deb');
   cpSync(payload, tree, { recursive: true });
   mkdirSync(join(tree, 'DEBIAN'));
+  // With Pre-Depends, dpkg refuses an upgrade before it replaces a program that still runs.
   writeFileSync(
     join(tree, 'DEBIAN/control'),
     `Package: ${NAME}
@@ -71,6 +72,7 @@ Version: ${version}-${release}
 Architecture: ${architecture}
 Maintainer: The OpsBro authors
 Installed-Size: ${Math.ceil(statSync(join(payload, EXECUTABLE)).size / 1024)}
+Pre-Depends: libatomic1
 Depends: libc6 (>= ${GLIBC_MIN}), libstdc++6
 Section: admin
 Priority: optional
@@ -108,7 +110,7 @@ Release: ${release}
 Summary: ${SUMMARY}
 License: MIT
 AutoReqProv: no
-Requires: glibc >= ${GLIBC_MIN}, libstdc++.so.6()(64bit), grep
+Requires: glibc >= ${GLIBC_MIN}, libstdc++.so.6()(64bit), libatomic.so.1()(64bit), grep
 
 %description
 ${DESCRIPTION}

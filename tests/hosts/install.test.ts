@@ -124,17 +124,43 @@ describe.skipIf(!canRunHosts)('the install command', () => {
   });
 
   test('an outdated Node falls back to the bundled one, with the reason', async () => {
-    const old = `mv ${NODE} ${NODE}.new-enough; printf '#!/bin/sh\\necho 18.20.4\\n' >${NODE}; chmod 755 ${NODE}`;
+    const old = `mv ${NODE} ${NODE}.new-enough; printf '#!/bin/sh\\necho 20.19.2\\n' >${NODE}; chmod 755 ${NODE}`;
     await host.sh(old);
     try {
       const { code, output } = await paste();
-      expect(output).toContain('is Node 18.20.4, but 20.19 or newer is required');
+      expect(output).toContain('is Node 20.19.2, but 26.0 or newer is required');
       expect(output).toContain('using the bundled Node');
       expect({ code, output }).toMatchObject({ code: 0 });
       expect((await host.sh('opsbro agent info')).output).toContain('● connected');
       expect((await host.sh('opsbro collectors run memory')).output).toContain('● ok');
     } finally {
       await host.sh(`opsbro agent uninstall --yes; mv ${NODE}.new-enough ${NODE}`);
+    }
+  });
+
+  test('the bundled Node gets libatomic from the repository, or the error names the package', async () => {
+    const repository = `mkdir -p /srv/atomic/DEBIAN; cd /srv
+      dpkg-query --status libatomic1 | grep -v '^Status' | tee atomic/DEBIAN/control >Packages
+      cp -a --parents /usr/lib/*/libatomic.so* atomic; dpkg-deb --build atomic atomic.deb
+      sed -i '/^$/d' Packages
+      { echo 'Filename: ./atomic.deb'; stat -c 'Size: %s' atomic.deb; } >>Packages
+      echo "SHA256: $(sha256sum atomic.deb | cut -c -64)" >>Packages`;
+    await host.sh(`${repository}; dpkg --remove libatomic1; mv ${NODE} ${NODE}.away
+      rm /var/lib/apt/lists/*_*; : >/etc/apt/sources.list`);
+    try {
+      const refused = await paste();
+      expect(refused.code).toBe(1);
+      expect(refused.output).toContain('Install the package libatomic1 and run the command again.');
+      expect((await host.sh('ls -A /usr/local/lib/opsbro')).output).toBe('');
+
+      await host.sh("echo 'deb [trusted=yes] copy:/srv ./' >/etc/apt/sources.list");
+      const { code, output } = await paste();
+      expect({ code, output }).toMatchObject({ code: 0 });
+      expect(output).toContain('installing libatomic');
+      expect((await host.sh('opsbro agent info')).output).toContain('● connected');
+    } finally {
+      await host.sh(`dpkg --install /srv/atomic.deb; opsbro agent uninstall --yes
+        mv ${NODE}.away ${NODE}`);
     }
   });
 

@@ -231,9 +231,7 @@ opsbro_selinux_advice() {
 
 opsbro_node_advice() {
   if opsbro_has apk; then
-    printf 'Install Node with "apk add nodejs" and run the command again.'
-  elif opsbro_has dnf; then
-    printf 'Install Node with "dnf module install -y nodejs:22" (or "dnf install -y nodejs") and run the command again.'
+    printf 'Install Node %s or newer with "apk add nodejs" or "apk add nodejs-current" and run the command again.' "$opsbro_node_min"
   elif opsbro_is_new_enough "$(LC_ALL=C apt-cache policy nodejs 2>/dev/null | sed -n 's/^ *Candidate: \([0-9]*:\)\{0,1\}//p')"; then
     printf 'Install Node with "apt-get install -y nodejs" and run the command again.'
   else
@@ -394,6 +392,7 @@ opsbro_unpack() {
   if gzip -dc "$opsbro_work/download" 2>/dev/null | head -c 4 | grep -q ELF; then
     gzip -dc "$opsbro_work/download" >"$opsbro_work/program" || return 1
     chmod 755 "$opsbro_work/program"
+    opsbro_install_libatomic "$opsbro_work/program"
     opsbro_launch "$opsbro_work/program" version </dev/null >/dev/null || return 1
     rm -f "$opsbro_work/download"
   else
@@ -422,10 +421,35 @@ opsbro_move_runtime() {
 
 # The bundled Node may need a newer C library, or other libraries, than this host has.
 opsbro_check_runtime() {
+  opsbro_install_libatomic "$opsbro_work/runtime/node"
   opsbro_found=$(opsbro_launch "$opsbro_work/runtime/node" -p process.versions.node </dev/null) ||
     opsbro_fail "the bundled Node does not run on this host; see the error above. Nothing was installed. $(opsbro_selinux_advice)$(opsbro_node_advice)"
   opsbro_is_new_enough "$opsbro_found" ||
     opsbro_fail "the bundled Node is $opsbro_found, but $opsbro_node_min or newer is required. Nothing was installed. $(opsbro_node_advice)"
+}
+
+# Node's official builds need libatomic, which a minimal system lacks.
+# opsbro_install_libatomic <program>
+opsbro_install_libatomic() {
+  LC_ALL=C ldd "$1" 2>/dev/null </dev/null | grep -q 'libatomic.*not found' || return 0
+  opsbro_refresh=false
+  if opsbro_has apt-get; then
+    opsbro_command='apt-get install -y --no-remove -o DPkg::Lock::Timeout=120 libatomic1'
+    opsbro_refresh='apt-get update'
+  elif opsbro_has dnf; then
+    opsbro_command='dnf install -y libatomic'
+  elif opsbro_has zypper; then
+    opsbro_command='zypper --non-interactive install libatomic1'
+  else
+    opsbro_fail 'the bundled Node needs the library libatomic. Nothing was installed. Install its package and run the command again.'
+  fi
+  opsbro_say 'installing libatomic, which the bundled Node needs'
+  # Otherwise needrestart, which Ubuntu runs after apt, would restart other services.
+  opsbro_output=$(export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 &&
+    { $opsbro_command || { $opsbro_refresh && $opsbro_command; }; } 2>&1 </dev/null) ||
+    opsbro_fail "the bundled Node needs the library libatomic, and \"$opsbro_command\" failed:
+$(printf '%s\n' "$opsbro_output" | tail -n 5)
+The agent was not installed. Install the package ${opsbro_command##* } and run the command again."
 }
 
 # Lists the program's files with checksums, to detect empty or corrupt files.

@@ -36,7 +36,7 @@ export type RootKind =
 type Release = 'bookworm' | 'trixie' | 'forky';
 
 const CACHE = join(homedir(), '.cache', 'opsbro-hosts');
-const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps'];
+const ALWAYS = ['curl', 'ca-certificates', 'iproute2', 'procps', 'libatomic1'];
 const PACKAGES: Record<RootKind, readonly string[]> = {
   systemd: ['systemd', 'systemd-sysv'],
   ssh: ['openssh-server', 'sudo'],
