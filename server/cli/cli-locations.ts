@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { AppError, messageOf } from '@/common/base/errors';
 import { assertOwner } from '@/server/db/assert-owner';
-import { inspectDataDirectory, resolveDataDirectory } from '@/server/db/data-directory';
+import { resolveDataDirectory } from '@/server/db/data-directory';
 import { lockDirectory } from '@/server/db/directory-lock';
 import { EMBEDDED, readLastDatabase } from '@/server/db/last-database';
+import { openStoredSession } from '@/server/db/older-major/stored-session';
 import { finishSwap } from '@/server/db/transfer/directory-swap';
-import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import type { TransferSession } from '@/server/db/transfer/transfer-session';
 import { asOwner } from './as-owner';
 import { defaultServerData } from './default-data';
@@ -129,8 +129,9 @@ export function createCliLocations(environment: CliEnvironment, projectDirectory
         return await asOwner(folder, async () => closing(await openPostgres(url), work));
       }
       return await withDirectory(options, async (directory) => {
-        if (inspectDataDirectory(directory) === 'missing') throw nothingThere(directory);
-        return await closing(await openPgliteSession(directory), work);
+        const session = await openStoredSession(directory);
+        if (session === undefined) throw nothingThere(directory);
+        return await closing(session, work);
       });
     },
   };

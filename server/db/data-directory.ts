@@ -3,7 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { AppError } from '@/common/base/errors';
 
 /** PGlite's PostgreSQL major version. It cannot open a directory of another version. */
-export const POSTGRESQL_MAJOR = '18';
+export const POSTGRESQL_MAJOR = '19';
 
 /** Returns the canonical path, resolving symlinks and creating parent directories. */
 export function resolveDataDirectory(directory: string): string {

@@ -20,7 +20,7 @@ const TABLES_TO_VERIFY = `
  *
  * @throws {Error} naming the damaged table
  */
-export async function assertNotTruncated(pglite: PGlite): Promise<void> {
+export async function assertNotTruncated(pglite: Pick<PGlite, 'query' | 'exec'>): Promise<void> {
   const { rows } = await pglite.query<{ name: string; key: string }>(TABLES_TO_VERIFY);
   for (const { name, key } of rows) {
     try {

@@ -26,7 +26,7 @@ test('an optional peer is left to its own group', () => {
 });
 
 test('the address of an aliased, scoped package has its real name', () => {
-  const { resolved, version } = server['node_modules/pglite-17'] ?? {};
+  const { resolved, version } = server['node_modules/pglite-18'] ?? {};
   expect(resolved).toBe(
     `https://registry.example/npm/@electric-sql/pglite/-/pglite-${version}.tgz`,
   );

@@ -1,10 +1,9 @@
 import { AppError } from '@/common/base/errors';
 import { VERSION } from '@/common/base/version';
 import type { ValuesOf } from '@/common/node/cli/command';
-import { inspectDataDirectory } from '@/server/db/data-directory';
 import { MIGRATIONS_DIRECTORY } from '@/server/db/migrate';
+import { openStoredSession } from '@/server/db/older-major/stored-session';
 import type { TransferResult } from '@/server/db/transfer/fill-database';
-import { openPgliteSession } from '@/server/db/transfer/pglite-session';
 import { assertNoServers, moveToDirectory, moveToPostgres } from '@/server/platform/backups/move';
 import { closing } from '../cli-locations';
 import { type CliTools, defineCommand } from '../define-command';
@@ -52,13 +51,13 @@ async function move(tools: CliTools, options: MoveOptions): Promise<void> {
         await assertNoServers(postgres);
         return await moveToDirectory(postgres, directory, moving);
       }
-      if (inspectDataDirectory(directory) === 'missing') {
+      const embedded = await openStoredSession(directory);
+      if (embedded === undefined) {
         throw new AppError(
           'NOT_FOUND',
           `No database found in ${directory}; specify the data directory with --data.`,
         );
       }
-      const embedded = await openPgliteSession(directory);
       return await closing(embedded, (session) => moveToPostgres(session, postgres, moving));
     }),
   );

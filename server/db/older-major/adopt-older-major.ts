@@ -17,8 +17,7 @@ export interface AdoptOptions {
 /**
  * Upgrades a database from an older PostgreSQL major in a child process; usually a no-op. An
  * interruption leaves a complete old or new database. The old one is kept alongside.
- * @throws {AppError} CONFLICT for an unsupported major; UNREACHABLE with the command that installs
- *   the required package
+ * @throws {AppError} CONFLICT for an unsupported major; UNREACHABLE if it cannot be read
  */
 export async function adoptOlderMajor(options: AdoptOptions): Promise<void> {
   const { directory, migrationsDirectory, clock, onProgress } = options;

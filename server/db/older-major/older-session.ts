@@ -1,42 +1,51 @@
+import { cpSync, rmSync } from 'node:fs';
 import { AppError, messageOf } from '@/common/base/errors';
+import { removeStalePidFile } from '../data-directory';
 import { pgliteSession } from '../transfer/pglite-session';
 import type { TransferSession } from '../transfer/transfer-session';
+import { assertNotTruncated } from '../truncation-check';
+
+/** The major version that the package `pglite-18` reads. Releases up to 0.4.0 wrote it. */
+export const PREVIOUS_MAJOR = '18';
 
 /**
- * Opens a copy of an older database with the matching PGlite, a separate optional package.
- * @param directory a copy, because that PGlite writes without fsync
- * @throws {AppError} UNREACHABLE with the install command or PostgreSQL's message
+ * Opens a database of the previous major version without modifying it. The matching PGlite replays
+ * the write-ahead log without fsync, so it reads a copy.
+ * @param copy where to put the copy, which closing the session removes
+ * @throws {AppError} UNREACHABLE with PostgreSQL's message
  */
-export async function openOlderSession(directory: string, major: string): Promise<TransferSession> {
-  const { PGlite } = await load();
+export async function openOlderSession(directory: string, copy: string): Promise<TransferSession> {
+  const removeCopy = (): void => rmSync(copy, { recursive: true, force: true });
   try {
-    return pgliteSession(await PGlite.create(directory), directory);
+    const session = await openCopy(directory, copy);
+    return { ...session, close: () => session.close().finally(removeCopy) };
   } catch (cause) {
+    removeCopy();
     throw new AppError(
       'UNREACHABLE',
-      `PostgreSQL ${major} failed to open the database copy in ${directory}: ${messageOf(cause)}.`,
+      `Cannot read a copy of the PostgreSQL ${PREVIOUS_MAJOR} database in ${directory}: ${messageOf(cause)}. The database was not changed.`,
       { cause },
     );
   }
+}
+
+async function openCopy(directory: string, copy: string): Promise<TransferSession> {
+  const { PGlite } = await import('pglite-18');
+  cpSync(directory, copy, { recursive: true });
+  removeStalePidFile(copy);
+  const pglite = await PGlite.create(copy);
+  await assertNotTruncated(pglite).catch(async (error: unknown) => {
+    await pglite.close();
+    throw error;
+  });
+  return pgliteSession(pglite, directory);
 }
 
 /** @throws {AppError} CONFLICT if no package supports the major */
 export function assertMajor(major: string): void {
-  if (major !== '17') throw new AppError('CONFLICT', unknownMajor(major));
-}
-
-async function load() {
-  try {
-    return await import('pglite-17');
-  } catch (cause) {
-    throw new AppError(
-      'UNREACHABLE',
-      'The database was created by PostgreSQL 17, and the package that reads it is not installed. Install it with "npm install --no-save pglite-17@npm:@electric-sql/pglite@0.4.6" in the OpsBro folder, then start again; nothing was changed.',
-      { cause },
-    );
-  }
-}
-
-function unknownMajor(major: string): string {
-  return `The database was created by PostgreSQL ${major}, which this version of OpsBro cannot upgrade; back it up with the version that created it, then restore that backup.`;
+  if (major === PREVIOUS_MAJOR) return;
+  throw new AppError(
+    'CONFLICT',
+    `The database was created by PostgreSQL ${major}, which this version of OpsBro cannot upgrade; back it up with the version that created it, then restore that backup.`,
+  );
 }

@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { moveDatabase } from '@/server/db/transfer/copy-database';
 import { syncTree } from '../create-data-directory';
@@ -9,7 +9,7 @@ import { assertMajor, openOlderSession } from './older-session';
 export interface UpgradeMajorOptions extends MoveOptions {
   /** The resolved database directory, locked by the caller. It is never modified. */
   readonly directory: string;
-  /** The source's major version, such as `17`. */
+  /** The source's major version, such as `18`. */
   readonly major: string;
   /** A sibling of `directory` in which the new database is built. */
   readonly draft: string;
@@ -17,35 +17,22 @@ export interface UpgradeMajorOptions extends MoveOptions {
 }
 
 /**
- * Builds a current-major database from an older one. It reads from a copy, because the older PGlite
- * replays WAL without fsync. On return the draft is complete, verified and synced; the caller moves
- * it into place.
+ * Builds a current-major database from an older one. On return the draft is complete, verified and
+ * synced; the caller moves it into place.
  */
 export async function upgradeMajor(
   options: UpgradeMajorOptions,
 ): Promise<{ readonly rows: number }> {
   const { directory, draft, major, onStep } = options;
   assertMajor(major);
-  const copy = `${draft}.reading`;
   onStep(`copying the PostgreSQL ${major} database`);
-  cpSync(directory, copy, { recursive: true });
-  rmSync(join(copy, 'postmaster.pid'), { force: true });
+  const source = await openOlderSession(directory, `${draft}.reading`);
   try {
-    const rows = await moveAll(copy, options);
+    const target = await openFreshDatabase(draft, options.template);
+    const { rows } = await moveDatabase(source, target, options).finally(() => target.close());
     syncTree(draft);
     return { rows };
   } finally {
-    rmSync(copy, { recursive: true, force: true });
-  }
-}
-
-async function moveAll(copy: string, options: UpgradeMajorOptions): Promise<number> {
-  const source = await openOlderSession(copy, options.major);
-  const target = await openFreshDatabase(options.draft, options.template);
-  try {
-    return (await moveDatabase(source, target, options)).rows;
-  } finally {
-    await target.close();
     await source.close();
   }
 }

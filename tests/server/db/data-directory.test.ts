@@ -34,12 +34,12 @@ describe('a data directory', () => {
   test('of a newer PostgreSQL is rejected with a remedy and left untouched', async () => {
     const directory = join(folder, 'db');
     mkdirSync(directory);
-    writeFileSync(join(directory, 'PG_VERSION'), '19\n');
+    writeFileSync(join(directory, 'PG_VERSION'), '20\n');
     writeFileSync(join(directory, 'postmaster.pid'), '-42\n');
     const opening = openDatabase({ directory, clock: systemClock, log: quietLog });
     await expect(opening).rejects.toMatchObject({
       code: 'CONFLICT',
-      message: `the database in ${directory} was created by PostgreSQL 19, this version of OpsBro needs 18; start the version that created it, or choose another data directory with --data (nothing was changed)`,
+      message: `the database in ${directory} was created by PostgreSQL 20, this version of OpsBro needs 19; start the version that created it, or choose another data directory with --data (nothing was changed)`,
     });
     expect(readdirSync(directory).sort()).toEqual(['PG_VERSION', 'postmaster.pid']);
   });

@@ -92,7 +92,7 @@ describe('raw SQL', () => {
     expect(database.health()).toMatchObject({
       state: 'open',
       version: expect.stringMatching(
-        onPostgres ? /^PostgreSQL \d+\.\d+$/ : /^PostgreSQL 18\.\d+ \(PGlite \d+\.\d+\.\d+\)$/,
+        onPostgres ? /^PostgreSQL \d+\.\d+$/ : /^PostgreSQL 19\.\d+ \(PGlite \d+\.\d+\.\d+\)$/,
       ),
       sizeBytes: expect.any(Number),
       freeBytes: onPostgres ? null : expect.any(Number),
