@@ -1,6 +1,6 @@
 # Builds from a checkout, or from a directory with a release's tarball. Uses no BuildKit features.
 # See docs/operations/containers.md.
-FROM node:24-bookworm-slim AS package
+FROM node:26-bookworm-slim AS package
 WORKDIR /context
 COPY . .
 RUN set -e; \
@@ -12,7 +12,7 @@ RUN set -e; \
     tar -xzf "$1" --no-same-owner -C /; \
     rm -rf /context/* /context/.next /root/.npm
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 COPY --from=package /package /usr/local/lib/node_modules/opsbro
 RUN ln -s ../lib/node_modules/opsbro/dist/package/dist/agent/container.sh /usr/local/bin/opsbro \
     && install -d -o node -g node -m 700 /data

@@ -22,6 +22,7 @@ const { metafile } = await build({
   metafile: true,
   format: 'esm',
   platform: 'node',
+  // Programs written for earlier releases may run on the Node.js that those supported.
   target: 'node20',
   external: ['bufferutil', 'utf-8-validate'],
   banner: {

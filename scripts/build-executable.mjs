@@ -1,24 +1,13 @@
 // Builds dist/agent/opsbro-<platform>, a single executable with the running Node.js binary and the
 // packs. The .deb and .rpm packages install it. See
-// https://nodejs.org/docs/latest-v24.x/api/single-executable-applications.html
+// https://nodejs.org/docs/latest-v26.x/api/single-executable-applications.html
 import { execFile } from 'node:child_process';
-import {
-  chmod,
-  copyFile,
-  mkdir,
-  mkdtemp,
-  readFile,
-  rename,
-  rm,
-  stat,
-  writeFile,
-} from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
-import { inject } from 'postject';
 import {
   agentBundle,
   buildConstants,
@@ -30,9 +19,6 @@ import {
   withOneByteCharacters,
 } from './lib/agent-bundle.mjs';
 
-/** The sentinel in the Node.js binary that indicates an injected application. */
-const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
-
 const root = fileURLToPath(new URL('..', import.meta.url));
 const directory = resolve(process.argv[2] ?? join(root, 'dist', 'agent'));
 const platform = `${process.platform}-${process.arch}`;
@@ -43,11 +29,9 @@ const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'
 const work = await mkdtemp(join(tmpdir(), 'opsbro-executable-'));
 try {
   await bundle(join(work, 'main.cjs'));
-  await promisify(execFile)(process.execPath, ['--experimental-sea-config', await seaConfig()]);
   const fresh = `${target}.new`;
   await mkdir(directory, { recursive: true });
-  await copyFile(process.execPath, fresh);
-  await putInside(fresh, await readFile(join(work, 'main.blob')));
+  await promisify(execFile)(process.execPath, ['--build-sea', await seaConfig(fresh)]);
   await chmod(fresh, 0o755);
   await rename(fresh, target);
 } finally {
@@ -109,28 +93,16 @@ async function packTable() {
   return `export const builtInPacks={${await Promise.all(packs)}};`;
 }
 
-async function seaConfig() {
+/** @param {string} output the executable to write */
+async function seaConfig(output) {
   const path = join(work, 'sea.json');
   const config = {
     main: join(work, 'main.cjs'),
-    output: join(work, 'main.blob'),
+    output,
     disableExperimentalSEAWarning: true,
   };
   await writeFile(path, JSON.stringify(config));
   return path;
-}
-
-/**
- * postject prints a harmless warning for each unknown note section in the Node.js binary.
- * @param {string} executable
- * @param {Buffer} blob
- */
-async function putInside(executable, blob) {
-  const { warn } = console;
-  console.warn = () => undefined;
-  await inject(executable, 'NODE_SEA_BLOB', blob, { sentinelFuse: FUSE }).finally(() => {
-    console.warn = warn;
-  });
 }
 
 /** @param {number} bytes */

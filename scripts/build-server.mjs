@@ -46,7 +46,7 @@ const { metafile } = await build({
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   external: Object.keys(devDependencies).filter((name) => !BUNDLED.includes(name)),
   metafile: true,
   define: { OPSBRO_COMMIT: JSON.stringify(buildCommit(process.cwd())) },

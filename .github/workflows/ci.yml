@@ -21,25 +21,20 @@ defaults:
 
 env:
   # Releases bundle this version.
-  NODE_VERSION: "24"
+  NODE_VERSION: "26"
 
 jobs:
   # Without root or Debian packages.
   check:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        # The oldest supported version, and the bundled one.
-        node: ["20.19", "24"]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: ${{ env.NODE_VERSION }}
           cache: npm
       - run: npm test
       - run: npm run test:server
@@ -52,7 +47,7 @@ jobs:
     container:
       # .ci/run installs Debian 12 packages. Its test hosts need namespaces, cgroups and loop
       # devices, and their overlays cannot be on the container's own overlay.
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host --shm-size=4g --volume /dev:/dev --volume /tmp --volume /var/tmp
     steps:
       - uses: actions/checkout@v5

@@ -11,7 +11,7 @@ export const CURRENT_ARCHIVE_PATH = '/agent/current.tar.gz';
 export function composeFile({ origin, spkiPin, joinString }: InstallSource): string {
   return `services:
   agent:
-    image: node:24-bookworm-slim
+    image: node:26-bookworm-slim
     entrypoint:
       - sh
       - -ec

@@ -1,4 +1,4 @@
-import { API, type Checker, type Type, type Symbol as TypeSymbol } from 'typescript/unstable/sync';
+import { API, type Checker, type Type, type Symbol as TypeSymbol } from 'typescript/sync';
 import { type JsonSchema, TypeSchemas } from './type-schema';
 
 /** Procedure information that is available only from the compiler. */
@@ -20,7 +20,7 @@ export function readProcedures(directory: string): {
   const api = new API({ cwd: directory });
   try {
     const config = `${directory}/tsconfig.json`;
-    const project = api.updateSnapshot({ openProject: config }).getProject(config);
+    const project = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config);
     const file = project?.program.getSourceFile(`${directory}/${SHAPE_FILE}`);
     const module = file && project?.checker.getSymbolAtLocation(file);
     const exported = [...(module?.getExports().values() ?? [])];

@@ -5,7 +5,7 @@ import {
   type Type,
   TypeFlags,
   type Symbol as TypeSymbol,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 
 /** The subset of JSON Schema (draft 2020-12) in use. */
 export interface JsonSchema {

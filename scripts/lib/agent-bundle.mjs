@@ -9,6 +9,7 @@ export const agentBundle = {
   bundle: true,
   /** @type {'node'} */
   platform: 'node',
+  // A signed upgrade keeps the Node.js that an earlier release was installed on.
   target: 'node20',
   // Identifiers are preserved for readable stack traces.
   minifySyntax: true,

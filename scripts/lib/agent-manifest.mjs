@@ -9,7 +9,7 @@ import { TAR_END_BYTES, tarOf } from './tar.mjs';
  * Downloads for enrolling hosts: `manifest.json` and the files that it lists.
  * @typedef {object} AgentManifest
  * @property {string} version
- * @property {string} nodeMin the oldest Node that runs the archive, such as `20.19`
+ * @property {string} nodeMin the oldest Node that a new installation uses, such as `26.0`
  * @property {Download} archive the program and its packs, tar.gz
  * @property {readonly (Download & { platform: string })[]} executables the archive plus Node.js
  * @property {readonly { path: string, sizeBytes: number, sha256: string }[]} files of the archive

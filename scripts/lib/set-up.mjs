@@ -15,7 +15,7 @@ export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 /** False in an installed package, which is prebuilt and may be read-only. */
 export const isCheckout = isSourceCheckout(root);
 
-export const NODE_MIN = [20, 19];
+export const NODE_MIN = [26, 0];
 const INSTALL_BYTES = 1_500 * 1024 * 1024;
 const PACKAGES_STAMP = 'node_modules/.opsbro-stamp';
 

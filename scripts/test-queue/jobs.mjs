@@ -1,7 +1,6 @@
 // Everything that CI runs, as jobs for the queue.
-import { dirname } from 'node:path';
 import { batches, batchSecondsMax } from './batches.mjs';
-import { IN_MEMORY, PACKAGES, QUICK_PROJECTS } from './suites.mjs';
+import { IN_MEMORY, PACKAGES } from './suites.mjs';
 import { timingOf, totalTiming } from './timings.mjs';
 
 /** @typedef {import('./schedule.mjs').Job} Job */
@@ -50,6 +49,7 @@ export const STATIC_CHECKS = [
   { name: 'lint', command: ['npx', 'biome', 'ci', '--error-on-warnings', '.'] },
   // The dashboard's build generates the types of its pages.
   { name: 'types', command: ['npx', 'tsc', '-p', 'tsconfig.source.json'], needs: ['build'] },
+  { name: 'agent types', command: ['npx', 'tsc', '-p', 'tsconfig.agent.json'] },
   { name: 'unused', command: ['npx', 'knip'] },
   { name: 'migrations', command: ['node', 'scripts/migrate-diff.mjs', '--check'] },
 ];
@@ -119,14 +119,7 @@ function gameDay(name, titles) {
 
 /** What only a full run includes. .ci/run installs the programs. @returns {Step[]} */
 export function fullRunSteps() {
-  const node24 = process.env.OPSBRO_TEST_NODE_24 ?? 'OPSBRO_TEST_NODE_24-is-not-set';
   return [
-    {
-      name: 'quick on Node.js 24',
-      // `npm test` would install the dependencies again for another version.
-      command: [node24, ...VITEST.slice(1), ...QUICK_PROJECTS.map((name) => `--project=${name}`)],
-      environment: { ...ONE_WORKER, PATH: `${dirname(node24)}:${process.env.PATH}` },
-    },
     postgresSuite(),
     // The file's own job runs the container faults.
     gameDay('whole game day', '^game day'),

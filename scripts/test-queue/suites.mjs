@@ -15,7 +15,7 @@ import { root } from '../lib/set-up.mjs';
  */
 
 /** The projects of `npm test`. */
-export const QUICK_PROJECTS = ['unit', 'unit-isolated'];
+const QUICK_PROJECTS = ['unit', 'unit-isolated'];
 
 /** Artifacts that several suites share. The queue deletes them before a run. */
 export const PACKAGES = { OPSBRO_TEST_PACKAGES: join(root, 'var/test-packages') };

@@ -20,7 +20,7 @@ const bundled = new Map<string, Promise<URL>>();
 
 const ROOT = new URL('../../', import.meta.url);
 
-/** On Node 20, threads do not inherit the TypeScript loader, and loading it takes a second each. */
+/** Loading the TypeScript loader would take a second in each thread. */
 async function bundle(source: string, name: string): Promise<URL> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({

@@ -27,10 +27,7 @@ export interface Connection {
   guarded<Result>(work: () => Promise<Result>): Promise<Result>;
 }
 
-/**
- * The transactions around the current code. Shared by all connections, because before Node.js 24
- * each `AsyncLocalStorage` slows down every promise for the life of the process.
- */
+/** The transactions around the current code, of all connections. */
 const transactions = new AsyncLocalStorage<readonly { scope: TransactionScope; open: boolean }[]>();
 
 /** Detects requests for another session from inside a transaction. */

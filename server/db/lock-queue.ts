@@ -1,5 +1,3 @@
-import { deferred } from './deferred';
-
 /** A FIFO mutex. */
 export class LockQueue {
   readonly #waiting: (() => void)[] = [];
@@ -15,7 +13,7 @@ export class LockQueue {
       this.#taken = true;
       return;
     }
-    const turn = deferred<void>();
+    const turn = Promise.withResolvers<void>();
     this.#waiting.push(turn.resolve);
     await turn.promise;
   }

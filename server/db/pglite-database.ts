@@ -18,7 +18,6 @@ import {
   resolveDataDirectory,
 } from './data-directory';
 import type { Database, SqlValue } from './database';
-import { deferred } from './deferred';
 import { lockDirectory } from './directory-lock';
 import { FreeSpace } from './free-space';
 import { PrismaClient } from './generated/client';
@@ -198,7 +197,7 @@ async function assemble(
 /** Waits for pending work, but not for a stuck transaction. */
 async function endEngine(engine: PgliteEngine, connection: PgliteConnection, clock: Clock) {
   const turn = connection.begin();
-  const patience = deferred<void>();
+  const patience = Promise.withResolvers<void>();
   const stop = clock.after(CLOSE_TIMEOUT_MS, patience.resolve);
   await Promise.race([turn, patience.promise]);
   stop();

@@ -1,6 +1,5 @@
 import type { Worker } from 'node:worker_threads';
 import { messages } from '@electric-sql/pglite';
-import { type Deferred, deferred } from './deferred';
 import { startWorker } from './start-worker';
 import type {
   StatementFailure,
@@ -24,8 +23,8 @@ export class PgliteThread {
   readonly #worker: Worker;
   readonly #events: PgliteThreadEvents;
   readonly #exited: Promise<void>;
-  readonly #ready = deferred<void>();
-  #pending: Deferred<StatementResult> | undefined;
+  readonly #ready = Promise.withResolvers<void>();
+  #pending: PromiseWithResolvers<StatementResult> | undefined;
   #state: 'starting' | 'ready' | 'closing' | 'dead' = 'starting';
   #reason: string | undefined;
 
@@ -38,7 +37,7 @@ export class PgliteThread {
     this.#worker = worker;
     this.#events = events;
     this.#worker.on('message', (message: ThreadMessage) => this.#onMessage(message));
-    this.#worker.on('error', (error) => this.#die(error.message));
+    this.#worker.on('error', (error: Error) => this.#die(error.message));
     this.#exited = new Promise((resolve) => {
       this.#worker.once('exit', (code) => {
         this.#die(`it exited with code ${code}`);
@@ -59,7 +58,7 @@ export class PgliteThread {
   ask(request: ThreadRequest): Promise<StatementResult> {
     if (this.#state === 'dead') return Promise.reject(new ThreadExitedError(this.#reason));
     if (this.#pending !== undefined) return Promise.reject(new Error('it is still busy'));
-    this.#pending = deferred();
+    this.#pending = Promise.withResolvers();
     if (request.kind === 'close') this.#state = 'closing';
     this.#worker.postMessage(request);
     return this.#pending.promise;
@@ -94,7 +93,7 @@ export class PgliteThread {
     }
   }
 
-  #take(): Deferred<StatementResult> | undefined {
+  #take(): PromiseWithResolvers<StatementResult> | undefined {
     const pending = this.#pending;
     this.#pending = undefined;
     return pending;

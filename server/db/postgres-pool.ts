@@ -2,7 +2,6 @@ import { Pool, type PoolClient } from 'pg';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import { deferred } from './deferred';
 import type { PostgresAddress } from './postgres-address';
 import { openFailure } from './postgres-failure';
 import { preflight } from './postgres-preflight';
@@ -109,7 +108,7 @@ export class PostgresPool {
   async close(): Promise<void> {
     this.state = 'closed';
     this.#wake();
-    const patience = deferred<void>();
+    const patience = Promise.withResolvers<void>();
     const stop = this.#options.clock.after(CLOSE_TIMEOUT_MS, patience.resolve);
     await Promise.race([this.#pool.end(), patience.promise]);
     stop();

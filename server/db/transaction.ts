@@ -2,7 +2,6 @@ import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Connection, Session } from './connection';
 import type { Sql, SqlValue } from './database';
-import { deferred } from './deferred';
 import { sqlOf } from './session-sql';
 import type { StatementResult } from './thread-message';
 
@@ -22,7 +21,7 @@ export async function runTransaction<Result>(
   work: (sql: Sql) => Promise<Result>,
 ): Promise<Result> {
   const session = await connection.begin();
-  const expired = deferred<never>();
+  const expired = Promise.withResolvers<never>();
   const stop = clock.after(limitMs, () => expired.reject(tooLong(limitMs)));
   let over = false;
   const open = sqlOf(session);

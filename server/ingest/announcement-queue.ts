@@ -1,4 +1,3 @@
-import { type Deferred, deferred } from '@/server/db/deferred';
 import type { WantedSeries } from '@/server/metrics/storage/series-index';
 
 export interface AnnouncementQueue {
@@ -10,7 +9,7 @@ export interface AnnouncementQueue {
 
 interface Waiting {
   readonly wanted: WantedSeries;
-  readonly result: Deferred<number[]>;
+  readonly result: PromiseWithResolvers<number[]>;
 }
 
 /** Creating this many blocks the embedded database for about 100 ms. */
@@ -47,7 +46,7 @@ export function createAnnouncementQueue(
   return {
     waiting: () => queue.length,
     resolve(wanted) {
-      const result = deferred<number[]>();
+      const result = Promise.withResolvers<number[]>();
       queue.push({ wanted, result });
       void work();
       return result.promise;

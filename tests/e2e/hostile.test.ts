@@ -191,7 +191,7 @@ describe(`an unauthenticated client, seed ${SEED}`, () => {
   const MANY = Number(process.env.OPSBRO_FUZZ_REQUESTS ?? 1_000);
   const PARALLEL = 8;
 
-  const PAGES = () => [
+  const pagePaths = () => [
     ...['/', '/nodes', '/nodes?query=x', '/settings', '/settings/users', '/settings/audit'],
     ...['/settings/tokens', '/settings/enrolment', '/settings/backups', '/settings/health'],
     ...['/settings/account', '/settings/about', '/login', '/setup', '/invite', '/nowhere'],
@@ -329,7 +329,7 @@ describe(`an unauthenticated client, seed ${SEED}`, () => {
     const luck = chance();
     const headers = headersFor(trapUrl);
     const paths = [
-      ...PAGES(),
+      ...pagePaths(),
       `//${trapUrl.slice(7)}/`,
       `${trapUrl}/`,
       `/_next/image?url=${encodeURIComponent(trapUrl)}&w=64&q=75`,

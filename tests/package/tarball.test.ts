@@ -1,11 +1,11 @@
 // Covers: scripts/package, scripts/lib, scripts/prepare.mjs, package.json, package-lock.json
 // Covers: agent/v8-flags.json, server/v8-flags.json
-import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { expect, inject, test } from 'vitest';
+import { expect, inject, onTestFinished, test } from 'vitest';
 import { installedServer } from './support/built-packages';
-import { exec } from './support/commands';
+import { exec, temporaryDirectory } from './support/commands';
 import { ADMIN, liveNodes, testFirstRun, testRestore } from './support/first-run';
 
 const MODULES = 'lib/node_modules';
@@ -13,12 +13,36 @@ const LICENCES = 'opsbro/dist/package/dist/server/LICENSES.txt';
 
 const source = inject('tarball');
 const copyOf = () => installedServer(inject('packages'), source);
-/** Releases bundle Node.js 24. The system installation runs this tarball on the tests' own version. */
-const node = process.env.OPSBRO_TEST_NODE_24;
-const installed = testFirstRun({ source, isGlobal: true, copyOf, ...(node ? { node } : {}) });
+const installed = testFirstRun({ source, isGlobal: true, copyOf });
 
-test.runIf(node)('it runs on Node.js 24', async () => {
-  expect(await installed().run('node', ['--version'])).toMatch(/^v24\./);
+// A signed upgrade keeps the Node.js that an earlier release was installed on.
+const node20 = process.env.OPSBRO_TEST_NODE_20 ?? '';
+const program = () =>
+  join(installed().prefix, MODULES, 'opsbro/dist/package/dist/agent/opsbro.mjs');
+
+test.runIf(node20)('on Node.js 20, the agent collects and checks', async () => {
+  const data = temporaryDirectory();
+  const run = (...words: string[]) => exec(node20, [program(), ...words, '--data', data]);
+  onTestFinished(async () => {
+    await run('agent', 'stop');
+    rmSync(data, { recursive: true });
+  });
+  await run('agent', 'start', '--daemon', '--gossip-enabled', 'false');
+  const state = async (of: string) => JSON.parse(await run(of, 'state', '--json'));
+  const cpu = { id: 'linux.cpu', output: expect.stringMatching(/^CPU usage is \d/) };
+  await expect
+    .poll(() => state('monitoring'), { timeout: 180_000, interval: 3_000 })
+    .toContainEqual(expect.objectContaining(cpu));
+  const collectors = await state('collectors');
+  expect(collectors).toContainEqual(expect.objectContaining({ collector: 'memory', state: 'ok' }));
+  expect(JSON.stringify(collectors)).not.toMatch(
+    /is not a (?:function|constructor)|is not defined/,
+  );
+});
+
+test.runIf(node20)('on Node.js 20, the server names the version that it needs', async () => {
+  const starting = exec(node20, [program(), 'start', '--port', '0', '--data', installed().home]);
+  await expect(starting).rejects.toThrow('OpsBro requires Node.js 26.0 or newer, but found 20.');
 });
 
 test.each(['agent info', 'server status'])('"opsbro %s" prints no warning', async (words) => {

@@ -149,7 +149,7 @@ test.each([
 ])('nginx logs %s, which counts until its workers are replaced', async (message, expected) => {
   const rig = new PackRig('webserver', reloads);
   const log = rig.write('error.log', '');
-  const useWorker = (pid: number) => {
+  const runWorker = (pid: number) => {
     const files = {
       '/proc/7/comm': 'nginx',
       '/proc/7/cmdline': 'nginx: master process',
@@ -159,7 +159,7 @@ test.each([
     };
     rig.setFiles(hostWith(files, { links: { '/proc/7/fd/2': log } }));
   };
-  useWorker(8);
+  runWorker(8);
   expect(await rig.check('reloads')).toMatch(/^ok/);
   for (const line of message.split('\n')) {
     appendFileSync(log, `2026/01/01 00:00:00 [emerg] ${line}\n`);
@@ -167,7 +167,7 @@ test.each([
   }
   rig.restart();
   expect(await rig.check('reloads')).toMatch(expected);
-  useWorker(9);
+  runWorker(9);
   expect(await rig.check('reloads')).toMatch(/^ok/);
 });
 

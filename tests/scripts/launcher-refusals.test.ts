@@ -34,13 +34,13 @@ test('help prints the usage and starts nothing', async () => {
   expect(stdout).toMatch(/^Usage: npm start -- \[options\]/);
 });
 
-test.each(['18.20.1', '20.18.3'])('Node %s is rejected as too old', async (version) => {
+test.each(['20.19.2', '25.9.0'])('Node %s is rejected as too old', async (version) => {
   const versions = `{value:{...process.versions,node:'${version}'}}`;
   const disguise = `data:text/javascript,Object.defineProperty(process,'versions',${versions})`;
   const { code, stderr } = await new Launched([], {}, ['--import', disguise]).ended();
   expect(code).toBe(1);
   expect(stderr).toBe(
-    `\nOpsBro requires Node.js 20.19 or newer, but found ${version} (${process.execPath}). Install a newer version from https://nodejs.org.\n`,
+    `\nOpsBro requires Node.js 26.0 or newer, but found ${version} (${process.execPath}). Install a newer version from https://nodejs.org.\n`,
   );
 });
 

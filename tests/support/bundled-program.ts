@@ -41,7 +41,7 @@ async function bundle(source: string): Promise<string> {
     bundle: true,
     packages: 'external',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     write: false,
     plugins: [sourceLocations],

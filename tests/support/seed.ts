@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Every run uses the same seed unless `OPSBRO_TEST_SEED` selects another. */
 export const TEST_SEED = Number(process.env.OPSBRO_TEST_SEED ?? 1);

@@ -75,7 +75,7 @@ export function suiteConfig(test: TestUserConfig) {
       isolate: false,
       // Optimising PostgreSQL's WebAssembly costs a worker more CPU time than it saves.
       execArgv: ['--liftoff-only'],
-      experimental: { fsModuleCache: true },
+      fsModuleCache: true,
       ...test,
     },
   });

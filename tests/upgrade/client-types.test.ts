@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { API } from 'typescript/unstable/sync';
+import { API } from 'typescript/sync';
 import { expect, onTestFinished, test } from 'vitest';
 import { CURRENT, RELEASES } from './support/paths';
 import { writeFiles } from './support/write-files';
@@ -27,7 +27,9 @@ function exportsOf(client: string): string[] {
   writeFiles(client, { 'tsconfig.json': { compilerOptions: COMPILER_OPTIONS, files: [entry] } });
   const api = new API({ cwd: client });
   try {
-    const { program, checker } = api.updateSnapshot({ openProject: config }).getProject(config);
+    const { program, checker } = api
+      .createSnapshot({ openProjects: [config] })
+      .getConfiguredProject(config);
     const module = checker.getSymbolAtLocation(program.getSourceFile(entry));
     return checker.getExportsOfModule(module).map(({ name }) => name);
   } finally {

@@ -103,7 +103,7 @@ function serveConnection(responder: DnsResponder, socket: Socket, clock: Clock):
   };
   socket.once('close', () => cancelClose());
   socket.on('error', () => undefined).on('drain', drain);
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     pending = Buffer.concat([pending, chunk]);
     drain();
   });

@@ -77,7 +77,7 @@ export function requestByStream(
     }
     write(sealed.frame);
   });
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     counters.streamBytesIn += chunk.length;
     reader.push(chunk);
     const complete = reader.done();

@@ -137,7 +137,7 @@ export class StreamServer {
     const { clock, counters } = this.#options;
     visitor.state = 'read';
     visitor.readSinceMs = clock.nowMs();
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       counters.streamBytesIn += chunk.length;
       const read = visitor.reader.push(chunk);
       if (read === undefined) return;

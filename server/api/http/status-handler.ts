@@ -16,7 +16,7 @@ export function createStatusHandler({ statusPage }: Services, next: Handler): Ha
     if (path === FEED_PATH)
       return send(response, 'application/atom+xml', statusFeed(status, statusPage.origin));
     const query = new URLSearchParams(request.url?.slice(path.length));
-    sendBadge(response, status, query);
+    return sendBadge(response, status, query);
   };
 }
 

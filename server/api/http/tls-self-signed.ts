@@ -1,4 +1,4 @@
-import { createPrivateKey, generateKeyPairSync, randomBytes, webcrypto } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
@@ -74,8 +74,8 @@ async function makeCertificate(
   // The library's dependency injection container needs this polyfill before import.
   await import('reflect-metadata');
   const { cryptoProvider, ...x509 } = await import('@peculiar/x509');
-  const subtle = webcrypto.subtle;
-  cryptoProvider.set(webcrypto as unknown as Crypto);
+  const { subtle } = crypto;
+  cryptoProvider.set(crypto);
   const pkcs8 = createPrivateKey(keyPem).export({ type: 'pkcs8', format: 'der' });
   const privateKey = await subtle.importKey('pkcs8', pkcs8, ALGORITHM, true, ['sign']);
   const { d: _secret, key_ops: _uses, ...open } = await subtle.exportKey('jwk', privateKey);

@@ -5,7 +5,6 @@ import type { ProbeResult } from '@/common/monitoring/probe';
 import type { MemberProbe, MemberProber } from '@/common/packs/service-health';
 import { findSilences } from '@/server/alerting/silences/silence-store';
 import type { Sql } from '@/server/db/database';
-import { deferred } from '@/server/db/deferred';
 import { findNodeRoles } from '@/server/fleet/nodes/document-store';
 import { findServiceClients } from '@/server/monitoring/roles/service-client-store';
 import { findNodes, placeOf } from '@/server/monitoring/watched-node-queries';
@@ -50,7 +49,7 @@ export class OnDemandProber implements MemberProber {
     const planned = planProbes(members, fleet, await findAllReachability(database)).filter(
       (probe) => !(isGuess(probe) && this.#notHttp.has(portKey(probe))),
     );
-    const late = deferred<undefined>();
+    const late = Promise.withResolvers<undefined>();
     const cancel = clock.after(REMOTE_WAIT_MS, () => late.resolve(undefined));
     const results = await Promise.all(
       planned.map((probe) => {

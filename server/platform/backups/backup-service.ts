@@ -2,7 +2,6 @@ import type { BackupRow, BackupState } from '@/common/admin/backup';
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
 import type { Log } from '@/common/base/log';
-import { deferred } from '@/server/db/deferred';
 import type { AuditAuthor } from '../audit/audit-change';
 import type { AuditService } from '../audit/audit-service';
 import type { BackupFiles } from './backup-files';
@@ -66,7 +65,7 @@ export class BackupService {
    * @throws {AppError} CONFLICT during another backup; BUSY without enough space
    */
   async create(by: AuditAuthor, wanted: CreateBackup): Promise<BackupRow> {
-    const written = deferred<BackupRow>();
+    const written = Promise.withResolvers<BackupRow>();
     const all = this.#alone(async () => {
       const backup = await this.#make(wanted);
       const { name, sizeBytes } = backup;

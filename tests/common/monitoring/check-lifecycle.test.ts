@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RESULT_STATES } from '@/common/base/check-state';
 import type { CheckEvent, CheckResult } from '@/common/monitoring/check';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { installCommand } from '@/common/protocol/install-command';
 import { formatJoinString, parseJoinString } from '@/common/protocol/join-string';

@@ -16,7 +16,7 @@ export async function buildRuleKeeper(directory: string, source = KEEP_RULES): P
       outfile,
       bundle: true,
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       format: 'esm',
       logLevel: 'silent',
     },

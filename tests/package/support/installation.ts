@@ -11,8 +11,6 @@ export interface InstallOptions {
   readonly isGlobal?: boolean;
   /** Provides the prefix of a global installation of `source`, which is copied to save time. */
   readonly copyOf?: () => Promise<string>;
-  /** The Node.js binary; npm is taken from the same directory. */
-  readonly node?: string;
 }
 
 /** Root ignores file modes, so a test run by root switches to `nobody`. */
@@ -25,7 +23,6 @@ export class Installation {
   readonly home = join(this.#directory, 'home');
   readonly #options: InstallOptions;
   #path = '';
-  #nodeOptions = '';
   #launcher: ChildProcess | undefined;
   url = '';
   stderr = '';
@@ -103,13 +100,11 @@ export class Installation {
 
   /** Copies a Node.js that the user cannot run, such as one in root's home directory. */
   async #nodeDirectory(): Promise<string> {
-    const node = this.#options.node ?? process.execPath;
+    const node = process.execPath;
     if (spawnSync(node, ['--version'], { ...USER }).status === 0) return dirname(node);
     const copy = join(this.#directory, 'node');
     mkdirSync(copy);
     await exec('cp', ['-a', dirname(node), join(dirname(node), '../lib'), copy]);
-    // conda-forge's build would read this file from its original directory.
-    this.#nodeOptions = '--openssl-config=/dev/null';
     return join(copy, 'bin');
   }
 
@@ -118,7 +113,6 @@ export class Installation {
       PATH: this.#path,
       HOME: this.home,
       NODE_ENV: 'production' as const,
-      NODE_OPTIONS: this.#nodeOptions,
     };
     return { ...USER, cwd: this.home, env };
   }

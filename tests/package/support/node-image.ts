@@ -4,13 +4,11 @@ import { sh, type TestHost } from '../../hosts/support/host';
 import { must } from '../../hosts/support/run';
 
 /**
- * Imports a stand-in for `node:24-bookworm-slim`, because nothing may be pulled: a minimal Debian 12
- * with the user `node` and, in `/usr/local`, Node.js 24 or else the one that runs the test.
+ * Imports a stand-in for `node:26-bookworm-slim`, because nothing may be pulled: a minimal Debian 12
+ * with the user `node` and, in `/usr/local`, the Node.js that runs the test.
  */
 export async function importNodeImage(host: TestHost): Promise<void> {
-  const node = process.env.OPSBRO_TEST_NODE_24;
   const archive = join(host.root, 'srv/node-image.tar');
-  // Conda's OpenSSL accepts that its configuration in /root is missing, but not that it is unreadable.
   const omitted = [
     'root',
     'usr/share',
@@ -24,17 +22,15 @@ export async function importNodeImage(host: TestHost): Promise<void> {
   ];
   const unused = omitted.map((path) => `--exclude=./${path}`);
   await must('tar', '-cf', archive, ...unused, '-C', await bootstrappedRoot('bookworm'), '.');
-  // Conda's build has its libraries beside it.
-  const files = node === undefined ? ['bin/node'] : ['bin', 'lib'];
-  const prefix = dirname(dirname(node ?? process.execPath));
-  await must('tar', '-rf', archive, '--transform=s|^|usr/local/|S', '-C', prefix, ...files);
+  const prefix = dirname(dirname(process.execPath));
+  await must('tar', '-rf', archive, '--transform=s|^|usr/local/|S', '-C', prefix, 'bin/node');
   await sh(
     host,
     `set -e; cd /srv; mkdir -p node-user/etc
     printf 'root:x:0:0::/root:/bin/sh\\nnode:x:1000:1000::/home/node:/bin/sh\\n' >node-user/etc/passwd
     printf 'root:x:0:\\nnode:x:1000:\\n' >node-user/etc/group
     tar -rf node-image.tar -C node-user ./etc/passwd ./etc/group
-    docker import node-image.tar node:24-bookworm-slim
+    docker import node-image.tar node:26-bookworm-slim
     rm -r node-image.tar node-user`,
   );
 }

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { deferred } from '@/server/db/deferred';
 import { FakeClock } from '../../support/fake-clock';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
 import { onPostgres } from '../../support/test-postgres';
@@ -173,7 +172,7 @@ describe("Prisma's transactions", () => {
   test.skipIf(onPostgres)(
     'that time out in the queue release the connection when they get it',
     async () => {
-      const released = deferred<void>();
+      const released = Promise.withResolvers<void>();
       const held = database.transaction(() => released.promise);
       const late = database.prisma.$transaction((tx) => tx.node.count(), { maxWait: 50 });
       await expect(late).rejects.toMatchObject({ code: 'P2028' });

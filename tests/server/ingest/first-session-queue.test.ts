@@ -1,11 +1,10 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { deferred } from '@/server/db/deferred';
 import { createFirstSessionQueue } from '@/server/ingest/first-session-queue';
 
 test('four first sessions open at once, eight wait, and a failed one frees its place', async () => {
   const queue = createFirstSessionQueue();
-  const database = deferred<void>();
+  const database = Promise.withResolvers<void>();
   let started = 0;
   const open = () =>
     queue.run(() => {

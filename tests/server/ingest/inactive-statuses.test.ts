@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { checkQuery } from '@/common/monitoring/check-query';
 import { detectorsOf } from '@/server/fleet/groups/group-detector-queries';

@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { NodeDocument } from '@/common/protocol/node-document';
 import { findCheckConditions } from '@/server/alerting/check-condition-queries';
 import { createSearchStore } from '@/server/api/search/search-store';
 import type { Sql } from '@/server/db/database';
-import { deferred } from '@/server/db/deferred';
 import { DOCUMENTS } from '@/server/db/document-sql';
 import { createDocumentStore } from '@/server/fleet/nodes/document-store';
 import { deleteUnusedSets } from '@/server/fleet/nodes/shared-document-store';
@@ -283,7 +282,7 @@ describe.runIf(onPostgres)('with several servers', () => {
 
   /** Commits `first` once `second` has finished or is waiting for a lock. */
   async function overlap(first: Work, second: Work): Promise<void> {
-    const [written, released] = [deferred<void>(), deferred<void>()];
+    const [written, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const holding = database.transaction(async (sql) => {
       await first(sql);
       written.resolve();

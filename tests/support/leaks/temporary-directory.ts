@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
 
 /** tsx and Node.js cache compiled code in the temporary directory. */
-const CACHES = [`tsx-${process.geteuid?.()}`, 'node-compile-cache'];
+const CACHES = [`tsx-cache-${process.geteuid?.()}`, 'node-compile-cache'];
 
 /** A database has about 30 MB, and counts as full below 256 MiB of free space. */
 const MEMORY_BYTES_MIN = 1024 ** 3;
@@ -78,5 +78,7 @@ export function createTemporaryDirectory(): string {
 
 /** The entries of `directory`, apart from the caches of any user. */
 export function listTemporaryFiles(directory: string): string[] {
-  return readdirSync(directory).filter((name) => !CACHES.includes(name) && !/^tsx-\d+$/.test(name));
+  return readdirSync(directory).filter(
+    (name) => !CACHES.includes(name) && !/^tsx-(?:cache-)?\d+$/.test(name),
+  );
 }

@@ -16,7 +16,7 @@ const BUILD_COMMANDS = [
 ];
 /** Development tools and dashboard libraries, whose versions do not affect these builds. */
 const NOT_RUN =
-  /^(@(biomejs|types|tailwindcss|tanstack|fontsource-variable|opentelemetry|seriousme)\/|(ajv|axe-core|fast-check|knip|lucide-react|next|nuqs|pglite-17|playwright-core|postject|react|react-dom|smtp-server|tailwindcss|tsx|typescript|uplot|vite|vitest)$)/;
+  /^(@(biomejs|types|tailwindcss|tanstack|fontsource-variable|opentelemetry|seriousme)\/|(ajv|axe-core|fast-check|knip|lucide-react|next|nuqs|pglite-\d+|playwright-core|postject|react|react-dom|smtp-server|tailwindcss|tsx|typescript|uplot|vite|vitest)$)/;
 
 /** Builds the agent and server of each release from git history, unless they are cached. */
 export default function buildReleases(): void {

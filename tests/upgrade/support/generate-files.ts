@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type FileForm, FORMS, VALUES } from './file-forms';
 
 export interface Sample {

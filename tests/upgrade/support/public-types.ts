@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Client, ClientOptions, OpsbroError } from 'opsbro/client';
-import { API, type Type } from 'typescript/unstable/sync';
+import { API, type Type } from 'typescript/sync';
 import type { CollectContext, Collector, Outcome } from '@/agent/collectors/define-collector';
 import type { FileSystemSpace, InterfaceAddress } from '@/agent/collectors/host';
 import type { Handler, HandlerContext, HandlerEvents } from '@/agent/packs/define-handler';
@@ -34,7 +34,7 @@ export function publicTypePaths(): string[] {
   const api = new API({ cwd: CURRENT });
   try {
     const config = join(CURRENT, 'tests/upgrade/support/tsconfig.public-types.json');
-    const project = api.updateSnapshot({ openProject: config }).getProject(config);
+    const project = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config);
     const file = project?.program.getSourceFile(fileURLToPath(import.meta.url));
     const exported = file && project?.checker.getSymbolAtLocation(file)?.getExports().values();
     const root = [...(exported ?? [])].find(({ name }) => name === 'PublicTypes');

@@ -1,5 +1,5 @@
 import dns, { type OptAnswer, type RecordType } from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DnsResponder } from '@/agent/cluster/dns/dns-responder';
 import { NameTable } from '@/agent/cluster/dns/name-table';

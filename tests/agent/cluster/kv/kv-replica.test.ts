@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { lineageOf, withSuccessor } from '@/agent/cluster/gossip/key-lineage';
 import { MemberSignatures, signerOfText } from '@/agent/cluster/gossip/member-signature';

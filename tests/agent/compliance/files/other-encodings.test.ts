@@ -1,7 +1,7 @@
 // @module-tag gnu
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { shellCommand } from '@/agent/compliance/planning/change-command';
 import { changeDiff } from '@/agent/compliance/planning/change-diff';

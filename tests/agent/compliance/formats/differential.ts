@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished } from 'vitest';
 import type { RuleType } from '@/agent/compliance/definitions/define-rule-type';
 import { createMachineView } from '@/agent/compliance/inspection/machine-view';

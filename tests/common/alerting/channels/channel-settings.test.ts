@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CHANNEL_KIND_NAMES } from '@/common/alerting/channels/channel-kind';
 import { CHANNEL_KINDS } from '@/common/alerting/channels/channel-kinds';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { TEST_SEED } from '../../../support/seed';
 import { KNOWN_STORIES } from './known-stories';

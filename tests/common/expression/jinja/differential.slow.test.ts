@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ExpressionError } from '@/common/expression/errors';
 import { templateLanguage } from '@/common/expression/jinja/template-language';

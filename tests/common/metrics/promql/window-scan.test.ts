@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { QueryBudget } from '@/common/metrics/promql/query-budget';
 import type { RangeFunction } from '@/common/metrics/promql/range-functions';

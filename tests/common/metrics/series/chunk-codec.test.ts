@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ChunkError } from '@/common/metrics/series/bit-stream';
 import { CHUNK_SAMPLES_MAX, decodeChunk, encodeChunk } from '@/common/metrics/series/chunk-codec';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ChunkError } from '@/common/metrics/series/bit-stream';
 import { GROUP, splitGroup } from '@/common/metrics/series/group-codec';

@@ -1,5 +1,4 @@
 import { expect, test, vi } from 'vitest';
-import { deferred } from '@/server/db/deferred';
 import { recordStatuses, recordUnwatched } from '@/server/fleet/nodes/node-event-store';
 import { markReturned, markStale } from '@/server/fleet/nodes/staleness-store';
 import { openTestDatabase } from '../../../support/test-database';
@@ -14,7 +13,7 @@ test.skipIf(!onPostgres)(
     await database.query('UPDATE "Node" SET "lastReportAt" = $1, "admissionAt" = $1', [
       new Date(0),
     ]);
-    const [locked, written] = [deferred<void>(), deferred<void>()];
+    const [locked, written] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const writing = database.transaction(async (sql) => {
       await sql.query(`UPDATE "Node" SET load1 = 1 WHERE id = 'busy'`);
       locked.resolve();
@@ -38,7 +37,7 @@ test.skipIf(!onPostgres)(
     await using database = await openTestDatabase();
     for (const id of ['first', 'second']) await addNode(database, id);
     await database.query(`UPDATE "Node" SET "recordedState" = 'live'`);
-    const [locked, waited] = [deferred<void>(), deferred<void>()];
+    const [locked, waited] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const writing = database.transaction(async (sql) => {
       await sql.query(`UPDATE "Node" SET load1 = 1 WHERE id = 'second'`);
       locked.resolve();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packFrames, packRow, readRow } from '@/server/metrics/storage/journal-row';
 import type { SeriesFrame } from '@/server/metrics/storage/sample-store';

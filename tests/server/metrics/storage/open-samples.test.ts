@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BlockPool, NO_BLOCK } from '@/server/metrics/storage/block-pool';
 import { OpenChunk } from '@/server/metrics/storage/open-chunk';

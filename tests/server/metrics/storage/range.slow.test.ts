@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Range, RangeQuery } from '@/common/metrics/range';
 import { gridOf } from '@/server/metrics/storage/buckets';

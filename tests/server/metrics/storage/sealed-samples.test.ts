@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { packSeries, packTimes } from '@/common/metrics/series/group-codec';
 import { mergeSamples, NO_SAMPLES } from '@/common/metrics/series/samples';

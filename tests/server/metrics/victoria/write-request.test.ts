@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { uncompress } from 'snappyjs';
 import { expect, test } from 'vitest';
 import { packWriteRequest } from '@/server/metrics/prometheus/pack-write-request';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Json } from '@/common/base/json';
 import { CHAIN_START, type ChainedRow, errorOf, hashOf } from '@/server/platform/audit/audit-chain';
