@@ -97,13 +97,16 @@ export class CheckRunner {
     this.#deps = deps;
     this.#warmUp = new WarmUp(deps.clock, deps.collectorState);
     const synchronized = createPath('collector', [CLOCK_COLLECTOR, 'synchronized']);
-    this.#stepHold = new ClockStepHold({
-      clock: deps.clock,
-      entries: () => this.#entries.values(),
-      collectorState: deps.collectorState,
-      isSynchronized: () => deps.evaluator.surroundings().scope.lookup(synchronized) === true,
-    });
     const kept = deps.store.read(deps.clock.nowMs());
+    this.#stepHold = new ClockStepHold(
+      {
+        clock: deps.clock,
+        entries: () => this.#entries.values(),
+        collectorState: deps.collectorState,
+        isSynchronized: () => deps.evaluator.surroundings().scope.lookup(synchronized) === true,
+      },
+      kept.clockStep,
+    );
     this.#retained = new Map(kept.lives);
     this.#retainedItems = new Map(kept.items);
     this.#contexts = new CheckContexts(deps);
@@ -143,6 +146,7 @@ export class CheckRunner {
     this.#retained.clear();
     this.#retainedItems.clear();
     this.#contexts.baselines.keepOnly((id) => this.#entries.has(id));
+    this.#stepHold.keepOnly((id) => this.#entries.has(id));
     if (ended.length > 0) {
       this.#remember(ended);
       this.#deps.onEnd?.(ended);
@@ -478,7 +482,7 @@ export class CheckRunner {
   #stored(): StoredChecks {
     const lives = new Map([...this.#entries].map(([id, { life }]) => [id, life]));
     const items = new Map([...this.#entries].map(([id, entry]) => [id, entry.items]));
-    return { lives, items, history: this.#history.entries };
+    return { lives, items, history: this.#history.entries, clockStep: this.#stepHold.stored };
   }
 
   #at(): Instant {

@@ -15,6 +15,7 @@ import type { CheckLifecycle } from '@/common/monitoring/check-lifecycle';
 import { type CheckHistoryEntry, checkHistoryEntry } from '@/common/monitoring/check-report';
 import { pickResultCodes, resultCodes } from '@/common/monitoring/check-traits';
 import { hasErrno, writeFileAtomic } from '@/common/node/atomic-file';
+import { type StoredClockStep, storedClockStep } from './clock-step-hold';
 import { ItemRegistry } from './item-registry';
 
 /** A check's lifecycle on disk. Monotonic times are not valid across runs. */
@@ -65,6 +66,8 @@ const file = z.object({
     .record(z.string(), z.object({ isOutdated: z.boolean(), list: z.array(z.unknown()) }))
     .default({}),
   history: z.array(z.unknown()),
+  /** Absent up to version 0.4.0. */
+  clockStep: z.unknown().optional(),
   /** Identifies a complete write. A partial file has the ID of the one that it updates. */
   id: z.string().optional(),
 });
@@ -78,6 +81,7 @@ export interface StoredChecks {
   readonly items: ReadonlyMap<string, ItemRegistry>;
   /** Oldest first. */
   readonly history: readonly CheckHistoryEntry[];
+  readonly clockStep?: StoredClockStep | undefined;
 }
 
 const NOTHING: StoredChecks = { lives: new Map(), items: new Map(), history: [] };
@@ -102,7 +106,7 @@ export class CheckStore {
   /** Skips damaged entries and keeps the rest. */
   read(nowMs: number): StoredChecks {
     try {
-      const { checks, items, history } = this.#withPartial(readStored(this.#path));
+      const { checks, items, history, clockStep } = this.#withPartial(readStored(this.#path));
       const lives = new Map<string, CheckLifecycle>();
       for (const [id, stored] of Object.entries(checks)) {
         const read = storedLife.safeParse(stored);
@@ -115,7 +119,9 @@ export class CheckStore {
         registry.isOutdated = isOutdated;
         return [id, registry] as const;
       });
-      return { lives, items: new Map(registries), history: entries };
+      const step = storedClockStep.optional().safeParse(clockStep);
+      if (!step.success) this.#log.warn('invalid stored clock step', { path: this.#path });
+      return { lives, items: new Map(registries), history: entries, clockStep: step.data };
     } catch (error) {
       if (!hasErrno(error, 'ENOENT')) {
         const fields = { path: this.#path, reason: messageOf(error) };
@@ -127,13 +133,14 @@ export class CheckStore {
 
   #withPartial(complete: StoredFile): StoredFile {
     try {
-      const { id, checks, items } = readStored(this.#partialPath);
+      const { id, checks, items, clockStep } = readStored(this.#partialPath);
       if (id === undefined || id !== complete.id) return complete;
       for (const check of Object.keys(checks)) delete complete.items[check];
       return {
         ...complete,
         checks: { ...complete.checks, ...checks },
         items: { ...complete.items, ...items },
+        clockStep,
       };
     } catch (error) {
       if (!hasErrno(error, 'ENOENT')) {
@@ -171,13 +178,18 @@ export class CheckStore {
     }
     const only = <Entry>(all: ReadonlyMap<string, Entry>) =>
       new Map([...all].filter(([check]) => checks.has(check)));
-    const partial = { lives: only(stored.lives), items: only(stored.items), history: [] };
+    const partial = {
+      ...stored,
+      lives: only(stored.lives),
+      items: only(stored.items),
+      history: [],
+    };
     this.#save(this.#partialPath, this.#id, partial, nowMs);
   }
 
   /** @returns whether it succeeded */
   #save(path: string, id: string, stored: StoredChecks, nowMs: number): boolean {
-    const { lives, history } = stored;
+    const { lives, history, clockStep } = stored;
     const checks = Object.fromEntries([...lives].map(([key, life]) => [key, saved(life, nowMs)]));
     const items = Object.fromEntries(
       [...stored.items].flatMap(([key, one]) =>
@@ -185,7 +197,8 @@ export class CheckStore {
       ),
     );
     try {
-      writeFileAtomic(path, `${JSON.stringify({ version: 1, id, checks, items, history })}\n`);
+      const content = { version: 1, id, checks, items, history, clockStep };
+      writeFileAtomic(path, `${JSON.stringify(content)}\n`);
       return true;
     } catch (error) {
       this.#log.warn('failed to save check states', { path, reason: messageOf(error) });

@@ -1,7 +1,9 @@
+import { z } from 'zod';
 import type { Clock } from '@/common/base/clock';
 import { DAY_MS, MINUTE_MS } from '@/common/base/duration';
-import { CHECK_OUTPUT_LENGTH, type CheckResult } from '@/common/monitoring/check';
+import { CHECK_OUTPUT_LENGTH, type CheckResult, checkResult } from '@/common/monitoring/check';
 import type { CheckLifecycle } from '@/common/monitoring/check-lifecycle';
+import { resultCodes } from '@/common/monitoring/check-traits';
 import type { CheckEntry } from './check-entry';
 import type { ItemOutcome } from './item-registry';
 import type { ItemRun } from './run-items';
@@ -16,6 +18,19 @@ const DOUBT_MS_MAX = DAY_MS;
 const NOTE = '; the clock was set back, so a recovery cannot be confirmed yet';
 /** The key of a check without items. */
 const WHOLE = '';
+
+/** The hold on disk. It uses only the wall clock, because a reboot resets the monotonic one. */
+export const storedClockStep = z.object({
+  /** The time of the write, without a step that was not yet detected. */
+  wallMs: z.number(),
+  /** How far the clock is behind the accepted time; negative if it is ahead. */
+  behindMs: z.number(),
+  sinceStepMs: z.number().min(0),
+  /** By check: its items, and the results to repeat. */
+  held: z.record(z.string(), z.array(z.tuple([z.string(), checkResult.extend(resultCodes.shape)]))),
+});
+
+export type StoredClockStep = z.output<typeof storedClockStep>;
 
 interface ClockStepHoldDeps {
   readonly clock: Clock;
@@ -41,13 +56,35 @@ export class ClockStepHold {
   /** The results to repeat, by check and item. */
   readonly #held = new Map<string, Map<string, CheckResult>>();
 
-  constructor(deps: ClockStepHoldDeps) {
+  constructor(deps: ClockStepHoldDeps, stored?: StoredClockStep) {
+    const [wallMs, nowMs] = [deps.clock.wallMs(), deps.clock.nowMs()];
     this.#deps = deps;
-    this.#offsetMs = deps.clock.wallMs() - deps.clock.nowMs();
-    this.#acceptedOffsetMs = this.#offsetMs;
+    // If the clock shows an earlier time than at the last write, the first look detects a step.
+    this.#offsetMs = Math.max(wallMs, stored?.wallMs ?? wallMs) - nowMs;
+    this.#acceptedOffsetMs = this.#offsetMs + (stored?.behindMs ?? 0);
+    if (stored === undefined) return;
+    const downtimeMs = Math.max(0, wallMs - stored.wallMs);
+    this.#changedNowMs = nowMs - downtimeMs - stored.sinceStepMs;
+    for (const [id, held] of Object.entries(stored.held)) this.#held.set(id, new Map(held));
   }
 
-  /** Detects a step. Call it regularly. */
+  /** Saved with the check states. A step needs no write, because an older record reveals it too. */
+  get stored(): StoredClockStep {
+    const nowMs = this.#deps.clock.nowMs();
+    return {
+      wallMs: nowMs + this.#offsetMs,
+      behindMs: this.#acceptedOffsetMs - this.#offsetMs,
+      sinceStepMs: Math.min(nowMs - this.#changedNowMs, DOUBT_MS_MAX),
+      held: Object.fromEntries([...this.#held].map(([id, held]) => [id, [...held]])),
+    };
+  }
+
+  /** Forgets the problems of checks that were removed. */
+  keepOnly(isLoaded: (id: string) => boolean): void {
+    for (const id of this.#held.keys()) if (!isLoaded(id)) this.#held.delete(id);
+  }
+
+  /** Detects a step. Call it regularly, once the checks are loaded. */
   look(): void {
     const { clock, entries } = this.#deps;
     const nowMs = clock.nowMs();

@@ -16,7 +16,7 @@ import { language } from './check-file';
 
 /** A restartable check runner on collector data that the test sets. */
 export class RunningChecks {
-  readonly clock = new FakeClock();
+  clock = new FakeClock();
   readonly directory = mkdtempSync(join(tmpdir(), 'opsbro-items-'));
   /** By collector: its data, or a state without data such as `error`. */
   data: Record<string, unknown> = {};
@@ -45,8 +45,9 @@ export class RunningChecks {
     onTestFinished(() => rmSync(this.directory, { recursive: true }));
   }
 
-  restart() {
+  restart(whileStopped?: () => void) {
     this.runner.stop();
+    whileStopped?.();
     this.runner = this.#start();
   }
 
