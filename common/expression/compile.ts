@@ -19,7 +19,7 @@ import type {
   TextNode,
   UnaryNode,
 } from './syntax';
-import { isAbsent, isTrue, Missing, Tuple, type Value } from './values';
+import { FailedRead, isAbsent, isTrue, Missing, QueryTimeout, Tuple, type Value } from './values';
 
 /** Instrumentation hook that can replace each node's compiled closure. */
 export type Watch = (node: Node, run: Run) => Run;
@@ -165,11 +165,19 @@ function compileLogic(node: LogicNode, each: Compile): Run {
     let last: Value = null;
     for (const operand of operands) {
       last = operand(frame);
-      if (last instanceof Missing) missing ??= last;
+      if (last instanceof Missing) missing = reportedMissing(node, missing, last);
       else if (isTrue(last) === deciding) return last;
     }
     return missing ?? last;
   };
+}
+
+/** The first missing operand, unless its absence would hide a timeout that could make `or` true. */
+function reportedMissing(node: LogicNode, first: Missing | undefined, next: Missing): Missing {
+  if (first === undefined) return next;
+  const isHiding =
+    next instanceof QueryTimeout && isAbsent(first) && !(first instanceof FailedRead);
+  return node.operator === 'or' && isHiding ? next : first;
 }
 
 function compileConditional(node: ConditionalNode, each: Compile): Run {

@@ -83,8 +83,11 @@ export class Missing {
   }
 }
 
+/** A value that may exist, but could not be read. */
+export class FailedRead extends Missing {}
+
 /** The result of a host query that did not end in time, which says nothing about the host. */
-export class QueryTimeout extends Missing {}
+export class QueryTimeout extends FailedRead {}
 
 /** A value that may exist, but has not been synchronised. No default or test can replace it. */
 export class Unknown extends Missing {}

@@ -6,7 +6,14 @@ import { pathsOf } from '@/common/expression/paths-of';
 import type { Program } from '@/common/expression/program';
 import { findIn, type RootScope } from '@/common/expression/scope';
 import { reprOf } from '@/common/expression/show';
-import { isTrue, Missing, Refusal, type Value, WholeFloat } from '@/common/expression/values';
+import {
+  isTrue,
+  Missing,
+  QueryTimeout,
+  Refusal,
+  type Value,
+  WholeFloat,
+} from '@/common/expression/values';
 import type { CheckResult } from './check';
 import type { CheckDefinition } from './check-definition';
 import { REASON_CODE_FORM, type ResultCodes } from './check-traits';
@@ -81,7 +88,9 @@ export async function resolveCheck(
     );
     // Neither `unknown_if_missing: false` nor a default may turn a refused read into OK.
     const refusal = [...found, ...variables].find((value) => value instanceof Refusal);
-    return refusal !== undefined && result.state === 'ok' ? lackingValue(refusal) : result;
+    // A condition that timed out may be true, so it is not OK either.
+    const doubt = refusal ?? found.find((value) => value instanceof QueryTimeout);
+    return doubt !== undefined && result.state === 'ok' ? lackingValue(doubt) : result;
   } catch (error) {
     return failed(error);
   }

@@ -5,14 +5,14 @@ import { formatExact } from '@/common/base/format';
 import { nearest } from '@/common/base/nearest';
 import { CollectedTree } from '@/common/expression/collected-tree';
 import type { RootScope } from '@/common/expression/scope';
-import { Missing } from '@/common/expression/values';
+import { FailedRead, Missing } from '@/common/expression/values';
 import { STARVED_COLLECTORS } from '@/common/fleet/collector';
 import type { CollectorMark } from './inputs';
 
 type CollectorCondition = Pick<CollectorReport, 'state' | 'reason' | 'intervalMs' | 'pack'>;
 
 /** Data that is missing because its collector fails, as opposed to a collector that does not apply. */
-export class CollectorFailure extends Missing {}
+export class CollectorFailure extends FailedRead {}
 
 /** Data that is missing because its collector found nothing to monitor. */
 export class CollectorAbsence extends Missing {}
