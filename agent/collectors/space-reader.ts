@@ -27,8 +27,10 @@ export interface SpaceReader {
 /** A file system is unresponsive once this many later calls, 2 s in all, have overtaken its own. */
 const ROUNDS = 4;
 const ROUND_MS = 500;
-/** A round that ends later does not count: a starved agent is slow at a query of several calls. */
+/** A round that ends later counts little: a starved agent is slow at a query of several calls. */
 const LATE_MS = 250;
+/** Late rounds that count as one, so that an agent that stays starved still finds a hung mount. */
+const LATE_ROUNDS = 64;
 
 /**
  * Node's thread pool has four threads, and a call to a dead network file system blocks one forever.
@@ -84,7 +86,7 @@ export function createSpaceReader(
     const endRound = async (turn: string, left: number, dueMs: number): Promise<void> => {
       await control().catch(() => undefined);
       if (cancel === undefined) return;
-      const rest = left - Number(clock.nowMs() - dueMs <= LATE_MS);
+      const rest = left - roundWeight(clock.nowMs() - dueMs);
       if (turn !== turnOf()) round(ROUNDS);
       else if (rest > 0) round(rest);
       else onOverdue();
@@ -116,6 +118,10 @@ export function createSpaceReader(
       });
     },
   };
+}
+
+function roundWeight(lateMs: number): number {
+  return lateMs <= LATE_MS ? 1 : 1 / LATE_ROUNDS;
 }
 
 function failureOf(path: string, cause: unknown): HostFileError {

@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
 import { UnmeasuredSpaceError } from '@/agent/collectors/host';
-import { createSpaceReader, type FileSystemBlocks } from '@/agent/collectors/space-reader';
+import {
+  createSpaceReader,
+  type FileSystemBlocks,
+  type SpaceReader,
+} from '@/agent/collectors/space-reader';
 import { FakeClock } from '../../support/fake-clock';
 
 const BLOCKS: FileSystemBlocks = {
@@ -123,6 +127,85 @@ test('a query of many calls is not blamed for the slow turns of a starved agent'
   expect(await space).toMatchObject({ files: 64 });
   await clock.advance(2_500);
   await dead;
+});
+
+/** Lets the agent run for a moment in each second. */
+async function starve(clock: FakeClock, seconds: number): Promise<void> {
+  for (let turn = 0; turn < seconds; turn++) {
+    clock.freeze(980);
+    await clock.advance(20);
+  }
+}
+
+/** Reads a file system, and returns a function for the outcome so far. */
+function outcomeOf(reader: SpaceReader, path: string): () => unknown {
+  let outcome: unknown = 'waiting';
+  reader.read(path).then(
+    () => (outcome = 'measured'),
+    (error) => (outcome = error instanceof UnmeasuredSpaceError ? 'unknown' : 'unresponsive'),
+  );
+  return () => outcome;
+}
+
+test('a hung mount is reported although the agent stays starved', async () => {
+  const clock = new FakeClock();
+  const dead = outcomeOf(createSpaceReader(clock, fileSystems('/nfs').ask, control), '/nfs');
+  await starve(clock, 180);
+  expect(dead()).toBe('waiting');
+  await starve(clock, 120);
+  expect(dead()).toBe('unresponsive');
+});
+
+test('a hung mount is reported by an agent that is starved on and off', async () => {
+  const clock = new FakeClock();
+  const dead = outcomeOf(createSpaceReader(clock, fileSystems('/nfs').ask, control), '/nfs');
+  for (let spell = 0; spell < 4; spell++) {
+    await starve(clock, 5);
+    await clock.advance(500);
+  }
+  expect(dead()).toBe('unresponsive');
+});
+
+test('a starved agent does not blame a mount that waits behind hung ones', async () => {
+  const clock = new FakeClock();
+  const dead = ['/mnt/a', '/mnt/b', '/mnt/c'];
+  const reader = createSpaceReader(clock, fileSystems(...dead).ask, control);
+  const outcomes = [...dead, '/home'].map((path) => outcomeOf(reader, path));
+  await starve(clock, 300);
+  expect(outcomes.map((get) => get())).toEqual([...dead.map(() => 'unresponsive'), 'unknown']);
+});
+
+test('a pause in the last round does not blame the file system', async () => {
+  const clock = new FakeClock();
+  const { ask, revive } = fileSystems('/data');
+  const data = outcomeOf(createSpaceReader(clock, ask, control), '/data');
+  await clock.advance(1_999);
+  clock.freeze(3_600_000);
+  await clock.advance(0);
+  revive('/data');
+  await clock.advance(0);
+  expect(data()).toBe('measured');
+});
+
+test('a slow thread pool does not blame the file system, although timers are on time', async () => {
+  const clock = new FakeClock();
+  const { ask, revive } = fileSystems('/data');
+  const slow = () => new Promise<void>((resolve) => clock.after(400, resolve));
+  const data = outcomeOf(createSpaceReader(clock, ask, slow), '/data');
+  await clock.advance(30_000);
+  revive('/data');
+  await clock.advance(0);
+  expect(data()).toBe('measured');
+});
+
+test('a mount that is known to hang stays reported once the agent is starved', async () => {
+  const clock = new FakeClock();
+  const reader = createSpaceReader(clock, fileSystems('/nfs').ask, control);
+  outcomeOf(reader, '/nfs');
+  await clock.advance(2_000);
+  const again = outcomeOf(reader, '/nfs');
+  await starve(clock, 1);
+  expect(again()).toBe('unresponsive');
 });
 
 test('no file system is blamed while the thread pool answers no call at all', async () => {
