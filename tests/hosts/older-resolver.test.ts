@@ -34,12 +34,14 @@ describe.skipIf(!canRunHosts)('dns-connect with the systemd-resolved of Debian 1
   });
   afterAll(() => network[Symbol.asyncDispose]());
 
-  test('connects only if both the agent and its standby can be reached', async () => {
+  test('connects with a warning if the standby cannot be reached, and without one if it can', async () => {
     await using host = await startWithAgent();
     await sh(host, SILENCE_STANDBY);
-    expect(await host.sh('opsbro agent dns-connect --timeout 120 2>&1')).toMatchObject({
-      output: expect.stringContaining('standby on 127.0.67.66:6765 got no answer within a second'),
-    });
+    expect(await sh(host, 'opsbro agent dns-connect --timeout 120 2>&1')).toContain(
+      'Warning: A query to the standby on 127.0.67.66:6765 got no answer within a second',
+    );
+    expect(await sh(host, LOOK_UP)).toContain('app-1');
+    await sh(host, 'opsbro agent dns-disconnect');
     expect(await sh(host, 'ip -br link; ls /etc/systemd/system')).not.toContain('opsbro-dns');
     await sh(host, `rm -r ${DROP_INS}`);
     expect(await sh(host, 'opsbro agent dns-connect --timeout 120 2>&1')).not.toContain('Warning');

@@ -33,6 +33,7 @@ type DnsServer = Pick<DnsEndpoint, 'address' | 'port'>;
 /**
  * Routes the agent's domain from systemd-resolved to the agent, now and at boot. Idempotent.
  * @param probeName a name that the agent resolves; if systemd-resolved then does not, this is undone
+ * @param warn receives problems that do not keep names from resolving
  * @returns the unit file
  * @throws {AppError} CONFLICT if other names could stop resolving; INVALID if it does not work
  */
@@ -40,6 +41,7 @@ export async function connectResolved(
   machine: Machine,
   dns: DnsEndpoint,
   probeName: string,
+  warn: (warning: string) => void,
 ): Promise<string> {
   const service = systemdService(machine, RESOLVED_LINK);
   const unit = resolvedUnit(dns);
@@ -65,8 +67,9 @@ export async function connectResolved(
     for (const [file, text] of standby) placeFile(machine.path(file), text, 0o644);
     await service.install(unit);
     await runOrThrow(machine, 'systemctl', 'start', `${STANDBY_NAME}.socket`);
-    if (!wasConnected) await probeServers(machine, dns.domain);
+    const warnings = wasConnected ? [] : await probeServers(machine, dns.domain);
     await runOrThrow(machine, 'resolvectl', 'query', probeName);
+    for (const warning of warnings) warn(warning);
   } catch (error) {
     await disconnectResolved(machine);
     throw new AppError(
@@ -82,10 +85,12 @@ export async function connectResolved(
  * @returns a warning if the host is connected through a version whose lookups may stall
  */
 export async function resolvedWarning(machine: Machine): Promise<string | undefined> {
+  const wait = new AbortController();
   const version = await Promise.race([
     connectedVersion(machine).catch(() => undefined),
-    sleep(VERSION_WAIT_MS_MAX, undefined, { ref: false }),
+    sleep(VERSION_WAIT_MS_MAX, undefined, { ref: false, signal: wait.signal }),
   ]);
+  wait.abort();
   if (version === undefined || Number(version) >= VERSION_MIN) return undefined;
   return `With systemd-resolved ${version}, lookups of the agent's names may stall after a boot and fail while the agent restarts. Upgrade to systemd ${VERSION_MIN} or later, or run "opsbro agent dns-disconnect" and forward the domain with another resolver.`;
 }
@@ -137,19 +142,29 @@ export async function returnToAgent(machine: Machine, server: DnsServer): Promis
 
 /**
  * Queries the agent and the standby through systemd-resolved, each as the only server.
- * @throws {AppError} INVALID if one does not answer promptly
+ * @returns a warning for each that does not answer promptly
+ * @throws {AppError} INVALID if queries to the agent fail, and the version may be the cause
  */
-async function probeServers(machine: Machine, domain: string): Promise<void> {
+async function probeServers(machine: Machine, domain: string): Promise<string[]> {
   const agent = connectedServer(machine) as DnsServer;
   const servers = { agent: socketAddressText(agent.address, agent.port), standby: STANDBY_SERVER };
+  const warnings: string[] = [];
   for (const [name, server] of Object.entries(servers)) {
     await runOrThrow(machine, 'resolvectl', 'dns', RESOLVED_LINK, server);
     const problem = await probeProblem(machine, domain);
-    if (problem !== undefined)
-      throw new AppError('INVALID', `its query to the ${name} on ${server} ${problem}`);
+    if (problem === undefined) continue;
+    const failure = `query to the ${name} on ${server} ${problem}`;
+    if (name === 'standby')
+      warnings.push(
+        `A ${failure}. Names may not resolve while the agent is down; see "journalctl -u ${STANDBY_NAME}".`,
+      );
+    else if (Number(await connectedVersion(machine)) >= VERSION_MIN)
+      warnings.push(`A ${failure}. Lookups may be slow; check the host's load.`);
+    else throw new AppError('INVALID', `its ${failure}`);
   }
   if (!(await returnToAgent(machine, agent)))
     throw new AppError('INVALID', `"resolvectl dns ${RESOLVED_LINK}" failed`);
+  return warnings;
 }
 
 /** Without a time limit, a lookup whose datagrams are lost succeeds over TCP in the end. */

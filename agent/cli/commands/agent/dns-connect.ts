@@ -45,9 +45,10 @@ export default defineCommand({
     if (name === undefined) {
       throw new AppError('CONFLICT', `The agent's DNS server is not ready. ${reason}`);
     }
-    out.line(`Installed ${await connectResolved(machine, dns, name)}`);
+    const warn = (text: string): void => out.error(`Warning: ${text}`);
+    out.line(`Installed ${await connectResolved(machine, dns, name, warn)}`);
     const warning = await resolvedWarning(machine);
-    if (warning !== undefined) out.error(`Warning: ${warning}`);
+    if (warning !== undefined) warn(warning);
     if ((await machine.run('getent', ['hosts', name])).code === 0) {
       out.line(`Names such as ${name} now resolve on this host.`);
       return 0;

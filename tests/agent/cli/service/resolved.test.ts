@@ -110,8 +110,8 @@ test.each([
 const PROBE = 'timeout 1 resolvectl query --type=SOA opsbro';
 
 /** A systemd-resolved whose first queries to one server time out. */
-function losing(server: string, count = Number.POSITIVE_INFINITY): RecordedMachine {
-  const usual = host();
+function losing(server: string, count = Number.POSITIVE_INFINITY, version = 249): RecordedMachine {
+  const usual = host({ 'resolvectl --version': { output: `systemd ${version}` } });
   let [current, lost] = ['', 0];
   return {
     ...usual,
@@ -124,14 +124,27 @@ function losing(server: string, count = Number.POSITIVE_INFINITY): RecordedMachi
   };
 }
 
-test.each([
-  ['agent', '127.0.0.1:6766'],
-  ['standby', '127.0.67.66:6765'],
-])('the change is rolled back if queries to the %s stall', async (name, server) => {
-  await expect(connectResolved(losing(server), DNS, NAME)).rejects.toThrow(
-    `the ${name} on ${server} got no answer within a second. This needs systemd 252`,
+test('the change is rolled back if queries to the agent stall with an old version', async () => {
+  await expect(connectResolved(losing('127.0.0.1:6766'), DNS, NAME)).rejects.toThrow(
+    'the agent on 127.0.0.1:6766 got no answer within a second. This needs systemd 252',
   );
   expect(readdirSync(join(folder, 'etc/systemd/system'))).toEqual(['opsbro-agent.service']);
+});
+
+test.each([
+  ['standby', 249, '127.0.67.66:6765'],
+  ['standby', 252, '127.0.67.66:6765'],
+  ['agent', 252, '127.0.0.1:6766'],
+])('a slow %s with systemd %i is a warning if names resolve', async (name, version, server) => {
+  const machine = losing(server, Number.POSITIVE_INFINITY, version);
+  const warnings: string[] = [];
+  await connectResolved(machine, DNS, NAME, (warning) => warnings.push(warning));
+  expect(warnings).toEqual([expect.stringContaining(`the ${name} on ${server} got no answer`)]);
+  expect(connectedServer(machine)).toMatchObject({ port: 6766 });
+  expect(machine.commands.slice(-2)).toEqual([
+    'resolvectl dns opsbro-dns 127.0.0.1:6766 127.0.67.66:6765',
+    `resolvectl query ${NAME}`,
+  ]);
 });
 
 test('a standby that starts slowly is accepted, and the agent is the first server again', async () => {
