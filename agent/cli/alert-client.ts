@@ -161,7 +161,7 @@ function tokenClient(call: CallServer, { agent }: Pick<CommandTools, 'agent'>): 
   ): Promise<Incidents> {
     const query = { limit: 200, ...(node !== undefined && { nodeId: await idOf(node) }) };
     const rows: IncidentRow[] = [];
-    for (let after: string | null | undefined; ; ) {
+    for (let after: string | null | undefined; ;) {
       const input = after === undefined ? query : { ...query, after };
       const page = await call<IncidentPage>('query', procedure, input);
       rows.push(...page.rows);

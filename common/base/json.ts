@@ -1,11 +1,6 @@
 /** Any JSON value. */
 export type Json =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Json[]
-  | { readonly [key: string]: Json };
+  null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 /** @returns `undefined` for invalid JSON */
 export function parseJson(text: string): unknown {

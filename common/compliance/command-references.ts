@@ -32,7 +32,7 @@ export function isOwnReference(text: string): boolean {
 export function commandParts(word: string, isReference: IsReference): CommandPart[] {
   const parts: CommandPart[] = [];
   let literalAt = 0;
-  for (let start = word.indexOf('{{'); start !== -1; ) {
+  for (let start = word.indexOf('{{'); start !== -1;) {
     const end = referenceEnd(word, start, word.length) ?? word.length;
     const text = word.slice(start, end);
     const isFound = isReference(text);

@@ -4,17 +4,7 @@
  * beyond 2^53).
  */
 export type Value =
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | List
-  | WholeFloat
-  | Tuple
-  | Dict
-  | ValueSet
-  | Missing;
+  null | boolean | number | bigint | string | List | WholeFloat | Tuple | Dict | ValueSet | Missing;
 
 export type List = readonly Value[];
 

@@ -28,12 +28,7 @@ export type AnnouncedService = z.infer<typeof announcedService>;
 
 /** Why a member does not serve. The first that applies counts. */
 export type Exclusion =
-  | 'node-down'
-  | 'failing'
-  | 'unknown'
-  | 'loopback'
-  | 'not-listening'
-  | 'draining';
+  'node-down' | 'failing' | 'unknown' | 'loopback' | 'not-listening' | 'draining';
 
 export const EXCLUSION_TEXTS: Readonly<Record<Exclusion, string>> = {
   'node-down': 'the node is down or not reporting',

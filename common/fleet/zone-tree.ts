@@ -43,7 +43,7 @@ export class ZoneTree {
   /** The ancestors, nearest first. */
   above(zone: string): readonly string[] {
     const found = new Set([zone]);
-    for (let next = this.parentOf(zone); next !== null && !found.has(next); ) {
+    for (let next = this.parentOf(zone); next !== null && !found.has(next);) {
       found.add(next);
       next = this.parentOf(next);
     }

@@ -80,12 +80,7 @@ export interface SwitchStatus {
  * one; `too-few-nodes`: fewer than three run gossip and Raft.
  */
 export type RaftClusterState =
-  | 'off'
-  | 'awaiting-nodes'
-  | 'too-few-nodes'
-  | 'creating'
-  | 'created'
-  | 'lost';
+  'off' | 'awaiting-nodes' | 'too-few-nodes' | 'creating' | 'created' | 'lost';
 
 /** A zone. */
 export interface ZoneRow extends ZoneEdit {

@@ -98,7 +98,7 @@ function countOf(place: string): Pick<JsonAssertion, 'query' | 'path' | 'counted
 /** Splits the text before the operator into `$`, dots, names and brackets. */
 function pathTokens(line: string): string[] {
   const tokens = line.startsWith('$') ? ['$'] : [];
-  for (let rest = line.slice(tokens.length); /^[^=!<>]/.test(rest); ) {
+  for (let rest = line.slice(tokens.length); /^[^=!<>]/.test(rest);) {
     const token =
       brackets(rest) ?? QUOTED.exec(rest)?.[0] ?? /^(?:\.+|.[^.[=!<>]*)/s.exec(rest)?.[0] ?? rest;
     tokens.push(token);

@@ -37,7 +37,7 @@ export function parsePerfdata(
   onAmbiguous?: (item: string) => void,
 ): PerfValue[] {
   const values: PerfValue[] = [];
-  for (let at = 0; at < text.length && values.length < limit; ) {
+  for (let at = 0; at < text.length && values.length < limit;) {
     ITEM.lastIndex = at;
     const match = ITEM.exec(text);
     if (match === null) {

@@ -8,7 +8,7 @@ const SHELL_ONLY = /[|&;<>()`]/;
 export function splitArguments(text: string): string[] | string {
   const words: string[] = [];
   let word: string | undefined;
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const piece = pieceAt(text, at);
     if ('problem' in piece) return piece.problem;
     at = piece.end;

@@ -36,7 +36,7 @@ export function writeFileAtomic(path: string, content: string | Uint8Array): voi
 
 /** Handles short writes by `write(2)`. */
 export function writeWhole(fd: number, bytes: Uint8Array): void {
-  for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done);
+  for (let done = 0; done < bytes.length;) done += writeSync(fd, bytes, done);
 }
 
 /** Makes directory entries durable across a power loss. */

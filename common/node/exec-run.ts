@@ -119,7 +119,7 @@ export class ExecRun {
     const deadlineMs = clock.nowMs() + this.#plan.timeoutMs + SILENCE_MS_MAX;
     let result: NodeResult = withoutOutput('running');
     let respondedMs = clock.nowMs();
-    for (let pauseMs = 20; result.state === 'running'; ) {
+    for (let pauseMs = 20; result.state === 'running';) {
       this.#results.set(target, result);
       if (clock.nowMs() > Math.min(deadlineMs, respondedMs + SILENCE_MS_MAX)) {
         return { ...result, state: 'lost', reason: 'The node stopped reporting on the command.' };

@@ -79,14 +79,7 @@ export type TurnPhase = (typeof TURN_PHASES)[number];
  * service.
  */
 export type PatchHostState =
-  | 'waiting'
-  | TurnPhase
-  | 'updated'
-  | 'current'
-  | 'skipped'
-  | 'failed'
-  | 'releasing'
-  | 'released';
+  'waiting' | TurnPhase | 'updated' | 'current' | 'skipped' | 'failed' | 'releasing' | 'released';
 
 export function isInTurn(state: PatchHostState): state is TurnPhase {
   return (TURN_PHASES as readonly string[]).includes(state);

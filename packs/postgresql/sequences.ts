@@ -69,7 +69,7 @@ export async function* sequencesOf(
   database: string,
 ): AsyncGenerator<Sequence> {
   const signal = timeLimit(context.signal, LIMIT_MS);
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const rows = await queryRows({ ...context, signal }, statement(after), database);
     const page = rows as unknown as readonly Sequence[];
     yield* page;

@@ -6,10 +6,7 @@ import type { Cluster } from './cluster';
 import { type Item, unreadable } from './item';
 
 export type ArchiveState =
-  | 'usable'
-  | 'no longer exists'
-  | 'failed verification'
-  | { readonly doubt: string };
+  'usable' | 'no longer exists' | 'failed verification' | { readonly doubt: string };
 
 /** What the storage holds of a guest's recorded backups. */
 export interface Presence {

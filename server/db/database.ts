@@ -2,14 +2,7 @@ import type { Channel } from './channel';
 import type { PrismaClient } from './generated/client';
 
 export type SqlValue =
-  | string
-  | number
-  | bigint
-  | boolean
-  | null
-  | Date
-  | Uint8Array
-  | readonly SqlValue[];
+  string | number | bigint | boolean | null | Date | Uint8Array | readonly SqlValue[];
 
 /**
  * Raw SQL for hot paths. Timestamps map to `timestamptz`, byte arrays to `bytea` and bigint to

@@ -132,7 +132,7 @@ export class PgliteEngine {
   async #recover(dead: PgliteThread, reason: string): Promise<void> {
     const startedMs = this.#options.clock.nowMs();
     await dead.kill(reason);
-    for (let failure = reason; ; ) {
+    for (let failure = reason; ;) {
       if (this.#isClosed()) return;
       const delayMs = this.#delayAfter(failure);
       if (delayMs === undefined) return this.#giveUp(failure);

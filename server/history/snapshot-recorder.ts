@@ -68,7 +68,7 @@ export function startSnapshotRecorder(deps: SnapshotRecorderDeps): Job {
 
 /** The stamps of all nodes, in batches. */
 async function* allStamps(database: Database): AsyncGenerator<readonly Stamps[], void> {
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const stamps = await findStamps(database, after, NODES_AT_ONCE);
     yield stamps;
     const last = stamps.at(-1);

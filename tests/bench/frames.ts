@@ -23,7 +23,7 @@ export async function measureFrames(
 ): Promise<Frames> {
   const counted = page.evaluate(countFrames, seconds * 1_000);
   const startedMs = performance.now();
-  for (let share = 0; act !== undefined && share < 1; ) {
+  for (let share = 0; act !== undefined && share < 1;) {
     await act(share);
     await new Promise((resolve) => setTimeout(resolve, ACT_EVERY_MS));
     share = (performance.now() - startedMs) / (seconds * 1_000);
@@ -48,7 +48,7 @@ async function countFrames(lastsMs: number): Promise<{ took: number[]; blockedMs
   });
   observer.observe({ type: 'longtask' });
   const startedMs = await new Promise<number>(requestAnimationFrame);
-  for (let beforeMs = startedMs; beforeMs - startedMs < lastsMs; ) {
+  for (let beforeMs = startedMs; beforeMs - startedMs < lastsMs;) {
     const atMs = await new Promise<number>(requestAnimationFrame);
     took.push(atMs - beforeMs);
     beforeMs = atMs;

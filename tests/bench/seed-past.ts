@@ -68,7 +68,7 @@ function* pastOf(
 ): Generator<NewSnapshot> {
   const { part, perDay } = habit;
   let before: Recorded | undefined;
-  for (let atMs = nowMs - days * DAY_MS; atMs < nowMs; ) {
+  for (let atMs = nowMs - days * DAY_MS; atMs < nowMs;) {
     const entries = next(habit, before?.entries, random.next);
     if (part === 'node') entries.set('name', nodeId).set('zone', 'default');
     const changes = changesBetween(before?.entries ?? new Map(), entries);

@@ -63,7 +63,7 @@ test.runIf(canTrace)(
   'an agent killed after any step leaves the file intact, and the next run finishes the change',
   async () => {
     let steps = 0;
-    for (let wasKilled = true; wasKilled; ) {
+    for (let wasKilled = true; wasKilled;) {
       steps += 1;
       machine.put(FILE, OLD, 0o640);
       machine.put('/read', OLD);

@@ -37,7 +37,7 @@ socket.on('message', ({ length }) => {
 async function sendDatagrams(perSecond: number, holdMs: number): Promise<number> {
   const startMs = performance.now();
   let sent = 0;
-  for (let elapsedMs = 0; elapsedMs < holdMs; ) {
+  for (let elapsedMs = 0; elapsedMs < holdMs;) {
     await sleep(TICK_MS);
     elapsedMs = performance.now() - startMs;
     for (const due = Math.floor((elapsedMs / 1_000) * perSecond); sent < due; sent++) {

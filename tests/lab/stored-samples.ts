@@ -121,7 +121,7 @@ function rethrow({ error }: { readonly error: unknown }): never {
 type Visit = (seriesId: number, atMs: number, value: number) => void;
 
 async function readJournal(database: Database, visit: Visit): Promise<void> {
-  for (let after = 0n; ; ) {
+  for (let after = 0n; ;) {
     const { rows } = await database.query<{ id: bigint; data: Uint8Array }>(
       'SELECT id, data FROM "SampleJournal" WHERE id > $1 ORDER BY id LIMIT 50',
       [after],

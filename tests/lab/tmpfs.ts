@@ -19,7 +19,7 @@ export class SmallDisk {
   fill(): void {
     const fd = openSync(this.#ballast, 'a');
     try {
-      for (let part = Buffer.alloc(BALLAST_BYTES); part.length > 0; ) {
+      for (let part = Buffer.alloc(BALLAST_BYTES); part.length > 0;) {
         part = this.#written(fd, part) ? part : part.subarray(0, Math.floor(part.length / 2));
       }
     } finally {

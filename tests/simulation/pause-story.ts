@@ -69,7 +69,7 @@ export function tellPauseStory(seed: number, options: PauseOptions): PauseStory 
   const patients = ward.members.filter(({ id }) => ill.has(id));
   const { agenda } = ward;
   agenda.runUntil(agenda.nowMs + FIRST_PAUSE_MS);
-  for (const endMs = agenda.nowMs + options.durationMs; agenda.nowMs < endMs; ) {
+  for (const endMs = agenda.nowMs + options.durationMs; agenda.nowMs < endMs;) {
     for (const patient of patients) {
       if (options.kind === 'slow') patient.holdMail();
       else patient.stand(false);

@@ -24,8 +24,7 @@ const SETTLED_MAX = 8;
 const ALL_BUCKETS = Array.from({ length: BUCKET_COUNT }, (_, index) => index);
 
 export type ExchangeOutcome =
-  | { readonly is: 'done' }
-  | { readonly is: 'failed'; readonly reason: string };
+  { readonly is: 'done' } | { readonly is: 'failed'; readonly reason: string };
 
 type Compared = StreamResponse & { readonly kind: 'compared' };
 

@@ -4,12 +4,7 @@
  * timeout. `broken`: a truncated, oversized or invalid response.
  */
 export type ServiceErrorKind =
-  | 'absent'
-  | 'denied'
-  | 'untrusted'
-  | 'unreachable'
-  | 'silent'
-  | 'broken';
+  'absent' | 'denied' | 'untrusted' | 'unreachable' | 'silent' | 'broken';
 
 /** A failed service request. The message is a sentence without a full stop. */
 export class ServiceError extends Error {

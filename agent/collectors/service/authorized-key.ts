@@ -55,7 +55,7 @@ function asSshdReads(line: string): string {
 /** The length-prefixed fields of an RSA key: its type, exponent and modulus. */
 function rsaFieldsOf(blob: string): Buffer[] | undefined {
   const fields: Buffer[] = [];
-  for (let rest = Buffer.from(blob, 'base64'); rest.length >= 4 && fields.length < 4; ) {
+  for (let rest = Buffer.from(blob, 'base64'); rest.length >= 4 && fields.length < 4;) {
     const end = 4 + rest.readUInt32BE();
     fields.push(rest.subarray(4, end));
     rest = rest.subarray(end);

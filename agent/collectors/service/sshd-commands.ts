@@ -61,7 +61,7 @@ async function textOf(path: string, files: SshdFiles): Promise<string> {
 /** Omits options with an effect of their own, such as `-E`, which creates a log file. */
 function optionsOf(words: readonly string[]): SshdCommand['options'] {
   const options: [string, string?][] = [];
-  for (const rest = [...words]; rest.length > 0; ) {
+  for (const rest = [...words]; rest.length > 0;) {
     const [, switches = '', letter, attached] = FLAGS.exec(rest.shift() ?? '') ?? [];
     for (const family of switches.match(/[46]/g) ?? []) options.push([`-${family}`]);
     if (letter === undefined) continue;

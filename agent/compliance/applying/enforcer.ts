@@ -63,8 +63,7 @@ export interface EnforcerDeps extends StateView {
 
 /** Whether a change was made, or why not. */
 export type Enforced =
-  | { readonly is: 'made'; readonly id: string }
-  | ({ readonly is: 'refused' } & Hold);
+  { readonly is: 'made'; readonly id: string } | ({ readonly is: 'refused' } & Hold);
 
 export interface ChangeOptions {
   /** Omitted for a post-command. */

@@ -160,7 +160,7 @@ export async function readWhole(file: FileHandle, path: string): Promise<string>
  */
 async function readShort(file: FileHandle): Promise<Buffer | undefined> {
   const buffer = Buffer.allocUnsafeSlow(SHORT_BYTES);
-  for (let length = 0; length < SHORT_BYTES; ) {
+  for (let length = 0; length < SHORT_BYTES;) {
     const { bytesRead } = await file.read(buffer, length, SHORT_BYTES - length, length);
     if (bytesRead === 0) return buffer.subarray(0, length);
     length += bytesRead;

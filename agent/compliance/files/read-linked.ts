@@ -32,7 +32,7 @@ export async function resolveLinks(
   const names = written.split('/');
   let path = '/';
   let kind: FileFacts['kind'] | undefined = 'directory';
-  for (let links = 0; names.length > 0 && kind === 'directory' && links <= PATH_LINKS_MAX; ) {
+  for (let links = 0; names.length > 0 && kind === 'directory' && links <= PATH_LINKS_MAX;) {
     const next = posix.join(path, names.shift() ?? '');
     const found = next === '/' ? 'directory' : (await files.facts(next))?.kind;
     if (found !== 'link') {

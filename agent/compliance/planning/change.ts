@@ -230,12 +230,7 @@ export type Change = KnownChange | UnpackChange;
 export type KnownChange = FilesChange | TreeChange | TreeRemoval | CommandChange;
 
 export type FilesChange =
-  | FileChange
-  | DownloadChange
-  | PermissionsChange
-  | DirectoryChange
-  | LinkChange
-  | RemoveChange;
+  FileChange | DownloadChange | PermissionsChange | DirectoryChange | LinkChange | RemoveChange;
 
 /** The target of a change, for detecting conflicts between rules. */
 export function objectOf(change: Change): string {

@@ -133,7 +133,7 @@ async function readPieces(
     file = await open(path, OPEN_FLAGS);
     await approve(file);
     const buffer = Buffer.allocUnsafe(PIECE_BYTES);
-    for (let left = bytesMax; left > 0; ) {
+    for (let left = bytesMax; left > 0;) {
       const { bytesRead } = await file.read(buffer, 0, Math.min(PIECE_BYTES, left), null);
       if (bytesRead === 0) return true;
       if (!take(buffer.subarray(0, bytesRead))) return false;

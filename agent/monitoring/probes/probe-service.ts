@@ -112,7 +112,7 @@ function follow(dialogue: Dialogue, socket: Socket): Promise<Outcome> {
     let step = advance(unread);
     socket.on('data', (piece: Buffer) => {
       unread = Buffer.concat([unread, piece]);
-      for (let length = lengthOf(step, unread); length !== undefined; ) {
+      for (let length = lengthOf(step, unread); length !== undefined;) {
         step = advance(unread.subarray(0, length));
         unread = unread.subarray(length);
         length = lengthOf(step, unread);

@@ -294,7 +294,7 @@ export class ChangeDrain implements InterruptionGuard {
     const { clock, log, host, runner } = this.#deps;
     const monitoring = this.#deps.monitoring();
     this.#enter('verifying');
-    for (let verified = -1; verified !== this.#admitted && this.#ending === undefined; ) {
+    for (let verified = -1; verified !== this.#admitted && this.#ending === undefined;) {
       verified = this.#admitted;
       await monitoring.enforcement.passes.settled();
       this.#checked = verified;

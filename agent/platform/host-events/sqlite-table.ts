@@ -62,7 +62,7 @@ function parseCell(page: Buffer, start: number): Row[] {
   let at = start;
   const varint = () => {
     let value = 0;
-    for (let byte = 0x80; byte >= 0x80; ) {
+    for (let byte = 0x80; byte >= 0x80;) {
       byte = page.readUInt8(at++);
       value = value * 128 + (byte & 0x7f);
     }

@@ -27,7 +27,7 @@ export class RangeSet {
   /** @returns the number of values removed */
   remove(first: number, last: number): number {
     const sizeBefore = this.#size;
-    for (let at = this.#indexFrom(first); at < this.#ranges.length; ) {
+    for (let at = this.#indexFrom(first); at < this.#ranges.length;) {
       const range = this.#ranges[at];
       if (range === undefined || range[0] > last) break;
       const [from, to] = range;

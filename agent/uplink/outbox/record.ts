@@ -45,7 +45,7 @@ export function encodeRecord({ sequence, samples, atMs, payload }: StoredRecord)
 export function scanRecords(bytes: Buffer): Scan {
   const records: StoredRecord[] = [];
   let damagedBytes = 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const record = recordAt(bytes, at);
     if (record !== undefined) {
       records.push(record);

@@ -47,7 +47,7 @@ export function scheduleOf(
   const silences = new SilenceWatch(settings.silences);
   const spans: ScheduleSpan[] = [];
   let lastText = '';
-  for (let atMs = period.startMs; atMs < period.endMs && spans.length < SPANS_MAX; ) {
+  for (let atMs = period.startMs; atMs < period.endMs && spans.length < SPANS_MAX;) {
     routing.refresh(atMs);
     silences.look(atMs);
     const silence = silences.matchingSilence(condition)?.silence;

@@ -223,7 +223,7 @@ function isSame(one: ChildHold, other: ChildHold | undefined): boolean {
 function parentsFirst(links: readonly ChildLink[]): readonly ChildLink[] {
   const unplaced = new Map(links.map((link) => [link.key, link]));
   const ordered: ChildLink[] = [];
-  for (let count = -1; count < ordered.length; ) {
+  for (let count = -1; count < ordered.length;) {
     count = ordered.length;
     for (const link of unplaced.values()) {
       if (link.parents.some((key) => unplaced.has(key))) continue;

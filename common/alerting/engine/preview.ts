@@ -110,7 +110,7 @@ export function previewSilence(
   const matches = compileMatcher(edit.matcher);
   const calendar = readCalendar(edit);
   const spans: SilenceSpan[] = [];
-  for (let span = calendar.next(nowMs); span !== null && spans.length < spansMax; ) {
+  for (let span = calendar.next(nowMs); span !== null && spans.length < spansMax;) {
     spans.push(span);
     span = calendar.next(span.endMs);
   }

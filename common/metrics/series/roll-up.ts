@@ -51,7 +51,7 @@ export function* byHour({
   times,
   values,
 }: Samples): Generator<readonly [hour: number, Float64Array]> {
-  for (let start = 0; start < times.length; ) {
+  for (let start = 0; start < times.length;) {
     const hour = Math.floor((times[start] as number) / HOUR_MS);
     let end = start + 1;
     while (end < times.length && (times[end] as number) < (hour + 1) * HOUR_MS) end += 1;

@@ -132,7 +132,7 @@ function fieldsOf(blob: string): Buffer[] {
   const bytes = Buffer.from(blob, 'base64');
   if (bytes.toString('base64') !== blob) return [];
   const fields: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + 4 > bytes.length ? Number.POSITIVE_INFINITY : at + 4 + bytes.readUInt32BE(at);
     if (end > bytes.length) return [];
     fields.push(bytes.subarray(at + 4, end));

@@ -29,7 +29,7 @@ export class LocalPaths {
   resolve(written: string): string | undefined {
     const names = written.split('/');
     let path = '/';
-    for (let links = 0; names.length > 0; ) {
+    for (let links = 0; names.length > 0;) {
       const next = posix.join(path, names.shift() ?? '');
       if (this.#remote.includes(next)) return undefined;
       const target = links < LINKS_MAX ? this.#linkAt(next) : undefined;

@@ -111,7 +111,7 @@ async function readWithDependents(
   signal: AbortSignal,
 ): Promise<Map<string, Properties>> {
   const units = new Map<string, Properties>();
-  for (let next = [...new Set(names)]; next.length > 0; ) {
+  for (let next = [...new Set(names)]; next.length > 0;) {
     const words = ['systemctl', 'show', `--property=${PROPERTIES.join(',')}`, '--', ...next];
     const blocks = (await programOutput(host, words, { timeoutMs: 20_000, signal })).split('\n\n');
     if (blocks.length < next.length) throw new Error('systemctl show returned too few units');

@@ -1,8 +1,6 @@
 /** A Redis reply: text, the texts of an array and its nested arrays, or an error such as `WRONGPASS invalid username-password pair`. */
 export type Reply =
-  | { readonly text: string }
-  | { readonly items: readonly string[] }
-  | { readonly refusal: string };
+  { readonly text: string } | { readonly items: readonly string[] } | { readonly refusal: string };
 
 /** Encodes a command as RESP2, so that passwords can contain any character. */
 export function commandText(...words: readonly string[]): string {

@@ -74,7 +74,7 @@ type CpuShares = { readonly [name in `%${Column}`]: number };
  */
 export function parseCpuTimes(text: string): Map<string, number[]> {
   const times = new Map<string, number[]>();
-  for (let at = 0; text.startsWith('cpu', at); ) {
+  for (let at = 0; text.startsWith('cpu', at);) {
     const end = endOfLine(text, at);
     const space = text.indexOf(' ', at);
     const jiffies = space === -1 ? [] : parseIntegers(text, space, end);

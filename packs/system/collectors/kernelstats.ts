@@ -63,7 +63,7 @@ const RATES = ['ctxt', 'intr', 'processes', 'pgfault', 'pgmajfault'] as const;
  * @throws {Error} for a malformed line
  */
 export function readTotals(path: string, text: string, stats: Record<string, number>): void {
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     let end = text.indexOf('\n', at);
     if (end === -1) end = text.length;
     if (!text.startsWith('cpu', at)) {

@@ -44,7 +44,7 @@ export default defineOpenCollector({
  */
 export function parseMeminfo(text: string): Record<string, number> {
   const meminfo: Record<string, number> = {};
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     let end = text.indexOf('\n', at);
     if (end === -1) end = text.length;
     const colon = text.indexOf(':', at);

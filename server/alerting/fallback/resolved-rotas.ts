@@ -15,7 +15,7 @@ export function withResolvedRotas(
   const resolved = ({ rota, ...step }: RouteStep): RouteStep => {
     if (rota === undefined || !isKnownTimeZone(rota.timeZone)) return step;
     const ids = new Set<string>();
-    for (let atMs = nowMs; atMs <= nowMs + AHEAD_MS; ) {
+    for (let atMs = nowMs; atMs <= nowMs + AHEAD_MS;) {
       const onCall = onCallAt(step.channelIds, rota, atMs, (id) => availableIds.includes(id));
       if (onCall.channelId !== undefined) ids.add(onCall.channelId);
       atMs = onCall.untilMs;

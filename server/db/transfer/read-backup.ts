@@ -42,7 +42,7 @@ class BackupState {
   }
 
   *take(lines: readonly string[]): Generator<Piece> {
-    for (let index = 0; index < lines.length; ) {
+    for (let index = 0; index < lines.length;) {
       const start = index;
       while (lines[index]?.startsWith('[')) index += 1;
       if (index > start) yield this.#takeRows(lines.slice(start, index));

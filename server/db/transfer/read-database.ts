@@ -57,7 +57,7 @@ async function* readTable(session: TransferSession, table: TableShape): AsyncGen
   const hash = createHash('sha256');
   let rowCount = 0;
   await session.script(`DECLARE transfer NO SCROLL CURSOR FOR ${await selectOf(session, table)}`);
-  for (let count = 1; ; ) {
+  for (let count = 1; ;) {
     const rows = await rowsOf(session, `FETCH ${count} FROM transfer`);
     if (rows.length === 0) break;
     const lines = rows.map(codec.encode);

@@ -12,8 +12,7 @@ export interface ForwardedSample {
 
 /** `later` requests a retry; `refused` is permanent. */
 export type ForwardEnd =
-  | { readonly is: 'taken' }
-  | { readonly is: 'later' | 'refused'; readonly reason: string };
+  { readonly is: 'taken' } | { readonly is: 'later' | 'refused'; readonly reason: string };
 
 /** An external sample store. */
 export interface ForwardTarget {

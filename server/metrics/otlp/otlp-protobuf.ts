@@ -103,8 +103,7 @@ export function decodeExportRequest(bytes: Uint8Array): unknown {
     const isPacked = type in SCALARS && reader.type === LENGTH_DELIMITED;
     if (!isPacked) list.push(readValue(type, end, depth));
     else
-      for (const last = nestedEnd(end); reader.pos < last; )
-        list.push(readValue(type, last, depth));
+      for (const last = nestedEnd(end); reader.pos < last;) list.push(readValue(type, last, depth));
     return list;
   }
 

@@ -38,7 +38,7 @@ export class BlockPool {
 
   /** Frees a whole chain. */
   release(first: number): void {
-    for (let block = first; block !== NO_BLOCK; ) {
+    for (let block = first; block !== NO_BLOCK;) {
       const next = this.next(block);
       this.#link(block, this.#free);
       this.#free = block;

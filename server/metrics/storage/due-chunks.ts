@@ -14,7 +14,7 @@ export function dueChunks(open: OpenSamples, hour: number): OpenChunk[] {
 export function* stretches(
   due: readonly OpenChunk[],
 ): Generator<readonly [first: number, last: number]> {
-  for (let first = 0; first < due.length; ) {
+  for (let first = 0; first < due.length;) {
     let last = first + 1;
     const hour = due[first]?.hour;
     while (due[last]?.hour === hour && (last - first < CHUNKS_AT_ONCE || isOneGroup(due, last))) {

@@ -38,7 +38,7 @@ export function writeFrame(view: DataView, start: number, frame: SeriesFrame): n
 function writeIds(view: DataView, start: number, ids: Uint32Array): number {
   let end = start;
   let next = 0;
-  for (let index = 0; index < ids.length; ) {
+  for (let index = 0; index < ids.length;) {
     const first = ids[index] as number;
     let length = 1;
     while (index + length < ids.length && ids[index + length] === first + length) length += 1;
@@ -109,7 +109,7 @@ function readIds(view: DataView, start: number, ids: Uint32Array): number {
     end += varintBytes(value);
     return value;
   };
-  for (let index = 0; index < ids.length; ) {
+  for (let index = 0; index < ids.length;) {
     next += varint();
     const length = varint();
     if (length === 0 || length > ids.length - index) {

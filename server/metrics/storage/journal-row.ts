@@ -72,7 +72,7 @@ export function readRow(row: Uint8Array, visitor: RowVisitor): void {
   const read = READERS.get(kind);
   if (read === undefined) throw new ChunkError(`unknown journal row kind ${kind}`);
   const view = viewOf(row);
-  for (let start = HEADER_BYTES; start < row.length; ) start = read(view, start, visitor);
+  for (let start = HEADER_BYTES; start < row.length;) start = read(view, start, visitor);
 }
 
 type ReadRecord = (view: DataView, start: number, visitor: RowVisitor) => number;

@@ -69,7 +69,7 @@ export async function expireLegacyChunks(
   retentionMs: number,
 ): Promise<void> {
   const isKept = isRetained('to_timestamp("endMs" / 1000.0)', retentionMs);
-  for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
+  for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE;) {
     ({ affected } = await database.query(
       `DELETE FROM "SampleChunk" WHERE ("seriesId", "startMs") IN (
          SELECT "seriesId", "startMs" FROM "SampleChunk" WHERE "endMs" < $1 AND NOT ${isKept}

@@ -97,7 +97,7 @@ async function deleteWhere(
   condition: string,
   value: SqlValue,
 ): Promise<void> {
-  for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE; ) {
+  for (let affected = ROWS_AT_ONCE; affected === ROWS_AT_ONCE;) {
     ({ affected } = await database.query(
       `DELETE FROM "${table}" WHERE ("${key}", "${time}") IN (
          SELECT "${key}", "${time}" FROM "${table}" WHERE ${condition} ORDER BY "${time}" LIMIT $2

@@ -225,7 +225,7 @@ export class SampleJournal {
   }
 
   async #readAll(kind: number): Promise<void> {
-    for (let after = 0; ; ) {
+    for (let after = 0; ;) {
       const { rows } = await this.#deps.database.query<Row>(
         `SELECT id, data FROM "SampleJournal"
          WHERE id > $1 AND (get_byte(data, 1) = ${SNAPSHOT}) = $2 ORDER BY id LIMIT $3`,

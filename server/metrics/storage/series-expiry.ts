@@ -29,7 +29,7 @@ export async function expireSeries(
   const beforeDay = Math.floor((nowMs - retentionMs) / DAY_MS);
   const isKept = isRetained('to_timestamp("liveDay" * 86400.0)', retentionMs + DAY_MS);
   const expired = `"liveDay" < $3 AND NOT ${isKept}`;
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const { rows: looked } = await database.query<{ last: number | null }>(
       'SELECT max(id) AS last FROM (SELECT id FROM "Series" WHERE id > $1 ORDER BY id LIMIT $2) s',
       [after, SCAN_BATCH_SIZE],

@@ -54,7 +54,7 @@ export async function findCopiedMs(sql: Sql): Promise<number | undefined> {
 
 /** Queues the embedded store's unsealed samples, backdated so that rules wait for them. */
 export async function copyJournal(database: Database): Promise<void> {
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     hasMore = await database.transaction(async (sql) => {
       const afterId = (await journalPosition.find(sql)) ?? 0;
       const last = await enqueueJournal(sql, database.channel.id, afterId, INGEST_DELAY_MS);

@@ -32,7 +32,7 @@ export class QueueSender {
   async drain(): Promise<void> {
     const { database, claim } = this.#deps;
     try {
-      for (let hasMore = true; hasMore; ) {
+      for (let hasMore = true; hasMore;) {
         const rows = await findUnsent(database, database.channel.id, claim.isHeld);
         await this.#send(rows);
         this.failure = undefined;

@@ -15,13 +15,7 @@ export function inactiveValues(status: ReportedCheckStatus): readonly unknown[] 
 }
 
 type Column =
-  | keyof typeof STATUS_COLUMNS
-  | 'nodeId'
-  | 'check'
-  | 'pack'
-  | 'rank'
-  | 'softSince'
-  | 'explanation';
+  keyof typeof STATUS_COLUMNS | 'nodeId' | 'check' | 'pack' | 'rank' | 'softSince' | 'explanation';
 
 const FROM_ENTRY: Readonly<Record<Column, string>> = {
   nodeId: '"nodeId"',

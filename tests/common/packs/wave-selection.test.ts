@@ -17,7 +17,7 @@ function stepsOf(fleet: string, waves: string): string {
   const all = fleet.split(' ').map(nodeOf);
   const canaries: WaveNode[] = [];
   const steps: string[] = [];
-  for (let started = 0; ; ) {
+  for (let started = 0; ;) {
     const rest = all.filter((node) => !canaries.includes(node));
     const next = selectWave(waves.split(','), started, { canaries, rest, size: all.length });
     if (next === undefined) return steps.join(', ');

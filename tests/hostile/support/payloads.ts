@@ -100,7 +100,7 @@ export const PAYLOADS: readonly string[] = [...distinct(COUNT)];
 
 function distinct(count: number): ReadonlySet<string> {
   const found = new Set(WRITTEN);
-  for (let inner: readonly string[] = WRITTEN; found.size < count; ) {
+  for (let inner: readonly string[] = WRITTEN; found.size < count;) {
     inner = inner.flatMap((text) => WRAPS.slice(1).map((wrap) => wrap(text)));
     for (const text of inner.slice(0, count - found.size)) found.add(text);
   }

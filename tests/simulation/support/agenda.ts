@@ -34,7 +34,7 @@ export class Agenda {
 
   /** Runs all due events and advances the time to `untilMs`. */
   runUntil(untilMs: number): void {
-    for (let next = this.#heap[0]; next !== undefined && next.dueMs <= untilMs; ) {
+    for (let next = this.#heap[0]; next !== undefined && next.dueMs <= untilMs;) {
       pop(this.#heap);
       this.#nowMs = next.dueMs;
       next.callback?.();

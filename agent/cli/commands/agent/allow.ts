@@ -33,8 +33,7 @@ import { UsageError } from '../../usage-error';
 const START_TIMEOUT_MS = 60_000;
 
 type EntryOption =
-  | (typeof HOST_PERMISSIONS)[HostPermission]['lists'][number]['option']
-  | typeof UPGRADE_KEYS.option;
+  (typeof HOST_PERMISSIONS)[HostPermission]['lists'][number]['option'] | typeof UPGRADE_KEYS.option;
 
 const entryList = z.array(z.string().min(1, 'expected a value'));
 const entryOptions = Object.fromEntries(

@@ -7,12 +7,7 @@ import { formatPlural } from '@/common/base/format';
 import type { ZoneModule, ZoneRow } from '@/common/fleet/zone';
 
 export type ZoneOperation =
-  | 'on'
-  | 'off'
-  | `${ZoneModule}-${'on' | 'off'}`
-  | 'rotate'
-  | 'force'
-  | 'remove';
+  'on' | 'off' | `${ZoneModule}-${'on' | 'off'}` | 'rotate' | 'force' | 'remove';
 
 interface ZoneOperationDialogProps {
   readonly zone: ZoneRow;
