@@ -25,8 +25,8 @@ test.each([
   expect(localPath(path)).toBe('/');
 });
 
-test('no return path redirects off-site', () => {
-  fc.assert(
+test('no return path redirects off-site', async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.string(),

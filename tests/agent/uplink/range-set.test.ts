@@ -8,8 +8,8 @@ const step = fc.oneof(
   fc.record({ first: number, length: fc.integer({ min: 0, max: 10 }) }),
 );
 
-test('a set of ranges holds what a plain set would', () => {
-  fc.assert(
+test('a set of ranges holds what a plain set would', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const ranges = new RangeSet();
       const plain = new Set<number>();

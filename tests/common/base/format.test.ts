@@ -35,8 +35,8 @@ test.each([
   expect(formatBytes(bytes)).toBe(text);
 });
 
-test('a byte count never shows four digits before its unit', () => {
-  fc.assert(
+test('a byte count never shows four digits before its unit', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1_024, max: Number.MAX_SAFE_INTEGER }), (bytes) => {
       expect(Number.parseFloat(formatBytes(bytes))).toBeLessThan(1_024);
       expect(formatBytes(bytes)).toMatch(/^\d{1,4}(\.\d)? [KMGTPE]iB$|^1,0[012]\d [KMGTPE]iB$/);
@@ -44,9 +44,9 @@ test('a byte count never shows four digits before its unit', () => {
   );
 });
 
-test('a formatted value is within 5 percent of the original', () => {
+test('a formatted value is within 5 percent of the original', async () => {
   const POWERS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB', 'EiB'];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), (bytes) => {
       const [number = '', unit = ''] = formatBytes(bytes).split(' ');
       const read = Number(number.replace(',', '')) * 1_024 ** POWERS.indexOf(unit);
@@ -74,8 +74,8 @@ test.each([
   expect(formatPercent(percent)).toBe(text);
 });
 
-test('only a full value is formatted as 100 %', () => {
-  fc.assert(
+test('only a full value is formatted as 100 %', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 0, max: 99.999, noNaN: true }), (percent) => {
       expect(formatPercent(percent)).not.toBe('100 %');
     }),
@@ -161,15 +161,18 @@ describe('every unit', () => {
     expect(formatValue(0, unit)).toMatch(/^0/);
   });
 
-  test.each(UNITS)('%s: every finite number can be written, short enough for a column', (unit) => {
-    fc.assert(
-      fc.property(fc.double({ min: -1e15, max: 1e15, noNaN: true }), (value) => {
-        const text = formatValue(value, unit);
-        expect(text).not.toMatch(/NaN|undefined|Infinity/);
-        expect(text.length).toBeLessThanOrEqual(32);
-      }),
-    );
-  });
+  test.each(UNITS)(
+    '%s: every finite number can be written, short enough for a column',
+    async (unit) => {
+      await fc.assert(
+        fc.property(fc.double({ min: -1e15, max: 1e15, noNaN: true }), (value) => {
+          const text = formatValue(value, unit);
+          expect(text).not.toMatch(/NaN|undefined|Infinity/);
+          expect(text.length).toBeLessThanOrEqual(32);
+        }),
+      );
+    },
+  );
 
   test("the kernel's kB is 1024 bytes", () => {
     expect(formatValue(16_384_000, 'kB')).toBe('15.6 GiB');

@@ -13,9 +13,9 @@ test('one changed line is one removed and one added, and all others are the same
   expect(shown('a\nb\na\n', 'b\na\nb\n')).toEqual(['-a', ' b', ' a', '+b']);
 });
 
-test('both texts can be reconstructed from the diff', () => {
+test('both texts can be reconstructed from the diff', async () => {
   const text = fc.array(fc.constantFrom('a', 'b', 'c', '')).map((lines) => `${lines.join('\n')}\n`);
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (before, after) => {
       const lines = lineDifference(before, after);
       const without = (is: string) =>

@@ -216,7 +216,7 @@ const policy = fc.oneof(patience, fc.constant({ delay }));
 describe('for any sequence', () => {
   test('each transition starts from the previous state and changes it', () =>
     fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 80 }), policy, async (steps, given) => {
+      fc.property(fc.array(step, { maxLength: 80 }), policy, async (steps, given) => {
         const { events, life } = await live(steps as Step[], given, false);
         let state = 'pending';
         for (const event of events) {
@@ -232,7 +232,7 @@ describe('for any sequence', () => {
 
   test('clock jumps do not affect states', () =>
     fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 60 }), policy, async (steps, given) => {
+      fc.property(fc.array(step, { maxLength: 60 }), policy, async (steps, given) => {
         const steady = await live(steps as Step[], given, false);
         const jumping = await live(steps as Step[], given, true);
         expect(jumping.states()).toEqual(steady.states());
@@ -242,7 +242,7 @@ describe('for any sequence', () => {
 
   test('flapping starts and ends alternately', () =>
     fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 200 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 200 }), async (steps) => {
         const { events } = await live(steps as Step[], {}, false);
         const told = events.filter(({ kind }) => kind.startsWith('flapping'));
         for (const [at, { kind }] of told.entries()) {
@@ -254,7 +254,7 @@ describe('for any sequence', () => {
 
   test('a problem with a recovery condition resolves only by that condition', () =>
     fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 60 }), patience, async (steps, given) => {
+      fc.property(fc.array(step, { maxLength: 60 }), patience, async (steps, given) => {
         const check = await live(steps as Step[], given, false);
         const { problem } = check.life;
         check.result('ok', true);

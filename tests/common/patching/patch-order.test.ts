@@ -46,12 +46,12 @@ describe('role safety', () => {
   });
 });
 
-test('waves have one canary, respect their size, and never join hosts that rely on each other', () => {
+test('waves have one canary, respect their size, and never join hosts that rely on each other', async () => {
   const roleSets = fc.array(fc.subarray(['x.web', 'x.db', 'x.mail']), {
     minLength: 1,
     maxLength: 25,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(roleSets, fc.integer({ min: 1, max: 6 }), (sets, parallel) => {
       const ids = sets.map((_, at) => `n${at}`);
       const needs = (role: string) => (role === 'x.web' ? ['x.db'] : []);

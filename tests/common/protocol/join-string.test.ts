@@ -41,8 +41,8 @@ describe('a join string that cannot be used says why, and never quotes the secre
     }
   });
 
-  test('any input parses or throws an expected error', () => {
-    fc.assert(
+  test('any input parses or throws an expected error', async () => {
+    await fc.assert(
       fc.property(fc.string({ maxLength: 200 }), (text) => {
         try {
           parseJoinString(text);
@@ -65,13 +65,13 @@ test('the one-liner runs nothing until complete, and keeps the secret out of cur
   expect(trusted).not.toMatch(/-fsSk|pinned|check-certificate/);
 });
 
-test('no two lists of parts are signed as the same bytes', () => {
+test('no two lists of parts are signed as the same bytes', async () => {
   const part = fc.oneof(fc.string({ maxLength: 8 }), fc.uint8Array({ maxLength: 8 }));
   const bytes = (parts: (string | Uint8Array)[]) =>
     Buffer.from(transcript('opsbro agent v2', parts));
   const plain = (parts: (string | Uint8Array)[]) =>
     JSON.stringify(parts.map((one) => Buffer.from(one).toString('hex')));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part), fc.array(part), (one, other) => {
       expect(bytes(one).equals(bytes(other))).toBe(plain(one) === plain(other));
     }),

@@ -27,9 +27,9 @@ test.each(['a', 'a nan 1', 'a 1 now', 'a 1 2 3', '... 1 2', 'a;b 1 2', '17000000
   },
 );
 
-test('any input is rejected or has a finite value', () => {
+test('any input is rejected or has a finite value', async () => {
   const piece = fc.oneof(fc.constantFrom(' ', ';', '=', '1', '-1', 'e', '.'), fc.string());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       const read = readGraphiteLine(pieces.join(''));
       if (typeof read !== 'string') expect(Number.isFinite(read.value)).toBe(true);

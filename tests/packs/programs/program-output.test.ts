@@ -23,10 +23,10 @@ test.each([
   expect(read(text)).toEqual(values);
 });
 
-test('any output, at any JSON depth, yields at most 200 numbers', () => {
+test('any output, at any JSON depth, yields at most 200 numbers', async () => {
   expect(readProgramOutput(`${'['.repeat(5_000)}1${']'.repeat(5_000)}`)).toEqual([]);
   expect(readProgramOutput(JSON.stringify(Array.from({ length: 999 }, () => 1)))).toHaveLength(200);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.json(),

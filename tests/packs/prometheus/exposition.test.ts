@@ -61,9 +61,9 @@ test.each(['a', 'a b', 'a{b="c} 1', 'a{b="c"', '1a 2', 'a 1 2 3', 'a{b="c"}', '<
   },
 );
 
-test('any response is parsed in linear time', () => {
+test('any response is parsed in linear time', async () => {
   const piece = fc.constantFrom('{', '}', '"', '\\', ',', '=', ' ', '#', 'a', '1', 'NaN', '\n');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 60 }), (pieces) => {
       for (const { series } of readExposition(pieces.join(''), true).samples) readSeries(series);
     }),

@@ -88,7 +88,7 @@ test('a name of 161 characters or an eleventh tag is too long', () => {
 
 const word = fc.stringMatching(/^[a-z][a-z0-9_-]{0,10}$/);
 
-test('every valid line round-trips', () => {
+test('every valid line round-trips', async () => {
   const lines = fc.record({
     names: fc.array(word, { minLength: 1, maxLength: 5 }),
     type: fc.constantFrom('c', 'g', 'h', 'd'),
@@ -96,7 +96,7 @@ test('every valid line round-trips', () => {
     rate: fc.constantFrom(1, 0.5, 0.1, 0.001),
     tags: fc.dictionary(word, word, { maxKeys: 5, noNullPrototype: true }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(lines, ({ names, type, value, rate, tags }) => {
       const told = Object.entries(tags).map(([tag, text]) => `${tag}:${text}`);
       const line = `${names.join('.')}:${value}|${type}|@${rate}|#${told.join(',')}`;
@@ -110,7 +110,7 @@ test('every valid line round-trips', () => {
   );
 });
 
-test('any input is rejected or yields a series that the server accepts', () => {
+test('any input is rejected or yields a series that the server accepts', async () => {
   const piece = fc.oneof(
     fc.constantFrom(':', '|', '@', '#', ',', ';', '=', '.', '1', 'c', 'ms', 'g', 's', '__proto__'),
     fc.string({ unit: 'binary', maxLength: 20 }),
@@ -122,7 +122,7 @@ test('any input is rejected or yields a series that the server accepts', () => {
       fc.string({ unit: 'binary', maxLength: 300 }),
     )
     .map(([name, tags]) => `${name}:1|c|#${tags}`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(free, tagged), (line) => {
       const read = readStatsdLine(Buffer.from(line).toString());
       if (typeof read === 'string') return;

@@ -144,7 +144,7 @@ const newest = (reports) => reports.toSorted((one, other) => one.number - other.
 
 test("a check has its newest report's status, in any order of arrival", async () => {
   await fc.assert(
-    fc.asyncProperty(reordered('critical', 'pending', 'removed'), async (reports) => {
+    fc.property(reordered('critical', 'pending', 'removed'), async (reports) => {
       const nodeId = await addNode();
       for (const { kind, number } of reports) {
         const status = (kind === 'pending' ? inapplicable : standingOf)('a.up', {
@@ -167,7 +167,7 @@ test("a check has its newest report's status, in any order of arrival", async ()
 
 test('a collector has its newest status and its newest facts, in any order of arrival', async () => {
   await fc.assert(
-    fc.asyncProperty(reordered('error', 'not-eligible', 'facts'), async (reports) => {
+    fc.property(reordered('error', 'not-eligible', 'facts'), async (reports) => {
       const nodeId = await addNode();
       const status = ({ kind, number }) => ({ ...statusOf('a'), state: kind, runs: number });
       for (const one of reports) {

@@ -259,21 +259,18 @@ test('in any order of arrival, a node ends with its latest checks and never show
     isRestart: fc.boolean(),
     arrival: fc.nat(9),
   });
-  const property = fc.asyncProperty(
-    fc.array(step, { minLength: 2, maxLength: 5 }),
-    async (steps) => {
-      await database.query('DELETE FROM "NodeDocumentSet"');
-      await database.query('DELETE FROM "NodeDocument"');
-      const arrivalOf = ({ sequence = 0 }: Sent) => steps[sequence - 1]?.arrival ?? 0;
-      for (const report of reportsOf(steps).sort((a, b) => arrivalOf(a) - arrivalOf(b))) {
-        await arrive(report);
-        const ids = (await checksOf('a')).map((line) => line.split(' ')[0]);
-        expect(ids).toEqual([...new Set(ids)]);
-      }
-      const latest = Object.entries(steps.at(-1)?.checks ?? {}).map((entry) => entry.join(' '));
-      expect(await checksOf('a')).toEqual(latest.sort());
-    },
-  );
+  const property = fc.property(fc.array(step, { minLength: 2, maxLength: 5 }), async (steps) => {
+    await database.query('DELETE FROM "NodeDocumentSet"');
+    await database.query('DELETE FROM "NodeDocument"');
+    const arrivalOf = ({ sequence = 0 }: Sent) => steps[sequence - 1]?.arrival ?? 0;
+    for (const report of reportsOf(steps).sort((a, b) => arrivalOf(a) - arrivalOf(b))) {
+      await arrive(report);
+      const ids = (await checksOf('a')).map((line) => line.split(' ')[0]);
+      expect(ids).toEqual([...new Set(ids)]);
+    }
+    const latest = Object.entries(steps.at(-1)?.checks ?? {}).map((entry) => entry.join(' '));
+    expect(await checksOf('a')).toEqual(latest.sort());
+  });
   await fc.assert(property, { numRuns: 60 });
 });
 

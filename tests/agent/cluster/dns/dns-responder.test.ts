@@ -78,11 +78,11 @@ test('without membership the answer is SERVFAIL, which resolvers do not cache as
   expect(ask(new DnsResponder(5, seededRandom(1)), query('web.group.opsbro')).rcode).toBe(2);
 });
 
-test('a damaged query gets a bounded response with its ID, or none', () => {
+test('a damaged query gets a bounded response with its ID, or none', async () => {
   const responder = responderFor([viewOf(1)]);
   const valid = query('web.group.opsbro', 'A', 1_232);
   const edits = fc.array(fc.tuple(fc.nat(valid.length - 1), fc.nat(255)), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(edits, fc.nat(valid.length * 2), (changes, length) => {
       const message = Buffer.from(valid);
       for (const [at, byte] of changes) message[at] = byte;

@@ -62,8 +62,8 @@ function bookOf(entries: readonly unknown[]): KvReplica {
 
 const contentOf = (book: KvReplica) => book.all().map(({ signed }) => signed);
 
-test('replicas converge regardless of entry order, batching and duplication', () => {
-  fc.assert(
+test('replicas converge regardless of entry order, batching and duplication', async () => {
+  await fc.assert(
     fc.property(
       fc.array(written, { minLength: 1, maxLength: 8 }).chain((all) => {
         const entries = all.map((each) => write(each).signed);
@@ -154,10 +154,10 @@ describe('entries from peers', () => {
     expect(checks).toBe(9);
   });
 
-  test('arbitrary input never throws', () => {
+  test('arbitrary input never throws', async () => {
     const book = emptyBook();
     const parts = fc.record({ head: fc.anything(), proof: fc.anything(), value: fc.anything() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.anything(), parts), (entry) => {
         expect(book.merge(entry)).toBeUndefined();
       }),

@@ -22,7 +22,7 @@ function rigWithFile() {
   return { rig, path, bytes: () => readFileSync(path, 'latin1') };
 }
 
-test('any bytes survive decoding and encoding', () => {
+test('any bytes survive decoding and encoding', async () => {
   const piece = fc.oneof(
     fc.uint8Array().map((bytes) => Buffer.from(bytes)),
     fc.string({ unit: 'binary' }).map((text) => Buffer.from(text)),
@@ -31,7 +31,7 @@ test('any bytes survive decoding and encoding', () => {
     const bytes = Buffer.concat(pieces);
     expect(encodeLossless(JSON.parse(JSON.stringify(decodeLossless(bytes))))).toEqual(bytes);
   });
-  fc.assert(roundTrip, { seed: TEST_SEED });
+  await fc.assert(roundTrip, { seed: TEST_SEED });
 });
 
 test.each([

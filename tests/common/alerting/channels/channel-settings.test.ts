@@ -158,7 +158,7 @@ describe('the address of a channel', () => {
     expect(() => parseChannelUrl(text)).toThrow(words);
   });
 
-  test('invalid input throws only expected errors, without secrets', () => {
+  test('invalid input throws only expected errors, without secrets', async () => {
     const secret = 's3cr3tS3cr3t';
     const rest = fc.string({
       unit: fc.constantFrom(...'ab1-:/?#@=&%. [],!', secret),
@@ -170,7 +170,7 @@ describe('the address of a channel', () => {
       fc.constantFrom('://', ':'),
       rest,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(text, (parts) => {
         try {
           parseChannelUrl(parts.join(''));

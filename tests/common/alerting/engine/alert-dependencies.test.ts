@@ -97,12 +97,12 @@ const roles: fc.Arbitrary<readonly FleetRole[]> = fc.array(
   { maxLength: 6 },
 );
 
-test(`role dependencies never inhibit all notifications (seed ${seed})`, () => {
+test(`role dependencies never inhibit all notifications (seed ${seed})`, async () => {
   const wrong = fc.uniqueArray(fc.tuple(fc.constantFrom(...NAMES), fc.constantFrom(...NAMES)), {
     minLength: 1,
     selector: String,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(roles, wrong, (all, pairs) => {
       const needs = new Dependencies(all);
       const conditions = pairs.map(([node, check]) => checkOf(node, `x.${check}`, 'critical'));

@@ -52,14 +52,14 @@ function heard(conditions: readonly Condition[]) {
   }));
 }
 
-test(`i) notifications do not depend on the arrival order of reports (seed ${seed})`, () => {
+test(`i) notifications do not depend on the arrival order of reports (seed ${seed})`, async () => {
   // Keep only a node's last update: seeing it return legitimately gives its checks a grace period.
   const shuffled = words
     .map((all) => all.filter((one, at) => one.kind === 'check' || isLast(all, at)))
     .chain((all) =>
       fc.tuple(fc.constant(all), fc.shuffledSubarray([...all], { minLength: all.length })),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, ([inOrder, mixed]) => {
       // A relapse reopens its own incident, so the grouping shows whether the recovery was seen.
       const compared = (all: readonly Condition[]) =>
@@ -70,8 +70,8 @@ test(`i) notifications do not depend on the arrival order of reports (seed ${see
   );
 });
 
-test(`j) a problem already resolved on arrival is not notified (seed ${seed})`, () => {
-  fc.assert(
+test(`j) a problem already resolved on arrival is not notified (seed ${seed})`, async () => {
+  await fc.assert(
     fc.property(words, (all) => {
       const newest = new Map(all.map((condition) => [condition.key, condition]));
       const last = [...newest.values()];

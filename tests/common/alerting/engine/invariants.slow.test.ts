@@ -41,25 +41,25 @@ const RULES: readonly (readonly [Rule, string])[] = [
 describe(`alerting invariants (seed ${seed})`, () => {
   const broken = new Set<Rule>();
   // Each scenario runs once for all invariants.
-  beforeAll(() => {
+  beforeAll(async () => {
     const watched = fc.property(story, (told) => {
       for (const { rule } of new PlayedStory(told).violations) broken.add(rule);
     });
-    fc.assert(watched, { seed, numRuns: STORIES, examples });
+    await fc.assert(watched, { seed, numRuns: STORIES, examples });
   }, timeout);
 
-  test.each(RULES)('%s) %s', { timeout }, (rule) => {
-    if (broken.has(rule)) showLeast(rule);
+  test.each(RULES)('%s) %s', { timeout }, async (rule) => {
+    if (broken.has(rule)) await showLeast(rule);
     expect(broken).not.toContain(rule);
   });
 });
 
 /** Fails with the shortest scenario that violates the invariant. */
-function showLeast(wanted: Rule): void {
+async function showLeast(wanted: Rule): Promise<void> {
   const kept = fc.property(story, (told) => {
     const { violations, log } = new PlayedStory(told);
     const found = violations.filter(({ rule }) => rule === wanted).map(({ text }) => text);
     expect({ found, log: found.length === 0 ? [] : log }).toEqual({ found: [], log: [] });
   });
-  fc.assert(kept, { seed, numRuns: STORIES, examples });
+  await fc.assert(kept, { seed, numRuns: STORIES, examples });
 }

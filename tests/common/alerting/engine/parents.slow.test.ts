@@ -408,7 +408,7 @@ test('a child that stays down alerts after its state has passed through an agent
   expect(site.take()).toEqual([ROUTER_DOWN, ROUTER_UP, WEB_DOWN]);
 });
 
-test('any history ends with each failure notified or behind a failed parent, and no false recovery', () => {
+test('any history ends with each failure notified or behind a failed parent, and no false recovery', async () => {
   const parents = { gw: ['Router'], web: ['gw'], Shop: ['web', 'Backup'], db: ['gw', 'Router'] };
   const names = ['Router', 'Backup', ...Object.keys(parents)];
   const step = fc.record({
@@ -449,5 +449,5 @@ test('any history ends with each failure notified or behind a failed parent, and
     pass(2 * HOUR);
     expect([...notified, ...site.store.open]).toEqual([]);
   });
-  fc.assert(property, { seed: TEST_SEED, numRuns: 300 });
+  await fc.assert(property, { seed: TEST_SEED, numRuns: 300 });
 });

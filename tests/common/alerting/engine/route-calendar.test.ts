@@ -71,8 +71,8 @@ const timeZone = fc.constantFrom(
 /** Within 2026, to cover both DST transitions. */
 const atMs = fc.nat({ max: 365 * 24 * 60 }).map((minute) => Date.UTC(2026, 0, 1) + minute * MINUTE);
 
-test(`adjacent route hours leave no gap (seed ${seed})`, () => {
-  fc.assert(
+test(`adjacent route hours leave no gap (seed ${seed})`, async () => {
+  await fc.assert(
     fc.property(timeOfDay, timeOfDay, timeZone, atMs, (from, until, zone, now) => {
       fc.pre(from !== until);
       const day = hoursOf({ from, until, timeZone: zone });

@@ -62,7 +62,7 @@ test.each([
   benchmarkTarget(performance.now() - start, 3_000);
 });
 
-test('any template renders within its limits or is rejected with a message', () => {
+test('any template renders within its limits or is rejected with a message', async () => {
   const words = [
     ...[
       '{{',
@@ -134,7 +134,7 @@ test('any template renders within its limits or is rejected with a message', () 
     .array(fc.constantFrom(...words), { maxLength: 24 })
     .map((parts) => parts.join(' '));
   let written = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(source, (text) => {
       try {
         expect(render(text).length).toBeLessThanOrEqual(TEMPLATE_LIMITS.outputLength);

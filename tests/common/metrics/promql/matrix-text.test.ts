@@ -8,9 +8,9 @@ const decimal = fc
 const edge = fc.constantFrom(-0, 2 ** 31 - 0.001, 2 ** 31, 1e9, -0.0000012345678901234567);
 const column = fc.array(fc.option(fc.oneof(decimal, edge, fc.double()), { nil: undefined }));
 
-test('a matrix is written as JSON.stringify would, to the last digit', () => {
+test('a matrix is written as JSON.stringify would, to the last digit', async () => {
   const given = [fc.array(column), fc.nat(2 ** 42), fc.nat(100_000)] as const;
-  fc.assert(
+  await fc.assert(
     fc.property(...given, (columns, startMs, stepMs) => {
       const labels = { name: 'é"' };
       const count = Math.max(1, ...columns.map(({ length }) => length));

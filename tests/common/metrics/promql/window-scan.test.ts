@@ -10,7 +10,7 @@ const BOUNDS: RangeFunction = { cost: 50_000, apply: ({ begin, end }) => begin *
 test('each window holds exactly its samples, across gaps and pauses', async () => {
   const sampleTimes = fc.uniqueArray(fc.nat(300), { maxLength: 200, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       sampleTimes,
       fc.nat(100),
       fc.nat(20),

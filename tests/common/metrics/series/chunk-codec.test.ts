@@ -7,35 +7,35 @@ import type { Samples } from '@/common/metrics/series/samples';
 const START_MS = Date.UTC(2026, 0, 1);
 
 describe('a sealed chunk', () => {
-  test('round-trips timestamps and doubles bit for bit', () => {
+  test('round-trips timestamps and doubles bit for bit', async () => {
     const anyDouble = fc.oneof(
       fc.double(),
       fc.constantFrom(-0, 0, 5e-324, -5e-324, Number.MAX_VALUE, Number.MAX_SAFE_INTEGER, 2 ** 53),
       fc.bigInt(0n, 2n ** 64n - 1n).map(doubleOfBits),
     );
-    fc.assert(fc.property(samplesOf(anyDouble), survives));
+    await fc.assert(fc.property(samplesOf(anyDouble), survives));
   });
 
-  test('round-trips short decimals, integers and transitions between them', () => {
+  test('round-trips short decimals, integers and transitions between them', async () => {
     const decimals = fc
       .tuple(fc.integer({ min: -1e9, max: 1e9 }), fc.integer({ min: 0, max: 6 }))
       .map(([whole, places]) => whole / 10 ** places);
-    fc.assert(fc.property(samplesOf(decimals), survives));
+    await fc.assert(fc.property(samplesOf(decimals), survives));
     const wide = fc.maxSafeInteger();
-    fc.assert(fc.property(samplesOf(wide), survives));
+    await fc.assert(fc.property(samplesOf(wide), survives));
     const rare = fc.oneof(
       { weight: 50, arbitrary: fc.constant(7) },
       { weight: 1, arbitrary: fc.maxSafeInteger() },
     );
-    fc.assert(fc.property(samplesOf(rare, 400), survives));
+    await fc.assert(fc.property(samplesOf(rare, 400), survives));
   });
 
-  test('round-trips irregular timestamps at any distance', () => {
+  test('round-trips irregular timestamps at any distance', async () => {
     const times = fc.uniqueArray(fc.integer({ min: 0, max: 2 ** 49 }), {
       minLength: 1,
       maxLength: 300,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(times, (unsorted) => {
         const sorted = Float64Array.from(unsorted).sort();
         survives({ times: sorted, values: sorted.map((time) => time % 17) });
@@ -103,8 +103,8 @@ describe('a sealed chunk', () => {
     }
   });
 
-  test('of arbitrary bytes with a valid checksum is rejected or decoded within its size limit', () => {
-    fc.assert(
+  test('of arbitrary bytes with a valid checksum is rejected or decoded within its size limit', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 200 }), (body) => {
         const bytes = withChecksum(Uint8Array.of(1, ...body));
         try {

@@ -6,16 +6,16 @@ type Pair = readonly [time: number, value: number];
 
 const arrivals = fc.array(fc.tuple(fc.nat(40), fc.nat(1_000)), { maxLength: 60 });
 
-test('samples are sorted by time, and the last one for a timestamp wins', () => {
-  fc.assert(
+test('samples are sorted by time, and the last one for a timestamp wins', async () => {
+  await fc.assert(
     fc.property(arrivals, (pairs) => {
       expect(pairsOf(normalizeSamples(columnsOf(pairs)))).toEqual(naive(pairs));
     }),
   );
 });
 
-test('merging is equivalent to sequential insertion', () => {
-  fc.assert(
+test('merging is equivalent to sequential insertion', async () => {
+  await fc.assert(
     fc.property(arrivals, arrivals, (older, newer) => {
       const merged = mergeSamples(
         normalizeSamples(columnsOf(older)),

@@ -35,8 +35,8 @@ function reopened(group: SeriesGroup): SeriesGroup {
   return new SeriesGroup(group.pack());
 }
 
-test('a group keeps its latest data bit for bit across repeated packing', () => {
-  fc.assert(
+test('a group keeps its latest data bit for bit across repeated packing', async () => {
+  await fc.assert(
     fc.property(changes, fc.nat(20), (some, packedEach) => {
       let group = new SeriesGroup();
       const expected = new Map<number, Samples>();

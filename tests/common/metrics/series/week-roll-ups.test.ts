@@ -21,9 +21,9 @@ const values = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), {
   maxLength: 9,
 });
 
-test('a week keeps the latest rollup of each hour, in order and bit for bit', () => {
+test('a week keeps the latest rollup of each hour, in order and bit for bit', async () => {
   const said = fc.array(fc.tuple(fc.nat(167), values), { minLength: 1, maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(said, (some) => {
       let week = NO_ROLL_UPS;
       const expected = new Map<number, ReturnType<typeof rollUp>>();
@@ -45,10 +45,10 @@ test('a week keeps the latest rollup of each hour, in order and bit for bit', ()
   );
 });
 
-test('weeks unpacked into shared memory are unchanged and clipped to the requested hours', () => {
+test('weeks unpacked into shared memory are unchanged and clipped to the requested hours', async () => {
   const roomFor = createWeekBuffer();
   const hours = fc.uniqueArray(fc.nat(167), { minLength: 1, maxLength: 168 });
-  fc.assert(
+  await fc.assert(
     fc.property(hours, fc.nat(168), fc.nat(168), (some, from, length) => {
       const [first, end] = [FIRST + from, FIRST + from + length];
       const known = some.toSorted((a, b) => a - b).map((place) => FIRST + place);

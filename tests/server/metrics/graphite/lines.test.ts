@@ -91,12 +91,12 @@ test('pickle is rejected with an alternative, and an endless line is cut off', a
   expect(await send('x'.repeat(100_000))).toMatchObject({ samples: 0, answer: '' });
 });
 
-test('parsing is independent of chunking and yields the nearest double', () => {
+test('parsing is independent of chunking and yields the nearest double', async () => {
   const value = fc.oneof(fc.double({ noNaN: true, noDefaultInfinity: true }), fc.integer());
   const lines = fc.array(fc.tuple(fc.stringMatching(/^[a-z]{1,9}(\.[a-z]{1,9})*$/), value), {
     minLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(lines, fc.integer({ min: 1, max: 50 }), (sent, size) => {
       const heard: unknown[] = [];
       const reader = new LineReader({

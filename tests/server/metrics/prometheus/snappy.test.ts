@@ -6,9 +6,9 @@ import { decompressSnappy } from '@/server/metrics/prometheus/snappy';
 const textOf = (block: Iterable<number>) =>
   Buffer.from(decompressSnappy(Uint8Array.from(block), 1e6)).toString();
 
-test('output of snappyjs is restored, including long literals and overlapping copies', () => {
+test('output of snappyjs is restored, including long literals and overlapping copies', async () => {
   const word = fc.oneof(fc.string(), fc.string({ minLength: 50, maxLength: 400, size: 'max' }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(word, fc.nat(30))), (runs) => {
       const text = runs
         .map(([part, count]) => part.repeat(count))

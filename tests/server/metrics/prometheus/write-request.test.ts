@@ -11,8 +11,8 @@ const series = fc.record({
   samples: fc.array(fc.tuple(fc.nat(2 ** 45), fc.double()), { maxLength: 5 }),
 });
 
-test('a write request round-trips', () => {
-  fc.assert(
+test('a write request round-trips', async () => {
+  await fc.assert(
     fc.property(fc.array(series, { maxLength: 5 }), (drafts) => {
       const sent = drafts.map(({ labels, samples }) => ({
         labels,
@@ -32,7 +32,7 @@ test('labels interleaved with a sample are parsed but yield no series cache key'
   expect([batch.times, batch.labelBytesAt(0)]).toEqual([[7], undefined]);
 });
 
-test('arbitrary input is either parsed or rejected with a readable error', () => {
+test('arbitrary input is either parsed or rejected with a readable error', async () => {
   const good = packWriteRequest([{ labels: [['__name__', 'up']], times: [1], values: [1] }]);
   const bent = fc.tuple(fc.nat(good.length - 1), fc.nat(255)).map(([at, byte]) => {
     const bytes = good.slice();
@@ -40,7 +40,7 @@ test('arbitrary input is either parsed or rejected with a readable error', () =>
     return bytes;
   });
   const packed = fc.uint8Array({ maxLength: 200 }).map((bytes) => compress(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(bent, packed, fc.uint8Array()), (body) => {
       try {
         writtenSeries(body);

@@ -9,11 +9,11 @@ function spanOf(key: Uint8Array, start: number): Span {
   return { view: new DataView(bytes.buffer, 1), start, end: start + key.length };
 }
 
-test('behaves like a Map', () => {
+test('behaves like a Map', async () => {
   // A small alphabet, so that keys repeat and share prefixes.
   const key = fc.uint8Array({ max: 1, maxLength: 9 });
   const step = fc.tuple(key, fc.nat(7), fc.option(fc.nat(2 ** 32 - 1)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 500, size: 'max' }), (steps) => {
       const [map, model] = [new ByteMap(), new Map<string, number>()];
       for (const [bytes, start, value] of steps) {

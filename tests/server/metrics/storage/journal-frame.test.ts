@@ -44,8 +44,8 @@ const frame = fc
     }),
   );
 
-test('every frame round-trips bit for bit', () => {
-  fc.assert(
+test('every frame round-trips bit for bit', async () => {
+  await fc.assert(
     fc.property(fc.array(frame, { maxLength: 4 }), (frames) => {
       expect(readBack(frames)).toEqual(frames);
     }),
@@ -59,14 +59,14 @@ test('typical samples compress to a quarter of their raw size', () => {
   expect(bytes).toBeLessThan(plainBytes / 4);
 });
 
-test('a corrupt row is rejected', () => {
+test('a corrupt row is rejected', async () => {
   const row = packRow(FRAMES, [
     packFrames([
       { atMs: 5, seriesIds: Uint32Array.of(7, 8, 3), values: Float64Array.of(1, 2, 0.1) },
     ]),
   ]);
   const visitor = { frame: () => undefined, snapshot: () => undefined };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(row.length - 3), fc.nat(255), (at, byte) => {
       const damaged = row.with(at + 2, byte);
       try {

@@ -16,12 +16,12 @@ const anyValue = fc.oneof(
   fc.constantFrom(0, -0, 2 ** 30, -(2 ** 30), 2 ** 32, 0.1 + 0.2),
 );
 
-test('an open chunk returns exact values in arrival order', () => {
+test('an open chunk returns exact values in arrival order', async () => {
   const samples = fc.array(fc.tuple(fc.nat(HOUR_MS - 1), anyValue), {
     maxLength: 300,
     size: 'max',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(samples, (given) => {
       const chunk = new OpenChunk(new BlockPool(), 1, HOUR);
       for (const [offsetMs, value] of given) chunk.append(offsetMs, value);
@@ -32,13 +32,13 @@ test('an open chunk returns exact values in arrival order', () => {
   );
 });
 
-test('adding and releasing hours in any order does not affect other hours', () => {
+test('adding and releasing hours in any order does not affect other hours', async () => {
   const ids = [1, 2, 5_000];
   const step = fc.record({
     ...{ id: fc.constantFrom(...ids), hour: fc.nat(3), offsetMs: fc.nat(40), value: anyValue },
     released: fc.option(fc.nat(20), { freq: 2 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
       const open = new OpenSamples();
       let model: { id: number; hour: number; atMs: number; value: number }[] = [];

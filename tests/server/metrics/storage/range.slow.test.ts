@@ -178,9 +178,9 @@ describe('rows', () => {
   });
 });
 
-test('a grid covers its range in no more buckets than asked for, at nice steps', () => {
+test('a grid covers its range in no more buckets than asked for, at nice steps', async () => {
   const span = fc.integer({ min: 1, max: 500 * DAY_MS });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(3e12),
       span,

@@ -7,14 +7,14 @@ import { writeGroups } from '@/server/metrics/storage/sealed-groups';
 import { ChunkUnpacker, readChunks } from '@/server/metrics/storage/sealed-samples';
 import { openTestDatabase } from '../../../support/test-database';
 
-test('every read merges the intact chunks and reports the damaged ones', () => {
+test('every read merges the intact chunks and reports the damaged ones', async () => {
   const part = fc.record({
     // Few choices, so that chunks overlap and share timestamps.
     firstMs: fc.constantFrom(0, 2, 3, 700),
     length: fc.constantFrom(1, 3, 700),
     damage: fc.constantFrom(undefined, undefined, 'times', 'data'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(part, { maxLength: 4 }), { maxLength: 4 }), (series) => {
       const onDamage = vi.fn();
       const unpacker = new ChunkUnpacker(onDamage);

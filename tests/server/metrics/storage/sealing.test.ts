@@ -41,7 +41,7 @@ beforeEach(() => clearSamples(database));
 
 describe('sealing', () => {
   test('at any point in a stream with repeats, gaps and backfill does not change query results', async () => {
-    const runs = fc.asyncProperty(fc.nat(), fc.array(fc.nat(29), { maxLength: 6 }), checkStream);
+    const runs = fc.property(fc.nat(), fc.array(fc.nat(29), { maxLength: 6 }), checkStream);
     await fc.assert(runs, { numRuns: 15 });
   });
 

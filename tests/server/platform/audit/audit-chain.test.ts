@@ -96,12 +96,12 @@ test('the hash covers field boundaries and value types', () => {
   expect(new Set(texts).size).toBe(texts.length);
 });
 
-test('the order of keys does not matter, since a database does not keep it', () => {
+test('the order of keys does not matter, since a database does not keep it', async () => {
   const reversed = (value: Json): Json =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).reverse())
       : value;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.integer()), (after) => {
       const row = { ...rowAt(0), after };
       expect(hashOf(row.prev, { ...row, after: reversed(after) })).toEqual(hashOf(row.prev, row));

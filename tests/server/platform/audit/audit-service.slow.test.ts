@@ -99,7 +99,7 @@ describe('a row', () => {
 
   test('keeps a valid hash after storage, whatever it contains', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.string({ unit: 'binary' }),
         fc.jsonValue({ noUnicodeString: false }),
         fc.double(),
@@ -219,7 +219,7 @@ describe('1,000 rows in the database', () => {
       });
       await database.query('CREATE TABLE kept AS SELECT * FROM "AuditEntry"');
       await fc.assert(
-        fc.asyncProperty(tampering, async ([statement, firstWrong]) => {
+        fc.property(tampering, async ([statement, firstWrong]) => {
           const { affected } = await database.query(statement);
           expect(affected).toBeGreaterThan(0);
           const { ok, fault } = await audit.verify();
