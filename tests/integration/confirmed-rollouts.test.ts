@@ -281,7 +281,7 @@ test(
         key.includes('unconfirmed'),
       );
     await expect
-      .poll(alerts, WAIT)
+      .poll(() => alerts(), WAIT)
       .toMatchObject([{ title: expect.stringMatching(/not confirmed on app$/) }]);
     const raised = await alerts();
     expect(confirmedText(await last())).toBe('rollback not confirmed on 1 of 1 node (app)');
