@@ -117,7 +117,7 @@ export class Agent {
     if (sinceBootMs !== undefined)
       host.steadyMs = openSteadyTime({ sinceBootMs, wallMs }, machineIds(host).bootId, memory);
     this.#runner = this.#createRunner(memory);
-    this.collectorOutages = new CollectorOutages({ memory, runner: this.#runner });
+    this.collectorOutages = new CollectorOutages({ clock, memory, runner: this.#runner });
     this.#bus.on('collectorRan', (name) => this.collectorOutages.note(name));
     this.groups = openNodeGroups({ clock, log, dataDirectory: config.dataDirectory });
     this.patching = new Patching(deps, {
@@ -421,6 +421,7 @@ export class Agent {
       sink: uplink.sink,
       evaluator: this.#evaluators.own,
       collectorState: (name) => runner.status(name)?.state,
+      isStarved: () => this.collectorOutages.isStarved,
       dataDirectory: config.dataDirectory,
       searchPath: variables.PATH,
       privileged: config.plugins.privileged,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Clock } from '@/common/base/clock';
 import { STARVED_COLLECTORS } from '@/common/fleet/collector';
 import { isServiceDown } from './collector-lifecycle';
 import type { CollectorMemory } from './collector-memory';
@@ -6,6 +7,7 @@ import type { CollectorRunner } from './runner';
 import { STARVATION_FIX, STARVATION_TEXT } from './starvation-watch';
 
 export interface CollectorOutagesDeps {
+  readonly clock: Pick<Clock, 'nowMs'>;
   readonly memory: CollectorMemory;
   readonly runner: Pick<
     CollectorRunner,
@@ -14,12 +16,15 @@ export interface CollectorOutagesDeps {
 }
 
 const MEMORY_KEY = 'outages';
+/** Starvation that has lasted this long ends only after as long without a timeout. */
+const STARVATION_SETTLE_MS = 120_000;
 
 /** The problem of a collector that has worked: empty after a recovery, null if it never had one. */
 type Problem = string | null;
 
 /** A failure differs from missing set-up if the collector has worked, or was given credentials. */
 export class CollectorOutages {
+  readonly #clock: CollectorOutagesDeps['clock'];
   readonly #runner: CollectorOutagesDeps['runner'];
   readonly #memory: CollectorMemory;
   readonly #problems: Map<string, Problem>;
@@ -27,12 +32,20 @@ export class CollectorOutages {
   readonly #failed = new Set<string>();
   /** Those whose last run was starved, and whether the run before it was too. */
   readonly #starved = new Map<string, boolean>();
+  /** When a collector was first and last seen starved, ignoring short gaps. */
+  #starvation: { readonly firstMs: number; readonly lastMs: number } | undefined;
 
-  constructor({ memory, runner }: CollectorOutagesDeps) {
+  constructor({ clock, memory, runner }: CollectorOutagesDeps) {
+    this.#clock = clock;
     this.#runner = runner;
     const form = z.record(z.string(), z.string().nullable());
     this.#memory = memory;
     this.#problems = new Map(Object.entries(memory.get(MEMORY_KEY, form) ?? {}));
+  }
+
+  /** Whether the agent gets too little CPU time, or did a moment ago. */
+  get isStarved(): boolean {
+    return this.#starvation !== undefined;
   }
 
   /** Records the outcome of a run. */
@@ -46,15 +59,25 @@ export class CollectorOutages {
     this.#noteStarvation();
   }
 
-  /** One problem stands for all starved collectors, and lasts until each of them has run. */
+  /** One problem stands for all starved collectors. A lucky run does not end a lasting one. */
   #noteStarvation(): void {
     const before = this.#problems.get(STARVED_COLLECTORS);
-    if (!before && this.#starved.size === 0) return;
+    if (!before && this.#starved.size === 0 && !this.isStarved) return;
     const names = [...this.#starved.keys()].filter((name) => this.#runner.isStarved(name)).sort();
+    const isLasting = this.#followStarvation(names.length > 0);
     const problem = `${STARVATION_TEXT}, so these collectors time out: ${names.join(', ')}. ${STARVATION_FIX}`;
-    if (names.length === 0) this.#record(STARVED_COLLECTORS, before && '');
+    if (names.length === 0) this.#record(STARVED_COLLECTORS, isLasting ? before : before && '');
     else if (before || names.some((name) => this.#starved.get(name)))
       this.#record(STARVED_COLLECTORS, problem);
+  }
+
+  /** @returns whether the current starvation has lasted */
+  #followStarvation(isSeen: boolean): boolean {
+    const nowMs = this.#clock.nowMs();
+    const { firstMs = nowMs, lastMs = nowMs } = this.#starvation ?? {};
+    if (isSeen) this.#starvation = { firstMs, lastMs: nowMs };
+    else if (nowMs - lastMs >= STARVATION_SETTLE_MS) this.#starvation = undefined;
+    return this.isStarved && lastMs - firstMs >= STARVATION_SETTLE_MS;
   }
 
   #record(name: string, problem: Problem | undefined): void {

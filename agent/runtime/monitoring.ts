@@ -41,6 +41,8 @@ export interface MonitoringDeps {
   readonly sink: Pick<ReportSink, 'samples'> & SectionSink;
   /** `undefined` for an unknown collector. */
   readonly collectorState: (name: string) => CollectorState | undefined;
+  /** Whether the agent gets too little CPU time. */
+  readonly isStarved: () => boolean;
   readonly dataDirectory: string;
   /** The directory of the enforcement allowlist. Default: `/etc/opsbro`. */
   readonly ownerDirectory?: string | undefined;
@@ -98,6 +100,7 @@ export class Monitoring {
       log: ofChecks,
       evaluator,
       collectorState: deps.collectorState,
+      isStarved: deps.isStarved,
       groups: () => groups.names(),
       nodeId: deps.nodeId,
       nodeName: deps.nodeName,

@@ -38,6 +38,7 @@ import { type CheckPack, loadChecks } from './load-checks';
 import { createCheckRun, missingValueResult, plainResult, type RunCheck } from './run-check';
 import { type ItemRun, runItems } from './run-items';
 import { StalenessWatch } from './staleness-watch';
+import { withStarvation } from './starved-results';
 import { type CollectorStateOf, WarmUp } from './warm-up';
 
 interface CheckRunnerDeps extends CheckContextDeps {
@@ -47,6 +48,8 @@ interface CheckRunnerDeps extends CheckContextDeps {
   readonly sink: Pick<ReportSink, 'samples'>;
   readonly store: CheckStore;
   readonly collectorState?: CollectorStateOf;
+  /** Whether the agent gets too little CPU time. */
+  readonly isStarved?: () => boolean;
   /** `PATH` of the programs that checks run. */
   readonly searchPath: string;
   /** Programs that run outside the service's sandbox. */
@@ -422,7 +425,8 @@ export class CheckRunner {
 
   #take(entry: CheckEntry, found: CheckResult | ItemRun): void {
     const at = this.#at();
-    this.#happened(entry, entry.take(this.#stepHold.review(entry, found), at));
+    const explained = this.#deps.isStarved?.() ? withStarvation(entry, found) : found;
+    this.#happened(entry, entry.take(this.#stepHold.review(entry, explained), at));
     this.#schedule.pace(entry.check.id, entry.paceMs);
     if (entry.life.state === 'pending' && entry.life.soft?.state === 'unknown') {
       this.#schedule.tryAgain(entry.check.id);

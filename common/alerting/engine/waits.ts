@@ -3,7 +3,7 @@ import type { AlertRoute } from '../alert-route';
 import { declaredTraits, failedCollectorOf } from '../condition-meaning';
 import type { CoveredAlert } from './alert-settings';
 import { isCollectorCause } from './cause';
-import { LOST_RESULTS_MS } from './lost-results';
+import { lostResultsMsOf } from './lost-results';
 import type { Subject } from './open-incident';
 import { dueMsOf, type Recipient, type Routing } from './routing';
 import { catchUpMsOf, covers } from './symptoms';
@@ -46,7 +46,7 @@ export function notifiableMs(
   // After a collector recovers, its checks need time to run again.
   const isCatchingUp = log !== undefined && condition.severity === 'unknown';
   if (!recipient.isForLostResults && !isCatchingUp) return stepMs;
-  return Math.max(stepMs, Math.max(changedMs, log?.lastMs ?? 0) + LOST_RESULTS_MS);
+  return Math.max(stepMs, Math.max(changedMs, log?.lastMs ?? 0) + lostResultsMsOf(condition));
 }
 
 /**

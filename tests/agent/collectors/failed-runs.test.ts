@@ -17,7 +17,7 @@ import { bench, fake, good, MINUTE, SECOND } from './runner-bench';
 function agentWith(collectors, options = {}) {
   const rig = bench(collectors, { ...options, onRun: (name) => outages.note(name) });
   const { runner, clock } = rig;
-  const outages = new CollectorOutages({ memory: new CollectorMemory(), runner });
+  const outages = new CollectorOutages({ clock, memory: new CollectorMemory(), runner });
   const scope = collectorScope(
     {
       names: () => runner.names(),
@@ -83,7 +83,7 @@ describe('a starved agent', () => {
       expect(read(name, 'available')).toMatchObject({ collector: 'cpu-starvation' });
     }
     state.isSlow = false;
-    await clock.advance(MINUTE);
+    await clock.advance(3 * MINUTE);
     expect(outages.list()).toEqual([{ name: 'cpu-starvation', problem: '' }]);
   });
 

@@ -36,6 +36,7 @@ class Running {
   readonly runner: CheckRunner;
   data: Json = { a: { b: 1 } };
   groups: ReadonlySet<string> = new Set(['linux']);
+  isStarved = false;
 
   constructor(files: Readonly<Record<string, string>> = FILES) {
     this.runner = new CheckRunner({
@@ -44,6 +45,7 @@ class Running {
       log: this.log,
       evaluator: { language, surroundings: surroundings(() => this.data, this.clock) },
       groups: () => this.groups,
+      isStarved: () => this.isStarved,
       sink: { samples: (_atMs, samples) => void this.samples.push(...samples) },
       store: new CheckStore(join(directory, 'checks.json'), this.log),
       searchPath: process.env.PATH ?? '',
@@ -326,6 +328,34 @@ describe('submitted results', () => {
     await agent.clock.advance(3_600_000);
     expect(agent.runner.history().filter(({ check }) => check === 'test.beat')).toHaveLength(2);
     expect(agent.runner.submitResult('beat', { state: 'ok', output: '' }).state).toBe('ok');
+  });
+});
+
+describe.each([
+  ['a check', 'summary: A\nunknown_if: "{{collector.a.b}} > 5"\nwarning_if: "False"'],
+  [
+    'an item',
+    'summary: A\nfor_each: "[1]"\nunknown_if: "{{collector.a.b}} > 5"\nwarning_if: "False"',
+  ],
+])('%s that is unknown while the agent is starved', (_, file) => {
+  // Each step is OK or unknown; upper case is starved.
+  test.each([
+    ['o U', 'cpu-starvation'],
+    ['o U U', 'cpu-starvation'],
+    ['o U u', undefined],
+    ['o u U', undefined],
+    ['o u O U', 'cpu-starvation'],
+    ['U', undefined],
+  ])('after "%s" names the cause %s', async (steps, cause) => {
+    const agent = new Running({ value: `${file}\ninterval: 10s\nattempts: 1` });
+    for (const step of steps.split(' ')) {
+      agent.isStarved = step === step.toUpperCase();
+      agent.data = { a: { b: /u/i.test(step) ? 9 : 1 } };
+      await agent.collect(3);
+    }
+    const report = agent.runner.report('value');
+    const { state, failedCollector } = report.items?.[0] ?? report;
+    expect({ state, failedCollector }).toEqual({ state: 'unknown', failedCollector: cause });
   });
 });
 

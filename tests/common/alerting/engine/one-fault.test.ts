@@ -291,6 +291,15 @@ test.each([
   expect(alertsOf(pairOf({}))).toEqual(['problem 1', 'problem 2']);
 });
 
+test('results that a starved agent loses wait for its own warning, but not for ever', () => {
+  const lost = reworded(UNKNOWN, { failedCollector: 'cpu-starvation' });
+  const warning = reworded(on('system.collectors', 'warning', 'cpu-starvation'));
+  const room = new Watchroom(settings());
+  expect(play(room, 6 * MINUTE, lost)).toEqual([]);
+  expect(play(room, HOUR, warning)).toEqual(['problem 1']);
+  expect(play(new Watchroom(settings()), 8 * MINUTE, lost)).toEqual(['problem 1']);
+});
+
 const reboot = (node = 'h1') => ({
   ...on('linux.reboot-required', 'warning', undefined, node),
   text: 'reboot required',
