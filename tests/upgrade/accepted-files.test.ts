@@ -24,7 +24,7 @@ const NEVER_WORKED: readonly { line: RegExp; error: RegExp; reason: string }[] =
   },
 ];
 
-const samples = generateFiles(TEST_SEED, 40);
+const samples = await generateFiles(TEST_SEED, 40);
 const directory = mkdtempSync(join(tmpdir(), 'opsbro-accepted-'));
 const refusals: Record<string, Refusals> = {};
 

@@ -33,10 +33,11 @@ const change = fc.record({ slot: fc.nat(), value: fc.nat(), quoting, comment });
 /** Few changes to each file, because one refused value would hide the others. */
 const variation = fc.record({ changes: fc.array(change, { minLength: 1, maxLength: 2 }), layout });
 
-export function generateFiles(seed: number, countPerText: number): Sample[] {
+export async function generateFiles(seed: number, countPerText: number): Promise<Sample[]> {
   const templates = FORMS.flatMap((form) => form.texts.map((text) => ({ form, text })));
   const options = { seed, unbiased: true, numRuns: countPerText * templates.length };
-  return fc.sample(variation, options).map(({ changes, layout }, index) => {
+  const variations = await fc.sample(variation, options);
+  return variations.map(({ changes, layout }, index) => {
     const { form, text: template } = templates[index % templates.length];
     const id = `sample-${index}`;
     const source = template.trim().replace('ID', id);
