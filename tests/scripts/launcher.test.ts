@@ -68,7 +68,7 @@ async function totalMemory(url: string, cookie: string, nodeId: string): Promise
   return total ?? Number.NaN;
 }
 
-describe.runIf(isLinux).sequential('npm start', () => {
+describe.runIf(isLinux)('npm start', { concurrent: false }, () => {
   test('the first start serves a page, a single-use setup link and real metrics, and stops cleanly', async () => {
     data = join(mkdtempSync(join(folder, 'first-')), 'var');
     const launched = new Launched(['--port', '0', '--data', data]);
