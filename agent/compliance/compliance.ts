@@ -100,6 +100,7 @@ export class Compliance {
   readonly #deps: ComplianceDeps;
   readonly #entries = new Map<string, Entry>();
   readonly #schedule: RunSchedule;
+  readonly #ranCollectors = new Set<string>();
   readonly #watch: FileWatch;
   readonly #startedMs: number;
   #hasLoaded = false;
@@ -166,6 +167,13 @@ export class Compliance {
   /** Call when a collector's data is updated or removed. */
   collectorRan(name: string, timing?: CollectorTiming): void {
     this.#schedule.collectorRan(name, timing);
+    if (this.#ranCollectors.has(name)) return;
+    this.#ranCollectors.add(name);
+    // On a slow host, a file runs before its collector, and would stay unknown for its interval.
+    for (const [id, entry] of this.#entries) {
+      const hasBegun = !entry.isPending || this.#deps.passes.auditOf(entry) !== undefined;
+      if (hasBegun && entry.compiled.collectors.has(name)) this.#runAgain(id);
+    }
   }
 
   /** Reruns files with pending remediation after the restrictions change. */

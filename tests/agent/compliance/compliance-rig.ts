@@ -7,6 +7,7 @@ import { type ComplianceOptions, openCompliance } from '@/agent/compliance/open-
 import { clusterFacts } from '@/agent/monitoring/expression/cluster-facts';
 import { createMachineFacts } from '@/agent/monitoring/expression/machine-facts';
 import type { PackFile } from '@/agent/packs/pack-tree';
+import type { Json } from '@/common/base/json';
 import { seededRandom } from '@/common/base/random';
 import type { ComplianceReport } from '@/common/compliance/compliance';
 import type { MemberView } from '@/common/fleet/member';
@@ -54,6 +55,8 @@ export class ComplianceRig {
     isPassing: ({ name }: MemberView['metadata']) => !this.failing.includes(name),
     refresh: async () => undefined,
   };
+  /** The data of the collectors. */
+  collected: Json = { system: { os: 'debian' } };
   /** Local to this host. */
   readonly keyValues: KeyValues;
   open: ReturnType<typeof openCompliance>;
@@ -81,7 +84,7 @@ export class ComplianceRig {
       cluster: clusterFacts(known, () => false),
       environment: {},
     });
-    const around = surroundings(() => ({ system: { os: 'debian' } }), clock);
+    const around = surroundings(() => this.collected, clock);
     return openCompliance({
       ...{ clock, log, random: seededRandom(3) },
       searchPath: `${machine.at('/usr/local/sbin')}:/usr/sbin:/usr/bin:/sbin:/bin`,

@@ -34,6 +34,25 @@ test('an audit of every rule type detects drift and changes nothing, regardless 
   expect(snapshot(rig.machine.root)).toEqual(before);
 });
 
+test.each([4_000, 30_000, 90_000, 600_000])(
+  'a file runs again when its collector has its first data after %i ms',
+  async (delayMs) => {
+    rig = new ComplianceRig();
+    const { compliance } = rig.open;
+    const advance = async (ms: number) => {
+      await rig.clock.advance(ms);
+      await compliance.settled();
+    };
+    rig.load({ motd: motd('audit', `interval: 1h\nif: "{{collector.late.value}} == 1"`) });
+    await advance(delayMs);
+    expect(compliance.stateOf('test.motd')).toBe('UNKNOWN');
+    rig.collected = { late: { value: 1 } };
+    compliance.collectorRan('late', { intervalMs: 600_000, durationMs: 1 });
+    await advance(1_000);
+    expect(compliance.stateOf('test.motd')).toBe('DRIFTED');
+  },
+);
+
 test('a run that a reload interrupts is repeated before its interval ends', async () => {
   rig = new ComplianceRig();
   const { compliance } = rig.open;
