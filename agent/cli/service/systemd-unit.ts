@@ -54,7 +54,8 @@ RestartSec=2
 # Exit code 78 means invalid configuration, which a restart cannot fix.
 RestartPreventExitStatus=78
 KillMode=mixed
-TimeoutStopSec=15
+# On an overloaded host, an orderly stop can take this long. A kill would be reported as a crash.
+TimeoutStopSec=30
 # Room for the heap limit, Node.js itself and plugins.
 MemoryMax=768M
 TasksMax=128
