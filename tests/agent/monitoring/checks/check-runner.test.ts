@@ -366,7 +366,10 @@ describe('the watchdog', () => {
       'summary: Takes long\nrun: [sleep, "1000"]\ntimeout: 1d',
     ]);
     const quick = 'summary: Quick\nrun: ["true"]\ninterval: 10s\ntimeout: 1s';
-    const agent = new Running({ ...Object.fromEntries(hogs), quick });
+    // If the quick check got a slot first, its real process would end at any simulated time.
+    const agent = new Running(Object.fromEntries(hogs));
+    await agent.clock.advance(5_000);
+    agent.runner.load([checkPack({ ...Object.fromEntries(hogs), quick })]);
     await agent.clock.advance(90_000);
     expect(agent.runner.report('quick').state).toBe('stale');
     expect(agent.log.lines.filter(({ message }) => message.includes('stopped running'))).toEqual([
