@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest';
 import { VERSION } from '@/common/base/version';
+import { isEnd } from '../game-day/support/fault';
 import { FaultRun } from '../game-day/support/fault-run';
 import { describeChange } from '../game-day/support/webhook';
 import { agentPackages } from '../package/support/built-packages';
@@ -106,7 +107,9 @@ describe.skipIf(!canRunGuests)('Debian 13 with AppArmor', () => {
         expect(run.errors, received).toEqual([]);
         expect(run.timeline(), received).toEqual(['cause', 'problem', 'repair', 'recovery']);
         expect([...new Set(run.changes.map(({ alert }) => alert))], received).toHaveLength(1);
-        expect(run.changes[0].message).toMatch(run.fault.text);
+        // A fault takes seconds to develop, so its alert may begin with an earlier stage.
+        const messages = run.changes.flatMap((change) => (isEnd(change) ? [] : change.message));
+        expect(messages).toContainEqual(expect.stringMatching(run.fault.text));
       },
     );
   });
