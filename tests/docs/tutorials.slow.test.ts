@@ -1,6 +1,8 @@
 /**
  * Runs the `sh` blocks of each tutorial in one shell, against the built agent. The lines of a `text`
- * block must appear in the output of the `sh` block before it. `console` blocks are not run.
+ * block must appear in the output of the `sh` block before it. In such a line, `…` stands for text
+ * that varies, such as a path. Five-digit numbers are ports, and are replaced with free ones.
+ * `console` blocks are not run.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -27,6 +29,7 @@ const TUTORIALS = 'docs/tutorials';
 /** Needs three hosts, so `tests/hosts/website.test.ts` covers it. */
 const ON_HOSTS = 'configuration-automation.md';
 const SEPARATOR = '--end-of-step--';
+const PORT = /\b\d{5}\b/g;
 const NOBODY = 65_534;
 const isRoot = process.getuid?.() === 0;
 const agent = new BuiltAgent();
@@ -57,10 +60,10 @@ describe.each(readdirSync(TUTORIALS).filter((name) => name !== ON_HOSTS))('%s', 
 });
 
 async function readSteps(name: string): Promise<Step[]> {
-  let page = readFileSync(join(TUTORIALS, name), 'utf8');
-  for (const address of new Set(page.match(/127\.0\.0\.1:\d{5}/g))) {
-    page = page.replaceAll(address, `127.0.0.1:${await freePort()}`);
-  }
+  const source = readFileSync(join(TUTORIALS, name), 'utf8');
+  const ports = new Map<string, number>();
+  for (const port of new Set(source.match(PORT))) ports.set(port, await freePort());
+  const page = source.replace(PORT, (port) => String(ports.get(port)));
   const steps: Step[] = [];
   for (const [, language, body = ''] of page.matchAll(/^```(sh|text)\n([\s\S]*?)\n```$/gm)) {
     if (language === 'sh') steps.push({ commands: body, expected: [] });
@@ -96,8 +99,15 @@ async function follow(name: string, uid?: number): Promise<void> {
   expect(code, `${stdout}\n${stderr}`).toBe(0);
   const outputs = stdout.split(SEPARATOR);
   for (const [index, { commands, expected }] of steps.entries()) {
-    for (const line of expected) expect(outputs[index], `${commands}\n\n${stderr}`).toContain(line);
+    for (const line of expected) {
+      expect(outputs[index], `${commands}\n\n${stderr}`).toMatch(linePattern(line));
+    }
   }
+}
+
+/** Matches the text literally, and anything on the same line in place of `…`. */
+function linePattern(line: string): RegExp {
+  return new RegExp(line.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll('…', '.*'));
 }
 
 /** Stops the agents that a failed tutorial left running. */
