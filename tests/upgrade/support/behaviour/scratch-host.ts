@@ -14,7 +14,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { request } from 'node:http';
+import { type IncomingMessage, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -130,7 +130,10 @@ export class ScratchHost implements AsyncDisposable {
 
   async get(path: string): Promise<Untyped> {
     const socketPath = this.at('host/data/opsbro.sock');
-    const [response] = await once(request({ socketPath, path, agent: false }).end(), 'response');
+    // The listener stays, because a killed agent also resets a connection after its response.
+    const response = await new Promise<IncomingMessage>((resolve, reject) =>
+      request({ socketPath, path, agent: false }, resolve).on('error', reject).end(),
+    );
     const reply = await text(response);
     if (response.statusCode !== 200) throw new Error(`HTTP ${response.statusCode}: ${reply}`);
     return JSON.parse(reply);
