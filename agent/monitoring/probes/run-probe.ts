@@ -10,12 +10,14 @@ import {
 } from '@/agent/collectors/probe/prepare-probe';
 import type { ProbeRun } from '@/agent/collectors/probe/run-probes';
 import { probeTcp } from '@/agent/collectors/probe/tcp-probe';
+import { STARVATION_TEXT, StarvationWatch } from '@/agent/collectors/starvation-watch';
 import { messageOf } from '@/common/base/errors';
 import type { Probe, ProbeResult } from '@/common/monitoring/probe';
 import type { ProbeDefinition } from '@/common/monitoring/probe-definition';
 import { durationMs } from '@/common/monitoring/probe-fields';
 import { definitionOfProbe } from '@/common/monitoring/probe-request';
 import type { ProbeSecrets } from '@/common/monitoring/probe-secrets';
+import { systemClock } from '@/common/node/system-clock';
 import { checkHttp, checkTls, down } from './certificate-probes';
 import { ping } from './ping';
 import { probeService } from './probe-service';
@@ -27,6 +29,11 @@ const SPACING_MS = 10;
 const UNSUPPORTED: ProbeResult = {
   state: 'unknown',
   output: 'This agent does not support the type or an option of the monitor. Upgrade it.',
+  latencyMs: null,
+};
+const STARVED: ProbeResult = {
+  state: 'unknown',
+  output: `not measured, because ${STARVATION_TEXT}`,
   latencyMs: null,
 };
 
@@ -45,6 +52,8 @@ export function runProbeBatch(
 /** Probes a monitor's target from this host. Never rejects. */
 export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResult> {
   const secrets = probe.type === 'definition' ? probe.secrets : {};
+  // Only the agent's own pauses count as the target's time, so the wait for a CPU is not read.
+  const watch = new StarvationWatch(systemClock, { tryText: () => undefined });
   const result = await measure(probe, secrets, host).catch(
     (error: unknown): ProbeResult => ({
       state: 'unknown',
@@ -52,6 +61,7 @@ export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResu
       latencyMs: null,
     }),
   );
+  if (watch.end()) return STARVED;
   // A target can reflect a secret in a redirect's host name.
   const output = Object.values(secrets)
     .flatMap((value) =>
