@@ -52,8 +52,6 @@ export function runProbeBatch(
 /** Probes a monitor's target from this host. Never rejects. */
 export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResult> {
   const secrets = probe.type === 'definition' ? probe.secrets : {};
-  // Only the agent's own pauses count as the target's time, so the wait for a CPU is not read.
-  const watch = new StarvationWatch(systemClock, { tryText: () => undefined });
   const result = await measure(probe, secrets, host).catch(
     (error: unknown): ProbeResult => ({
       state: 'unknown',
@@ -61,7 +59,6 @@ export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResu
       latencyMs: null,
     }),
   );
-  if (watch.end()) return STARVED;
   // A target can reflect a secret in a redirect's host name.
   const output = Object.values(secrets)
     .flatMap((value) =>
@@ -73,15 +70,36 @@ export async function runProbe(probe: Probe, host: ProbeHost): Promise<ProbeResu
 
 /** Rejects if this host cannot run the probe, which says nothing about the target. */
 async function measure(probe: Probe, secrets: ProbeSecrets, host: ProbeHost): Promise<ProbeResult> {
-  if (probe.type === 'service') return probeService(probe, () => host.nowMs());
+  if (probe.type === 'service') {
+    const { result, wasPaused } = await watched(() => probeService(probe, () => host.nowMs()));
+    // The server compares every response time with the usual one.
+    return wasPaused ? STARVED : result;
+  }
   const definition = definitionOfProbe(probe);
   const run = prepare(definition, secrets, host);
   const signal = timeLimit(new AbortController().signal, durationMs(definition.timeout));
   const clock = { nowMs: () => host.nowMs(), wallMs: () => host.wallMs() };
-  const result = await run({ ...clock, signal }).catch((error: unknown) => down(messageOf(error)));
+  const { result, wasPaused } = await watched(() =>
+    run({ ...clock, signal }).catch((error: unknown) => down(messageOf(error))),
+  );
   const { slow } = definition;
-  if (slow === undefined || (result.latencyMs ?? 0) <= durationMs(slow)) return result;
+  const isSlow = slow !== undefined && (result.latencyMs ?? 0) > durationMs(slow);
+  const hasTimedOut = signal.aborted && result.state === 'critical';
+  if (wasPaused) return isSlow || hasTimedOut ? STARVED : { ...result, latencyMs: null };
+  if (!isSlow) return result;
   return { ...result, state: 'warning', output: `slower than ${slow}; ${result.output}` };
+}
+
+/** The agent's pauses count as the target's time. Short waits for a CPU do not matter here. */
+async function watched(
+  run: () => Promise<ProbeResult>,
+): Promise<{ result: ProbeResult; wasPaused: boolean }> {
+  const watch = new StarvationWatch(systemClock, { tryText: () => undefined });
+  let wasPaused = false;
+  const result = await run().finally(() => {
+    wasPaused = watch.end();
+  });
+  return { result, wasPaused };
 }
 
 function prepare(

@@ -24,15 +24,15 @@ const service = (port: number) => ({
   address: '127.0.0.1',
   port,
 });
-const monitor = (port: number) =>
+const monitor = (port: number, limits: object = { timeout: '1s' }) =>
   probeOf(
-    monitorDefinition.parse({ type: 'http', target: `http://127.0.0.1:${port}/`, timeout: '1s' }),
+    monitorDefinition.parse({ type: 'http', target: `http://127.0.0.1:${port}/`, ...limits }),
     {},
   );
 
 test.each([
   ['a service that responds', service, 200],
-  ['a monitor that responds', monitor, 200],
+  ['a monitor that seems slow', (port) => monitor(port, { slow: '1s' }), 200],
   ['a monitor that times out', monitor, undefined],
 ])('%s while the agent is paused is unknown', async (_, probeAt, status) => {
   expect(await runProbe(probeAt(await listen(1_700, status)), host)).toEqual({
@@ -48,4 +48,12 @@ test.each([
 ])('a target that %s is down', async (_, pauseMs, status, output) => {
   const result = await runProbe(monitor(await listen(pauseMs, status)), host);
   expect(result).toMatchObject({ state: 'critical', output: expect.stringMatching(output) });
+});
+
+test.each([
+  [200, 'ok'],
+  [500, 'critical'],
+])('HTTP %i within the timeout is %s despite a pause, without a latency', async (status, state) => {
+  const result = await runProbe(monitor(await listen(1_700, status), {}), host);
+  expect(result).toMatchObject({ state, latencyMs: null });
 });
