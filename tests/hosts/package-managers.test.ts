@@ -112,25 +112,25 @@ describe.skipIf(!canRunHosts)('the package managers of other distributions', () 
       await mount(lower);
       const archive = await RpmArchive.open(root);
       await archive.publish(name, '1.0');
-      const mend = rulesWith('dnf');
-      await mend(repository, { name: 'site', url: archive.url, key: await archive.key() });
-      expect(await mend(packageInstalled, { packages: [name] })).toEqual([]);
-      return { archive, mend };
+      const enforce = rulesWith('dnf');
+      await enforce(repository, { name: 'site', url: archive.url, key: await archive.key() });
+      expect(await enforce(packageInstalled, { packages: [name] })).toEqual([]);
+      return { archive, enforce };
     }
 
     test('a repository named like a package does not hide its replacement', async () => {
-      const { archive, mend } = await withInstalled('nginx');
+      const { archive, enforce } = await withInstalled('nginx');
       const text = readFileSync(join(root, REPOSITORY), 'utf8');
       const named = text.replace('name=site', 'name=nginx stable repo\nmetadata_expire=0');
       writeFileSync(join(root, REPOSITORY), named);
       await archive.publish('angie', '1.0', 'Obsoletes: nginx\n');
-      await expect(mend(packageInstalled, { packages: ['angie'] })).rejects.toThrow(
+      await expect(enforce(packageInstalled, { packages: ['angie'] })).rejects.toThrow(
         'would remove nginx;',
       );
     });
 
     test('latest upgrades a package, unless it is excluded', async () => {
-      const { archive, mend } = await withInstalled('site-tool');
+      const { archive, enforce } = await withInstalled('site-tool');
       const latest = { packages: ['site-tool'], latest: true };
       const version = () => must('chroot', root, 'rpm', '-q', '--qf', '%{VERSION}', 'site-tool');
       const publish = async (number: string) => {
@@ -138,10 +138,10 @@ describe.skipIf(!canRunHosts)('the package managers of other distributions', () 
         await must('chroot', root, 'dnf', '--assumeyes', '--refresh', 'makecache');
       };
       await publish('2.0');
-      expect([await mend(packageInstalled, latest), await version()]).toEqual([[], '2.0']);
+      expect([await enforce(packageInstalled, latest), await version()]).toEqual([[], '2.0']);
       appendFileSync(join(root, REPOSITORY), 'excludepkgs=site-tool\n');
       await publish('3.0');
-      expect([await mend(packageInstalled, latest), await version()]).toEqual([[], '2.0']);
+      expect([await enforce(packageInstalled, latest), await version()]).toEqual([[], '2.0']);
     });
   });
 
