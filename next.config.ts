@@ -26,6 +26,9 @@ const config: NextConfig = {
     { source: '/nodes/roles/:role', destination: '/cluster/services/:role', permanent: true },
     { source: '/nodes/topology', destination: '/cluster/topology', permanent: true },
     { source: '/settings/zones', destination: '/cluster/zones', permanent: true },
+    { source: '/packs/revisions', destination: '/deployments', permanent: true },
+    { source: '/timeline/:path*', destination: '/history/:path*', permanent: true },
+    { source: '/nodes/:node/timeline', destination: '/nodes/:node/history', permanent: true },
     { source: '/packs/kv', destination: '/cluster/keys', permanent: true },
   ],
   // Through the package's index, every icon would be compiled three times to use a hundred.

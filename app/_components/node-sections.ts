@@ -20,7 +20,7 @@ export const NODE_TABS: readonly NodeTab[] = [
     sections: [
       { path: '/checks', label: 'Checks' },
       { path: '/compliance', label: 'Compliance' },
-      { path: '/timeline', label: 'Timeline' },
+      { path: '/history', label: 'Timeline' },
     ],
   },
   {
@@ -47,5 +47,5 @@ export const DEVICE_TABS: readonly NodeTab[] = [
   single('', 'Summary'),
   single('/dashboards', 'Dashboards'),
   single('/checks', 'Checks'),
-  single('/timeline', 'Timeline'),
+  single('/history', 'Timeline'),
 ];

@@ -6,7 +6,7 @@ export function PendingNotice({ pending }: { pending: string | undefined }) {
   return (
     <p role="status" className="rounded-md bg-warning-tint px-3 py-2 text-warning">
       Saved, but not active yet. {pending}{' '}
-      <Link href="/packs/revisions" className="underline">
+      <Link href="/deployments" className="underline">
         Show deployments
       </Link>
     </p>

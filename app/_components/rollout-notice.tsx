@@ -33,7 +33,7 @@ export function RolloutNotice({
       <span>
         {subject} cannot be deployed until the rollout of revision {rollout.revision} ends. You can
         finish it or roll it back under{' '}
-        <Link href={`/packs/revisions?${new URLSearchParams({ scope })}`} className="underline">
+        <Link href={`/deployments?${new URLSearchParams({ scope })}`} className="underline">
           Deployments
         </Link>
         .

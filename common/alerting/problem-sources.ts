@@ -68,7 +68,7 @@ const EXTERNAL_SOURCES = {
   rollback: {
     prefix: 'packs.rollback',
     label: () => 'the pack rollback',
-    page: () => '/packs/revisions',
+    page: () => '/deployments',
   },
   deployment: { prefix: 'packs.deployment', label: () => 'the pack deployment', mayNameNode: true },
   'patch-run': {

@@ -94,9 +94,9 @@ async function measurePages(url: string, cookie: string): Promise<void> {
       `/nodes/compare?left=${someNode()}&leftAt=${someMoment()}&right=${someNode()}`,
     'what changed in a day': () => {
       const fromMs = someMoment();
-      return `/timeline/changes?from=${fromMs}&to=${fromMs + DAY_MS}`;
+      return `/history/changes?from=${fromMs}&to=${fromMs + DAY_MS}`;
     },
-    timeline: () => `/timeline?kind=rule&to=${someMoment()}`,
+    timeline: () => `/history?kind=rule&to=${someMoment()}`,
   };
   const table: Record<string, Times> = {};
   for (const [name, path] of Object.entries(pages)) table[name] = await timed(() => open(path()));

@@ -78,7 +78,7 @@ await capture('channel', '/alerts/channels', async () => {
 
 await mutate('demo.trigger', { cause: 'deploy' });
 await page.getByText('Release 1.5.0 was rolled back').waitFor();
-await capture('rollback', '/packs/revisions');
+await capture('rollback', '/deployments');
 
 // Last, so that these channels appear in no other picture.
 const pager = (name: string) =>

@@ -19,7 +19,7 @@ import { closeWindows, until } from './support/visitor';
 /** Every nth payload is also used as a search term in the URL. */
 const SEARCHED_EACH = Math.max(20, Math.ceil(PAYLOADS.length / 3));
 
-const TABS = ['/collectors', '/facts', '/timeline'];
+const TABS = ['/collectors', '/facts', '/history'];
 
 const IS_FUZZING = process.env.OPSBRO_FUZZ_PAYLOADS !== undefined;
 

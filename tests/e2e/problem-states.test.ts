@@ -278,7 +278,7 @@ async function expectLists(
 }
 
 async function expectSubjects({ handling, wordOf, counts }: Expected): Promise<void> {
-  const page = await open('/nodes/db/timeline');
+  const page = await open('/nodes/db/history');
   const main = page.locator('main');
   await shows(main, wordOf('db'));
   await open('/monitors');

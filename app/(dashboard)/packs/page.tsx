@@ -19,7 +19,7 @@ export default async function PacksPage() {
         note={formatPlural(packs.length, 'pack')}
         actions={
           <>
-            <ButtonLink href="/packs/revisions">Deployments</ButtonLink>
+            <ButtonLink href="/deployments">Deployments</ButtonLink>
             {mayActAs(user, 'operator') && (
               <ButtonLink variant="primary" href="/packs/editor">
                 Open editor

@@ -155,7 +155,7 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
         keywords: 'report uptime sla month csv',
       },
       {
-        href: '/timeline',
+        href: '/history',
         label: 'Timeline',
         icon: History,
         key: 'e',

@@ -132,7 +132,7 @@ export class ShopStory {
       }));
     const words = this.#rolloutText;
     if (words === undefined) return moved;
-    const link = { path: '/packs/revisions', label: 'See the deployment' };
+    const link = { path: '/deployments', label: 'See the deployment' };
     return [...moved, { nodeId: null, name: `release ${BROKEN_RELEASE}`, words, link }];
   }
 

@@ -72,7 +72,7 @@ function byUrgency(one: NodeProblemRow, other: NodeProblemRow): number {
 function ofAgent(node: NodeRow, alerted: readonly Alerted[], nowMs: number): NodeProblemRow[] {
   const own = alerted.find(({ kind }) => kind === 'node');
   const alert = own?.alert;
-  const path = `/nodes/${node.id}${node.deviceState ? '/timeline' : '/cluster'}`;
+  const path = `/nodes/${node.id}${node.deviceState ? '/history' : '/cluster'}`;
   return attentionOfNode(node, nowMs)
     .filter(({ kind }) => kind !== 'collectors-failing')
     .map((item) => (own?.isAgentStopped ? asAgentStopped(item) : item))

@@ -101,7 +101,7 @@ function unconfirmedProblems(
 }
 
 function subjectOf(id: string, scope: string, origin: string) {
-  const link = `${origin}/packs/revisions?scope=${encodeURIComponent(scope)}`;
+  const link = `${origin}/deployments?scope=${encodeURIComponent(scope)}`;
   // Each has its own alert, so that its title and its recovery are its own.
   const causes = [`external:${id}`];
   return { ...externalSubject(id, checkOf('rollback')), causes, ...(origin !== '' && { link }) };

@@ -367,7 +367,7 @@ test('on a phone, a node opens on its problems and every section is reachable', 
   await page.getByRole('figure').first().waitFor();
   await page.setViewportSize({ width: 375, height: 800 });
   expect((await page.getByRole('region', { name: 'Problems' }).boundingBox())?.y).toBeLessThan(350);
-  await load(page, `${page.url()}/timeline`);
+  await load(page, `${page.url()}/history`);
   const tab = page
     .getByRole('navigation', { name: 'Node sections' })
     .getByRole('link', { name: 'Timeline' });

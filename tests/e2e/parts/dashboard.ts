@@ -274,7 +274,7 @@ describe('when the server does not answer', () => {
 describe('a node that stops reporting', () => {
   test('is shown as stale with its last values and recovers automatically', async () => {
     const { page } = await signedIn('/nodes');
-    const { page: timeline } = await inNewWindow(`${nodePath}/timeline`);
+    const { page: timeline } = await inNewWindow(`${nodePath}/history`);
     const agent = launched.processId('dist/agent/opsbro.mjs');
     const row = page.getByRole('row', { name: /GiB/ });
     process.kill(agent, 'SIGSTOP');

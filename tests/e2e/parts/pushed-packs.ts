@@ -64,7 +64,7 @@ async function expectApplied(page: Page, name: string, value: number): Promise<v
 const CHECK = 'summary: Ours\ncritical_if: "{{collector.memory.memtotal}} < 0"\n';
 
 test('a file is edited in the UI, runs on the node, is rejected when invalid and is restored', async () => {
-  const { page, faults } = await open('/packs/revisions');
+  const { page, faults } = await open('/deployments');
   await page.getByText('Nothing deployed yet').waitFor();
   await page.getByRole('link', { name: 'New file' }).click();
   const dialog = page.getByRole('dialog');
@@ -124,7 +124,7 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
 test('UI edits are compared with the source folder', async () => {
   const path = 'linux/notes.md';
   await deploy(path, 'As in git.\n', { source: 'a1b2c3d4e5f6 of our-packs' });
-  const { page, faults } = await open('/packs/revisions');
+  const { page, faults } = await open('/deployments');
   const card = page.getByRole('region', { name: 'From a1b2c3d4e5f6 of our-packs' });
   await card.getByText('matches the source').waitFor();
   await page.getByRole('row', { name: path }).getByRole('link', { name: 'Edit' }).click();
@@ -347,7 +347,7 @@ test('a secret is changed in waves, and its rollout is rolled back', async () =>
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await dialog.waitFor({ state: 'detached' });
 
-  await load(page, `${launched.url}/packs/revisions`);
+  await load(page, `${launched.url}/deployments`);
   const row = page.getByRole('row', { name: /Changed the secret redis\.password/ });
   await row.getByRole('button', { name: 'Changes' }).click();
   await dialog.getByText('changed secret redis.password for all nodes').waitFor();

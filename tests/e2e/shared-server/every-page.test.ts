@@ -44,7 +44,7 @@ const MENUS: Readonly<Record<string, string>> = {
 /** Other tests check that these load as documents without errors, so a link is enough here. */
 const LOADED_ELSEWHERE = [
   // hostile.test.ts
-  ...['/', '/nodes', '{node}/collectors', '{node}/facts', '{node}/timeline'],
+  ...['/', '/nodes', '{node}/collectors', '{node}/facts', '{node}/history'],
   ...['account', 'tokens', 'enrolment', 'users', 'audit', 'backups', 'health', 'about'].map(
     (name) => `/settings/${name}`,
   ),
@@ -154,7 +154,7 @@ describe('every page', () => {
     '{node}/checks',
     '{node}/collectors',
     '{node}/facts',
-    '{node}/timeline',
+    '{node}/history',
     '{node}/config',
     '/nodes/groups',
     '/nodes/groups/linux',
@@ -176,13 +176,13 @@ describe('every page', () => {
     '/cluster/keys',
     '/cluster/locks',
     '/cluster/files',
-    '/packs/revisions',
+    '/deployments',
     '/packs/linux',
     '/packs/editor',
     '/packs/editor?file=linux/checks/memory.yaml',
     '/?at=1',
-    '/timeline',
-    '/timeline/changes',
+    '/history',
+    '/history/changes',
     '/nodes/compare',
     '/lab',
     '/lab/functions',

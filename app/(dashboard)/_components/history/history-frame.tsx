@@ -37,7 +37,7 @@ export function HistoryFrame({ title, path, atMs, sinceMs, isKnown, children }: 
         }
         actions={
           <>
-            <ButtonLink href={`/timeline/changes?from=${atMs}`}>Changes since then</ButtonLink>
+            <ButtonLink href={`/history/changes?from=${atMs}`}>Changes since then</ButtonLink>
             <ButtonLink href={path} variant="primary">
               Back to now
             </ButtonLink>

@@ -107,7 +107,7 @@ function PackTable({ title, packs, isUsed }: PackTableProps) {
 /** Includes deployed packs that no node has reported yet. */
 function addressOf({ name, nodes, levels }: CatalogueRow): string {
   if (nodes > 0) return `/packs/${encodeURIComponent(name)}`;
-  return `/packs/revisions?scope=${encodeURIComponent(levels[0]?.scope ?? 'global')}`;
+  return `/deployments?scope=${encodeURIComponent(levels[0]?.scope ?? 'global')}`;
 }
 
 function Sources({ pack: { version, levels } }: { readonly pack: CatalogueRow }) {

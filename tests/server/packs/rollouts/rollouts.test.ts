@@ -641,7 +641,7 @@ test('a change that an abort could not revert raises an alert with a link', asyn
   expect(await alerts()).toMatchObject([
     {
       check: 'packs.rollback',
-      link: 'https://ops/packs/revisions?scope=global',
+      link: 'https://ops/deployments?scope=global',
       text: expect.stringMatching(/some changes remain.*\nweb-1: shop.web: a: nginx was removed$/s),
     },
   ]);

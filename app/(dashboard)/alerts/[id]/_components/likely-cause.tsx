@@ -161,7 +161,7 @@ function EventLine({ event, startMs, showsDiff }: EventLineProps): ReactElement 
     >
       {nodeId !== null && (
         <Link
-          href={`/nodes/${nodeId}/timeline`}
+          href={`/nodes/${nodeId}/history`}
           prefetch={false}
           className="mr-1 font-medium hover:underline"
         >

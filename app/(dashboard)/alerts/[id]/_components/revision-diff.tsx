@@ -5,7 +5,7 @@ import { type ReactElement, useState } from 'react';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
-import { FileDifference } from '@/app/(dashboard)/packs/revisions/_components/file-difference';
+import { FileDifference } from '@/app/(dashboard)/deployments/_components/file-difference';
 import type { RelatedChange } from '@/common/alerting/incident';
 import { formatPlural } from '@/common/base/format';
 
@@ -34,7 +34,7 @@ export function RevisionDiff({ revision, startsOpen }: RevisionDiffProps): React
           <FileDifference key={file.path} file={file} />
         ))}
         <Link
-          href={`/packs/revisions?${new URLSearchParams({ scope: revision.scope })}`}
+          href={`/deployments?${new URLSearchParams({ scope: revision.scope })}`}
           prefetch={false}
           className="self-start text-accent hover:underline"
         >

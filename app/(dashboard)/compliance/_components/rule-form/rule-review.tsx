@@ -11,14 +11,14 @@ import { useTRPC } from '@/app/_lib/trpc';
 import {
   differenceOf,
   FileDifference,
-} from '@/app/(dashboard)/packs/revisions/_components/file-difference';
-import { PushPreview } from '@/app/(dashboard)/packs/revisions/_components/push-preview';
-import { useLockoutConfirmation } from '@/app/(dashboard)/packs/revisions/_components/use-lockout-confirmation';
+} from '@/app/(dashboard)/deployments/_components/file-difference';
+import { PushPreview } from '@/app/(dashboard)/deployments/_components/push-preview';
+import { useLockoutConfirmation } from '@/app/(dashboard)/deployments/_components/use-lockout-confirmation';
 import {
   DEFAULT_WAVES,
   rolloutOf,
   WavesField,
-} from '@/app/(dashboard)/packs/revisions/_components/waves-field';
+} from '@/app/(dashboard)/deployments/_components/waves-field';
 import type { PackFileChange } from '@/common/packs/pack-revision';
 import type { RuleDraft } from '@/common/packs/rule-form';
 

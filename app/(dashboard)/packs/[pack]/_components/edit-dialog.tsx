@@ -6,13 +6,20 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
+import {
+  differenceOf,
+  FileDifference,
+} from '@/app/(dashboard)/deployments/_components/file-difference';
+import { PushPreview } from '@/app/(dashboard)/deployments/_components/push-preview';
+import { useLockoutConfirmation } from '@/app/(dashboard)/deployments/_components/use-lockout-confirmation';
+import {
+  DEFAULT_WAVES,
+  rolloutOf,
+  WavesField,
+} from '@/app/(dashboard)/deployments/_components/waves-field';
 import { conflictLine } from '@/common/packs/edits/merge-texts';
 import { GLOBAL_SCOPE, type PackEditDraft } from '@/common/packs/pack-revision';
 import { FileText } from '../../editor/_components/file-text';
-import { differenceOf, FileDifference } from '../../revisions/_components/file-difference';
-import { PushPreview } from '../../revisions/_components/push-preview';
-import { useLockoutConfirmation } from '../../revisions/_components/use-lockout-confirmation';
-import { DEFAULT_WAVES, rolloutOf, WavesField } from '../../revisions/_components/waves-field';
 import type { RequestedEdit } from './pack-levels';
 
 interface EditDialogProps {

@@ -6,11 +6,11 @@ import { choiceOf, type ScopeChoice, ScopeFields } from '@/app/_components/thres
 import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { useTRPC } from '@/app/_lib/trpc';
+import { rolloutOf, WavesField } from '@/app/(dashboard)/deployments/_components/waves-field';
 import type { ParameterField } from '@/common/packs/edits/parameter-fields';
 import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import { type PackSecret, stagedReason } from '@/common/packs/parameters/pack-secret';
 import { splitScope } from '@/common/packs/parameters/parameter-scope';
-import { rolloutOf, WavesField } from '../../revisions/_components/waves-field';
 import type { RequestedEdit } from './pack-levels';
 import { ParameterInput, textOfParameter, writtenParameter } from './parameter-input';
 

@@ -1,7 +1,10 @@
 import type { ReactElement } from 'react';
 import { Button } from '@/app/_components/ui/button';
+import {
+  differenceOf,
+  FileDifference,
+} from '@/app/(dashboard)/deployments/_components/file-difference';
 import type { DraftFile } from '@/common/packs/editor-draft';
-import { differenceOf, FileDifference } from '../../revisions/_components/file-difference';
 import { isConflict, rebased } from './draft-files';
 import type { Workspace } from './use-workspace';
 

@@ -9,14 +9,21 @@ import { Disclosure } from '@/app/_components/ui/disclosure';
 import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
+import {
+  differenceOf,
+  FileDifference,
+} from '@/app/(dashboard)/deployments/_components/file-difference';
+import { PushPreview } from '@/app/(dashboard)/deployments/_components/push-preview';
+import { useLockoutConfirmation } from '@/app/(dashboard)/deployments/_components/use-lockout-confirmation';
+import {
+  DEFAULT_WAVES,
+  rolloutOf,
+  WavesField,
+} from '@/app/(dashboard)/deployments/_components/waves-field';
 import { formatPlural } from '@/common/base/format';
 import { modifiesHosts } from '@/common/packs/change-kind';
 import { conflictLine } from '@/common/packs/edits/merge-texts';
 import type { PackFileChange } from '@/common/packs/pack-revision';
-import { differenceOf, FileDifference } from '../../revisions/_components/file-difference';
-import { PushPreview } from '../../revisions/_components/push-preview';
-import { useLockoutConfirmation } from '../../revisions/_components/use-lockout-confirmation';
-import { DEFAULT_WAVES, rolloutOf, WavesField } from '../../revisions/_components/waves-field';
 import { isConflict, withChange } from './draft-files';
 import type { Workspace } from './use-workspace';
 
@@ -46,7 +53,7 @@ export function DeployCard({ workspace, isRefused, onOpen }: DeployCardProps): R
             return sent.text === file.text ? [] : { ...file, before: sent.text };
           }),
         );
-        router.push(`/packs/revisions?${new URLSearchParams({ scope: draft.scope })}`);
+        router.push(`/deployments?${new URLSearchParams({ scope: draft.scope })}`);
       },
     }),
   );

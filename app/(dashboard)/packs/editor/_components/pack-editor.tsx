@@ -64,7 +64,7 @@ export function PackEditor(props: PackEditorProps): ReactElement {
             {scopes.length > 1 && (
               <ScopeChoice scope={scope} scopes={scopes} page="/packs/editor" />
             )}
-            <ButtonLink href={`/packs/revisions?${new URLSearchParams({ scope })}`}>
+            <ButtonLink href={`/deployments?${new URLSearchParams({ scope })}`}>
               Deployments
             </ButtonLink>
             <Button icon={Plus} onClick={() => void setParams({ file: null, new: 'check' })}>

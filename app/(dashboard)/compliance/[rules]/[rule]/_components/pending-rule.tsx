@@ -32,7 +32,7 @@ export function PendingRule({ reference }: { readonly reference: RuleReference }
       />
       <EmptyState
         title="Waiting for the first result"
-        action={<ButtonLink href="/packs/revisions">Deployments</ButtonLink>}
+        action={<ButtonLink href="/deployments">Deployments</ButtonLink>}
       >
         The rule is saved. This page updates when a node reports it.
       </EmptyState>

@@ -76,7 +76,7 @@ export function RuleModeCard({ reference, title }: RuleControlsProps): ReactElem
       {deployedCount > 0 && (
         <p role="status" className="text-ink-2">
           Saved. Each node below shows its mode once it has the change. Follow the rollout in{' '}
-          <Link href="/packs/revisions" className="text-accent underline">
+          <Link href="/deployments" className="text-accent underline">
             Deployments
           </Link>
           .

@@ -11,7 +11,7 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { TextField } from '@/app/_components/ui/text-field';
 import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
-import { PushPreview } from '@/app/(dashboard)/packs/revisions/_components/push-preview';
+import { PushPreview } from '@/app/(dashboard)/deployments/_components/push-preview';
 import { formatPlural } from '@/common/base/format';
 import type {
   AccessRemoval,

@@ -125,7 +125,7 @@ function EndButton({ rules }: { readonly rules: string }) {
   const end = useMutation(
     useTRPC().hostAccess.endRemoval.mutationOptions({
       onSuccess: ({ pending }) =>
-        router.push(pending === '' ? '/compliance/access?view=removals' : '/packs/revisions'),
+        router.push(pending === '' ? '/compliance/access?view=removals' : '/deployments'),
     }),
   );
   return (

@@ -8,8 +8,8 @@ import { TextField } from '@/app/_components/ui/text-field';
 import { shownNowMs, useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { RolloutPolicy } from '@/common/packs/rollout-policy';
-import { fieldsFor, silenceOf } from '../../../alerts/_components/silence-form';
-import { SilenceTime } from '../../../alerts/_components/silence-time';
+import { fieldsFor, silenceOf } from '../../alerts/_components/silence-form';
+import { SilenceTime } from '../../alerts/_components/silence-time';
 
 interface FreezeDialogProps {
   readonly policy: RolloutPolicy;

@@ -11,7 +11,7 @@ interface RevisionsPageProps {
 }
 
 export default async function RevisionsPage({ searchParams }: RevisionsPageProps) {
-  const user = await requireUser('/packs/revisions');
+  const user = await requireUser('/deployments');
   const asked = packScope.safeParse((await searchParams).scope);
   const scope = asked.success ? asked.data : GLOBAL_SCOPE;
   const api = await serverApi();

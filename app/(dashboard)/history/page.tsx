@@ -16,7 +16,7 @@ interface TimelinePageProps {
 }
 
 export default async function TimelinePage({ searchParams }: TimelinePageProps) {
-  await requireUser('/timeline');
+  await requireUser('/history');
   const filter = filterOf(await readParams(searchParams));
   const api = await serverApi();
   const [first, zones] = await Promise.all([

@@ -24,7 +24,7 @@ export function SpanButton({ fromMs, toMs }: { readonly fromMs: number; readonly
           time={{ kind: 'fixed', fromMs, toMs }}
           onTime={(time) => {
             if (time.kind === 'fixed') {
-              router.push(`/timeline/changes?from=${time.fromMs}&to=${time.toMs}`);
+              router.push(`/history/changes?from=${time.fromMs}&to=${time.toMs}`);
             }
           }}
           onClose={() => setChoosing(false)}

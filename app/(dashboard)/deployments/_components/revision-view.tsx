@@ -9,13 +9,13 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
+import { editorPath } from '@/app/(dashboard)/packs/_components/editor-path';
+import { isListed } from '@/app/(dashboard)/packs/_components/is-listed';
+import { ScopeChoice } from '@/app/(dashboard)/packs/_components/scope-choice';
 import { formatPlural } from '@/common/base/format';
 import type { PackFileText, PackNodeRow, RevisionRow } from '@/common/packs/pack-revision';
 import type { RolloutView } from '@/common/packs/rollout';
 import type { RolloutPolicy } from '@/common/packs/rollout-policy';
-import { editorPath } from '../../_components/editor-path';
-import { isListed } from '../../_components/is-listed';
-import { ScopeChoice } from '../../_components/scope-choice';
 import { NodeRevisions } from './node-revisions';
 import { PolicyCard } from './policy-card';
 import { type RevisionComparison, RevisionDialog } from './revision-dialog';
@@ -84,7 +84,7 @@ export function RevisionView({ scope, scopes, mayChange, mayFreeze, ...first }: 
           )
         }
       />
-      <ScopeChoice scope={scope} scopes={scopes} page="/packs/revisions" />
+      <ScopeChoice scope={scope} scopes={scopes} page="/deployments" />
       <LastRollout scope={scope} first={first.rollouts} mayChange={mayChange} />
       {mayChange && (
         <FileList scope={scope} files={files.data?.files.filter(({ path }) => isListed(path))} />

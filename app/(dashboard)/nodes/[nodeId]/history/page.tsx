@@ -7,9 +7,9 @@ const ENTRIES_SHOWN = 50;
 
 export const metadata = { title: 'Timeline' };
 
-export default async function TimelinePage({ params }: PageProps<'/nodes/[nodeId]/timeline'>) {
+export default async function TimelinePage({ params }: PageProps<'/nodes/[nodeId]/history'>) {
   const { nodeId } = await params;
-  await requireUser(`/nodes/${nodeId}/timeline`);
+  await requireUser(`/nodes/${nodeId}/history`);
   const { id } = await findNode(nodeId);
   const api = await serverApi();
   const first = await api.timeline.list({ nodeId: id, limit: ENTRIES_SHOWN });

@@ -13,8 +13,8 @@ import { SpanButton } from '../_components/span-button';
 
 export const metadata = { title: 'Changes' };
 
-export default async function ChangesPage({ searchParams }: PageProps<'/timeline/changes'>) {
-  await requireUser('/timeline/changes');
+export default async function ChangesPage({ searchParams }: PageProps<'/history/changes'>) {
+  await requireUser('/history/changes');
   const { from, to } = await searchParams;
   const nowMs = serverNowMs();
   const toMs = pastMoment(to, nowMs);
@@ -26,7 +26,7 @@ export default async function ChangesPage({ searchParams }: PageProps<'/timeline
     <>
       <PageHeader
         title="Changes"
-        trail={[{ href: '/timeline', label: 'Timeline' }]}
+        trail={[{ href: '/history', label: 'Timeline' }]}
         note={
           <>
             between <ExactTime atMs={fromMs} /> and{' '}

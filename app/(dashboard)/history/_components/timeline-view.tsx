@@ -40,7 +40,7 @@ export function TimelineView({ first, firstFilter, zones, pageSize }: TimelineVi
         title="Timeline"
         note="Events and user actions across the fleet."
         actions={
-          <ButtonLink href="/timeline/changes" icon={GitCompareArrows}>
+          <ButtonLink href="/history/changes" icon={GitCompareArrows}>
             Compare snapshots
           </ButtonLink>
         }

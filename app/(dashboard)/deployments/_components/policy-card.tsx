@@ -11,7 +11,7 @@ import { useNow } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import { recurrenceWarnings } from '@/common/alerting/recurrence-warnings';
 import { frozenBy, type RolloutPolicy } from '@/common/packs/rollout-policy';
-import { LocalTime } from '../../../alerts/_components/local-time';
+import { LocalTime } from '../../alerts/_components/local-time';
 import { FreezeDialog } from './freeze-dialog';
 
 interface PolicyCardProps {
