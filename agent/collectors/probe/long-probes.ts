@@ -27,7 +27,14 @@ export class LongProbes<Finding> {
       progress.running = undefined;
     });
     if (progress.last === undefined) await progress.running;
-    else await Promise.race([progress.running, sleep(waitMs, undefined, { ref: false })]);
+    else {
+      const timer = new AbortController();
+      await Promise.race([
+        progress.running,
+        sleep(waitMs, undefined, { ref: false, signal: timer.signal }),
+      ]);
+      timer.abort();
+    }
     return progress.last;
   }
 

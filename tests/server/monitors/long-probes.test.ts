@@ -78,3 +78,10 @@ test('a pack reports the last finding of a long probe while the next one runs', 
   running[1]?.('down');
   expect(await latest()).toBe('down');
 });
+
+// The leak guard fails this test if the wait's timer is still running.
+test('a probe that ends early cancels its wait', async () => {
+  const probes = new LongProbes<string>();
+  await probes.latest('a', 60_000, async () => 'up');
+  expect(await probes.latest('a', 60_000, async () => 'down')).toBe('down');
+});
