@@ -15,13 +15,15 @@ export function compileCall(node: CallNode, each: Compile): Run {
     runs: nodes.map(each),
   }));
   const call = callOf(node);
-  const Propagated = node.function.takesMissing ? Unknown : Missing;
+  const { takesMissing } = node.function;
+  const Propagated = takesMissing ? Unknown : Missing;
   return (frame) => {
     const given: [string, Value | List][] = [];
     let missing: Missing | undefined;
     for (const { parameter, runs } of bound) {
       const values = runs.map((run) => run(frame));
       missing ??= values.find((value) => value instanceof Propagated);
+      if (takesMissing) values.forEach(frame.noteReplaced, frame);
       frame.at = node;
       if (missing === undefined) given.push([parameter.name, argumentOf(parameter, values)]);
     }

@@ -96,9 +96,11 @@ function compileReference({ paths, otherwise }: ReferenceNode, each: Compile): R
   return (frame) => {
     const value = frame.scope.lookup(first);
     if (!isAbsent(value)) return value;
+    frame.noteReplaced(value);
     for (const path of others) {
       const other = frame.scope.lookup(path);
       if (!isAbsent(other)) return other;
+      frame.noteReplaced(other);
     }
     return last === undefined ? value : last(frame);
   };

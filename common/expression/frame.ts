@@ -7,7 +7,7 @@ import type { Regex } from './regex';
 import type { Scope } from './scope';
 import type { Node } from './syntax';
 import type { ValueHistory } from './value-history';
-import { Missing, type Value } from './values';
+import { Missing, QueryTimeout, type Value } from './values';
 
 export interface EvaluationContext {
   readonly scope: Scope;
@@ -17,6 +17,8 @@ export interface EvaluationContext {
   /** If absent, host functions return missing values. */
   readonly host?: HostFacts | undefined;
   readonly history?: ValueHistory | undefined;
+  /** Called when `is_missing()` or a default replaces a query that timed out. */
+  readonly onReplacedTimeout?: (timeout: QueryTimeout) => void;
 }
 
 /** A compiled expression. */
@@ -89,6 +91,11 @@ export class Frame implements FunctionTools {
   get wallMs(): number {
     this.#wallMs ??= this.around.clock.wallMs();
     return this.#wallMs;
+  }
+
+  /** Reports that evaluation continues although `value` may be missing. */
+  noteReplaced(value: Value): void {
+    if (value instanceof QueryTimeout) this.around.onReplacedTimeout?.(value);
   }
 }
 

@@ -9,7 +9,7 @@ import { type Language, parse } from './parser';
 import { queryHost } from './query-host';
 import { requirePaths } from './require-paths';
 import { childrenOf, type Node } from './syntax';
-import { Missing, type Value } from './values';
+import { Missing, QueryTimeout, type Value } from './values';
 
 /** A compiled, reusable expression. */
 export interface Program {
@@ -174,7 +174,7 @@ async function answerTo(
     );
   }
   if (around.clock.nowMs() >= endMs) {
-    return new Missing(`${name} was skipped: earlier host queries took too long`);
+    return new QueryTimeout(`${name} was skipped: earlier host queries took too long`);
   }
   try {
     return await queryHost(query, { ...around, host: host satisfies HostFacts }, frame.meter);

@@ -4,6 +4,7 @@ import { Meter } from '@/common/expression/limits';
 import { createPath, type Path, pathText } from '@/common/expression/path';
 import { pathsOf } from '@/common/expression/paths-of';
 import type { Program } from '@/common/expression/program';
+import { ReplacedTimeout } from '@/common/expression/replaced-timeout';
 import { findIn, type RootScope } from '@/common/expression/scope';
 import { reprOf } from '@/common/expression/show';
 import {
@@ -79,9 +80,12 @@ export async function resolveCheck(
   surroundings: ContextOf,
 ): Promise<CheckEvaluation> {
   try {
-    const around = await contextOfCheck(check, surroundings);
+    const replaced = new ReplacedTimeout();
+    const around = await contextOfCheck(check, (scope) => replaced.watch(surroundings(scope)));
     const found: (Value | null)[] = [];
     for (const each of conditionsOf(check)) found.push((await each?.resolve(around)) ?? null);
+    // Read before the output is filled, because its defaults do not affect the state.
+    const timeout = found.find((value) => value instanceof QueryTimeout) ?? replaced.first;
     const result = evaluateConditions(check, found, around);
     const variables = check.variables.map(([name]) =>
       around.scope.lookup(createPath('variables', [name])),
@@ -89,7 +93,7 @@ export async function resolveCheck(
     // Neither `unknown_if_missing: false` nor a default may turn a refused read into OK.
     const refusal = [...found, ...variables].find((value) => value instanceof Refusal);
     // A condition that timed out may be true, so it is not OK either.
-    const doubt = refusal ?? found.find((value) => value instanceof QueryTimeout);
+    const doubt = refusal ?? timeout;
     return doubt !== undefined && result.state === 'ok' ? lackingValue(doubt) : result;
   } catch (error) {
     return failed(error);

@@ -2,6 +2,7 @@ import { schemaError } from '@/agent/packs/schema-error';
 import { AppError } from '@/common/base/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import type { Program } from '@/common/expression/program';
+import { resolveCondition } from '@/common/expression/replaced-timeout';
 import type { RootScope } from '@/common/expression/scope';
 import { isTrue, Missing } from '@/common/expression/values';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
@@ -169,7 +170,7 @@ export async function holds(
   around: EvaluationContext,
 ): Promise<boolean | Missing> {
   if (condition === null) return true;
-  const value = await condition.resolve(around);
+  const value = await resolveCondition(condition, around, false);
   return value instanceof Missing ? value : isTrue(value);
 }
 

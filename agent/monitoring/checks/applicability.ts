@@ -2,6 +2,7 @@ import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { isGroupName } from '@/common/expression/group-set/group-set';
 import { createPath } from '@/common/expression/path';
+import { resolveCondition } from '@/common/expression/replaced-timeout';
 import { isTrue, Missing, QueryTimeout, Refusal, type Value } from '@/common/expression/values';
 import { CollectorAbsence, CollectorFailure } from '../expression/collector-scope';
 import type { CompiledCheck } from './compiled-check';
@@ -34,7 +35,7 @@ export async function applicability(
     return { applies: false, reason: notApplicable(definition.group ?? '') };
   if (condition === null) return { applies: true };
   try {
-    const value = await condition.resolve(around);
+    const value = await resolveCondition(condition, around, false);
     if (value instanceof Missing) return withoutValue(value);
     if (isTrue(value)) return { applies: true };
     return { applies: false, reason: `${condition.text} is not true here` };

@@ -4,6 +4,7 @@ import { DAY_MS } from '@/common/base/duration';
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import type { Program } from '@/common/expression/program';
+import { ReplacedTimeout, resolveCondition } from '@/common/expression/replaced-timeout';
 import { isTrue, Missing, type Value } from '@/common/expression/values';
 import { type CheckResult, ITEM_LIMITS } from '@/common/monitoring/check';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
@@ -52,7 +53,10 @@ export async function listItems(
   list: Program,
   around: EvaluationContext,
 ): Promise<readonly ListedItem[] | Missing> {
-  return listedItems(await resolved('for_each', list, around));
+  const replaced = new ReplacedTimeout();
+  const found = await resolved('for_each', list, replaced.watch(around));
+  // The list may lack items, whose alerts would end.
+  return replaced.first ?? listedItems(found);
 }
 
 /** @returns an unknown result if the list cannot be read */
@@ -324,11 +328,21 @@ function isRecovery({ life, hasFailed = false }: TrackedItem, wallMs: number): b
 }
 
 async function isMet(condition: Program | null, around: EvaluationContext): Promise<boolean> {
-  const value = condition === null ? false : await resolved('condition', condition, around);
+  if (condition === null) return false;
+  // These conditions skip or forget an item, or lower its severity.
+  const value = await resolved(
+    'condition',
+    { resolve: (context) => resolveCondition(condition, context, true) },
+    around,
+  );
   return !(value instanceof Missing) && isTrue(value);
 }
 
-async function resolved(key: string, program: Program, around: EvaluationContext): Promise<Value> {
+async function resolved(
+  key: string,
+  program: Pick<Program, 'resolve'>,
+  around: EvaluationContext,
+): Promise<Value> {
   try {
     return await program.resolve(around);
   } catch (error) {

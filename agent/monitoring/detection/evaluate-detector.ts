@@ -1,5 +1,6 @@
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
+import { resolveCondition } from '@/common/expression/replaced-timeout';
 import type { Template } from '@/common/expression/template';
 import { isTrue, Missing, QueryTimeout, Refusal } from '@/common/expression/values';
 import type { DetectorState, ExplainedGroup } from '@/common/monitoring/detection';
@@ -25,7 +26,7 @@ export async function evaluateDetector(
   around: EvaluationContext,
 ): Promise<Detected> {
   try {
-    const value = await detector.condition.resolve(around);
+    const value = await resolveCondition(detector.condition, around, false);
     if (value instanceof Refusal) return without('error', value.reason, true);
     if (value instanceof Missing) {
       const isInterrupted = value instanceof QueryTimeout || value instanceof CollectorFailure;

@@ -1,5 +1,6 @@
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
+import { resolveCondition } from '@/common/expression/replaced-timeout';
 import { isTrue, Missing } from '@/common/expression/values';
 import type { CheckReport } from '@/common/monitoring/check-report';
 import type { RoleHealth } from '@/common/monitoring/role';
@@ -24,7 +25,7 @@ export async function roleHealth(
   reports: readonly CheckReport[],
 ): Promise<FoundHealth> {
   try {
-    const value = await role.healthyIf.resolve(around);
+    const value = await resolveCondition(role.healthyIf, around, true);
     if (value instanceof Missing) return unknown(value.reason);
     return isTrue(value) ? { health: 'passing', reason: '' } : notHealthy(role, reports);
   } catch (error) {

@@ -13,6 +13,13 @@ const CHECKS = {
   'a threshold': `critical_if: "${EXISTS}"`,
   'a threshold that ignores missing data': `unknown_if_missing: false\ncritical_if: "${EXISTS}"`,
   'a variable that may be missing': `unknown_if_missing: false\nvariables: {flag: "${EXISTS}"}\ncritical_if: "{{variables.flag}}"`,
+  'a guarded threshold': `critical_if: "not is_missing(${EXISTS}) and ${EXISTS}"`,
+  'a guarded condition': `if: "not is_missing(${EXISTS})"\ncritical_if: "True"`,
+  'a guarded variable': `variables: {flag: "False if is_missing(${EXISTS}) else ${EXISTS}"}\ncritical_if: "{{variables.flag}}"`,
+  'a variable with a default': `variables: {flag: "${EXISTS}"}\ncritical_if: "{{variables.flag||False}}"`,
+  'a variable with an alternative': `variables: {flag: "${EXISTS}", other: "False"}\ncritical_if: "{{variables.flag||variables.other}}"`,
+  'a guarded list of items': `for_each: "[] if is_missing(${EXISTS}) else ['flag']"\ncritical_if: "True"`,
+  'the guarded threshold of an item': `for_each: "['flag']"\ncritical_if: "not is_missing(${EXISTS})"`,
   'a list of items': `for_each: "['flag'] if ${EXISTS} else []"\ncritical_if: "True"`,
   'the threshold of an item': `for_each: "['flag']"\ncritical_if: "${EXISTS}"`,
 };
