@@ -79,6 +79,10 @@ export interface MessageChange {
   /** Null if it concerns no enrolled node. */
   readonly nodeId: string | null;
   readonly nodeName: string;
+  /** The node's owner. Absent if it has none, and in an agent's fallback notifications. */
+  readonly nodeOwner?: string;
+  /** The node's note; absent like `nodeOwner`. */
+  readonly nodeNote?: string;
   readonly zone: string;
   /** Every group that the node is in. */
   readonly groups: readonly string[];

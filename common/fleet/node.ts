@@ -182,6 +182,10 @@ export interface NodeRow {
 
 export interface NodeDetail extends NodeRow {
   readonly displayName: string;
+  /** The person or team responsible for it; empty if not set. */
+  readonly owner: string;
+  /** Plain text that its alerts show; empty if not set. */
+  readonly note: string;
   /** What the agent supports; null until it has connected to this version of the server. */
   readonly capabilities: readonly string[] | null;
   readonly kernel: string | null;
@@ -336,6 +340,9 @@ export interface AlertOfProblem {
 export interface NodeEdit {
   readonly nodeId: string;
   readonly displayName: string;
+  /** Unchanged if omitted, like `note`. */
+  readonly owner?: string | undefined;
+  readonly note?: string | undefined;
   readonly groups: readonly string[];
   readonly collectorIntervalsMs: Readonly<Record<string, number>>;
 }

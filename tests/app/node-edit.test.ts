@@ -6,12 +6,20 @@ import {
 } from '@/app/(dashboard)/nodes/[nodeId]/_components/edit-form';
 
 describe('editing a node', () => {
-  const fields = { displayName: ' web one ', groups: 'web, canary web', intervals: {} };
+  const fields = {
+    displayName: ' web one ',
+    owner: ' Shop ',
+    note: '',
+    groups: 'web, canary web',
+    intervals: {},
+  };
 
   test('groups may be written with commas or spaces, and each counts once', () => {
     expect(editOf('n', fields)).toEqual({
       nodeId: 'n',
       displayName: 'web one',
+      owner: 'Shop',
+      note: '',
       groups: ['web', 'canary'],
       collectorIntervalsMs: {},
     });

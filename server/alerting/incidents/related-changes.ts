@@ -8,6 +8,7 @@ import { entriesAffecting, revisionOf } from '@/server/packs/revision-effects';
 import { findFormerNumber } from '@/server/packs/revision-store';
 import { RUN_KINDS } from '@/server/platform/timeline/change-kinds';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { withNodeOwners } from '../node-owner-queries';
 import { changesWithReboots } from '../reboot-queries';
 
 /** The window before and after the start of an incident. */
@@ -89,7 +90,7 @@ function startOf(
 
 /**
  * Adds the changes made shortly before each new incident to a message, newest first and once, and
- * the reboots of nodes that have returned.
+ * the reboots of nodes that have returned, and the nodes' owners and notes.
  */
 export async function withRelated(
   message: AlertMessage,
@@ -116,7 +117,7 @@ export async function withRelated(
     for (const text of related) listed.add(text);
     incidents.push({ ...incident, related, changes: await changesWithReboots(database, incident) });
   }
-  return { ...message, incidents };
+  return { ...message, incidents: await withNodeOwners(database, incidents) };
 }
 
 /** Whether an agent kept reporting long after this change, on a node that has now failed. */

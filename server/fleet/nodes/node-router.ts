@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { nodeRef } from '@/common/base/node-ref';
 import { groupName } from '@/common/fleet/desired-state';
 import { ASSIGNED_GROUPS_MAX, groupAssignment } from '@/common/fleet/group-assignment';
+import { nodeNote, nodeOwner } from '@/common/fleet/node-owner';
 import { nodeQuery, overviewQuery } from '@/common/fleet/node-query';
 import { retirementRequest } from '@/common/fleet/retirement';
 import {
@@ -51,12 +52,14 @@ export const nodeRouter = router({
     .input(z.strictObject({ nodeId }))
     .query(({ ctx, input }) => ctx.services.availability.ofNode(input.nodeId)),
 
-  /** Update a node's settings and send them to its agent. */
+  /** Update a node's settings and send them to its agent. An omitted owner or note is unchanged. */
   edit: operatorProcedure
     .input(
       z.strictObject({
         nodeId,
         displayName,
+        owner: nodeOwner.optional(),
+        note: nodeNote.optional(),
         groups: z.array(groupName).max(ASSIGNED_GROUPS_MAX),
         collectorIntervalsMs: z.record(collectorName, z.number().int().min(1_000).max(86_400_000)),
       }),

@@ -105,6 +105,8 @@ export function nodeDetail(
   return {
     ...nodeRow(node),
     displayName: node.displayName,
+    owner: node.owner,
+    note: node.note,
     capabilities: capabilityList.safeParse(node.capabilities).data ?? null,
     kernel: node.kernel,
     architecture: node.architecture,

@@ -202,11 +202,11 @@ function changesOf({ before, after }: EditedNode): NodeChange[] {
 
 type NodeSettings = Pick<
   NodeDetail,
-  'displayName' | 'hostname' | 'groups' | 'collectorIntervalsMs'
+  'displayName' | 'hostname' | 'owner' | 'note' | 'groups' | 'collectorIntervalsMs'
 >;
 
-function requested({ displayName, groups, collectorIntervalsMs }: NodeSettings) {
-  return { displayName, groups, collectorIntervalsMs };
+function requested({ displayName, owner, note, groups, collectorIntervalsMs }: NodeSettings) {
+  return { displayName, owner, note, groups, collectorIntervalsMs };
 }
 
 /**
@@ -232,6 +232,7 @@ function changesBetween(before: NodeSettings, after: NodeSettings): string {
   if (before.displayName !== after.displayName) {
     changes.push(`display name is now “${after.displayName || after.hostname}”`);
   }
+  changes.push(...ownerChanges(before, after));
   if (before.groups.join() !== after.groups.join()) {
     changes.push(`groups are now ${after.groups.join(', ') || 'none'}`);
   }
@@ -242,4 +243,10 @@ function changesBetween(before: NodeSettings, after: NodeSettings): string {
     changes.push(`collector intervals are now ${words.join(', ') || 'the pack defaults'}`);
   }
   return changes.length === 0 ? 'saved without changes' : changes.join('; ');
+}
+
+function ownerChanges(before: NodeSettings, { owner, note }: NodeSettings): string[] {
+  const ofOwner = owner === '' ? 'owner was removed' : `owner is now “${owner}”`;
+  const ofNote = note === '' ? 'note was removed' : 'note was changed';
+  return [...(before.owner === owner ? [] : [ofOwner]), ...(before.note === note ? [] : [ofNote])];
 }

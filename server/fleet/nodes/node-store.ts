@@ -75,6 +75,7 @@ function nodeChanges({ prisma }: Database) {
            "memberOf" = ${memberOfSql('$3::text[]')},
            name = CASE WHEN $2 <> '' THEN $2 WHEN "displayName" <> '' THEN hostname ELSE name END,
            "collectorIntervals" = $4::jsonb,
+           owner = coalesce($5, owner), note = coalesce($6, note),
            "desiredRevision" = CASE WHEN ${HAS_AGENT}
              THEN greatest("desiredRevision", "appliedRevision") + 1 ELSE 0 END
          WHERE id = $1 RETURNING *`,
@@ -83,6 +84,8 @@ function nodeChanges({ prisma }: Database) {
           edit.displayName,
           [...new Set(edit.groups)].sort(),
           JSON.stringify(edit.collectorIntervalsMs),
+          edit.owner ?? null,
+          edit.note ?? null,
         ],
       );
       const after = edited.rows[0];

@@ -6,6 +6,7 @@ import { type Delivery, postJson } from '../channel-request';
 import { parameterOf } from '../channel-url';
 import { cleanText } from '../text/marked-text';
 import { unreachableText } from '../text/message-data';
+import { ownerLines } from '../text/owner-lines';
 
 const HOST = 'events.pagerduty.com';
 
@@ -104,6 +105,7 @@ function details(
     const name = [nodeName, check, item].filter(Boolean).join(' ');
     return cleanText(`${name}: ${from} → ${isGone ? 'closed' : to}, ${clipped(text, 500)}`);
   });
+  const owners = ownerLines(incident);
   const left = leftOut + changes.length - outputs.length;
   return {
     client: `OpsBro ${server}`,
@@ -118,6 +120,7 @@ function details(
         changes: left > 0 ? [...outputs, `and ${left} more`] : outputs,
         fleet: `${fleet.nodesDown} of ${fleet.nodes} nodes down`,
         ...(incident.unreachable && { unreachable: cleanText(unreachableText(incident)) }),
+        ...(owners.length > 0 && { owners }),
         'shortly before': related.map(cleanText),
         notes: notes.map(cleanText),
       },

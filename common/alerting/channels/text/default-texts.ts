@@ -38,6 +38,9 @@ ${CHANGE}{% if change.text %}: {{ change.text }}{% endif %}
 {% endif %}
 {% if incident.acked_by %}acknowledged by {{ incident.acked_by }}
 {% endif %}
+{% for line in incident.owners %}
+{{ line }}
+{% endfor %}
 {% for each in incident.related %}
 shortly before: {{ each }}
 {% endfor %}
@@ -80,6 +83,9 @@ Acknowledged by {{ incident.acked_by }}.
 {% elif kind == 'escalation' %}
 Unacknowledged since {{ incident.opened | clock }}.
 {% endif %}
+{% for line in incident.owners %}
+{{ line }}
+{% endfor %}
 {% for each in incident.related %}
 Shortly before: {{ each }}.
 {% endfor %}

@@ -5,6 +5,7 @@ import type { Value } from '@/common/expression/values';
 import { subjectName } from '../../alert';
 import type { AlertMessage, MessageChange, MessageIncident } from '../../alert-message';
 import { cleanText } from './marked-text';
+import { ownerLines } from './owner-lines';
 
 const NODE_WORDS = {
   ok: 'up',
@@ -80,6 +81,7 @@ function incidentData(incident: MessageIncident): Json {
     acked_by: cleanText(incident.ackedBy),
     unreachable: cleanText(unreachableText(incident)),
     related: incident.related.map(cleanText),
+    owners: ownerLines(incident),
   };
 }
 
@@ -112,6 +114,8 @@ function changeData(change: MessageChange): Json {
   return {
     kind: change.kind,
     node: cleanText(change.nodeName),
+    owner: cleanText(change.nodeOwner ?? ''),
+    note: cleanText(change.nodeNote ?? ''),
     zone: cleanText(change.zone),
     groups: change.groups.map(cleanText),
     check: change.check,
@@ -161,6 +165,7 @@ export function shortened(message: AlertMessage, size: (typeof SIZES)[number]): 
         ...change,
         nodeName: clipped(change.nodeName, 100),
         text: clipped(change.text, size.characters),
+        ...(change.nodeNote && { nodeNote: clipped(change.nodeNote, size.characters) }),
       })),
     })),
   };

@@ -3,7 +3,7 @@ import type { AlertMessage, MessageChange, MessageIncident } from '@/common/aler
 const NOW_MS = Date.UTC(2026, 10, 22, 2, 31, 5);
 const MINUTE_MS = 60_000;
 
-function aChange(given: Partial<MessageChange> = {}): MessageChange {
+export function aChange(given: Partial<MessageChange> = {}): MessageChange {
   return {
     kind: 'check',
     nodeId: '1',
@@ -131,7 +131,15 @@ export const HOSTILE_MESSAGE = aMessage({
       title: HOSTILE,
       ackedBy: HOSTILE,
       related: [HOSTILE],
-      changes: [aChange({ nodeName: HOSTILE, check: HOSTILE, text: HOSTILE })],
+      changes: [
+        aChange({
+          nodeName: HOSTILE,
+          nodeOwner: HOSTILE,
+          nodeNote: HOSTILE,
+          check: HOSTILE,
+          text: HOSTILE,
+        }),
+      ],
     }),
   ],
 });
@@ -143,7 +151,11 @@ export const HUGE = aMessage({
       id: String(at),
       title: `${'é'.repeat(400)} ${at}`,
       changes: Array.from({ length: 40 }, (_, index) =>
-        aChange({ nodeName: `node-${index}`, text: '&<'.repeat(2_000) }),
+        aChange({
+          nodeName: `node-${index}`,
+          nodeNote: `${index} ${'&<'.repeat(490)}`,
+          text: '&<'.repeat(2_000),
+        }),
       ),
     }),
   ),

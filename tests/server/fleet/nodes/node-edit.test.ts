@@ -93,6 +93,31 @@ describe('a bulk group change', () => {
   });
 });
 
+describe('the owner and note', () => {
+  const edit = (fields: { owner?: string; note?: string }) =>
+    server.as(admin).nodes.edit({ nodeId: 'o', ...nothing, ...fields });
+  beforeAll(() => addNodes(server, [{ id: 'o' }], clock.wallMs()));
+
+  test('are kept by an edit that omits them, and removed by an empty text', async () => {
+    const fields = { owner: 'Shop <team>', note: 'Drain it first.\nThen reboot.' };
+    await edit(fields);
+    await server.as(admin).nodes.addToGroup({ group: 'shop', nodeIds: ['o'] });
+    expect(await edit({})).toMatchObject(fields);
+    expect(await edit({ owner: ' ' })).toMatchObject({ ...fields, owner: '' });
+    const entries = await server.as(viewer).timeline.list({ nodeId: 'o' });
+    expect(entries.at(-1)?.text).toBe('owner is now “Shop <team>”; note was changed');
+  });
+
+  test.each([
+    [{ owner: 'a\nb' }, 'The owner must be a single line.'],
+    [{ owner: 'a'.repeat(129) }, 'at most 128 characters'],
+    [{ note: 'a\u001bb' }, 'must not contain control characters'],
+    [{ note: 'a'.repeat(1_001) }, 'at most 1000 characters'],
+  ])('reject invalid text (%#)', async (fields, message) => {
+    await expect(edit(fields)).rejects.toThrow(message);
+  });
+});
+
 describe('an edit', () => {
   test('is stored sorted and deduplicated, and increments the revision', async () => {
     const edited = await server.as(admin).nodes.edit({

@@ -4,6 +4,7 @@ import { Pencil, Settings, Trash2 } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { useRouter } from 'next/navigation';
 import { type ReactElement, useState } from 'react';
+import { NodeOwner } from '@/app/_components/node-owner';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
@@ -79,6 +80,7 @@ export function DeviceHeader({
           </>
         }
       />
+      <NodeOwner nodeId={node.id} />
       <PollProblems device={device} />
       <DeviceFacts device={device} uptimeSeconds={node.vitals.uptimeSeconds} />
       {open === 'edit' && <EditDialog node={node} onClose={close} />}

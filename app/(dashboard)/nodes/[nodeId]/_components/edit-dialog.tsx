@@ -8,9 +8,11 @@ import { Dialog, DialogFooter } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { StatusIcon } from '@/app/_components/ui/status';
+import { TextArea } from '@/app/_components/ui/text-area';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { NodeDetail } from '@/common/fleet/node';
+import { NOTE_LENGTH_MAX, OWNER_LENGTH_MAX } from '@/common/fleet/node-owner';
 import { type EditFields, editOf, fieldsOf, groupsError, nameError } from './edit-form';
 import { IntervalFields } from './interval-fields';
 
@@ -62,6 +64,22 @@ export function EditDialog({ node, onClose }: EditDialogProps) {
           validate={groupsError}
           hint="Existing or new groups, separated by spaces."
           onChange={(groups) => setFields({ ...fields, groups })}
+        />
+        <TextField
+          label="Owner"
+          name="owner"
+          placeholder="A person or team"
+          maxLength={OWNER_LENGTH_MAX}
+          value={fields.owner}
+          onChange={({ target }) => setFields({ ...fields, owner: target.value })}
+        />
+        <TextArea
+          label="Note"
+          name="note"
+          maxLength={NOTE_LENGTH_MAX}
+          value={fields.note}
+          hint="The owner and note appear in this node’s alerts and notifications."
+          onChange={({ target }) => setFields({ ...fields, note: target.value })}
         />
         {node.deviceState === undefined && (
           <Intervals node={node} fields={fields} onChange={setFields} />

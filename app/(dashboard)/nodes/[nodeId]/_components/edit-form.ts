@@ -4,6 +4,8 @@ import type { CollectorView, NodeDetail, NodeEdit } from '@/common/fleet/node';
 /** Form values as typed. */
 export interface EditFields {
   readonly displayName: string;
+  readonly owner: string;
+  readonly note: string;
   /** Separated by spaces or commas. */
   readonly groups: string;
   /** By collector, as `30 s` or `2 min`. Empty uses the pack default. */
@@ -19,6 +21,8 @@ export function fieldsOf(node: NodeDetail): EditFields {
   const intervals = Object.entries(node.collectorIntervalsMs);
   return {
     displayName: node.displayName,
+    owner: node.owner,
+    note: node.note,
     groups: node.groups.join(' '),
     intervals: Object.fromEntries(intervals.map(([name, ms]) => [name, `${ms / 1_000} s`])),
   };
@@ -74,6 +78,8 @@ export function editOf(nodeId: string, fields: EditFields): NodeEdit | undefined
   return {
     nodeId,
     displayName: fields.displayName.trim(),
+    owner: fields.owner.trim(),
+    note: fields.note.trim(),
     groups: groupsOf(fields.groups),
     collectorIntervalsMs: Object.fromEntries(
       intervals.map(([name, text]) => [name, (intervalSecondsOf(text) ?? 0) * 1_000]),

@@ -5,6 +5,7 @@ import Link from 'next/link';
 import { useState } from 'react';
 import { peerText } from '@/app/_components/membership/peer-text';
 import { useEvidence } from '@/app/_components/membership/use-evidence';
+import { NodeOwner } from '@/app/_components/node-owner';
 import { Button } from '@/app/_components/ui/button';
 import { MaintenanceMark } from '@/app/_components/ui/maintenance-mark';
 import { NodeHealth } from '@/app/_components/ui/node-health';
@@ -94,6 +95,7 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
           </>
         }
       />
+      <NodeOwner nodeId={node.id} />
       <AdmissionBanner node={node} mayDecide={mayDecide} onChanged={refresh} />
       {node.admission === 'active' && <OfflineBanner node={node} />}
       {node.capabilities?.includes(IN_CONTAINER) && <ContainerNotice />}
