@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import {
   failedProbes,
   verdictOf,
-} from '@/app/(dashboard)/nodes/[nodeId]/cluster/_components/prepare-evidence';
+} from '@/app/(dashboard)/nodes/[nodeId]/agent/_components/cluster/prepare-evidence';
 import type { SuspicionReport } from '@/common/fleet/member';
 import type { MembershipEvidence, Witness } from '@/common/fleet/membership-view';
 import { suspicionText } from '@/common/fleet/suspicion-text';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { endOf, errorOfSpan } from '@/app/(dashboard)/cluster/keys/_components/kv-end';
+import { endOf, errorOfSpan } from '@/app/(dashboard)/cluster/_components/keys/kv-end';
 
 const ending = { expiresMs: 1_000 };
 

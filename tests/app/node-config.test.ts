@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { filesText } from '@/app/_lib/files-text';
-import { groupsWithSources } from '@/app/(dashboard)/nodes/[nodeId]/config/_components/prepare-groups';
+import { groupsWithSources } from '@/app/(dashboard)/nodes/[nodeId]/agent/_components/config/prepare-groups';
 import {
   filterPacks,
   isOverridden,
-} from '@/app/(dashboard)/nodes/[nodeId]/config/_components/prepare-packs';
+} from '@/app/(dashboard)/nodes/[nodeId]/agent/_components/config/prepare-packs';
 import type { PackDescriptor, ReportedParameter } from '@/common/base/pack-descriptor';
 
 const parameter = (name: string, over: Partial<ReportedParameter> = {}): ReportedParameter => ({

@@ -4,8 +4,8 @@ import {
   filterByZone,
   nearestOf,
   zonesOf,
-} from '@/app/(dashboard)/cluster/topology/_components/prepare-topology';
-import { layoutTopology } from '@/app/(dashboard)/cluster/topology/_components/topology-layout';
+} from '@/app/(dashboard)/cluster/_components/topology/prepare-topology';
+import { layoutTopology } from '@/app/(dashboard)/cluster/_components/topology/topology-layout';
 import type { TopologyNode } from '@/common/fleet/membership-view';
 
 const NOW_MS = 1_800_000_000_000;

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { zonesWithoutGossip } from '@/app/(dashboard)/cluster/topology/_components/zones-without-gossip';
+import { zonesWithoutGossip } from '@/app/(dashboard)/cluster/_components/topology/zones-without-gossip';
 import {
   exceptionText,
   moduleText,
-} from '@/app/(dashboard)/cluster/zones/_components/prepare-switches';
+} from '@/app/(dashboard)/cluster/_components/zones/prepare-switches';
 import {
   gossipText,
   linesOf,
   parentsFor,
   zoneNameError,
-} from '@/app/(dashboard)/cluster/zones/_components/prepare-zones';
+} from '@/app/(dashboard)/cluster/_components/zones/prepare-zones';
 import { zoneName } from '@/common/fleet/member';
 import { moveLines } from '@/common/fleet/move-lines';
 import type { ZoneKeyChange, ZoneRow } from '@/common/fleet/zone';

@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { GeneratorList } from './_components/generator-list';
+import { GeneratorList } from '../_components/files/generator-list';
 
 export const metadata = { title: 'Generated files' };
 

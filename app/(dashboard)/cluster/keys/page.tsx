@@ -1,7 +1,7 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { mayActAs } from '@/common/admin/user';
-import { KvView } from './_components/kv-view';
+import { KvView } from '../_components/keys/kv-view';
 
 export const metadata = { title: 'Keys' };
 

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { DEFAULT_ZONE } from '@/common/fleet/member';
-import { LockView } from './_components/lock-view';
+import { LockView } from '../_components/locks/lock-view';
 
 export const metadata = { title: 'Locks' };
 

@@ -1,6 +1,6 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
-import { TopologyView } from './_components/topology-view';
+import { TopologyView } from '../_components/topology/topology-view';
 
 const ENTRIES_SHOWN = 50;
 

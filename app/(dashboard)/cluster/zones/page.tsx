@@ -1,7 +1,7 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { NeedsRole } from '../../settings/_components/needs-role';
-import { ZoneList } from './_components/zone-list';
+import { ZoneList } from '../_components/zones/zone-list';
 
 export const metadata = { title: 'Zones' };
 

@@ -1,8 +1,8 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { NodeCluster } from '../agent/_components/cluster/node-cluster';
+import { NodeModules } from '../agent/_components/cluster/node-modules';
 import { findAgentNode } from '../find-node';
-import { NodeCluster } from './_components/node-cluster';
-import { NodeModules } from './_components/node-modules';
 
 const EVENTS_SHOWN = 50;
 

@@ -1,7 +1,7 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { CollectorTable } from '../agent/_components/collectors/collector-table';
 import { findAgentNode } from '../find-node';
-import { CollectorTable } from './_components/collector-table';
 
 export const metadata = { title: 'Collectors' };
 

@@ -1,7 +1,7 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { ConfigView } from '../agent/_components/config/config-view';
 import { findAgentNode } from '../find-node';
-import { ConfigView } from './_components/config-view';
 
 export const metadata = { title: 'Config' };
 

@@ -1,7 +1,7 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { findAgentNode } from '../find-node';
-import { NodeContainers } from './_components/node-containers';
+import { NodeContainers } from '../workloads/_components/node-containers';
 
 export const metadata = { title: 'Containers' };
 

@@ -1,7 +1,7 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { FactTree } from '../agent/_components/facts/fact-tree';
 import { findAgentNode } from '../find-node';
-import { FactTree } from './_components/fact-tree';
 
 export const metadata = { title: 'Facts' };
 

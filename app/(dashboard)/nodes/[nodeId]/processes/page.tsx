@@ -1,7 +1,7 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { findAgentNode } from '../find-node';
-import { NodeProcesses } from './_components/node-processes';
+import { NodeProcesses } from '../workloads/_components/node-processes';
 
 export const metadata = { title: 'Processes' };
 

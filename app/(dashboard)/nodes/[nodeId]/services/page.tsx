@@ -1,7 +1,7 @@
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { findAgentNode } from '../find-node';
-import { NodeServices } from './_components/node-services';
+import { NodeServices } from '../workloads/_components/node-units';
 
 export const metadata = { title: 'Services' };
 

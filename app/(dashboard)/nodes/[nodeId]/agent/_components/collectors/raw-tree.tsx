@@ -8,7 +8,12 @@ import { Skeleton } from '@/app/_components/ui/skeleton';
 import { formatExact, formatPlural } from '@/common/base/format';
 import type { CollectorView } from '@/common/fleet/node';
 import type { SeriesRow } from '@/common/metrics/range';
-import { filterLines, linesAsText, type TreeLine, treeLines } from '../../_components/prepare-tree';
+import {
+  filterLines,
+  linesAsText,
+  type TreeLine,
+  treeLines,
+} from '../../../_components/prepare-tree';
 
 const LINES_MAX = 500;
 

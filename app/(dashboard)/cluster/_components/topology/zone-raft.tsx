@@ -5,7 +5,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { useNow } from '@/app/_lib/now';
 import type { Topology } from '@/common/fleet/membership-view';
 import { nodeStatus } from '@/common/fleet/node';
-import { NodeModules } from '../../../nodes/[nodeId]/cluster/_components/node-modules';
+import { NodeModules } from '../../../nodes/[nodeId]/agent/_components/cluster/node-modules';
 
 /** Raft stability, as one cluster member reports it. */
 export function ZoneRaft({ topology }: { topology: Topology }) {

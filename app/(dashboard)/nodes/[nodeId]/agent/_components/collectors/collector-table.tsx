@@ -10,8 +10,8 @@ import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatMs, formatPlural } from '@/common/base/format';
 import type { CollectorView } from '@/common/fleet/node';
-import { byUrgency, type Cost, costsOf } from '../../_components/prepare-collectors';
-import { useCollectors } from '../../_components/use-collectors';
+import { byUrgency, type Cost, costsOf } from '../../../_components/prepare-collectors';
+import { useCollectors } from '../../../_components/use-collectors';
 import { CollectorRow } from './collector-row';
 
 const REFRESH_MS = 10_000;

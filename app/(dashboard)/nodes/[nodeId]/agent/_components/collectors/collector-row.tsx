@@ -20,7 +20,7 @@ import {
 } from '@/common/base/format';
 import type { CollectorView } from '@/common/fleet/node';
 import type { SeriesRow } from '@/common/metrics/range';
-import { COLLECTOR_STATUS, type Cost } from '../../_components/prepare-collectors';
+import { COLLECTOR_STATUS, type Cost } from '../../../_components/prepare-collectors';
 import { RawTree } from './raw-tree';
 
 interface CollectorRowProps {

@@ -6,8 +6,8 @@ import { CopyButton } from '@/app/_components/ui/copy-button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { Input } from '@/app/_components/ui/input';
 import type { CollectorView } from '@/common/fleet/node';
-import { filterFacts } from '../../_components/prepare-facts';
-import { useCollectors } from '../../_components/use-collectors';
+import { filterFacts } from '../../../_components/prepare-facts';
+import { useCollectors } from '../../../_components/use-collectors';
 import { FactView } from './fact-view';
 
 interface FactTreeProps {

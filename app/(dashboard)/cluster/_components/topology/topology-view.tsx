@@ -16,7 +16,7 @@ import { formatPlural } from '@/common/base/format';
 import type { Topology } from '@/common/fleet/membership-view';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Timeline } from '../../../_components/timeline/timeline';
-import { TopologyTabs } from '../../_components/topology-tabs';
+import { TopologyTabs } from '../topology-tabs';
 import { GossipOffNotice } from './gossip-off-notice';
 import { filterByZone, zonesOf } from './prepare-topology';
 import { TopologyMap } from './topology-map';

@@ -1,6 +1,6 @@
 import { ScrollArea } from '@/app/_components/chart/scroll-area';
 import type { FactValue } from '@/common/base/fact';
-import { factForm } from '../../_components/prepare-facts';
+import { factForm } from '../../../_components/prepare-facts';
 
 interface FactViewProps {
   /** Its unique path. */
