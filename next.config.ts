@@ -3,6 +3,35 @@ import type { NextConfig } from 'next';
 
 const isBuild = process.env.NODE_ENV === 'production';
 
+/** With their current addresses. The query is passed on, and browsers keep the fragment. */
+const FORMER_ADDRESSES = {
+  '/timeline': '/history',
+  '/timeline/changes': '/history/changes',
+  '/nodes/:node/timeline': '/nodes/:node/history',
+  '/packs/revisions': '/deployments',
+  '/settings/channels': '/alerts/channels',
+  '/settings/routing': '/alerts/routing',
+  '/settings/about': '/settings/health',
+  '/settings/zones': '/cluster',
+  '/nodes/roles': '/cluster/services',
+  '/nodes/roles/:role': '/cluster/services/:role',
+  '/nodes/topology': '/cluster?part=topology',
+  '/packs/kv': '/cluster?part=keys',
+  '/cluster/zones': '/cluster',
+  '/cluster/topology': '/cluster?part=topology',
+  '/cluster/keys': '/cluster?part=keys',
+  '/cluster/locks': '/cluster?part=locks',
+  '/cluster/files': '/cluster?part=files',
+  '/nodes/:node/dashboards': '/nodes/:node',
+  '/nodes/:node/processes': '/nodes/:node/workloads',
+  '/nodes/:node/services': '/nodes/:node/workloads',
+  '/nodes/:node/containers': '/nodes/:node/workloads',
+  '/nodes/:node/collectors': '/nodes/:node/agent?part=collectors',
+  '/nodes/:node/facts': '/nodes/:node/agent?part=facts',
+  '/nodes/:node/config': '/nodes/:node/agent?part=config',
+  '/nodes/:node/cluster': '/nodes/:node/agent?part=cluster',
+};
+
 const config: NextConfig = {
   agentRules: false,
   poweredByHeader: false,
@@ -18,19 +47,13 @@ const config: NextConfig = {
   images: { unoptimized: true },
   // Browsers request this path while a navigation replaces the icon link.
   rewrites: async () => [{ source: '/favicon.ico', destination: '/favicon.svg' }],
-  // Former addresses. The query is passed on, and browsers keep the fragment.
-  redirects: async () => [
-    { source: '/settings/channels', destination: '/alerts/channels', permanent: true },
-    { source: '/settings/routing', destination: '/alerts/routing', permanent: true },
-    { source: '/nodes/roles', destination: '/cluster/services', permanent: true },
-    { source: '/nodes/roles/:role', destination: '/cluster/services/:role', permanent: true },
-    { source: '/nodes/topology', destination: '/cluster/topology', permanent: true },
-    { source: '/settings/zones', destination: '/cluster/zones', permanent: true },
-    { source: '/packs/revisions', destination: '/deployments', permanent: true },
-    { source: '/timeline/:path*', destination: '/history/:path*', permanent: true },
-    { source: '/nodes/:node/timeline', destination: '/nodes/:node/history', permanent: true },
-    { source: '/packs/kv', destination: '/cluster/keys', permanent: true },
-  ],
+  redirects: async () =>
+    Object.entries(FORMER_ADDRESSES).map(([source, destination]) => ({
+      // `/nodes/groups/cluster` is the page of a group.
+      source: source.replace(':node', ':node((?!groups/)[^/]+)'),
+      destination,
+      permanent: true,
+    })),
   // Through the package's index, every icon would be compiled three times to use a hundred.
   modularizeImports: { 'lucide-react': { transform: 'lucide-react/icons/{{kebabCase member}}' } },
   experimental: {

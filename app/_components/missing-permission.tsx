@@ -23,8 +23,8 @@ export function MissingPermission({ grant }: { readonly grant: Grant }): ReactEl
       title={`The “${label}” permission is required`}
       action={<GrantButton grant={grant} />}
     >
-      It allows {allows} on the nodes that permit them, and no user role includes it. An admin can
-      grant it to operators and admins in Settings → Users.
+      It allows {allows} on the nodes that permit them. Nobody has it by default. An admin can grant
+      it to an operator or admin in Settings → Users.
     </EmptyState>
   );
 }
@@ -45,7 +45,7 @@ export function PermissionNotice({ grant, action }: PermissionNoticeProps): Reac
       className="flex flex-wrap items-center gap-3 rounded-md border border-warning/50 p-3"
     >
       <p className="min-w-48 flex-1">
-        {action} needs the “{TEXTS[grant][0]}” permission, which no user role includes.
+        {action} needs the “{TEXTS[grant][0]}” permission, which your account does not have yet.
         {role !== 'admin' && ' Ask an admin to grant it in Settings → Users.'}
       </p>
       <GrantButton grant={grant} />

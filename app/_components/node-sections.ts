@@ -1,51 +1,27 @@
-interface NodeSection {
+export interface NodeSection {
   /** Relative to the node's page. */
   readonly path: string;
   readonly label: string;
+  /** Whether an SNMP device, which has no agent, has it too. */
+  readonly isForDevices?: boolean;
 }
 
-interface NodeTab {
-  readonly label: string;
-  readonly sections: readonly [NodeSection, ...NodeSection[]];
-}
-
-const single = (path: string, label: string): NodeTab => ({ label, sections: [{ path, label }] });
-
-/** A tab opens its first section. */
-export const NODE_TABS: readonly NodeTab[] = [
-  single('', 'Summary'),
-  single('/dashboards', 'Dashboards'),
-  {
-    label: 'Health',
-    sections: [
-      { path: '/checks', label: 'Checks' },
-      { path: '/compliance', label: 'Compliance' },
-      { path: '/history', label: 'Timeline' },
-    ],
-  },
-  {
-    label: 'Workloads',
-    sections: [
-      { path: '/processes', label: 'Processes' },
-      { path: '/services', label: 'Services' },
-      { path: '/containers', label: 'Containers' },
-    ],
-  },
-  single('/logs', 'Logs'),
-  {
-    label: 'Agent',
-    sections: [
-      { path: '/collectors', label: 'Collectors' },
-      { path: '/facts', label: 'Facts' },
-      { path: '/config', label: 'Config' },
-      { path: '/cluster', label: 'Cluster' },
-    ],
-  },
+export const NODE_TABS: readonly NodeSection[] = [
+  { path: '', label: 'Summary', isForDevices: true },
+  { path: '/checks', label: 'Checks', isForDevices: true },
+  { path: '/compliance', label: 'Compliance' },
+  { path: '/workloads', label: 'Workloads' },
+  { path: '/logs', label: 'Logs' },
+  { path: '/history', label: 'History', isForDevices: true },
+  { path: '/agent', label: 'Agent' },
 ];
 
-export const DEVICE_TABS: readonly NodeTab[] = [
-  single('', 'Summary'),
-  single('/dashboards', 'Dashboards'),
-  single('/checks', 'Checks'),
-  single('/history', 'Timeline'),
+/** The tabs and their parts, for the palette. */
+export const NODE_SECTIONS: readonly NodeSection[] = [
+  ...NODE_TABS,
+  ...['Processes', 'Units', 'Containers'].map((label) => ({ path: '/workloads', label })),
+  { path: '/agent?part=collectors', label: 'Collectors' },
+  { path: '/agent?part=facts', label: 'Facts' },
+  { path: '/agent?part=config', label: 'Configuration' },
+  { path: '/agent?part=cluster', label: 'Cluster membership' },
 ];

@@ -47,7 +47,7 @@ export function attentionOfNode(node: NodeRow, nowMs: number): Attention[] {
     ...health,
     ...(health.state === 'clock-skew'
       ? { kind: 'clock-skew', text: skewText(node.clockSkewMs) ?? '' }
-      : { kind: 'collectors-failing', text: collectorsText(node), path: `${path}/collectors` }),
+      : { kind: 'collectors-failing', text: collectorsText(node), path: `${path}/agent` }),
   }));
 }
 

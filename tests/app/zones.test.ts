@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { zonesWithoutGossip } from '@/app/(dashboard)/cluster/_components/topology/zones-without-gossip';
+import { zonesWithGossip } from '@/app/(dashboard)/cluster/_components/enabled-parts';
 import {
   exceptionText,
   moduleText,
@@ -96,14 +96,14 @@ test('nodes that fail to start a module are named with their error', () => {
   );
 });
 
-test('gossip counts as off in a zone with nodes that has neither the switch nor peers', () => {
+test('the gossip parts appear for a zone with peers or with its switch on', () => {
   const zones = ['default', 'own-keys', 'empty'].map((name) => ({ name, hasGossip: false }));
   const nodes = [
     { zone: '', members: 1, gone: 0 },
     { zone: 'own-keys', members: 2, gone: 0 },
     { zone: 'lyon', members: 1, gone: 0 },
   ];
-  expect(zonesWithoutGossip([...zones, zone('lyon')], nodes)).toEqual(['default']);
+  expect(zonesWithGossip([...zones, zone('lyon')], nodes)).toEqual(['own-keys', 'lyon']);
 });
 
 test('the preview of a move lists a lost quorum and a last member first', () => {

@@ -104,7 +104,8 @@ test('dashboard pages', async () => {
     .map((parts) => parts.slice(0, -1).filter((part) => !part.startsWith('(')))
     .map((parts) => `/${parts.join('/').replace(/\[\w+\]/g, '*')}`);
   const redirects = (await nextConfig.redirects?.()) ?? [];
-  const pageOf = (pattern: string): string => pattern.replace(/:\w+/g, '*');
+  const pageOf = (pattern: string): string =>
+    pattern.replace(/:\w+(\(.*\))?/g, '*').replace(/\?.*/, '');
   const moved = redirects.filter(({ destination }) => pages.includes(pageOf(destination)));
   expectNothingRemoved('pages', [...pages, ...moved.map(({ source }) => pageOf(source))]);
 });

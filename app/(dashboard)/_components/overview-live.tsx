@@ -4,7 +4,6 @@ import { Activity } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { PageHeader } from '@/app/_components/ui/page-header';
-import { Segmented } from '@/app/_components/ui/segmented';
 import { VitalStates } from '@/app/_components/vital-meter';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
@@ -51,11 +50,6 @@ function useCompliance(first: ComplianceOverview, auditRefreshMs: number | false
   );
 }
 
-const DISPLAYS = [
-  { value: 'clean', label: 'Clean' },
-  { value: 'bro', label: 'Bro' },
-] as const;
-
 interface OverviewLiveProps {
   readonly first: FirstOverview;
   readonly firstCompliance: ComplianceOverview;
@@ -73,7 +67,7 @@ export function OverviewLive({
   progress,
   mayAdd,
 }: OverviewLiveProps) {
-  const [params, setParams] = useQueryStates(overviewParams);
+  const [params] = useQueryStates(overviewParams);
   const { display } = params;
   const fleet = useFleet(first, overviewQueryOf(params));
   const { nodes, leftOut, agents } = fleet;
@@ -95,21 +89,13 @@ export function OverviewLive({
         <PageHeader
           title="Overview"
           actions={
-            <div className="flex flex-wrap items-center gap-2">
-              <Segmented
-                label="Display mode"
-                options={DISPLAYS}
-                value={display}
-                onChange={(next) => void setParams({ display: next })}
-              />
-              <div className="contents max-sm:[&>a]:hidden">
-                {mayEdit && (
-                  <ButtonLink href="/monitors?add=http" prefetch={false} icon={Activity}>
-                    Add monitor
-                  </ButtonLink>
-                )}
-                {mayAdd && <AddNodeButton />}
-              </div>
+            <div className="contents max-sm:[&>a]:hidden">
+              {mayEdit && (
+                <ButtonLink href="/monitors?add=http" prefetch={false} icon={Activity}>
+                  Add monitor
+                </ButtonLink>
+              )}
+              {mayAdd && <AddNodeButton />}
             </div>
           }
         />

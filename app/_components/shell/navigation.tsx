@@ -9,7 +9,7 @@ import { Dialog } from '../ui/dialog';
 import { Wordmark } from './logo';
 import { SectionBadge } from './section-badge';
 import type { Section } from './sections';
-import { isWithin, SECTION_GROUPS, SECTIONS } from './sections';
+import { SECTION_GROUPS, SECTIONS, sectionOf } from './sections';
 
 export function SideNavigation(): ReactElement {
   return (
@@ -40,7 +40,7 @@ function SectionList({ onSelect }: { onSelect?: () => void }): ReactElement[] {
           href={section.href}
           prefetch={false}
           onClick={() => onSelect?.()}
-          aria-current={isWithin(section, path) ? 'page' : undefined}
+          aria-current={section === sectionOf(path) ? 'page' : undefined}
           className="flex h-8 items-center gap-2.5 rounded-md px-2.5 text-ink-2 transition-colors hover:bg-hover hover:text-ink aria-[current]:bg-hover aria-[current]:font-medium aria-[current]:text-ink max-md:h-11"
         >
           <SectionIcon icon={section.icon} />
@@ -53,7 +53,7 @@ function SectionList({ onSelect }: { onSelect?: () => void }): ReactElement[] {
 }
 
 const ON_PHONES = SECTIONS.filter(({ href }) =>
-  ['/', '/alerts', '/nodes', '/monitors'].includes(href),
+  ['/', '/alerts', '/nodes', '/checks'].includes(href),
 );
 const BAR_ITEM =
   'relative flex h-14 flex-col items-center justify-center gap-0.5 text-small text-ink-3 aria-[current]:font-medium aria-[current]:text-ink';
@@ -63,7 +63,7 @@ export function BottomNavigation(): ReactElement {
   const path = usePathname();
   const [showsAll, setShowsAll] = useState(false);
   const close = (): void => setShowsAll(false);
-  const current = ON_PHONES.find((section) => isWithin(section, path));
+  const current = ON_PHONES.find((section) => section === sectionOf(path));
   return (
     <>
       <nav

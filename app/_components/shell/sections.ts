@@ -21,6 +21,7 @@ import {
   Network,
   Package,
   PackagePlus,
+  Rocket,
   Server,
   Settings,
   Sigma,
@@ -39,7 +40,7 @@ export interface Section {
   /** Additional search terms. */
   readonly keywords?: string;
   /** What its badge counts. */
-  readonly counted?: CountedSection;
+  readonly counted?: readonly CountedSection[];
   /** Pages outside its path that belong to it. */
   readonly includes?: readonly string[];
 }
@@ -49,7 +50,7 @@ interface SectionGroup {
   readonly sections: readonly Section[];
 }
 
-/** Navigation destinations: what is happening, what is monitored, the cluster, reports and set-up. */
+/** Navigation destinations: what is happening, what exists, and what changes hosts. */
 export const SECTION_GROUPS: readonly SectionGroup[] = [
   {
     title: '',
@@ -61,7 +62,7 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
         icon: Bell,
         key: 'a',
         keywords: 'problems incidents notifications',
-        counted: 'alerts',
+        counted: ['alerts'],
       },
       {
         href: '/dashboards',
@@ -71,74 +72,52 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
         keywords: 'dashboards charts graphs explore series graphite',
         includes: ['/disks'],
       },
+      {
+        href: '/history',
+        label: 'History',
+        icon: History,
+        key: 'e',
+        keywords: 'events timeline changes what happened log undo',
+      },
     ],
   },
   {
-    title: 'Monitoring',
+    title: 'Fleet',
     sections: [
       {
         href: '/nodes',
         label: 'Nodes',
         icon: Server,
         key: 'n',
-        counted: 'nodes',
-        includes: ['/exec', '/lab', '/updates'],
+        counted: ['nodes'],
+        includes: ['/exec'],
       },
-      { href: '/checks', label: 'Checks', icon: CircleCheck, key: 'c', counted: 'checks' },
       {
-        href: '/monitors',
-        label: 'Monitors',
-        icon: Activity,
-        key: 'u',
-        keywords: 'uptime http tcp tls dns ping heartbeat',
-        counted: 'monitors',
-        includes: ['/status-page'],
+        href: '/checks',
+        label: 'Checks',
+        icon: CircleCheck,
+        key: 'c',
+        counted: ['checks', 'monitors'],
+        includes: ['/monitors', '/status-page', '/reports', '/lab'],
       },
-    ],
-  },
-  {
-    title: 'Cluster',
-    sections: [
       {
         href: '/cluster/services',
         label: 'Services',
         icon: Boxes,
         key: 'r',
-        keywords: 'cluster roles health discovery dns srv',
+        keywords: 'roles health discovery dns srv',
       },
       {
-        href: '/cluster/topology',
-        label: 'Topology and zones',
+        href: '/cluster',
+        label: 'Cluster',
         icon: Network,
         key: 't',
-        keywords: 'cluster gossip members relays partition map raft leader',
-        includes: ['/cluster/zones'],
-      },
-      {
-        href: '/cluster/keys',
-        label: 'Keys',
-        icon: KeyRound,
-        key: 'k',
-        keywords: 'cluster key-value store kv values',
-      },
-      {
-        href: '/cluster/locks',
-        label: 'Locks',
-        icon: Lock,
-        key: 'j',
-        keywords: 'cluster raft leases holders zone jobs cron',
-      },
-      {
-        href: '/cluster/files',
-        label: 'Generated files',
-        icon: FileCog,
-        key: 'd',
-        keywords: 'cluster generators templates backends haproxy',
+        keywords: 'zones topology gossip dns members relays partition map raft leader rotate',
       },
     ],
   },
   {
-    title: 'Reports',
+    title: 'Configuration',
     sections: [
       {
         href: '/compliance',
@@ -148,32 +127,26 @@ export const SECTION_GROUPS: readonly SectionGroup[] = [
         keywords: 'rules drift audit auditor score baseline export evidence report',
       },
       {
-        href: '/reports/availability',
-        label: 'Availability',
-        icon: CalendarCheck,
-        key: 'y',
-        keywords: 'report uptime sla month csv',
-      },
-      {
-        href: '/history',
-        label: 'Timeline',
-        icon: History,
-        key: 'e',
-        keywords: 'events history changes what happened log',
-      },
-    ],
-  },
-  {
-    title: 'Configuration',
-    sections: [
-      {
         href: '/packs',
         label: 'Packs',
         icon: Package,
         key: 'p',
         keywords: 'parameters collectors secrets passwords',
       },
-      { href: '/settings', label: 'Settings', icon: Settings, key: 's' },
+      {
+        href: '/deployments',
+        label: 'Deployments',
+        icon: Rocket,
+        key: '1',
+        keywords: 'revisions rollout waves roll back freeze',
+      },
+      {
+        href: '/updates',
+        label: 'Updates',
+        icon: PackagePlus,
+        key: 'z',
+        keywords: 'patch reboot security upgrade agents',
+      },
     ],
   },
 ];
@@ -183,6 +156,42 @@ export const SECTIONS: readonly Section[] = SECTION_GROUPS.flatMap(({ sections }
 /** Includes subpages with their own shortcut and palette entry. */
 export const PLACES: readonly Section[] = [
   ...SECTIONS,
+  { href: '/settings', label: 'Settings', icon: Settings, key: 's' },
+  {
+    href: '/monitors',
+    label: 'Monitors',
+    icon: Activity,
+    key: 'u',
+    keywords: 'uptime http tcp tls dns ping heartbeat',
+  },
+  {
+    href: '/cluster?part=keys',
+    label: 'Key-value store',
+    icon: KeyRound,
+    key: 'k',
+    keywords: 'cluster keys kv values',
+  },
+  {
+    href: '/cluster?part=locks',
+    label: 'Locks',
+    icon: Lock,
+    key: 'j',
+    keywords: 'cluster raft leases holders zone jobs cron',
+  },
+  {
+    href: '/cluster?part=files',
+    label: 'Generated files',
+    icon: FileCog,
+    key: 'd',
+    keywords: 'cluster generators templates backends haproxy',
+  },
+  {
+    href: '/reports/availability',
+    label: 'Availability',
+    icon: CalendarCheck,
+    key: 'y',
+    keywords: 'report uptime sla month csv',
+  },
   {
     href: '/status-page',
     label: 'Status page',
@@ -207,8 +216,8 @@ export const PLACES: readonly Section[] = [
     keywords: 'maintenance mute downtime quiet',
   },
   {
-    href: '/alerts/history',
-    label: 'Alert history',
+    href: '/history?kind=alerts',
+    label: 'Resolved alerts',
     icon: History,
     key: 'h',
     keywords: 'history incidents',
@@ -219,14 +228,7 @@ export const PLACES: readonly Section[] = [
     label: 'Inventory',
     icon: Package,
     key: 'v',
-    keywords: 'packages versions updates ports software',
-  },
-  {
-    href: '/updates',
-    label: 'Updates',
-    icon: PackagePlus,
-    key: 'z',
-    keywords: 'patch reboot security upgrade agents',
+    keywords: 'packages versions ports software certificates expiry',
   },
   {
     href: '/lab/functions',
@@ -268,16 +270,6 @@ export const OTHER_PLACES: readonly Omit<Section, 'key'>[] = [
   },
 ];
 
-/** Palette entries that viewers do not get. */
-export const OPERATOR_PLACES: readonly Omit<Section, 'key'>[] = [
-  {
-    href: '/cluster/zones',
-    label: 'Zones',
-    icon: Network,
-    keywords: 'cluster gossip key rotate relay dns raft',
-  },
-];
-
 /** Palette entries that only admins get. */
 export const ADMIN_PLACES: readonly Omit<Section, 'key'>[] = [
   {
@@ -289,9 +281,11 @@ export const ADMIN_PLACES: readonly Omit<Section, 'key'>[] = [
   },
 ];
 
-/** Whether a path belongs to a section. */
-export function isWithin(section: Section, path: string): boolean {
-  return [section.href, ...(section.includes ?? [])].some(
-    (href) => path === href || path.startsWith(`${href}/`),
+/** The section that a path belongs to. Services precedes Cluster, whose address it extends. */
+export function sectionOf(path: string): Section | undefined {
+  return SECTIONS.find((section) =>
+    [section.href, ...(section.includes ?? [])].some(
+      (href) => path === href || path.startsWith(`${href}/`),
+    ),
   );
 }

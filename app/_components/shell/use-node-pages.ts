@@ -4,10 +4,9 @@ import { useQuery } from '@tanstack/react-query';
 import { Server } from 'lucide-react';
 import { useTRPC } from '@/app/_lib/trpc';
 import { queryWords } from '@/common/base/fuzzy';
-import { DEVICE_TABS, NODE_TABS } from '../node-sections';
+import { NODE_SECTIONS } from '../node-sections';
 import type { PaletteItem } from './palette-item';
 
-const SECTIONS = NODE_TABS.flatMap(({ sections }) => sections);
 const LETTERS_MIN = 3;
 const NODES_MAX = 5;
 
@@ -15,12 +14,12 @@ const NODES_MAX = 5;
 export function useNodePages(query: string, go: (href: string) => void): readonly PaletteItem[] {
   const words = queryWords(query);
   const sectionOf = (word: string) =>
-    SECTIONS.find(
+    NODE_SECTIONS.find(
       ({ label }) => word.length >= LETTERS_MIN && label.toLowerCase().startsWith(word),
     );
   const at = words.findLastIndex(sectionOf);
   const section = sectionOf(words[at] ?? '');
-  const agentsOnly = DEVICE_TABS.every(({ sections }) => sections[0].path !== section?.path);
+  const agentsOnly = section?.isForDevices !== true;
   const { data } = useQuery(
     useTRPC().nodes.list.queryOptions(
       { query: words.toSpliced(at, 1).join(' ').slice(0, 128), pageSize: NODES_MAX, agentsOnly },

@@ -6,7 +6,7 @@ import { findAll } from '@/common/base/fuzzy';
 import { labAction, paletteActions } from './palette-actions';
 import { arrange } from './palette-groups';
 import type { PaletteItem } from './palette-item';
-import { ADMIN_PLACES, OPERATOR_PLACES, OTHER_PLACES, PLACES } from './sections';
+import { ADMIN_PLACES, OTHER_PLACES, PLACES } from './sections';
 import { useNodePages } from './use-node-pages';
 import { usePaletteHits } from './use-palette-hits';
 
@@ -41,8 +41,7 @@ export function usePaletteItems(query: string, role: Role): readonly PaletteItem
 
 function pagesOf(role: Role) {
   const settings = settingsPagesOf(role);
-  const restricted =
-    role === 'viewer' ? [] : [...OPERATOR_PLACES, ...(role === 'admin' ? ADMIN_PLACES : [])];
+  const restricted = role === 'admin' ? ADMIN_PLACES : [];
   return [...PLACES, ...OTHER_PLACES, ...restricted].flatMap((place) => {
     if (place.href !== '/settings') return [{ keywords: '', ...place }];
     return settings.map(({ href, label, keywords }) => ({

@@ -27,7 +27,7 @@ export function Disclosure({
       <summary className="flex min-h-8 items-center gap-2 font-medium max-md:min-h-11">
         <ChevronRight
           aria-hidden
-          className="size-4 shrink-0 text-ink-3 transition-transform group-open:rotate-90"
+          className="size-4 shrink-0 text-ink-3 transition-transform [[open]>summary>&]:rotate-90"
         />
         <span className={cx(note !== undefined && 'shrink-0')}>{summary}</span>
         {note !== undefined && <span className="text-small font-normal text-ink-3">{note}</span>}

@@ -46,7 +46,7 @@ export function NodeHealth({ node, withStatus = false }: NodeHealthProps): React
 }
 
 function reasonPath({ id, checks }: NodeRow, { state }: Health): string {
-  if (state === 'collector-failing' || state === 'needs-setup') return `/nodes/${id}/collectors`;
+  if (state === 'collector-failing' || state === 'needs-setup') return `/nodes/${id}/agent`;
   const problem = PROBLEM_STATES.find((one) => one === state);
   if (state === 'healthy' || (problem && checks[problem] > 0)) return `/nodes/${id}/checks`;
   return problem || OFFLINE_STATES.includes(state) ? `/alerts?node=${id}` : `/nodes/${id}`;

@@ -72,7 +72,7 @@ function byUrgency(one: NodeProblemRow, other: NodeProblemRow): number {
 function ofAgent(node: NodeRow, alerted: readonly Alerted[], nowMs: number): NodeProblemRow[] {
   const own = alerted.find(({ kind }) => kind === 'node');
   const alert = own?.alert;
-  const path = `/nodes/${node.id}${node.deviceState ? '/history' : '/cluster'}`;
+  const path = `/nodes/${node.id}${node.deviceState ? '/history' : '/agent?part=cluster'}`;
   return attentionOfNode(node, nowMs)
     .filter(({ kind }) => kind !== 'collectors-failing')
     .map((item) => (own?.isAgentStopped ? asAgentStopped(item) : item))
@@ -122,7 +122,7 @@ function ofCollector(view: CollectorView, node: NodeRow): NodeProblemRow[] {
   if (view.state === 'missing-configuration')
     return [{ ...shown, state: 'needs-setup', title, path: `/packs/${encodeURIComponent(pack)}` }];
   if (view.state !== 'error') return [];
-  return [{ ...shown, state: 'collector-failing', title, path: `/nodes/${node.id}/collectors` }];
+  return [{ ...shown, state: 'collector-failing', title, path: `/nodes/${node.id}/agent` }];
 }
 
 function ofRule({ rules, rule, title, text, sinceMs }: FailingRule): NodeProblemRow {

@@ -13,7 +13,7 @@ export function DnsHint({ zone }: { readonly zone: string }): ReactElement {
   return (
     <span role="status" className="text-warning">
       This step of the installation will fail until gossip and DNS are on for zone {name}.{' '}
-      <Link href="/cluster/zones" target="_blank" className="underline">
+      <Link href="/cluster" target="_blank" className="underline">
         Turn them on in Zones
       </Link>
       .

@@ -3,7 +3,6 @@ import { PageTabs } from '@/app/_components/ui/page-tabs';
 const TABS = [
   { href: '/alerts', label: 'Open' },
   { href: '/alerts/silences', label: 'Silences' },
-  { href: '/alerts/history', label: 'History' },
   { href: '/alerts/routing', label: 'Routing' },
   { href: '/alerts/channels', label: 'Channels' },
 ];

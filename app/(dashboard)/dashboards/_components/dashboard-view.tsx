@@ -106,7 +106,7 @@ type PanelsOfNodeProps = Pick<Parameters<typeof PanelGrid>[0], 'panels' | 'time'
 };
 
 /** Panels with one node's data. */
-export function PanelsOfNode({ nodeId, ...rest }: PanelsOfNodeProps) {
+function PanelsOfNode({ nodeId, ...rest }: PanelsOfNodeProps) {
   const rows = useSeriesRows(nodeId);
   const collectors = useCollectors(nodeId, NONE);
   return <PanelGrid nodeId={nodeId} rows={rows} collectors={collectors} {...rest} />;

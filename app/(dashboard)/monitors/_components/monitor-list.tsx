@@ -24,6 +24,7 @@ import {
   type MonitorPage,
 } from '@/common/monitoring/monitor-view';
 import { MONITOR_TYPES } from '@/common/monitoring/probe-types';
+import { CheckTabs } from '../../checks/_components/check-tabs';
 import { ReportLinks } from '../../status-page/_components/report-links';
 import { ImportDialog } from './import-dialog';
 import { SelectionActions } from './monitor-actions';
@@ -84,6 +85,7 @@ export function MonitorList({ first }: { readonly first: MonitorPage }): ReactEl
           </>
         }
       />
+      <CheckTabs />
       {error !== null && (
         <ErrorCard title="Failed to refresh the monitors">
           {error.message} Showing the last loaded data.

@@ -1,5 +1,7 @@
 import { AvailabilityCard } from '@/app/_components/availability-card';
 import { ParentsCard } from '@/app/_components/parents/parents-card';
+import { ButtonLink } from '@/app/_components/ui/button';
+import { LazyDisclosure } from '@/app/_components/ui/lazy-disclosure';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { PortTable } from './_components/lazy-device';
@@ -13,23 +15,36 @@ export default async function NodePage({ params }: PageProps<'/nodes/[nodeId]'>)
   await requireUser(`/nodes/${nodeId}`);
   const node = await findNode(nodeId);
   const api = await serverApi();
-  const [device, collectors, availability, problems] = await Promise.all([
+  const [device, collectors, availability, problems, dashboards] = await Promise.all([
     lookUpDevice(nodeId),
     api.collectors.list({ nodeId: node.id }),
     api.nodes.availability({ nodeId: node.id }),
     api.nodes.problems({ nodeId: node.id }),
+    api.dashboards.ofNode({ nodeId: node.id }),
   ]);
   return (
     <>
       <NodeProblems firstNode={node} first={problems} />
       <NodeVitals first={node} />
+      {dashboards.length > 0 && (
+        <nav aria-label="Dashboards" className="flex flex-wrap items-center gap-2">
+          <span className="text-ink-3">Dashboards</span>
+          {dashboards.map(({ id, title }) => (
+            <ButtonLink key={id} href={`/dashboards/${id}?node=${node.id}`} prefetch={false}>
+              {title}
+            </ButtonLink>
+          ))}
+        </nav>
+      )}
       {device === undefined ? (
         <SummaryCharts node={node} first={collectors} />
       ) : (
         <PortTable first={device} />
       )}
-      <AvailabilityCard availability={availability} />
-      <ParentsCard subject={{ ref: `node:${node.id}`, name: node.name }} />
+      <LazyDisclosure summary="Availability and parents">
+        <AvailabilityCard availability={availability} />
+        <ParentsCard subject={{ ref: `node:${node.id}`, name: node.name }} />
+      </LazyDisclosure>
     </>
   );
 }

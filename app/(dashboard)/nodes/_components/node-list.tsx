@@ -3,7 +3,7 @@ import { ChevronLeft, ChevronRight, SearchX } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { useState } from 'react';
 import { useAttentionText } from '@/app/_components/problem-summary';
-import { Button, IconButton } from '@/app/_components/ui/button';
+import { Button, ButtonLink, IconButton } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
@@ -69,6 +69,9 @@ export function NodeList({ first, firstQuery, mayAdd }: NodeListProps) {
           <>
             {isFiltered(params) && page.total > 0 && <SetParentsButton query={query} />}
             <ViewMenu rows={rows} density={density} onDensity={setDensity} />
+            <ButtonLink href="/exec" prefetch={false}>
+              Run a command
+            </ButtonLink>
             {mayAdd && <AddDeviceButton />}
             {mayAdd && <AddNodeButton variant="primary" />}
           </>

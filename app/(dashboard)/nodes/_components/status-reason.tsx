@@ -19,7 +19,7 @@ export function StatusReason({ node }: { node: NodeRow }) {
   if (node.deviceState !== undefined) return status;
   return (
     <Link
-      href={`/nodes/${node.id}/cluster`}
+      href={`/nodes/${node.id}/agent?part=cluster`}
       prefetch={false}
       aria-describedby={anchor === null ? undefined : id}
       onPointerEnter={({ currentTarget }) => setAnchor(currentTarget)}

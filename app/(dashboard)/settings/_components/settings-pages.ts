@@ -49,8 +49,12 @@ const SETTINGS_PAGES: readonly SettingsPage[] = [
     roles: ['admin'],
     keywords: 'restore save',
   },
-  { href: '/settings/health', label: 'Server health', roles: EVERYBODY, keywords: 'database' },
-  { href: '/settings/about', label: 'About', roles: EVERYBODY, keywords: 'version licence' },
+  {
+    href: '/settings/health',
+    label: 'Server health',
+    roles: EVERYBODY,
+    keywords: 'database about version licence',
+  },
 ];
 
 export function settingsPagesOf(role: Role): readonly SettingsPage[] {

@@ -1,18 +1,17 @@
 import { useQuery } from '@tanstack/react-query';
-import { type ReactElement, useState } from 'react';
-import { Disclosure } from '@/app/_components/ui/disclosure';
+import type { ReactElement } from 'react';
+import { LazyDisclosure } from '@/app/_components/ui/lazy-disclosure';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { GeneratorChange } from '@/common/compliance/generator-view';
 
 /** A generated file on the node that changed it last, fetched on demand. */
 export function CurrentContent({ nodeId, nodeName, changes }: GeneratorChange): ReactElement {
-  const [isOpen, setOpen] = useState(false);
   return (
-    <Disclosure summary={`Current content on ${nodeName}`} onToggle={() => setOpen(!isOpen)}>
-      <div className="flex flex-col gap-2 pl-6">
-        {isOpen && changes.map((id) => <Content key={id} nodeId={nodeId} id={id} />)}
-      </div>
-    </Disclosure>
+    <LazyDisclosure summary={`Current content on ${nodeName}`}>
+      {changes.map((id) => (
+        <Content key={id} nodeId={nodeId} id={id} />
+      ))}
+    </LazyDisclosure>
   );
 }
 

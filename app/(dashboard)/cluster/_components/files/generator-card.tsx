@@ -19,6 +19,7 @@ export function GeneratorCard({ generator }: { readonly generator: GeneratorRow 
   return (
     <Card
       title={parseGeneratorId(rules) ?? rules}
+      note="generated file"
       className="[overflow-wrap:anywhere]"
       actions={
         <RuleLink

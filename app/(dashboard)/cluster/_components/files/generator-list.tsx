@@ -5,7 +5,6 @@ import type { ReactElement } from 'react';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
-import { PageHeader } from '@/app/_components/ui/page-header';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useMayEdit } from '@/app/_lib/role';
@@ -37,10 +36,6 @@ export function GeneratorList({
   });
   return (
     <>
-      <PageHeader
-        title="Generated files"
-        note="Files that agents render from templates and rewrite when members, services or keys change."
-      />
       {error !== null && (
         <ErrorCard title="Failed to load the generated files">
           {error.message} Showing the last loaded data.

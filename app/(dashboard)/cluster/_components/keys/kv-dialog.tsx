@@ -1,5 +1,6 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
+import { PermissionNotice } from '@/app/_components/missing-permission';
 import { Dialog } from '@/app/_components/ui/dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
@@ -50,10 +51,10 @@ function KvReadOnlyView({ record }: { readonly record: AuthoredKvRecord | null }
       <pre className="max-h-96 overflow-auto rounded-md border border-line bg-canvas p-2 font-mono text-small">
         {record?.value ?? 'This key has no value.'}
       </pre>
-      <p className="text-small text-ink-3">
-        Editing needs the operator role and the “Enforce rules” permission, because generated files
-        can use values.
-      </p>
+      <PermissionNotice
+        grant="enforce"
+        action="A value can change generated files on hosts, so editing it"
+      />
     </div>
   );
 }

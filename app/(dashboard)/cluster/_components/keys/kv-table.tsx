@@ -14,8 +14,8 @@ export function KvTable({ list: { records }, onOpen }: KvTableProps) {
   if (records.length === 0) {
     return (
       <p className="p-4 text-ink-2">
-        No keys found. To add one, run <code>opsbro kv-store put web/weight 10</code> on any node in
-        the zone.
+        No keys found. The agents of a zone share these values, and their checks and generated files
+        can read them.
       </p>
     );
   }

@@ -3,15 +3,14 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { KeyRound, Plus } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { parseAsString } from 'nuqs/server';
-import { PermissionNotice } from '@/app/_components/missing-permission';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
-import { PageHeader } from '@/app/_components/ui/page-header';
 import { QueryField } from '@/app/_components/ui/query-field';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
+import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useChosenNode } from '@/app/_lib/use-chosen-node';
 import { formatPlural } from '@/common/base/format';
@@ -32,15 +31,18 @@ const kvParams = {
 interface KvViewProps {
   /** A subset of nodes, most recently seen first. */
   readonly nodes: readonly NodeRow[];
+  /** The node to query unless the user picks another. */
+  readonly zoneNodeId: string | undefined;
   readonly mayWrite: boolean;
 }
 
 const REFRESH_MS = 5_000;
 
 /** A zone's key-value store, as seen by one of its agents. */
-export function KvView({ nodes, mayWrite }: KvViewProps) {
+export function KvView({ nodes, zoneNodeId, mayWrite }: KvViewProps) {
   const [params, setParams] = useQueryStates(kvParams, { history: 'push', scroll: false });
-  const node = useChosenNode(nodes, params.node);
+  const node = useChosenNode(nodes, params.node ?? zoneNodeId ?? null);
+  const mayEdit = useMayEdit();
   const { kv } = useTRPC();
   const paused = usePausedAtMs() !== null;
   const asked = { nodeId: node?.id ?? '', prefix: params.prefix.slice(0, 255) };
@@ -59,23 +61,21 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
     input: asked,
     onNode: `opsbro kv-store list ${asked.prefix}`.trim(),
   });
-  const zone = data === undefined ? '' : `zone ${data.zone}`;
   return (
-    <>
-      <PageHeader
-        title="Keys"
-        note="Values shared by all agents in a zone. Checks and generated files read them with kv_get(key)."
-        actions={
-          mayWrite &&
-          node !== undefined && (
-            <Button icon={Plus} onClick={() => void setParams({ key: '' })}>
-              Add a value
-            </Button>
-          )
-        }
-      />
-      <PermissionNotice grant="enforce" action="Changing keys" />
-      <div className="flex flex-wrap items-center gap-3">
+    <Card
+      flush
+      title="Key-value store"
+      note={data && `zone ${data.zone}`}
+      actions={
+        mayEdit &&
+        node !== undefined && (
+          <Button icon={Plus} onClick={() => void setParams({ key: '' })}>
+            Add a value
+          </Button>
+        )
+      }
+    >
+      <div className="flex flex-wrap items-center gap-3 border-b border-line px-4 py-2.5">
         <QueryField
           value={params.prefix}
           onChange={(prefix) => void setParams({ prefix: prefix || null })}
@@ -91,21 +91,15 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
           />
         </div>
       </div>
-      <Card
-        flush
-        title="Values"
-        note={[zone, node && `read from ${node.name}`].filter(Boolean).join(', ')}
-      >
-        {data === undefined || error !== null ? (
-          <EmptyState icon={KeyRound} title={error === null ? 'Querying the agent' : 'No response'}>
-            {error?.message}
-          </EmptyState>
-        ) : (
-          <KvTable list={data} onOpen={(key) => void setParams({ key })} />
-        )}
-      </Card>
+      {data === undefined || error !== null ? (
+        <EmptyState icon={KeyRound} title={error === null ? 'Querying the agent' : 'No response'}>
+          {error?.message}
+        </EmptyState>
+      ) : (
+        <KvTable list={data} onOpen={(key) => void setParams({ key })} />
+      )}
       {data !== undefined && data.more > 0 && (
-        <p className="text-ink-2">
+        <p className="px-4 py-3 text-ink-2">
           {formatPlural(data.more, 'more key')}. Filter by prefix to narrow the list.
         </p>
       )}
@@ -121,6 +115,6 @@ export function KvView({ nodes, mayWrite }: KvViewProps) {
           }}
         />
       )}
-    </>
+    </Card>
   );
 }

@@ -3,7 +3,6 @@ import type { ReactElement } from 'react';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { EmptyState } from '@/app/_components/ui/empty-state';
-import { useMayEdit } from '@/app/_lib/role';
 import { formatPlural } from '@/common/base/format';
 import type { ZoneLocks } from '@/common/fleet/zone-locks';
 
@@ -14,7 +13,6 @@ interface RaftUnavailableProps extends Pick<ZoneLocks, 'problem' | 'nodeCount' |
 /** Why a zone's locks cannot be listed, and the next step. */
 export function RaftUnavailable(props: RaftUnavailableProps): ReactElement {
   const { raft, problem, nodeCount, offCount } = props;
-  const mayOpenZones = useMayEdit();
   switch (raft) {
     case 'off':
       return (
@@ -25,7 +23,7 @@ export function RaftUnavailable(props: RaftUnavailableProps): ReactElement {
               ? 'Raft is off in this zone'
               : `Raft is off on ${offCount} of ${formatPlural(nodeCount, 'node')}`
           }
-          action={mayOpenZones && <ButtonLink href="/cluster/zones">Open zones</ButtonLink>}
+          action={<ButtonLink href="/cluster">Open zones</ButtonLink>}
         >
           {offCount < nodeCount && 'Its state on the others is unknown. '}
           Locks need gossip and Raft on at least three nodes of the zone, and on every node that

@@ -40,7 +40,11 @@ export function DisagreementTable({ partition }: { partition: ZonePartition }) {
             {disagreements.map(({ id, name, states }) => (
               <tr key={id}>
                 <RowTh>
-                  <Link href={`/nodes/${id}/cluster`} prefetch={false} className="hover:underline">
+                  <Link
+                    href={`/nodes/${id}/agent?part=cluster`}
+                    prefetch={false}
+                    className="hover:underline"
+                  >
                     {name}
                   </Link>
                 </RowTh>

@@ -179,7 +179,7 @@ function MapNode({ placed: { node, x, y }, isNamed, isChosen, onChoose }: MapNod
     node.name.length > NAME_LENGTH ? `${node.name.slice(0, NAME_LENGTH - 1)}…` : node.name;
   return (
     <a
-      href={`/nodes/${node.id}/cluster`}
+      href={`/nodes/${node.id}/agent?part=cluster`}
       tabIndex={-1}
       onPointerEnter={choose}
       onPointerLeave={leave}

@@ -63,7 +63,7 @@ function NodeRow({ node, edges, names }: NodeRowProps) {
     <tr className="hover:bg-hover/60">
       <RowTh className="font-medium">
         <Link
-          href={`/nodes/${node.id}/cluster`}
+          href={`/nodes/${node.id}/agent?part=cluster`}
           prefetch={false}
           className="hover:underline [overflow-wrap:anywhere]"
         >

@@ -12,12 +12,12 @@ const WAITING: Partial<Record<RaftClusterState, GossipText>> = {
   'awaiting-nodes': {
     kind: 'pending',
     word: 'Waiting for nodes',
-    note: 'The cluster is created once every node has reported that it has none. Start or remove offline nodes, and upgrade old agents.',
+    note: 'Raft starts when every node of the zone has confirmed that it is not in a Raft cluster already. Start or remove offline nodes, and upgrade old agents.',
   },
   'too-few-nodes': {
     kind: 'warning',
     word: 'Needs 3 nodes',
-    note: 'The cluster is created once three nodes run gossip and Raft.',
+    note: 'Raft starts when three nodes of the zone run both gossip and Raft.',
   },
   creating: { kind: 'pending', word: 'Creating cluster', note: '' },
   lost: {

@@ -38,7 +38,7 @@ function PeerEvidence({ node }: { node: NodeDetail }) {
   if (words === '') return null;
   return (
     <Link
-      href={`/nodes/${node.id}/cluster`}
+      href={`/nodes/${node.id}/agent?part=cluster`}
       prefetch={false}
       className="text-ink-3 [overflow-wrap:anywhere] hover:text-ink hover:underline"
     >

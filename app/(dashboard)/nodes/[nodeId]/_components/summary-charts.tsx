@@ -18,7 +18,6 @@ import { CPU, loadChart, PRESSURE } from './cpu-charts';
 import { DISK_TRAFFIC, DISK_USE, NETWORK_TRAFFIC, TEMPERATURES } from './device-charts';
 import { MEMORY, SWAP } from './memory-charts';
 import { mountsOf } from './prepare-mounts';
-import { TopProcesses } from './top-processes';
 import { useCollectors } from './use-collectors';
 import { useSeriesRows } from './use-series-rows';
 
@@ -77,7 +76,6 @@ export function SummaryCharts({ node, first }: SummaryChartsProps) {
             />
           ))}
         <DiskBars nodeId={node.id} rows={rows} />
-        <TopProcesses collectors={collectors} />
       </div>
     </>
   );

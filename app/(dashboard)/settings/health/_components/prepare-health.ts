@@ -33,7 +33,7 @@ export function processFacts(health: ServerHealth): Fact[] {
     {
       name: 'Version',
       value: formatVersion(health.version, health.commit),
-      note: `Node ${health.nodeVersion}`,
+      note: `Node.js ${health.nodeVersion}, MIT licence`,
     },
   ];
 }

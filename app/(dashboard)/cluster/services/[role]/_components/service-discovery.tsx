@@ -22,7 +22,7 @@ export function ServiceDiscovery({ service }: { readonly service: RolePage }): R
             )}
             <span>
               A, AAAA and SRV records, from each agent in a{' '}
-              <Link href="/cluster/zones" className={LINK}>
+              <Link href="/cluster" className={LINK}>
                 zone with gossip and DNS
               </Link>
               .

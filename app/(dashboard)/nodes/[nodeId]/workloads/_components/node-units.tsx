@@ -15,13 +15,7 @@ const LISTS = [
   ['failed_units', 'critical', 'Failed'],
 ] as const;
 
-export function NodeServices({
-  nodeId,
-  first,
-}: {
-  nodeId: string;
-  first: readonly CollectorView[];
-}) {
+export function NodeUnits({ nodeId, first }: { nodeId: string; first: readonly CollectorView[] }) {
   const units = useCollectors(nodeId, first).find(({ collector }) => collector === 'systemd_units');
   const workloads = new Map<string, Workload>();
   for (const [fact, kind, state] of LISTS) {
@@ -36,11 +30,11 @@ export function NodeServices({
       });
     }
   }
-  if (units?.state !== 'ok') return <CollectorNotice title="No service data" collector={units} />;
+  if (units?.state !== 'ok') return <CollectorNotice title="No unit data" collector={units} />;
   return (
     <WorkloadTable
       nodeId={nodeId}
-      title="systemd services"
+      title="Units"
       metric="systemd_units.services"
       workloads={[...workloads.values()]}
     />

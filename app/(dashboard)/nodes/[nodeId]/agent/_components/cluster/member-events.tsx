@@ -12,7 +12,7 @@ interface MemberEventsProps {
 export function MemberEvents({ events }: MemberEventsProps) {
   if (events.length === 0) return null;
   return (
-    <Card flush title="History" note="newest first">
+    <Card flush title="Peer observations" note="newest first">
       <Table
         caption="Membership events reported by peers"
         className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0"

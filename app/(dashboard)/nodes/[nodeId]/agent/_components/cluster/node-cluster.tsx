@@ -11,7 +11,7 @@ import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { formatCount, formatMs, formatPlural } from '@/common/base/format';
-import type { MemberEventView, MembershipEvidence } from '@/common/fleet/membership-view';
+import type { MembershipEvidence } from '@/common/fleet/membership-view';
 import { AgentMemberList } from './agent-member-list';
 import { MemberEvents } from './member-events';
 import { PeerReports } from './peer-reports';
@@ -20,18 +20,17 @@ const REFRESH_MS = 5_000;
 
 interface NodeClusterProps {
   readonly first: MembershipEvidence;
-  readonly events: readonly MemberEventView[];
 }
 
 /** The node's status according to its peers, with evidence, and its own view of them. */
-export function NodeCluster({ first, events }: NodeClusterProps) {
+export function NodeCluster({ first }: NodeClusterProps) {
   const { nodeId } = first;
   const trpc = useTRPC();
   const { data: evidence = first, error } = useEvidence(nodeId, REFRESH_MS, first);
   const history = useQuery(
     trpc.membership.history.queryOptions(
       { nodeId, limit: 50 },
-      { initialData: events, refetchInterval: 2 * REFRESH_MS, gcTime: 0 },
+      { refetchInterval: 2 * REFRESH_MS, gcTime: 0 },
     ),
   );
   useCopyCall({
@@ -59,7 +58,7 @@ export function NodeCluster({ first, events }: NodeClusterProps) {
       ) : (
         <NotInCluster />
       )}
-      <MemberEvents events={history.data} />
+      <MemberEvents events={history.data ?? []} />
     </div>
   );
 }
@@ -135,7 +134,7 @@ function ReachedBy({ evidence }: { evidence: MembershipEvidence }) {
         {reachedBy.map(({ nodeId, name, ms, toldMs }) => (
           <li key={nodeId} className="flex items-baseline gap-2">
             <Link
-              href={`/nodes/${nodeId}/cluster`}
+              href={`/nodes/${nodeId}/agent?part=cluster`}
               prefetch={false}
               className="min-w-0 truncate hover:underline"
             >

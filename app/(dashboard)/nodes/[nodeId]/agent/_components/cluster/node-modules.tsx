@@ -43,7 +43,7 @@ export function NodeModules({ nodeId, isRaftOnly }: { nodeId: string; isRaftOnly
       <Card title="Raft">
         {state === 'error'
           ? detail
-          : 'Raft is off on this node. Turn it on for its zone under Zones.'}
+          : 'Raft is off on this node. Enable it for its zone on the Cluster page.'}
       </Card>
     );
   }

@@ -85,7 +85,7 @@ function WitnessItem({ witness }: { witness: Witness }) {
   return (
     <li className="flex items-center gap-2">
       <Link
-        href={`/nodes/${nodeId}/cluster`}
+        href={`/nodes/${nodeId}/agent?part=cluster`}
         prefetch={false}
         className="min-w-0 truncate hover:underline"
       >

@@ -136,7 +136,8 @@ function RunCollector({ nodeId, collector }: RunCollectorProps) {
           Run now
         </Button>
         <span role="status" className="text-ink-2">
-          {run.data !== undefined && `Run finished: ${run.data.state}. ${run.data.reason}`}
+          {run.data !== undefined &&
+            `Run finished: ${COLLECTOR_STATUS[run.data.state][1]}. ${run.data.reason}`}
         </span>
       </div>
       <FormError>{run.error?.message}</FormError>
