@@ -5,6 +5,7 @@ import {
   type RuleStatusName,
 } from '@/common/compliance/compliance-view';
 import { STATUS_TEXT, Status, StatusIcon, type StatusKind } from './status';
+import { StatusBar } from './status-bar';
 
 interface Look {
   readonly kind: StatusKind;
@@ -57,4 +58,19 @@ export function RuleNumbers({ counts }: { readonly counts: RuleCounts }) {
       ))}
     </span>
   );
+}
+
+interface RuleBarProps {
+  readonly counts: RuleCounts;
+  readonly hasLegend?: boolean;
+  readonly className?: string;
+}
+
+/** The share of each status among the results that apply. */
+export function RuleBar({ counts, ...look }: RuleBarProps) {
+  const parts = RULE_STATUSES.filter((status) => status !== 'not-eligible').map((status) => ({
+    ...RULE_STATUS[status],
+    count: counts[status],
+  }));
+  return <StatusBar parts={parts} {...look} />;
 }

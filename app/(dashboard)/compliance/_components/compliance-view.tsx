@@ -6,14 +6,14 @@ import { ButtonLink } from '@/app/_components/ui/button';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
-import { Segmented } from '@/app/_components/ui/segmented';
+import { SelectField } from '@/app/_components/ui/select-field';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
 import type { User } from '@/common/admin/user';
 import { formatPlural } from '@/common/base/format';
-import type { ComplianceOverview } from '@/common/compliance/compliance-view';
+import { type ComplianceOverview, RULE_STATUSES } from '@/common/compliance/compliance-view';
 import type { FleetSwitchView } from '@/common/compliance/fleet-pause';
 import { ComplianceTabs } from './compliance-tabs';
 import { ExportButton } from './export-button';
@@ -117,9 +117,11 @@ export function ComplianceView({ first, firstGroup, firstSwitch, user }: Complia
       ) : (
         <>
           <ScoreCard counts={overview.counts} days={overview.days} group={group} />
-          <div className="overflow-x-auto print:hidden">
-            <Segmented
-              label="Compliance view"
+          <div className="flex flex-wrap items-start justify-between gap-2 print:hidden">
+            {isByRule && <RuleFilters />}
+            <SelectField
+              isInline
+              label="Show"
               options={VIEWS}
               value={view}
               onChange={(wanted) => void setView(wanted)}
@@ -145,23 +147,14 @@ function FilteredRules({ overview, isMatrix }: FilteredRulesProps) {
   const filter = useRuleFilter();
   const { data: modes } = useQuery(useTRPC().packs.ruleModes.queryOptions());
   const rows = filterRules(overview, filter, modes);
-  const found = isMatrix ? (
-    <RuleMatrix rules={rows} group={filter.group} />
-  ) : (
-    <RuleTable rows={rows} files={overview.files} />
+  const applicable = rows.filter(({ counts }) =>
+    RULE_STATUSES.some((status) => status !== 'not-eligible' && counts[status] > 0),
   );
-  return (
-    <>
-      <div className="print:hidden">
-        <RuleFilters />
-      </div>
-      {rows.length > 0 ? (
-        found
-      ) : (
-        <EmptyState title="No matching rules">Change or clear the filters.</EmptyState>
-      )}
-    </>
-  );
+  if ((isMatrix ? applicable : rows).length === 0)
+    return <EmptyState title="No matching rules">Change or clear the filters.</EmptyState>;
+  if (isMatrix) return <RuleMatrix rules={applicable} group={filter.group} />;
+  const isFiltered = filter.q !== '' || filter.result !== 'all' || filter.mode !== 'all';
+  return <RuleTable rows={rows} files={overview.files} isFiltered={isFiltered} />;
 }
 
 function useKillSwitch(first: FleetSwitchView, isHeld: boolean) {

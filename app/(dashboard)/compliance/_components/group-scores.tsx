@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { Card } from '@/app/_components/ui/card';
 import { ErrorCard } from '@/app/_components/ui/error-card';
-import { RuleNumbers } from '@/app/_components/ui/rule-status';
+import { RuleBar, RuleNumbers } from '@/app/_components/ui/rule-status';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useTRPC } from '@/app/_lib/trpc';
@@ -81,6 +81,7 @@ function Row({ by, row: { key, counts, days } }: RowProps) {
         <ScoreLine days={days} label={`Score of ${key}`} />
       </Td>
       <Td>
+        <RuleBar counts={counts} className="mb-1 w-full min-w-40" />
         <RuleNumbers counts={counts} />
       </Td>
     </tr>

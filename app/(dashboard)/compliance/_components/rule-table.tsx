@@ -1,13 +1,7 @@
-import { Card } from '@/app/_components/ui/card';
-import { RuleNumbers } from '@/app/_components/ui/rule-status';
+import { RuleBar, RuleNumbers } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
-import { formatCount, formatValue } from '@/common/base/format';
-import {
-  type RuleRow,
-  type RulesHead,
-  scoreOf,
-  scorePercent,
-} from '@/common/compliance/compliance-view';
+import type { RuleRow, RulesHead } from '@/common/compliance/compliance-view';
+import { FoldedRules } from './folded-rules';
 import { ModeBadges } from './mode-badges';
 import { RuleLink } from './rule-link';
 
@@ -16,69 +10,54 @@ interface RuleTableProps {
   readonly files: readonly RulesHead[];
   /** The modes of single rules are not recorded. */
   readonly isPast?: boolean;
+  /** The user has chosen these rows, so none is folded. */
+  readonly isFiltered?: boolean;
 }
 
-/** All rules across the fleet, least compliant first. */
-export function RuleTable({ rows, files, isPast = false }: RuleTableProps) {
+/** Rules across the fleet: your own before the baseline, each least compliant first. */
+export function RuleTable({ rows, files, isPast = false, isFiltered = false }: RuleTableProps) {
   const heads = new Map(files.map((file) => [file.id, file]));
-  return (
-    <Card flush title="Rules" note="least compliant first">
-      <Table caption="Rules" className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
+  const rank = ({ rules, counts }: RuleRow): number =>
+    (counts.drifted + counts.error > 0 ? 0 : 2) + Number(heads.get(rules)?.isBaseline === true);
+  const table = (some: readonly RuleRow[], caption: string) => (
+    <div className="rounded-lg border border-line bg-surface">
+      <Table caption={caption} className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0">
         <thead>
           <tr>
             <Th>Rule</Th>
-            <Th>Nodes</Th>
-            <Th numeric>Compliant</Th>
-            {!isPast && <Th>Mode</Th>}
+            <Th className="sm:w-2/5">Nodes</Th>
+            {!isPast && <Th className="sm:w-40">Mode</Th>}
           </tr>
         </thead>
         <tbody>
-          {rows.map((row) => (
-            <Row
-              key={`${row.rules} ${row.rule}`}
-              row={row}
-              head={heads.get(row.rules)}
-              isPast={isPast}
-            />
+          {some.map(({ rules, rule, title, counts }) => (
+            <tr key={`${rules} ${rule}`} className="hover:bg-hover/60">
+              <RowTh>
+                <RuleLink rules={rules} rule={rule} title={title} className="font-medium" />
+                <span className="block font-mono text-small text-ink-3">{rules}</span>
+              </RowTh>
+              <Td>
+                <RuleBar counts={counts} className="mb-1 w-full min-w-40" />
+                <RuleNumbers counts={counts} />
+              </Td>
+              {!isPast && (
+                <Td label="Mode">
+                  <ModeBadges
+                    rules={rules}
+                    rule={rule}
+                    fileMode={heads.get(rules)?.mode ?? 'audit'}
+                  />
+                </Td>
+              )}
+            </tr>
           ))}
         </tbody>
       </Table>
-    </Card>
+    </div>
   );
-}
-
-interface RowProps {
-  readonly row: RuleRow;
-  readonly head: RulesHead | undefined;
-  readonly isPast: boolean;
-}
-
-function Row({ row, head, isPast }: RowProps) {
-  const { rules, rule, counts } = row;
-  const score = scoreOf(counts);
-  const percent = scorePercent(score);
+  const sorted = rows.toSorted((one, other) => rank(one) - rank(other));
+  if (isFiltered) return table(sorted, 'Rules');
   return (
-    <tr className="hover:bg-hover/60">
-      <RowTh className="sm:max-w-md">
-        <RuleLink rules={rules} rule={rule} title={row.title} className="font-medium" />
-        <span className="block text-small text-ink-3">
-          <span className="font-mono">{rules}</span> {head?.summary}
-        </span>
-      </RowTh>
-      <Td>
-        <RuleNumbers counts={counts} />
-      </Td>
-      <Td numeric label="Compliant" className="whitespace-nowrap">
-        {formatValue(percent, 'percent')}
-        <span className="block text-small text-ink-3">
-          {formatCount(score.kept)} of {formatCount(score.counted)}
-        </span>
-      </Td>
-      {!isPast && (
-        <Td label="Mode">
-          <ModeBadges rules={rules} rule={rule} fileMode={head?.mode ?? 'audit'} />
-        </Td>
-      )}
-    </tr>
+    <FoldedRules rules={sorted} has={({ counts }, status) => counts[status] > 0} table={table} />
   );
 }

@@ -1,5 +1,5 @@
 import { Card } from '@/app/_components/ui/card';
-import { RuleNumbers } from '@/app/_components/ui/rule-status';
+import { RuleBar } from '@/app/_components/ui/rule-status';
 import { formatCount, formatValue } from '@/common/base/format';
 import {
   type DayScore,
@@ -41,9 +41,7 @@ export function ScoreCard({ counts, days, group }: ScoreCardProps) {
           )}
         </div>
       </div>
-      <div className="mt-3">
-        <RuleNumbers counts={counts} />
-      </div>
+      <RuleBar counts={counts} hasLegend className="mt-3" />
     </Card>
   );
 }

@@ -3,6 +3,7 @@ import { parseAsString, useQueryState } from 'nuqs';
 import type { ReactElement } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
+import { LazyDisclosure } from '@/app/_components/ui/lazy-disclosure';
 import type { RuleTypeForm } from '@/common/packs/rule-form';
 import { COMMON_JOBS, type RuleJob } from '../../_components/rule-form/common-jobs';
 import { RuleForm } from '../../_components/rule-form/rule-form';
@@ -19,7 +20,9 @@ export function NewRule({ types }: { readonly types: readonly RuleTypeForm[] }):
     return (
       <>
         <Choices title="Common jobs" jobs={COMMON_JOBS} onChoose={setLabel} />
-        <Choices title="All rule types" jobs={all} onChoose={setLabel} />
+        <LazyDisclosure summary="All rule types">
+          <Choices title="Rule types" jobs={all} onChoose={setLabel} />
+        </LazyDisclosure>
       </>
     );
   }

@@ -6,13 +6,14 @@ import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { RuleStatus } from '@/app/_components/ui/rule-status';
+import { RuleBar, RuleStatus } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
+import { FoldedRules } from '@/app/(dashboard)/compliance/_components/folded-rules';
 import { RuleLink } from '@/app/(dashboard)/compliance/_components/rule-link';
-import { RULE_STATUSES } from '@/common/compliance/compliance-view';
+import { NO_RULES, RULE_STATUSES } from '@/common/compliance/compliance-view';
 import type { ReportedRule, RulesDescriptor } from '@/common/compliance/reported-rules';
 
 interface NodeRulesProps {
@@ -20,7 +21,7 @@ interface NodeRulesProps {
   readonly first: readonly RulesDescriptor[];
 }
 
-/** A node's last reported rules, by file. */
+/** A node's last reported rules, failing first. */
 export function NodeRules({ nodeId, first }: NodeRulesProps) {
   const trpc = useTRPC();
   const { data, error, refetch } = useQuery(
@@ -44,27 +45,36 @@ export function NodeRules({ nodeId, first }: NodeRulesProps) {
       </EmptyState>
     );
   }
-  return [...data]
-    .sort((one, other) => worstOf(one) - worstOf(other) || one.id.localeCompare(other.id))
-    .map((file) => <FileCard key={file.id} file={file} />);
-}
-
-function worstOf({ rules }: RulesDescriptor): number {
-  return Math.min(...rules.map(({ state }) => RULE_STATUSES.indexOf(state)));
-}
-
-function FileCard({ file }: { readonly file: RulesDescriptor }) {
+  const rules = data
+    .flatMap((file) => file.rules.map((rule) => ({ ...rule, file: file.id })))
+    .sort((one, other) => RULE_STATUSES.indexOf(one.state) - RULE_STATUSES.indexOf(other.state));
+  const counts = { ...NO_RULES };
+  for (const { state } of rules) counts[state] += 1;
   return (
-    <Card flush title={file.summary} note={<span className="font-mono">{file.id}</span>}>
-      <Table caption={file.summary} className="cards-on-phones">
-        <TableHead columns={['Rule', 'State', 'Evidence', 'Since']} />
-        <tbody>
-          {file.rules.map((rule) => (
-            <Row key={rule.name} rules={file.id} rule={rule} />
-          ))}
-        </tbody>
-      </Table>
-    </Card>
+    <>
+      <Card title="Rules">
+        <RuleBar counts={counts} hasLegend />
+      </Card>
+      <FoldedRules
+        rules={rules}
+        has={({ state }, status) => state === status}
+        table={(some, caption) => (
+          <div className="rounded-lg border border-line bg-surface">
+            <Table
+              caption={caption}
+              className="cards-on-phones [&_tbody_tr:last-child>*]:border-b-0"
+            >
+              <TableHead columns={['Rule', 'Status', 'Evidence', 'Since']} />
+              <tbody>
+                {some.map((rule) => (
+                  <Row key={`${rule.file} ${rule.name}`} rules={rule.file} rule={rule} />
+                ))}
+              </tbody>
+            </Table>
+          </div>
+        )}
+      />
+    </>
   );
 }
 
@@ -73,7 +83,6 @@ function Row({ rules, rule }: { readonly rules: string; readonly rule: ReportedR
     <tr className="align-top hover:bg-hover/60">
       <RowTh className="align-top sm:w-80">
         <RuleLink rules={rules} rule={rule.name} title={rule.title} className="font-medium" />
-        <span className="block text-small text-ink-3">{rule.why}</span>
       </RowTh>
       <Td className="align-top">
         <RuleStatus status={rule.state} />
