@@ -16,6 +16,8 @@ export interface RoleCounts {
   readonly silent: number;
   /** Those of the passing members that no longer respond to probes as usual. Absent for none. */
   readonly probeFailures?: number;
+  /** Those of the passing members whose pack lacks a setting, such as a password. Absent for none. */
+  readonly needingSetUp?: number;
 }
 
 /** Summary of a role. */
@@ -67,6 +69,8 @@ export interface RoleMember extends NodeSigns, MemberDecision {
   readonly isGossiping: boolean;
   /** How its probes fail, although it may serve. Absent if they do not. */
   readonly probeFailure?: string;
+  /** Set if a collector of its pack lacks a setting, so that only its availability is known. */
+  readonly needsSetUp?: true;
 }
 
 /** One version of a role's definition. */

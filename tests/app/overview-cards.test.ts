@@ -1,24 +1,27 @@
 import { expect, test } from 'vitest';
 import { cardRefresh } from '@/app/(dashboard)/_components/overview-refresh';
 import { countAuditedRules, failingRules } from '@/app/(dashboard)/_components/prepare-audit';
-import { serviceHealth } from '@/app/(dashboard)/_components/prepare-services';
 import {
   NO_RULES,
   type RuleCounts,
   type RuleRow,
   type RulesHead,
 } from '@/common/compliance/compliance-view';
+import { serviceStatus } from '@/common/monitoring/service-status';
 
 test.each([
   [{ passing: 3 }, 'ok', '3 of 3 healthy'],
   [{ passing: 2, failing: 1 }, 'warning', '2 of 3 healthy'],
   [{ passing: 2, silent: 1 }, 'warning', '2 of 3 healthy'],
   [{ failing: 1, silent: 1 }, 'critical', '0 of 2 healthy'],
+  [{ passing: 1, needingSetUp: 1 }, 'unknown', 'Needs set-up'],
+  [{ passing: 1, needingSetUp: 1, failing: 1 }, 'warning', '1 of 2 healthy'],
+  [{ passing: 1, probeFailures: 1 }, 'critical', '0 of 1 healthy'],
   [{ unknown: 1 }, 'unknown', '0 of 1 healthy'],
   [{ silent: 1 }, 'stale', '0 of 1 healthy'],
 ])('a service with %j is %s', (counts, kind, word) => {
   const none = { passing: 0, failing: 0, unknown: 0, silent: 0 };
-  expect(serviceHealth({ ...none, ...counts })).toEqual({ kind, word });
+  expect(serviceStatus({ ...none, ...counts })).toEqual({ kind, word });
 });
 
 function row(rules: string, rule: string, counts: Partial<RuleCounts>): RuleRow {

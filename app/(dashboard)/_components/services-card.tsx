@@ -9,8 +9,8 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { formatCount } from '@/common/base/format';
 import type { RoleRow } from '@/common/monitoring/role-view';
+import { serviceStatus } from '@/common/monitoring/service-status';
 import type { CardRefresh } from './overview-refresh';
-import { serviceHealth } from './prepare-services';
 import { SummaryCard } from './summary-card';
 
 const SHOWN_MAX = 5;
@@ -70,7 +70,7 @@ function ServiceList({ services }: { readonly services: readonly RoleRow[] }): R
             {service.isDetected && <Badge>detected</Badge>}
             <p className="font-mono text-small text-ink-3">{service.dnsName}</p>
           </div>
-          <Status {...serviceHealth(service)} />
+          <Status {...serviceStatus(service)} />
         </li>
       ))}
     </ul>

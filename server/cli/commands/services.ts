@@ -8,6 +8,7 @@ import {
   type RolePage,
   type RoleRow,
 } from '@/common/monitoring/role-view';
+import { serviceStatus } from '@/common/monitoring/service-status';
 import type { CliOutput } from '../cli-output';
 import { type Command, defineCommand } from '../define-command';
 import { flag, SERVER_OPTIONS } from '../options';
@@ -62,12 +63,13 @@ export const DISCOVERY_COMMANDS: readonly Command[] = [
 
 function printServices(out: CliOutput, rows: readonly RoleRow[]): void {
   out.table(
-    ['service', 'serving', 'ports', 'DNS name'],
-    rows.map(({ name, serving, passing, failing, unknown, silent, ports, dnsName }) => [
-      name,
-      `${serving} of ${passing + failing + unknown + silent}`,
-      ports.join(', '),
-      dnsName ?? '',
+    ['service', 'serving', 'ports', 'DNS name', 'status'],
+    rows.map((row) => [
+      row.name,
+      `${row.serving} of ${row.passing + row.failing + row.unknown + row.silent}`,
+      row.ports.join(', '),
+      row.dnsName ?? '',
+      serviceStatus(row).word,
     ]),
   );
 }

@@ -28,6 +28,7 @@ export interface ReportedCandidate extends ServiceCandidate {
   readonly isLive: boolean;
   readonly isGossiping: boolean;
   readonly probeFailure: string | null;
+  readonly needsSetUp: boolean;
 }
 
 interface CandidateRow extends StoredStatusFields {
@@ -39,6 +40,7 @@ interface CandidateRow extends StoredStatusFields {
   readonly isRestarting: boolean;
   readonly isRetiring: boolean;
   readonly probeFailure: string | null;
+  readonly needsSetUp: boolean;
   readonly gossipAddresses: readonly string[];
   readonly hostAddresses: readonly string[];
 }
@@ -70,7 +72,9 @@ export async function findCandidates(
        ${IS_LIVE} AS "isLive", CASE WHEN ${IS_LIVE} THEN false ELSE ${IS_RESTARTING} END AS "isRestarting",
        ${GOSSIP_ADDRESSES} AS "gossipAddresses", "lastAddress" || addresses AS "hostAddresses",
        '${DRAINING_GROUP}' = ANY("Node".groups) AS "isRetiring",
-       probed.status -> 'problem' ->> 'title' AS "probeFailure"
+       probed.status -> 'problem' ->> 'title' AS "probeFailure",
+       ("Node".id, doc.json ->> 'pack') IN (SELECT "nodeId", coalesce(status ->> 'pack', '')
+         FROM "NodeCollector" WHERE state = 'missing-configuration') IS TRUE AS "needsSetUp"
      FROM "NodeDocument" doc JOIN "Node" ON "Node".id = doc."nodeId"
        LEFT JOIN "ServiceReachability" probed
          ON probed."hasProblem" AND (probed."nodeId", probed."roleId") = (doc."nodeId", doc.key)
@@ -90,6 +94,7 @@ function candidateOf(row: CandidateRow): ReportedCandidate {
     service: role.name ?? role.id,
     signs: statusFieldsOf(row),
     probeFailure: row.probeFailure,
+    needsSetUp: row.needsSetUp,
     isUp: isLive || row.isRestarting,
     isDraining: role.isDraining === true || row.isRetiring,
     isGossiping: row.gossipAddresses.length > 0,

@@ -20,6 +20,7 @@ export function serviceRow(name: string, members: readonly DecidedMember[]): Rol
   const ports = members.flatMap(({ endpoints = [] }) => endpoints.map(({ port }) => port));
   const label = dnsName(name);
   const probeFailures = withHealth('passing').filter(({ probeFailure }) => probeFailure).length;
+  const needingSetUp = withHealth('passing').filter(({ needsSetUp }) => needsSetUp).length;
   return {
     ...{ id, pack, summary, name },
     dnsName: label === undefined ? null : `${label}.service.${DEFAULT_DOMAIN}`,
@@ -28,6 +29,7 @@ export function serviceRow(name: string, members: readonly DecidedMember[]): Rol
     unknown: withHealth('unknown').length,
     silent: members.length - live.length,
     ...(probeFailures > 0 && { probeFailures }),
+    ...(needingSetUp > 0 && { needingSetUp }),
     failingSinceMs:
       failing.length === 0 ? null : Math.min(...failing.map(({ role }) => role.sinceMs)),
     serving: members.filter(({ excludedBy }) => excludedBy === null).length,
@@ -52,5 +54,6 @@ export function memberView(member: DecidedMember): RoleMember {
     ...{ nodeId, name: member.nodeName, ...member.signs, health, reason, sinceMs },
     ...{ role, zone, endpoints, targets, excludedBy, isGossiping },
     ...(member.probeFailure && { probeFailure: member.probeFailure }),
+    ...(member.needsSetUp && { needsSetUp: true }),
   };
 }

@@ -146,3 +146,22 @@ test.each([
   const [member] = (await server.as(viewer).roles.get({ role: id })).members;
   expect({ isGossiping: member.isGossiping, address: member.targets[0].address }).toEqual(expected);
 });
+
+test('a healthy member needs set-up only while a collector of its own pack does', async () => {
+  const { roles } = server.as(viewer);
+  const lacksSetting = (nodeId, pack) =>
+    server.database.query(
+      `INSERT INTO "NodeCollector" ("nodeId", collector, status, state, "statusAt")
+       VALUES ($1, $2, jsonb_build_object('pack', $2::text), 'missing-configuration', now())`,
+      [nodeId, pack],
+    );
+  await lacksSetting('loopback', 'redis');
+  await lacksSetting('draining', 'nginx');
+  const page = await roles.get({ role: 'redis' });
+  await server.database.query('DELETE FROM "NodeCollector"');
+  expect(page.needingSetUp).toBe(1);
+  expect(page.members.filter(({ needsSetUp }) => needsSetUp)).toMatchObject([
+    { nodeId: 'loopback' },
+  ]);
+  expect(await roles.get({ role: 'redis' })).not.toHaveProperty('needingSetUp');
+});

@@ -3,19 +3,21 @@ import { useQuery } from '@tanstack/react-query';
 import { Boxes } from 'lucide-react';
 import Link from 'next/link';
 import { Badge } from '@/app/_components/ui/badge';
+import { ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
-import { formatCount, formatPlural } from '@/common/base/format';
+import { formatPlural } from '@/common/base/format';
 import type { RoleRow } from '@/common/monitoring/role-view';
+import { serviceStatus } from '@/common/monitoring/service-status';
 import { NewService } from './new-service';
-import { RoleHealthSummary } from './role-status';
 
 const REFRESH_MS = 30_000;
 const QUERY = { detected: true };
@@ -41,7 +43,14 @@ export function RoleList({ first }: { first: readonly RoleRow[] }) {
       <PageHeader
         title="Services"
         note={formatPlural(data.length, 'service')}
-        actions={<NewService />}
+        actions={
+          <>
+            <ButtonLink href="/reports/availability" prefetch={false}>
+              Availability
+            </ButtonLink>
+            <NewService />
+          </>
+        }
       />
       {error !== null && (
         <ErrorCard title="Failed to load the services">
@@ -61,8 +70,7 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
       <thead>
         <tr>
           <Th>Service</Th>
-          <Th>Health</Th>
-          <Th numeric>Serving</Th>
+          <Th>Status</Th>
           <Th>Port</Th>
           <Th>DNS name</Th>
           <Th>Failing since</Th>
@@ -84,18 +92,19 @@ function RoleTable({ roles }: { roles: readonly RoleRow[] }) {
                 {role.summary !== role.name && role.summary}
               </span>
             </RowTh>
-            <Td label="Health">
-              <RoleHealthSummary {...role} />
-            </Td>
-            <Td numeric label="Serving" className={role.serving === 0 ? 'text-warning' : undefined}>
-              {formatCount(role.serving)} of{' '}
-              {formatCount(role.passing + role.failing + role.unknown + role.silent)}
+            <Td label="Status">
+              <Status {...serviceStatus(role)} />
             </Td>
             <Td label="Port" className="font-mono text-ink-2">
               {role.ports.join(', ') || <span className="font-sans text-ink-3">none</span>}
             </Td>
             <Td label="DNS name" className="font-mono text-ink-2 [overflow-wrap:anywhere]">
               {role.dnsName}
+              {role.serving === 0 && (
+                <span className="block font-sans text-small text-ink-3">
+                  has no address at present
+                </span>
+              )}
             </Td>
             <Td label="Failing since" className="text-ink-2">
               {role.failingSinceMs === null ? (

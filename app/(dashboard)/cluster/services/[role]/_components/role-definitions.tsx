@@ -8,7 +8,7 @@ export function RoleDefinitions({ definitions }: { definitions: readonly RoleDef
   return (
     <Card
       flush
-      title="Definition"
+      title="Health condition"
       note={definitions.length > 1 && `${definitions.length} variants across nodes`}
     >
       <ul className="divide-y divide-line">

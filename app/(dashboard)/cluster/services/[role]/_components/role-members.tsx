@@ -6,6 +6,7 @@ import { ExplainedRow } from '@/app/_components/explain/explained-row';
 import { Card } from '@/app/_components/ui/card';
 import { NodeHealth } from '@/app/_components/ui/node-health';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { useNow } from '@/app/_lib/now';
 import { useNodeRows } from '@/app/_lib/use-node-rows';
@@ -13,7 +14,7 @@ import type { NodeRow } from '@/common/fleet/node';
 import { nodeStatus } from '@/common/fleet/node';
 import { EXCLUSION_TEXTS, preferredTargets, targetText } from '@/common/fleet/service-members';
 import type { RoleMember } from '@/common/monitoring/role-view';
-import { RoleStatus } from '../../_components/role-status';
+import { memberStatus } from '@/common/monitoring/service-status';
 import { reasonParts } from './reason-parts';
 
 interface RoleMembersProps {
@@ -30,7 +31,7 @@ export function RoleMembers({ members }: RoleMembersProps) {
     <Card flush title="Members">
       <Table caption="Nodes with this service" className="cards-on-phones">
         <TableHead
-          columns={['Node', 'Health', 'Address', 'Discovery', 'Since', 'Node health']}
+          columns={['Node', 'Status', 'Address', 'Discovery', 'Since', 'Node health']}
           action="Explain"
         />
         <tbody>
@@ -58,7 +59,7 @@ interface MemberRowProps {
 }
 
 function MemberRow({ member, node, isOpen, onToggle }: MemberRowProps) {
-  const isOld = useNow((nowMs) => nodeStatus(member, nowMs) !== 'live');
+  const isLive = useNow((nowMs) => nodeStatus(member, nowMs) === 'live');
   return (
     <ExplainedRow
       columns={COLUMNS}
@@ -76,8 +77,17 @@ function MemberRow({ member, node, isOpen, onToggle }: MemberRowProps) {
         </Link>
         <span className="block text-small font-normal text-ink-3">zone {member.zone}</span>
       </RowTh>
-      <Td label="Health" className="align-top">
-        <RoleStatus health={member.health} isOld={isOld} />
+      <Td label="Status" className="align-top">
+        <Status {...memberStatus(member, isLive)} />
+        {member.needsSetUp && (
+          <Link
+            href={`/nodes/${member.nodeId}/agent`}
+            prefetch={false}
+            className="block text-small text-accent underline"
+          >
+            See what is missing
+          </Link>
+        )}
       </Td>
       <Td label="Address" className="align-top font-mono text-ink-2">
         {preferredTargets(member.targets.length > 0 ? member.targets : member.endpoints)

@@ -1,14 +1,17 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { parseAsInteger, useQueryState } from 'nuqs';
+import { ButtonLink } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
+import { LazyDisclosure } from '@/app/_components/ui/lazy-disclosure';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { Pagination } from '@/app/_components/ui/pagination';
+import { Status } from '@/app/_components/ui/status';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { ROLE_MEMBERS_PAGE, type RolePage } from '@/common/monitoring/role-view';
-import { RoleHealthSummary } from '../../_components/role-status';
+import { serviceStatus } from '@/common/monitoring/service-status';
 import { RemoveService } from './remove-service';
 import { RoleDefinitions } from './role-definitions';
 import { RoleMembers } from './role-members';
@@ -48,14 +51,18 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
     <>
       <PageHeader
         title={<span className="font-mono">{data.name}</span>}
-        actions={data.id === `custom.${data.name}` && <RemoveService name={data.name} />}
+        actions={
+          <>
+            <ButtonLink href={`/history?service=${encodeURIComponent(data.name)}`} prefetch={false}>
+              History
+            </ButtonLink>
+            {data.id === `custom.${data.name}` && <RemoveService name={data.name} />}
+          </>
+        }
         trail={[{ href: '/cluster/services', label: 'Services' }]}
         note={
           <span className="flex flex-wrap items-center gap-x-3 gap-y-1">
-            <RoleHealthSummary {...data} />
-            <span>
-              {data.serving} of {all} serving
-            </span>
+            <Status {...serviceStatus(data)} />
             <span>{data.definitions[0]?.summary}</span>
           </span>
         }
@@ -78,7 +85,9 @@ export function RoleView({ first, firstIndex }: RoleViewProps) {
       />
       <ServiceMap service={data} memberCount={all} />
       <ServiceDiscovery service={data} />
-      <RoleDefinitions definitions={data.definitions} />
+      <LazyDisclosure summary="Definition" note="when a member counts as healthy">
+        <RoleDefinitions definitions={data.definitions} />
+      </LazyDisclosure>
     </>
   );
 }

@@ -5,12 +5,13 @@ import type { ReactElement, ReactNode } from 'react';
 import { Card } from '@/app/_components/ui/card';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { Status } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
 import { formatCount, formatPlural } from '@/common/base/format';
 import { nodeStatus } from '@/common/fleet/node';
 import type { RoleClient, RoleMember, RolePage } from '@/common/monitoring/role-view';
-import { RoleStatus } from '../../_components/role-status';
+import { memberStatus } from '@/common/monitoring/service-status';
 import { type ClientGroup, groupClients } from './client-groups';
 
 const BOXES_MAX = 5;
@@ -150,11 +151,11 @@ function Clients({ group }: { readonly group: ClientGroup }): ReactElement {
 }
 
 function Member({ member }: { readonly member: RoleMember }): ReactElement {
-  const isOld = useNow((nowMs) => nodeStatus(member, nowMs) !== 'live');
+  const isLive = useNow((nowMs) => nodeStatus(member, nowMs) === 'live');
   return (
     <span className="flex items-center justify-between gap-3">
       <NodeLink node={member} />
-      <RoleStatus health={member.health} isOld={isOld} />
+      <Status {...memberStatus(member, isLive)} />
     </span>
   );
 }
