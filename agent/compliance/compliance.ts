@@ -275,7 +275,10 @@ export class Compliance {
   async enforce(name: string): Promise<ComplianceReport> {
     const { id } = this.#find(name).compiled;
     if (!isEnforcing(this.#find(id))) {
-      throw new AppError('CONFLICT', `${id} is audit-only (mode: audit)`);
+      throw new AppError(
+        'CONFLICT',
+        `${id} is audit-only, so it changes nothing. To enforce it, set "mode: enforce".`,
+      );
     }
     this.#deps.turn.take();
     this.#deps.dormant?.activate(id);

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { moment } from '@/common/base/moment';
 import type { PackLevel } from '@/common/base/pack';
 import { BLOCKED_CODES, WAITING_CODES } from './convergence';
+import { differenceSentence } from './difference-sentence';
 
 /** `audit` only reports; `enforce` also remediates where the host allows it. */
 export const COMPLIANCE_MODES = ['audit', 'enforce'] as const;
@@ -159,13 +160,11 @@ export function stateLabel(state: ComplianceState | 'absent'): string {
   return state === 'drifted' ? 'failing' : state;
 }
 
-/** Describes a difference, as in `permissions of /etc/passwd: expected 0644, found 0600`. */
-export function differenceText({ what, expected, found }: Difference): string {
-  return `${what}: expected ${expected}, found ${found}`;
+/** `nginx is stopped, but should be running`; `permissions of /etc/motd: expected 644, found 600` */
+export function differenceText(difference: Difference): string {
+  const { what, expected, found } = difference;
+  return differenceSentence(difference) ?? `${what}: expected ${expected}, found ${found}`;
 }
-
-/** The suffix of `found` in a difference that omits the content of a private file. */
-export const CONTENT_HIDDEN = '(private content hidden)';
 
 /** Explains a rule's status: its differences and why they remain. */
 export function ruleNote({

@@ -1,12 +1,19 @@
-import type { ExplainedNode } from '@/common/expression/explain';
-import type { EvaluationContext } from '@/common/expression/frame';
-import type { Program } from '@/common/expression/program';
+import type { ExplainedNode } from './explain';
+import type { EvaluationContext } from './frame';
+import type { Program } from './program';
 
 /** What the result of a call with literal arguments means: if it is false, and if it is true. */
 const CALLS: readonly (readonly [form: RegExp, ifFalse: string, ifTrue: string])[] = [
   [/^file_exists\(['"]([^'"{]+)['"]\)$/, '$1 does not exist', '$1 exists'],
   [/^is_dir\(['"]([^'"{]+)['"]\)$/, 'there is no directory $1', '$1 is a directory'],
   [/^has_package\(['"]([^'"{]+)['"]\)$/, '$1 is not installed', '$1 is installed'],
+  [
+    /^is_in_(?:static_|detected_)?group\(['"]([^'"{]+)['"]\)$/,
+    'this node is not in the group $1',
+    'this node is in the group $1',
+  ],
+  [/^is_leader\(\)$/, 'this node is not the Raft leader', 'this node is the Raft leader'],
+  [/^is_plain_file\(['"]([^'"{]+)['"]\)$/, 'there is no file $1', '$1 is a file'],
   [/^grep_file\('([^'{]+)', '([^'{]+)'\)$/, '$2 does not contain $1', '$2 contains $1'],
 ];
 
@@ -17,6 +24,20 @@ export async function falseConditionReason(
 ): Promise<string> {
   const root = (await condition?.explain(around))?.root;
   return root === undefined ? 'its condition is false' : describe(root, false);
+}
+
+/** Like `falseConditionReason`, without evaluating the condition again or quoting it. */
+export function briefConditionReason({ text }: Program): string {
+  const isNegated = text.startsWith('not ');
+  return (
+    describeCall(text.slice(isNegated ? 4 : 0), isNegated) ??
+    'its condition is not met on this node'
+  );
+}
+
+function describeCall(text: string, result: boolean): string | undefined {
+  const call = CALLS.find(([form]) => form.test(text));
+  return call && text.replace(call[0], call[result ? 2 : 1]);
 }
 
 /** Shows no value that the condition has read, because that may be private. */
@@ -32,8 +53,8 @@ function describe(node: ExplainedNode, result: boolean): string {
 }
 
 function describeTest(text: string, result: boolean): string {
-  const call = CALLS.find(([form]) => form.test(text));
-  if (call !== undefined) return text.replace(call[0], call[result ? 2 : 1]);
+  const call = describeCall(text, result);
+  if (call !== undefined) return call;
   const [, subject, operator, literal] =
     /^(\{\{[\w.-]+\}\}|system_get_os\(\))(?: (==|!=) ('[^'{]*'|\d+))?$/.exec(text) ?? [];
   if (subject === undefined) return `the condition ${text} is ${result}`;

@@ -1,5 +1,6 @@
 import { schemaError } from '@/agent/packs/schema-error';
 import { AppError } from '@/common/base/errors';
+import { falseConditionReason } from '@/common/expression/condition-reason';
 import type { EvaluationContext } from '@/common/expression/frame';
 import type { Program } from '@/common/expression/program';
 import { resolveCondition } from '@/common/expression/replaced-timeout';
@@ -8,7 +9,6 @@ import { isTrue, Missing } from '@/common/expression/values';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
 import { failedOutcome, outcome, type RuleOutcome } from '../planning/rule-outcome';
 import type { CompiledEnvironment, CompiledRule } from './compiled-rules';
-import { falseConditionReason } from './condition-reason';
 import type { RuleType } from './define-rule-type';
 import { itemScopes } from './for-each';
 import type { RuleSecrets } from './rule-secrets';

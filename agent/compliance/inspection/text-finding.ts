@@ -1,6 +1,7 @@
 import { hasEscapedBytes } from '@/agent/platform/lossless-text';
 import { AppError } from '@/common/base/errors';
-import { CONTENT_HIDDEN, type Difference } from '@/common/compliance/compliance';
+import type { Difference } from '@/common/compliance/compliance';
+import { CONTENT_HIDDEN } from '@/common/compliance/difference-sentence';
 import { command } from '@/common/compliance/read-compliance';
 import { COMPLIANT, type Finding, manualFinding } from '../definitions/define-rule-type';
 import type { DesiredPermissions } from '../definitions/parameter-schemas';

@@ -108,7 +108,7 @@ async function describeChange(
     diff: isHidden ? '' : changeDiff(change),
     refusal: step.isEnforced
       ? (enforcer.refusal(change, step.author, ruleType)?.reason ?? simulated.refusal ?? held)
-      : (step.waiver ?? 'these rules are audit-only (mode: audit)'),
+      : (step.waiver ?? 'the rule only audits'),
     isPrivate: isHidden || (await isPrivate(change, machine.files)),
   };
 }

@@ -1,7 +1,7 @@
 import { grouped } from '@/common/base/grouped';
+import { falseConditionReason } from '@/common/expression/condition-reason';
 import { Missing } from '@/common/expression/values';
 import type { OtherClaims } from '../definitions/claims';
-import { falseConditionReason } from '../definitions/condition-reason';
 import type { LoadedRules } from '../definitions/loaded-rules';
 import {
   holds,

@@ -1,3 +1,4 @@
+import { briefConditionReason } from '@/common/expression/condition-reason';
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
 import { isGroupName } from '@/common/expression/group-set/group-set';
@@ -38,7 +39,7 @@ export async function applicability(
     const value = await resolveCondition(condition, around, false);
     if (value instanceof Missing) return withoutValue(value);
     if (isTrue(value)) return { applies: true };
-    return { applies: false, reason: `${condition.text} is not true here` };
+    return { applies: false, reason: briefConditionReason(condition) };
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
     const reason = `if: ${error.sentence}`;

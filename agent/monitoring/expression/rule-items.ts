@@ -1,11 +1,11 @@
 import type { Json } from '@/common/base/json';
 import {
-  CONTENT_HIDDEN,
   type Difference,
   differenceText,
   type RuleResult,
   ruleNote,
 } from '@/common/compliance/compliance';
+import { CONTENT_HIDDEN } from '@/common/compliance/difference-sentence';
 
 /** Details reach notification channels, and may quote a line of /etc/passwd. */
 const PASSWORD_HASH = /:!?\$\w+\$[^:"]+:?/g;

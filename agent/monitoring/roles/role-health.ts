@@ -34,7 +34,7 @@ export async function roleHealth(
   }
 }
 
-function notHealthy({ paths, healthyIf }: CompiledRole, reports: readonly CheckReport[]) {
+function notHealthy({ paths }: CompiledRole, reports: readonly CheckReport[]) {
   const looked = reports.filter(
     (report) => report.applies && paths.some((path) => isNamed(report, path)),
   );
@@ -42,7 +42,7 @@ function notHealthy({ paths, healthyIf }: CompiledRole, reports: readonly CheckR
   if (bad.length > 0) return failing(bad.map(sentence).join('; '));
   const vague = looked.filter(({ state }) => state !== 'ok');
   if (vague.length > 0) return unknown(vague.map(sentence).join('; '));
-  return failing(`${healthyIf.text} is not true`);
+  return failing('its health condition is not met');
 }
 
 function sentence({ id, state, output }: CheckReport): string {

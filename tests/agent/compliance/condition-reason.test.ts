@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { falseConditionReason } from '@/agent/compliance/definitions/condition-reason';
+import { briefConditionReason, falseConditionReason } from '@/common/expression/condition-reason';
 import { createProgram } from '@/common/expression/program';
 import { language, surroundings } from '../monitoring/checks/check-file';
 
@@ -21,4 +21,15 @@ test.each([
   ['{{collector.a.size}} * 2 > 5', 'the condition {{collector.a.size}} * 2 > 5 is false'],
 ])('a rule with the condition %s is not eligible because %s', async (text, reason) => {
   expect(await falseConditionReason(createProgram(text, language), around)).toBe(reason);
+});
+
+test.each([
+  ["is_in_group('canary')", 'this node is not in the group canary'],
+  ["not is_in_group('canary')", 'this node is in the group canary'],
+  ['is_leader()', 'this node is not the Raft leader'],
+  ["has_package('nginx')", 'nginx is not installed'],
+  ["not file_exists('/a') and file_exists('/b')", 'its condition is not met on this node'],
+  ['{{collector.a.size}} > 5', 'its condition is not met on this node'],
+])('a check with the condition %s does not apply because %s', (text, reason) => {
+  expect(briefConditionReason(createProgram(text, language))).toBe(reason);
 });

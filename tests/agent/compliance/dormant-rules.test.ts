@@ -69,7 +69,7 @@ test.each([
   const inFirstRelease = "is_in_group('shop') is not true here";
   rig.machine.put(
     '/data/compliance.json',
-    stored.replace(/the condition .*? is false/, inFirstRelease),
+    stored.replace('this node is not in the group shop', inFirstRelease),
   );
   rmSync(rig.machine.at('/data/compliance/dormant-compliance.json'));
   await restart(text, true);

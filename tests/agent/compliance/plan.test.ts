@@ -42,7 +42,7 @@ test('a plan reports what blocks a change', async () => {
   rig.load({ look: motd('audit'), mend: motd('enforce') });
   const plan = await rig.open.compliance.plan();
   expect(plan.map(({ planned }) => planned[0]?.refusal)).toEqual([
-    'these rules are audit-only (mode: audit)',
+    'the rule only audits',
     'file-line is not allowed to change this host; add it to enforce in the allowlist',
   ]);
 });
