@@ -32,7 +32,7 @@ export async function findPlanWarnings(
     ...about(
       hosts.filter(({ status }) => status?.isGossiping === false),
       (names) =>
-        `Gossip is off on ${names}, so draining cannot remove them from DNS or generated files. Enable it under Cluster → Topology and zones → Zones.`,
+        `Gossip is off on ${names}, so draining cannot remove them from DNS or generated files. Enable it on the Cluster page.`,
     ),
     ...about(
       hosts.filter(({ status }) => status?.isDraining === undefined),

@@ -66,7 +66,7 @@ await capture('node', '/nodes/ops-1');
 await capture('check', '/checks/linux.memory');
 await capture('monitors', '/monitors');
 await capture('compliance', '/compliance');
-await capture('topology', '/cluster/topology');
+await capture('topology', '/cluster');
 await capture('channel', '/alerts/channels', async () => {
   await page
     .getByRole('button', { name: /(new|add).* channel/i })

@@ -19,7 +19,7 @@ import { closeWindows, until } from './support/visitor';
 /** Every nth payload is also used as a search term in the URL. */
 const SEARCHED_EACH = Math.max(20, Math.ceil(PAYLOADS.length / 3));
 
-const TABS = ['/collectors', '/facts', '/history'];
+const TABS = ['/agent?part=collectors', '/agent?part=facts', '/history'];
 
 const IS_FUZZING = process.env.OPSBRO_FUZZ_PAYLOADS !== undefined;
 
@@ -87,7 +87,7 @@ describe(`${PAYLOADS.length} injection payloads in every host and user input`, (
     const paths = [
       ...verbatim,
       ...['/nodes?sort=name&density=cards', '/settings/enrolment', '/settings/audit'],
-      ...['/settings/account', '/settings/backups', '/settings/health', '/settings/about'],
+      ...['/settings/account', '/settings/backups', '/settings/health'],
       ...PAYLOADS.filter((_, at) => at % SEARCHED_EACH === 0).map(
         (text) => `/nodes?q=${encodeURIComponent(storable(text))}`,
       ),
@@ -194,10 +194,14 @@ describe(`an unauthenticated client, seed ${SEED}`, () => {
   const pagePaths = () => [
     ...['/', '/nodes', '/nodes?query=x', '/settings', '/settings/users', '/settings/audit'],
     ...['/settings/tokens', '/settings/enrolment', '/settings/backups', '/settings/health'],
-    ...['/settings/account', '/settings/about', '/login', '/setup', '/invite', '/nowhere'],
+    ...['/settings/account', '/settings/health', '/login', '/setup', '/invite', '/nowhere'],
     ...hostile.nodeIds
       .slice(0, 2)
-      .flatMap((id) => [`/nodes/${id}`, `/nodes/${id}/facts`, `/nodes/${id}/collectors`]),
+      .flatMap((id) => [
+        `/nodes/${id}`,
+        `/nodes/${id}/agent?part=facts`,
+        `/nodes/${id}/agent?part=collectors`,
+      ]),
     ...['/api/trpc/nodes.overview', '/api/trpc/nodes.list?input=%7B%22json%22%3A%7B%7D%7D'],
     ...[
       '/api/trpc/audit.list',

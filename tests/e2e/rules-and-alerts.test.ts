@@ -101,8 +101,10 @@ test.each(VIEWS)(
     const path = `/compliance?view=${view}`;
     const { page } = await revisit({ browser, launched, session }, path, look);
     await page
-      .getByRole('table', { name: view === 'rules' ? 'Rules' : 'Rule results by node' })
+      .getByRole('table', { name: view === 'rules' ? 'Not compliant' : 'Rule results by node' })
       .waitFor();
+    await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
+    expect(await page.locator('main details:not([open])').count()).toBe(0);
     await page.emulateMedia({ media: 'print' });
     for (const role of ['navigation', 'button', 'banner'] as const) {
       expect(await page.getByRole(role).filter({ visible: true }).count()).toBe(0);

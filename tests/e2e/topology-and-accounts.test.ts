@@ -1,4 +1,4 @@
-// Covers: app/(dashboard)/cluster/topology, server/fleet/membership
+// Covers: app/(dashboard)/cluster, server/fleet/membership
 // Covers: app/(auth), app/(dashboard)/settings, server/access
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -220,11 +220,11 @@ describe('single sign-on', () => {
 
   test('signs in and returns to the requested page', async () => {
     const { page, faults } = await openPage(browser, launched.url);
-    await load(page, `${launched.url}/settings/about`);
+    await load(page, `${launched.url}/settings/health`);
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     expect(provider.requests).toEqual([]);
     await press(page);
-    await page.waitForURL(`${launched.url}/settings/about`);
+    await page.waitForURL(`${launched.url}/settings/health`);
     await page.getByRole('button', { name: ada.name }).waitFor();
     expect(provider.requests).toContain('/authorize');
     expect(faults.filter((fault) => !fault.includes(`${provider.issuer}/authorize`))).toEqual([]);

@@ -1,5 +1,6 @@
 'use client';
-import { type ReactElement, type ReactNode, useState } from 'react';
+import { type ReactElement, type ReactNode, useEffect, useState } from 'react';
+import { flushSync } from 'react-dom';
 import { Disclosure } from './disclosure';
 
 interface LazyDisclosureProps {
@@ -11,11 +12,19 @@ interface LazyDisclosureProps {
 
 /** A folded part of a page. Its content is rendered, and makes its requests, only once opened. */
 export function LazyDisclosure({
-  open = false,
+  open: startsOpen = false,
   children,
   ...title
 }: LazyDisclosureProps): ReactElement {
   const [wasToggled, setToggled] = useState(false);
+  const [wasPrinted, setPrinted] = useState(false);
+  // A printed page must not omit what is folded.
+  useEffect(() => {
+    const unfold = (): void => flushSync(() => setPrinted(true));
+    window.addEventListener('beforeprint', unfold);
+    return () => window.removeEventListener('beforeprint', unfold);
+  }, []);
+  const open = startsOpen || wasPrinted;
   const content = <div className="mt-2 flex flex-col gap-4">{children}</div>;
   return (
     // The browser may have opened it before the page handled events.

@@ -139,7 +139,7 @@ test('output appears while a command runs, and cancelling skips later batches', 
 test('a failing check links to the logs of its node, which are searched and shown as text', async () => {
   await openAt('/nodes');
   await link('web-1').click();
-  await tab('Health').click();
+  await tab('Checks').click();
   // The summary has the same link, and stays visible until the next tab has loaded.
   const checks = region('Checks');
   const orders = (expanded: boolean) => checks.getByRole('button', { name: /\.orders/, expanded });
@@ -181,11 +181,11 @@ test('the log form keeps typed text and the focus while it loads, and follows th
   expect(await values()).toEqual([zone.path('shop.log'), '']);
 });
 
-test('the Cluster tab shows each module, and why one fails', async () => {
+test('the Agent tab shows each module, and why one fails', async () => {
   await openAt('/nodes');
   await link('web-1').click();
   await link('Agent').click();
-  await link('Cluster').click();
+  await page.locator('summary', { hasText: 'Cluster membership' }).click();
   await shows('Raft', /No leader/);
   for (const name of ['DNS', 'WebSocket events', 'Pack sync']) {
     await page.getByRole('row', { name: new RegExp(`^${name}.*Running`) }).waitFor();
@@ -214,10 +214,10 @@ test('a DNS monitor compares the records that three nodes receive', async () => 
   }
 });
 
-test('the topology page shows the Raft leader and the loss of a voter, and the locks page a holder', async () => {
+test('the cluster page shows the Raft leader, the holder of a lock and the loss of a voter', async () => {
   await openAt('/nodes');
-  await link('Topology and zones').click();
-  await open(page.getByText('Raft', { exact: true }), page.getByLabel('Reported by'));
+  await link('Cluster').click();
+  await open(link('Raft status'), page.getByLabel('Reported by'));
   await page.getByLabel('Reported by').selectOption({ label: 'web-1 (default)' });
   await until(
     () => zone.run('web-1', 'raft', 'bootstrap', ...NODES),
@@ -227,7 +227,7 @@ test('the topology page shows the Raft leader and the loss of a voter, and the l
   await shows('Raft', /has been the leader.*tolerates 1 more voter failure/);
   await expectAccessible(page);
   const raftUrl = page.url();
-  await link('Locks').click();
+  await link('Cluster').click();
   await shows('Held locks', /No locks are held/);
   const holding = zone.run('web-1', 'lock', 'migration', '--', 'sleep', '12');
   await page.getByRole('row', { name: /^migration .* pid \d+ .*1 of 1/ }).waitFor();

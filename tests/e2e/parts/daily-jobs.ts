@@ -66,7 +66,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
 
   expect((await fetch(`${launched.url}/status`)).status).toBe(404);
   status = 503;
-  await link(/^Monitors/).click();
+  await link('Monitors').click();
   await open(link('Status page'), button('Edit page'));
   await open(button('Edit page'), dialog());
   await dialog().getByLabel('Publish at /status').check();
@@ -76,7 +76,7 @@ test('a URL is tested, monitored and published, and its outage reaches the overv
   await expectAccessible(page);
   await button('Save').click();
   await page.getByRole('img', { name: 'Badge preview' }).waitFor();
-  await link(/^Monitors/).click();
+  await link('Monitors').click();
   await page.getByRole('row', { name: /Shop.*Down.*HTTP 503/ }).waitFor();
   await link('Overview').click();
   await page.getByText('1 of 3 done').waitFor();
@@ -156,7 +156,7 @@ test('the availability report has the outage, and can be downloaded and printed'
 });
 
 test('search opens the ping form, and a heartbeat accepts a cron schedule', async () => {
-  await openAt('/settings/about');
+  await openAt('/settings/account');
   await openPalette(page);
   await page.keyboard.type('ping');
   await page.getByRole('option', { name: 'Add a ping monitor' }).click();
@@ -210,11 +210,12 @@ test('a threshold is edited beside its mount, and the node then shows its health
   await link('Overview').click();
   await page.getByRole('article').getByText('Critical', { exact: true }).first().waitFor();
   await page.getByRole('article').locator('rect.fill-critical').waitFor();
-  await page.getByText('Bro', { exact: true }).click();
+  await page.getByRole('button', { name: /account and theme/ }).click();
+  await page.getByRole('menuitem', { name: 'Bro display' }).click();
   await page.getByRole('heading', { name: 'Bro, we need you.' }).waitFor();
   await expectAccessible(page);
   // The view is a preference, which only a new document resets.
-  await revisit({ browser, launched, session }, '/settings/about');
+  await revisit({ browser, launched, session }, '/settings/account');
 });
 
 test('a chart creates a check on each node, and a query alerts for the fleet', async () => {
@@ -338,7 +339,7 @@ test('the inventory finds a package and a port, and exports CSV', async () => {
 });
 
 test('a node shows its processes now and in the past, and explains absent services', async () => {
-  await openAt(`/nodes/${nodeId}/facts`);
+  await openAt(`/nodes/${nodeId}/agent?part=facts`);
   await open(link('Workloads'), button('15 min earlier'));
   const processes = page.getByRole('table', { name: 'Processes by memory' });
   await processes.waitFor();
@@ -350,12 +351,10 @@ test('a node shows its processes now and in the past, and explains absent servic
   await load(page, `${url}?moment=${Date.now()}`);
   await page.getByText(/^Sampled at/).waitFor();
   expect(await processes.getByRole('row').count()).toBeGreaterThan(1);
-  await page.getByLabel('Node sections').getByRole('link', { name: 'Services' }).click();
   await page
-    .getByText(/systemd services|systemd is not running/)
+    .getByText(/^Units$|systemd is not running/)
     .first()
     .waitFor();
-  await link('Containers').click();
   await page
     .getByText('No container data')
     .or(page.getByRole('table', { name: 'Containers' }))
@@ -370,7 +369,7 @@ test('on a phone, a node opens on its problems and every section is reachable', 
   await load(page, `${page.url()}/history`);
   const tab = page
     .getByRole('navigation', { name: 'Node sections' })
-    .getByRole('link', { name: 'Timeline' });
+    .getByRole('link', { name: 'History' });
   const box = await until(
     () => tab.boundingBox(),
     (found) => found !== null && found.x + found.width <= 375,

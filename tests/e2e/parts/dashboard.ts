@@ -120,7 +120,7 @@ describe('displayed data', () => {
 
 describe('the shell', () => {
   test('finds a node from anywhere, by keyboard alone', async () => {
-    const { page } = await signedIn('/settings/about');
+    const { page } = await signedIn('/settings/account');
     await page.getByRole('heading', { level: 1 }).first().waitFor();
     await openPalette(page);
     await page.getByRole('combobox').fill(hostname());
@@ -146,7 +146,7 @@ describe('the shell', () => {
   });
 
   test('applies the selected theme from the first paint', async () => {
-    const { page } = await signedIn('/settings/about');
+    const { page } = await signedIn('/settings/account');
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
       await page.reload();

@@ -136,7 +136,7 @@ async function setHealthy(healthy: boolean) {
 
 beforeAll(async () => {
   ({ launched, nodeId } = currentSite());
-  ({ page, faults } = await revisit(currentSite(), '/settings/about'));
+  ({ page, faults } = await revisit(currentSite(), '/settings/account'));
   api = consoleApi(launched);
   await api.channels.save.mutate({
     name: 'ops',
@@ -290,7 +290,7 @@ test('removing a node names the monitors that need it', async () => {
   await dialog().getByText('Without this node, 10 monitors cannot be probed').waitFor();
   await dialog().getByRole('link', { name: 'Bastion' }).waitFor();
   // The next tests only wait, and the node's charts use CPU.
-  await go('/settings/about');
+  await go('/settings/account');
 });
 
 test.each(MONITORS)('a $type monitor recovers', async ({ title }) => {

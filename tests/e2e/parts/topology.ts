@@ -22,7 +22,7 @@ beforeAll(async () => {
 const open = (path: string) => goTo({ browser, launched, session }, path);
 
 test('the table lists the zones, relays and states of the map, and updates live', async () => {
-  const { page, faults } = await open('/cluster/topology?view=table');
+  const { page, faults } = await open('/cluster?part=topology&view=table');
   const lyon = page.getByRole('region', { name: 'Zone lyon' });
   await lyon.getByRole('link').first().waitFor();
   expect(await lyon.getByText('relay', { exact: true }).count()).toBe(2);
@@ -39,7 +39,7 @@ test('the table lists the zones, relays and states of the map, and updates live'
 });
 
 test('a partitioned zone shows two views, and unresponsive agents are identified', async () => {
-  const { page, faults } = await open('/cluster/topology?view=views');
+  const { page, faults } = await open('/cluster?part=topology&view=views');
   const paris = page.getByRole('region', { name: 'Zone paris' });
   await paris.getByText('2 views of this zone').waitFor();
   await paris.getByText('no response').first().waitFor();
@@ -51,7 +51,7 @@ test('a partitioned zone shows two views, and unresponsive agents are identified
 });
 
 test('a down node shows which peers detected it and by which probes', async () => {
-  const { page, faults } = await open(`/nodes/${down.id}/cluster`);
+  const { page, faults } = await open(`/nodes/${down.id}/agent?part=cluster`);
   await page.getByText('This node is down').waitFor();
   await page.getByText(/\d+ peers consider it dead. The first failed probe was from \S+/).waitFor();
   const probes = page.getByRole('region', { name: 'Failed probes' });
@@ -107,11 +107,8 @@ test('the grid of the overview loads the nodes that its table omits', async () =
   expect(faults).toEqual([]);
 });
 
-test.each(['map', 'history'])(
-  'the topology as %s is accessible on wide and narrow screens',
-  async (view) => {
-    const { page, faults } = await open(`/cluster/topology?view=${view}`);
-    await page.getByRole('heading', { level: 1, name: 'Topology' }).waitFor();
-    expect([...(await faultsInEveryLook(page)), ...faults]).toEqual([]);
-  },
-);
+test('the cluster page shows the map of a zone that gossips, on wide and narrow screens', async () => {
+  const { page, faults } = await open('/cluster');
+  await page.getByRole('region', { name: 'Topology' }).getByRole('link').first().waitFor();
+  expect([...(await faultsInEveryLook(page)), ...faults]).toEqual([]);
+});

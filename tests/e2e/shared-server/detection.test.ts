@@ -107,7 +107,7 @@ test('text that is typed before the language has loaded is completed', async () 
 });
 
 test('the palette finds a check by fuzzy match', async () => {
-  const { page } = await open('/settings/about');
+  const { page } = await open('/settings/account');
   await page.getByRole('heading', { level: 1 }).first().waitFor();
   await openPalette(page);
   await page.getByRole('combobox').fill('linmem');
@@ -117,7 +117,7 @@ test('the palette finds a check by fuzzy match', async () => {
 });
 
 test('the node shows its active packs and their parameters', async () => {
-  const { page } = await open(`${nodePath}/config`);
+  const { page } = await open(`${nodePath}/agent?part=config`);
   await page.getByText('Active packs').waitFor();
   await page.locator('summary', { hasText: 'linux' }).first().click();
   await page.getByRole('columnheader', { name: 'Parameter' }).first().waitFor();

@@ -26,7 +26,7 @@ const DIALOGS: Readonly<Record<string, string>> = {
   '/alerts/silences': 'New silence',
   '/alerts/channels': 'New channel',
   '/alerts/routing': 'New route',
-  '/cluster/zones': 'New zone',
+  '/cluster': 'New zone',
   '/cluster/services': 'New service',
   '/settings/account': 'Turn on',
 };
@@ -44,12 +44,12 @@ const MENUS: Readonly<Record<string, string>> = {
 /** Other tests check that these load as documents without errors, so a link is enough here. */
 const LOADED_ELSEWHERE = [
   // hostile.test.ts
-  ...['/', '/nodes', '{node}/collectors', '{node}/facts', '{node}/history'],
-  ...['account', 'tokens', 'enrolment', 'users', 'audit', 'backups', 'health', 'about'].map(
+  ...['/', '/nodes', '{node}/agent?part=collectors', '{node}/agent?part=facts', '{node}/history'],
+  ...['account', 'tokens', 'enrolment', 'users', 'audit', 'backups', 'health'].map(
     (name) => `/settings/${name}`,
   ),
   // kv-store.test.ts, parts/pushed-packs.ts and parts/alerts.ts
-  ...['/cluster/keys', '/packs/linux', '/alerts/routing'],
+  ...['/cluster?part=keys', '/packs/linux', '/alerts/routing'],
 ];
 
 const SMALL_PHONE = { width: 375, height: 667 };
@@ -152,30 +152,30 @@ describe('every page', () => {
     '/compliance/access/remove?account=nobody',
     '{node}/compliance',
     '{node}/checks',
-    '{node}/collectors',
-    '{node}/facts',
+    '{node}/agent?part=collectors',
+    '{node}/agent?part=facts',
     '{node}/history',
-    '{node}/config',
+    '{node}/agent?part=config',
     '/nodes/groups',
     '/nodes/groups/linux',
     '/cluster/services',
     '/updates',
-    '/cluster/topology?view=raft',
+    '/cluster?part=topology&view=raft',
     '/monitors',
     '/reports/availability',
     '/status-page',
     '/dashboards',
     '/dashboards/linux.linux',
-    '{node}/dashboards',
+    '{node}/workloads',
     '/dashboards/explore',
     '/disks',
     '/compliance/new',
     '/compliance/new?job=file-line',
     '/dashboards/explore?t=*.loadaverage.load1;threshold(4)&compare=period',
     '/packs',
-    '/cluster/keys',
-    '/cluster/locks',
-    '/cluster/files',
+    '/cluster?part=keys',
+    '/cluster?part=locks',
+    '/cluster?part=files',
     '/deployments',
     '/packs/linux',
     '/packs/editor',
@@ -191,12 +191,11 @@ describe('every page', () => {
     '/settings/enrolment',
     '/alerts/channels',
     '/alerts/routing',
-    '/cluster/zones',
+    '/cluster',
     '/settings/users',
     '/settings/audit',
     '/settings/backups',
     '/settings/health',
-    '/settings/about',
   ];
 
   test.each(paths)(
@@ -215,21 +214,19 @@ describe('every page', () => {
     },
   );
 
-  test.each([
-    '{node}',
-    '{node}/dashboards',
-    '/dashboards/linux.linux',
-    '/dashboards/explore?t=*.loadaverage.load1',
-  ])('%s draws its charts with less than 250 kB of script, compressed', async (path) => {
-    const { page } = await openPage(browser, launched.url, { storageState: session });
-    const weigh = await weighPage(page);
-    await page.goto(`${launched.url}${path.replace('{node}', nodePath)}`);
-    await page.locator('figure canvas').first().waitFor();
-    const { Script = 0 } = weigh();
-    await page.context().close();
-    expect(Script).toBeGreaterThan(100_000);
-    expect(Script).toBeLessThan(250_000);
-  });
+  test.each(['{node}', '/dashboards/linux.linux', '/dashboards/explore?t=*.loadaverage.load1'])(
+    '%s draws its charts with less than 250 kB of script, compressed',
+    async (path) => {
+      const { page } = await openPage(browser, launched.url, { storageState: session });
+      const weigh = await weighPage(page);
+      await page.goto(`${launched.url}${path.replace('{node}', nodePath)}`);
+      await page.locator('figure canvas').first().waitFor();
+      const { Script = 0 } = weigh();
+      await page.context().close();
+      expect(Script).toBeGreaterThan(100_000);
+      expect(Script).toBeLessThan(250_000);
+    },
+  );
 
   test.each([
     ['/login', 'Sign in'],
@@ -248,13 +245,23 @@ describe('every page', () => {
 test.each([
   ['/nodes/roles', '/cluster/services'],
   ['/nodes/roles/shop.web?page=2', '/cluster/services/shop.web?page=2'],
-  ['/nodes/topology?view=raft&zone=paris', '/cluster/topology?view=raft&zone=paris'],
-  ['/settings/zones', '/cluster/zones'],
-  ['/packs/kv?prefix=web', '/cluster/keys?prefix=web'],
+  ['/nodes/topology?view=raft&zone=paris', '/cluster?view=raft&zone=paris&part=topology'],
+  ['/settings/zones', '/cluster'],
+  ['/packs/kv?prefix=web', '/cluster?prefix=web&part=keys'],
+  ['/cluster/locks', '/cluster?part=locks'],
+  ['/packs/revisions?scope=global', '/deployments?scope=global'],
+  ['/timeline', '/history'],
+  ['/nodes/web-1/services', '/nodes/web-1/workloads'],
+  ['/nodes/web-1/facts', '/nodes/web-1/agent?part=facts'],
 ])('the former address %s redirects to %s', async (former, current) => {
   const response = await fetch(`${launched.url}${former}`, { redirect: 'manual' });
   const { pathname, search } = new URL(response.headers.get('location') ?? '', launched.url);
   expect([response.status, pathname + search]).toEqual([308, current]);
+});
+
+test('a group may have the name of a former node tab', async () => {
+  const { page } = await revisit({ browser, launched, session }, '/nodes/groups/cluster');
+  expect(new URL(page.url()).pathname).toBe('/nodes/groups/cluster');
 });
 
 test('the default icon path, which browsers request during navigation, serves the icon', async () => {

@@ -1,4 +1,4 @@
-// Covers: app/(dashboard)/cluster/keys, app/(dashboard)/settings/users, server/fleet/kv
+// Covers: app/(dashboard)/cluster, app/(dashboard)/settings/users, server/fleet/kv
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { openBrowser, overflowPx, seriousFaults } from '../support/browser';
@@ -40,7 +40,7 @@ async function allowToEnforce(): Promise<void> {
 
 test('a value is written in the UI, and a conflicting write shows both versions', async () => {
   await allowToEnforce();
-  const { page, faults } = await open('/cluster/keys?key=');
+  const { page, faults } = await open('/cluster?part=keys&key=');
   const writing = page.getByRole('dialog', { name: 'New value' });
   await writing.getByLabel('Key').fill('web/weight');
   await writing.getByLabel('Value').fill('10');

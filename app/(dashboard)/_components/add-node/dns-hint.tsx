@@ -14,7 +14,7 @@ export function DnsHint({ zone }: { readonly zone: string }): ReactElement {
     <span role="status" className="text-warning">
       This step of the installation will fail until gossip and DNS are on for zone {name}.{' '}
       <Link href="/cluster" target="_blank" className="underline">
-        Turn them on in Zones
+        Enable them on the Cluster page
       </Link>
       .
     </span>
