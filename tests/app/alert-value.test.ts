@@ -1,12 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { compileCheck } from '@/agent/monitoring/checks/compiled-check';
 import { explainCheck } from '@/agent/monitoring/checks/explain-check';
-import {
-  rowsOf,
-  type ValueLine,
-  valueLineOf,
-} from '@/app/(dashboard)/alerts/[id]/_components/value-line';
-import { valueSpecOf } from '@/app/(dashboard)/alerts/[id]/_components/value-spec';
+import { rowsOf, type ValueLine, valueLineOf } from '@/app/_components/chart/value-line';
+import { valueSpecOf } from '@/app/_components/chart/value-spec';
 import { fromJson } from '@/common/expression/json';
 import { scopeOf, treeScope } from '@/common/expression/scope';
 import type { Range, SeriesRow } from '@/common/metrics/range';

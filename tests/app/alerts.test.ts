@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { messageText, problemText } from '@/app/_components/thresholds/prepare-backtest';
 import {
   alertParams,
   historyQueryOf,
@@ -23,10 +24,6 @@ import {
   textFrom,
   valuesFrom,
 } from '@/app/(dashboard)/checks/[check]/_components/backtest-values';
-import {
-  messageText,
-  problemText,
-} from '@/app/(dashboard)/checks/[check]/_components/prepare-backtest';
 import { incidentHistoryQuery, incidentQuery } from '@/common/alerting/alert-query';
 import type {
   DeliveryRow,

@@ -2,6 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { parseAsString, useQueryState } from 'nuqs';
 import { type ReactElement, useState } from 'react';
+import { ValueChart } from '@/app/_components/chart/value-chart';
 import { CheckDiagnosis } from '@/app/_components/check-why';
 import { Disclosure } from '@/app/_components/ui/disclosure';
 import { ErrorCard } from '@/app/_components/ui/error-card';
@@ -20,7 +21,6 @@ import { NotificationSummary } from './notification-summary';
 import { PeerDifferences } from './peer-differences';
 import { type CheckMember, explainedMember } from './prepare-incident';
 import { CheckActions, SingleProblem } from './single-problem';
-import { ValueChart } from './value-chart';
 
 interface IncidentViewProps {
   readonly first: IncidentDetail;

@@ -2,6 +2,8 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { useQueryStates } from 'nuqs';
+import { BacktestStrip } from '@/app/_components/thresholds/backtest-strip';
+import { messageText, problemText } from '@/app/_components/thresholds/prepare-backtest';
 import { Card } from '@/app/_components/ui/card';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { Skeleton } from '@/app/_components/ui/skeleton';
@@ -11,7 +13,6 @@ import type { PastAlerts as Alerts } from '@/common/alerting/incident';
 import { formatCount, formatSeconds } from '@/common/base/format';
 import type { CheckDetail } from '@/common/monitoring/check-view';
 import { BacktestForm } from './backtest-form';
-import { BacktestStrip } from './backtest-strip';
 import {
   backtestParameters,
   backtestParams,
@@ -19,7 +20,6 @@ import {
   textFrom,
   valuesFrom,
 } from './backtest-values';
-import { messageText, problemText } from './prepare-backtest';
 
 const DAYS = [
   { value: '1', label: '1d' },

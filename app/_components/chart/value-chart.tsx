@@ -5,11 +5,11 @@ import { ChartCard } from '@/app/_components/chart/chart-card';
 import type { TimeRange } from '@/app/_components/chart/time-range';
 import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
+import type { CheckMember } from '@/app/(dashboard)/alerts/[id]/_components/prepare-incident';
+import { timeAround } from '@/app/(dashboard)/alerts/[id]/_components/time-around';
+import { useCollectors } from '@/app/(dashboard)/nodes/[nodeId]/_components/use-collectors';
+import { useSeriesRows } from '@/app/(dashboard)/nodes/[nodeId]/_components/use-series-rows';
 import type { IncidentDetail } from '@/common/alerting/incident';
-import { useCollectors } from '../../../nodes/[nodeId]/_components/use-collectors';
-import { useSeriesRows } from '../../../nodes/[nodeId]/_components/use-series-rows';
-import type { CheckMember } from './prepare-incident';
-import { timeAround } from './time-around';
 import { valueLineOf } from './value-line';
 import { valueSpecOf } from './value-spec';
 
