@@ -1,23 +1,14 @@
 import { ExpressionError } from '@/common/expression/errors';
 import type { EvaluationContext } from '@/common/expression/frame';
-import { Meter } from '@/common/expression/limits';
-import { createPath, type Path, pathText } from '@/common/expression/path';
-import { pathsOf } from '@/common/expression/paths-of';
+import { createPath, type Path } from '@/common/expression/path';
 import type { Program } from '@/common/expression/program';
 import { ReplacedTimeout } from '@/common/expression/replaced-timeout';
 import { findIn, type RootScope } from '@/common/expression/scope';
-import { reprOf } from '@/common/expression/show';
-import {
-  isTrue,
-  Missing,
-  QueryTimeout,
-  Refusal,
-  type Value,
-  WholeFloat,
-} from '@/common/expression/values';
+import { isTrue, Missing, QueryTimeout, Refusal, type Value } from '@/common/expression/values';
 import type { CheckResult } from './check';
 import type { CheckDefinition } from './check-definition';
 import { REASON_CODE_FORM, type ResultCodes } from './check-traits';
+import { defaultOutput } from './default-output';
 
 /** A check's compiled expressions. */
 export interface CheckPrograms {
@@ -142,20 +133,6 @@ function conditionsOf({ criticalIf, warningIf, unknownIf, recoverIf }: CheckProg
   return [criticalIf, warningIf, unknownIf, recoverIf];
 }
 
-const VALUES_MAX = 3;
-
-/** Default output: the condition and its measured values. */
-function trueText({ text, tree }: Program, { scope }: EvaluationContext): string {
-  const values = new Map<string, string>();
-  for (const path of pathsOf(tree)) {
-    const value = scope.lookup(path);
-    const isNumber = typeof value === 'number' || value instanceof WholeFloat;
-    if (isNumber) values.set(pathText(path), reprOf(value, new Meter()));
-  }
-  const parts = [...values].slice(0, VALUES_MAX).map(([name, value]) => `${name} is ${value}`);
-  return parts.length === 0 ? `${text} is true` : `${text} is true: ${parts.join(', ')}`;
-}
-
 function evaluateConditions(
   check: CheckPrograms,
   [critical = null, warning = null, unknown = null, recover = null]: readonly (Value | null)[],
@@ -163,7 +140,8 @@ function evaluateConditions(
 ): CheckEvaluation {
   const holds = recover !== null && !(recover instanceof Missing) && !isTrue(recover);
   const conclude = (state: CheckResult['state'], program: Program | null): CheckEvaluation => {
-    const otherwise = program === null ? check.definition.summary : trueText(program, around);
+    const { summary } = check.definition;
+    const otherwise = program === null ? summary : defaultOutput(summary, state, program, around);
     const output = check.outputs[state]?.fill(around) ?? otherwise;
     const reasonCode = state === 'ok' ? '' : (check.reasonCode?.fill(around) ?? '');
     return { state, holds, output, ...(REASON_CODE_FORM.test(reasonCode) && { reasonCode }) };

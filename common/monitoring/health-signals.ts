@@ -46,13 +46,18 @@ export function checkSignals(check: CheckHealth): HealthSignal[] {
     // It may last for days, which a rollout or patch run must not wait for.
     if (isPostponed({ state, soft, output })) return [];
     const line = output.split('\n', 1).join().slice(0, OUTPUT_LENGTH);
-    const signal = (verb: string, shown: CheckState, isSure: boolean): HealthSignal => {
-      const text = `${check.id} ${verb} ${shown}${line === '' ? '' : `: ${line}`}`;
+    const signal = (status: string, shown: CheckState, isSure: boolean): HealthSignal => {
+      const text = `${check.id} ${status}${line === '' ? '' : `: ${line}`}`;
       return { ...keys, rank: rankOf(shown), isSure, text };
     };
-    const confirmed = signal('is', state, state !== 'pending');
+    const confirmed = signal(
+      state === 'warning' ? 'has a warning' : `is ${state}`,
+      state,
+      state !== 'pending',
+    );
     const isDoubted = soft !== null && isProblem(soft.state) && rankOf(soft.state) < rankOf(state);
-    return isDoubted ? [confirmed, signal('may be', soft.state, false)] : [confirmed];
+    if (!isDoubted) return [confirmed];
+    return [confirmed, signal(`has an unconfirmed ${soft.state} result`, soft.state, false)];
   };
   return [
     ...signalsOf({ key: parent }, check),

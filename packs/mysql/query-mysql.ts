@@ -18,7 +18,7 @@ import {
   type Unavailable,
 } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
-import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
+import { setParameterCommand, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { AccessDeniedError, type Session, type SessionOptions, withSession } from './session';
 
@@ -79,7 +79,7 @@ function sessionOptions(
 function unproven(where: string): MissingConfiguration {
   return notQueried(
     `TLS requires a host name that matches the certificate, but ${where} is not a host name`,
-    setParameterFix('mysql', 'host', 'db.example.org'),
+    `To set the host name, run: ${setParameterCommand('mysql', 'host', 'db.example.org')}`,
   );
 }
 

@@ -14,7 +14,7 @@ import {
 } from '@/agent/collectors/service/query-service';
 import { recallService } from '@/agent/collectors/service/service-memory';
 import { isRemote } from '@/agent/collectors/service/service-presence';
-import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
+import { setParameterCommand } from '@/agent/collectors/service/set-parameter-fix';
 import { listeningPorts } from '../linux/sockets/listening';
 import { configOf, type WebServer } from './servers';
 
@@ -35,7 +35,7 @@ export async function queryStatusPage<Data>(
     async ask(signal) {
       const outcome = await ask(signal, address).catch(async (error: unknown) => {
         const kind = error instanceof ServiceError ? error.kind : undefined;
-        const fix = `Metrics need the URL of its status page. ${setParameterFix(pack, 'url', 'http://…')}`;
+        const fix = `Metrics need the URL of its status page. To set it, run: ${setParameterCommand(pack, 'url', 'http://…')}`;
         if (kind === 'silent' && (await wasProxied(context, server, address)))
           return missingConfiguration(
             `${name} responds on ${where}, but its status URL does not`,

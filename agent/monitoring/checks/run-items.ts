@@ -156,7 +156,8 @@ function whileSkipped({ name, life }: TrackedItem, rules: CompiledItems): ItemOu
   if (isProblem(life.state)) return [{ is: 'unmeasured', name }];
   if (life.soft !== null) return [];
   const isKept = life.state !== 'pending' && (rules.alertsOnAbsence || rules.usesMemory);
-  return [isKept ? { is: 'skipped', name } : { is: 'ended', name, reason: 'skip_if is true' }];
+  const reason = `${name} is now skipped`;
+  return [isKept ? { is: 'skipped', name } : { is: 'ended', name, reason }];
 }
 
 function whilePending(

@@ -6,7 +6,7 @@ import {
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import { readServiceUrl } from '@/agent/collectors/network/service-url';
 import { LIMITED } from '@/agent/collectors/service/query-service';
-import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
+import { setParameterCommand } from '@/agent/collectors/service/set-parameter-fix';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { queryStatusPage } from '../../webserver/query-status-page';
 import { APACHE } from '../../webserver/servers';
@@ -82,7 +82,7 @@ function metricsOf(page: ServerStatus, rate: CollectContext['rate']) {
   };
 }
 
-const ELSEWHERE = `The status page may have a different URL. ${setParameterFix('apache', 'url', 'http://…?auto')}`;
+const ELSEWHERE = `If the status page has a different URL, run: ${setParameterCommand('apache', 'url', 'http://…?auto')}`;
 
 function noStatusPage(url: string, status: number) {
   const { pathname } = new URL(url);

@@ -16,7 +16,7 @@ import {
 } from '@/agent/collectors/define-collector';
 import { LIMITED, queryService, type Unavailable } from '@/agent/collectors/service/query-service';
 import { ServiceWatch } from '@/agent/collectors/service/service-presence';
-import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
+import { setParameterCommand } from '@/agent/collectors/service/set-parameter-fix';
 import { each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import type { ActiveContainer } from '../active-containers';
 import { CONTAINER } from '../container-metrics';
@@ -135,7 +135,7 @@ async function readMainEngine(
     isConfigured: !('path' in address),
     address,
     limitMs: ENGINE_LIMIT_MS,
-    permissionFix: `Add the agent user to the docker group (usermod -aG docker ${context.host.user.name}), or use a read-only proxy. ${setParameterFix('docker', 'url', 'http://…')}`,
+    permissionFix: `Add the agent user to the docker group (usermod -aG docker ${context.host.user.name}). To use a read-only proxy instead, run: ${setParameterCommand('docker', 'url', 'http://…')}`,
     async ask(signal) {
       try {
         return {

@@ -9,7 +9,7 @@ import { exchange } from '@/agent/collectors/network/exchange';
 import { ServiceError } from '@/agent/collectors/network/service-error';
 import { LIMITED, queryService } from '@/agent/collectors/service/query-service';
 import { processesOf } from '@/agent/collectors/service/running-programs';
-import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
+import { setParameterCommand } from '@/agent/collectors/service/set-parameter-fix';
 import { each, fact, gauge, optional } from '@/agent/collectors/shape';
 import { HAPROXY } from '../../webserver/servers';
 import {
@@ -90,7 +90,7 @@ function isWithoutSocket(host: Host, path: string): boolean {
 function noSocket(path: string) {
   return missingConfiguration(
     `HAProxy is running, but ${path} does not exist`,
-    `Add to the global section of /etc/haproxy/haproxy.cfg: stats socket ${path} mode 660 level user. Then run: systemctl reload haproxy. A container must share its socket. If the socket has a different path: ${setParameterFix('haproxy', 'socket', '/…')}`,
+    `Add to the global section of /etc/haproxy/haproxy.cfg: stats socket ${path} mode 660 level user. Then run: systemctl reload haproxy. A container must share its socket. If the socket has a different path, run: ${setParameterCommand('haproxy', 'socket', '/…')}`,
   );
 }
 

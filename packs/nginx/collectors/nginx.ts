@@ -6,7 +6,7 @@ import {
 import { fetchText } from '@/agent/collectors/network/fetch-text';
 import { readServiceUrl } from '@/agent/collectors/network/service-url';
 import { LIMITED } from '@/agent/collectors/service/query-service';
-import { setParameterFix } from '@/agent/collectors/service/set-parameter-fix';
+import { setParameterCommand } from '@/agent/collectors/service/set-parameter-fix';
 import { counter, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { queryStatusPage } from '../../webserver/query-status-page';
 import { NGINX } from '../../webserver/servers';
@@ -84,7 +84,7 @@ function metricsOf(
   };
 }
 
-const ELSEWHERE = `The status page may have a different URL. ${setParameterFix('nginx', 'url', 'http://…')}`;
+const ELSEWHERE = `If the status page has a different URL, run: ${setParameterCommand('nginx', 'url', 'http://…')}`;
 
 function noStatusPage(url: string, status: number) {
   const { pathname } = new URL(url);

@@ -17,7 +17,7 @@ import {
 } from '@/agent/collectors/service/replication-sources';
 import { processesOf } from '@/agent/collectors/service/running-programs';
 import { isRemote, ServiceWatch } from '@/agent/collectors/service/service-presence';
-import { setParameterFix, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
+import { setParameterCommand, setSecretFix } from '@/agent/collectors/service/set-parameter-fix';
 import { tlsTrustOf } from '@/agent/collectors/service/tls-trust';
 import { counter, each, fact, gauge, group, optional } from '@/agent/collectors/shape';
 import { infoData, sourcesOf } from '../info-data';
@@ -247,7 +247,10 @@ export function refused(
     );
   }
   if (/without any password configured/.test(refusal)) {
-    return missingConfiguration(message, setParameterFix('redis', 'password', "''"));
+    return missingConfiguration(
+      message,
+      `To remove the password, run: ${setParameterCommand('redis', 'password', "''")}`,
+    );
   }
   if (/^(?:NOAUTH|WRONGPASS|ERR invalid password)/.test(refusal)) {
     const what = hasPassword ? 'incorrect password' : 'password required';

@@ -35,7 +35,7 @@ test.each([
   [
     'fails without confirmation',
     check('a.b', 'ok', { soft: { state: 'warning' } }),
-    'a.b may be warning',
+    'a.b has an unconfirmed warning result',
   ],
   ['is unknown', check('a.b', 'unknown'), 'a.b is unknown'],
   ['has not run', check('a.b', 'pending'), 'a.b is pending'],
@@ -79,7 +79,7 @@ test('a worse or new problem is a regression', () => {
   const after = health([check('a.b', 'critical'), check('a.new', 'warning')]);
   expect(found(health([check('a.b', 'warning')]), after)).toEqual([
     'a.b is critical',
-    'a.new is warning',
+    'a.new has a warning',
   ]);
 });
 

@@ -30,7 +30,7 @@ describe('an evaluated check', () => {
       96,
       {
         state: 'critical',
-        output: '{{variables.used}} > 95 is true: variables.used is 96',
+        output: 'Memory: used is 96 (threshold 95)',
         holds: true,
       },
     ],
@@ -74,8 +74,21 @@ describe('an evaluated check', () => {
     const text = `summary: x\ncritical_if: "{{collector.a.b}} > 1"\ncritical_output: "{{collector.a.gone}}"`;
     expect(await judged(text, { a: { b: 2 } })).toMatchObject({
       state: 'critical',
-      output: '{{collector.a.b}} > 1 is true: collector.a.b is 2',
+      output: 'x: a b is 2 (threshold 1)',
     });
+  });
+
+  test.each([
+    ['{{collector.a.b}} >= 0.5', 'Queue: a b is 2.12346 (threshold 0.5)'],
+    ['{{collector.a.b}} * 100 > 95', 'Queue: a b is 2.12346'],
+    ['1 < {{collector.a.b}} < 5', 'Queue: a b is 2.12346'],
+    ['{{collector.a.b}} < {{collector.a.c_max}}', 'Queue: a b is 2.12346, a c max is 12345678'],
+    ['{{collector.a.b}} != 0', 'Queue: a b is 2.12346'],
+    ["{{collector.a.key}} != 'x'", 'Queue: the critical condition is met'],
+  ])('without an output reports %s in words', async (condition, output) => {
+    const values = { a: { b: 2.123456789, c_max: 12_345_678, key: 'confidential' } };
+    const result = await judged(`summary: Queue\ncritical_if: "${condition}"`, values);
+    expect(result).toMatchObject({ state: 'critical', output });
   });
 
   test('in the original format uses expressions as outputs', async () => {
