@@ -1,33 +1,17 @@
 'use client';
 import { useNow } from '@/app/_lib/now';
 import type { DeliveryRow, DeliveryState } from '@/common/alerting/incident';
+import { deliveryText } from '@/common/alerting/notification-text';
 import { formatAge } from '@/common/base/format';
 import { RelativeTime } from './ui/relative-time';
 import { StatusIcon, type StatusKind } from './ui/status';
 
-interface DeliveryShown {
-  readonly kind: StatusKind;
-  readonly word: string;
-  /** The text between the channel and the message kind. */
-  readonly verb: string;
-}
-
-const SHOWN: Readonly<Record<DeliveryState, DeliveryShown>> = {
-  waiting: { kind: 'warning', word: 'queued', verb: 'has not yet received' },
-  delivered: { kind: 'ok', word: 'delivered', verb: 'received' },
-  refused: { kind: 'critical', word: 'rejected', verb: 'did not receive' },
-  expired: { kind: 'critical', word: 'expired after a week', verb: 'did not receive' },
-  merged: { kind: 'pending', word: 'merged into a later message', verb: 'was due to receive' },
-};
-
-const KINDS: Readonly<Record<DeliveryRow['kind'], string>> = {
-  problem: 'the alert',
-  update: 'an update',
-  reminder: 'a reminder',
-  escalation: 'an escalation (unacknowledged)',
-  closed: 'the closing notification',
-  recovery: 'the resolved notification',
-  test: 'a test',
+const SHOWN: Readonly<Record<DeliveryState, { kind: StatusKind; word: string }>> = {
+  waiting: { kind: 'warning', word: 'queued' },
+  delivered: { kind: 'ok', word: 'delivered' },
+  refused: { kind: 'critical', word: 'rejected' },
+  expired: { kind: 'critical', word: 'expired after a week' },
+  merged: { kind: 'pending', word: 'merged into a later message' },
 };
 
 interface DeliveryLineProps {
@@ -38,8 +22,8 @@ interface DeliveryLineProps {
 
 /** A delivery with its recipient, reason and response. */
 export function DeliveryLine({ delivery, isOfChannel = false }: DeliveryLineProps) {
-  const { state, channelName, kind, title, createdMs, attempts, atMs, response } = delivery;
-  const { kind: status, word, verb } = SHOWN[state];
+  const { state, title, createdMs, attempts, atMs, response } = delivery;
+  const { kind: status, word } = SHOWN[state];
   const again = useNow((nowMs) => {
     if (state !== 'waiting') return '';
     return atMs <= nowMs ? ', retrying now' : `, retrying in ${formatAge(atMs - nowMs)}`;
@@ -49,18 +33,7 @@ export function DeliveryLine({ delivery, isOfChannel = false }: DeliveryLineProp
     <li className="flex items-start gap-2.5 px-4 py-1.5">
       <StatusIcon kind={status} label={word} className="mt-0.5" />
       <div className="min-w-0 flex-1 [overflow-wrap:anywhere]">
-        <p>
-          {isOfChannel ? (
-            title
-          ) : (
-            <>
-              <span className="font-medium">{channelName}</span>{' '}
-              <span className="text-ink-2">
-                {verb} {KINDS[kind]}
-              </span>
-            </>
-          )}
-        </p>
+        <p>{isOfChannel ? title : deliveryText(delivery)}</p>
         {!isPlain && (
           <p className="text-small text-ink-3">
             {word}

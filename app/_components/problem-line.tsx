@@ -46,7 +46,7 @@ export function ProblemLine(props: ProblemLineProps): ReactElement {
             </>
           )}
           {detail !== '' && ` · ${detail}`}
-          {alert && <WhoKnows {...alert} isHandled={look.isMuted} />}
+          {alert && <WhoKnows {...alert} />}
         </p>
       </div>
       {children && (
@@ -58,21 +58,11 @@ export function ProblemLine(props: ProblemLineProps): ReactElement {
   );
 }
 
-function WhoKnows({
-  notified,
-  notice,
-  isUndelivered,
-  isHandled,
-}: AlertOfProblem & { readonly isHandled: boolean }): ReactElement {
-  const nobody = isHandled ? 'Not notified' : 'Nobody notified';
-  const who = notified.length === 0 ? nobody : `Notified ${notified.join(', ')}`;
+function WhoKnows({ notified, notice, isUndelivered }: AlertOfProblem): ReactElement {
   return (
-    <>
-      {' · '}
-      <span className={isUndelivered ? 'text-critical' : 'text-ink-2'}>
-        {who}
-        {notice !== '' && `${notified.length === 0 ? ':' : ';'} ${notice}`}
-      </span>
-    </>
+    <span className={cx('block', isUndelivered ? 'text-critical' : 'text-ink-2')}>
+      {notified.length === 0 ? 'Nobody was notified.' : `Notified ${notified.join(', ')}.`}
+      {notice !== '' && ` ${notice.charAt(0).toUpperCase()}${notice.slice(1)}`}
+    </span>
   );
 }

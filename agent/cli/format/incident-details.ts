@@ -1,6 +1,6 @@
 import { subjectName } from '@/common/alerting/alert';
 import type { DeliveryRow, IncidentDetail, IncidentMember } from '@/common/alerting/incident';
-import { notificationText } from '@/common/alerting/notification-text';
+import { deliveryText, notificationText } from '@/common/alerting/notification-text';
 import { formatAgo, formatDuration } from '@/common/base/duration';
 import { formatBytes, formatPercent } from '@/common/base/format';
 import type { Output } from '../output';
@@ -64,9 +64,9 @@ function memberLine(member: IncidentMember): string {
   return [`${name}: ${severity}`, text, why].filter(Boolean).join(', ');
 }
 
-function deliveryLine({ channelName, createdMs, kind, response, state }: DeliveryRow): string {
-  const answer = response === '' ? '' : `: ${response}`;
-  return `${timestampText(createdMs)}  ${channelName}, ${kind}: ${state === 'waiting' ? 'queued' : state}${answer}`;
+function deliveryLine(delivery: DeliveryRow): string {
+  const { createdMs, response } = delivery;
+  return `${timestampText(createdMs)}  ${deliveryText(delivery)}${response && `: ${response}`}`;
 }
 
 function processLines({ nodeName, evidence }: IncidentMember): readonly string[] {

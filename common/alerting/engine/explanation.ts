@@ -45,6 +45,7 @@ function unsentReason(subject: Subject, reasons: Reasons): Suppression | null {
   const seats = routing.recipientsOf(condition, condition.severity);
   if (seats.length === 0) {
     if (condition.neverWorked) return { by: isOfFailingCollector(subject) ? 'collector' : 'setup' };
+    if (routing.missingChannels) return { by: 'no-route', channels: routing.missingChannels };
     if (routing.routesOf(condition, condition.severity).length > 0) return { by: 'no-channel' };
     return { by: routing.hasLater(condition, condition.severity) ? 'other-hours' : 'no-route' };
   }

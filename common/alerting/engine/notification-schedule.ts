@@ -86,14 +86,13 @@ function outcomeOf(
     return [terms ? `${name} has the minimum severity ${terms.severity}` : `${name} is disabled`];
   };
   const hasChannel = [...names.keys()].some((id) => routing.termsOf(id) !== undefined);
+  const noChannel = names.size === 0 ? 'No channel yet' : 'No channel is enabled';
   const notes = routes.flatMap((route) => notesOf(route, routing, refusalOf));
   return {
     routes: [...new Set(routes.map(({ name }) => name))],
     recipients,
     notes:
-      routes.length === 0
-        ? [hasChannel ? 'No route matches' : 'No channel is enabled']
-        : [...new Set(notes)],
+      routes.length === 0 ? [hasChannel ? 'No route matches' : noChannel] : [...new Set(notes)],
     isSilenced: false,
   };
 }

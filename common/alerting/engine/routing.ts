@@ -44,6 +44,8 @@ type MatchedRoute = Pick<Recipient, 'route' | 'sinceMs'>;
 /** Resolves recipients. Until the time is set, active hours never apply and rotas are ignored. */
 export class Routing {
   readonly covered: AlertSettings['covered'];
+  /** Why no channel can be notified. An agent has only some channels, so it cannot know. */
+  readonly missingChannels: 'none' | 'disabled' | undefined;
   readonly #routes: readonly Watched[];
   readonly #channels: AlertSettings['channels'];
   /** Alerts that match the same routes share a recipient list. */
@@ -56,7 +58,10 @@ export class Routing {
     routes,
     channels,
     covered,
-  }: Pick<AlertSettings, 'routes' | 'channels' | 'covered'>) {
+    pausedChannelIds,
+  }: Pick<AlertSettings, 'routes' | 'channels' | 'covered' | 'pausedChannelIds'>) {
+    if (pausedChannelIds !== undefined && Object.keys(channels).length === 0)
+      this.missingChannels = pausedChannelIds.length === 0 ? 'none' : 'disabled';
     this.covered = covered;
     this.#routes = routes.map((route) => {
       const shift = { ...ALWAYS, isAsked: route.hours === null };

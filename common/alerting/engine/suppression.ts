@@ -50,7 +50,8 @@ export type Suppression =
   | { readonly by: 'setup' }
   /** Its fault, such as a failing collector or a stopped service, has already been notified. */
   | { readonly by: 'collector' }
-  | { readonly by: 'no-route' }
+  /** `channels` is set if no route could help, because there is no enabled channel. */
+  | { readonly by: 'no-route'; readonly channels?: 'none' | 'disabled' }
   /** Its routes are outside their active hours. */
   | { readonly by: 'other-hours' }
   /** The routed channels require a higher severity or no longer exist. */
@@ -76,6 +77,12 @@ export function isIntentional({ by }: Suppression): boolean {
   );
 }
 
+const NO_ROUTE_TEXTS = {
+  none: 'no channel yet',
+  disabled: 'every channel is disabled',
+  some: 'no route matches',
+} as const;
+
 /**
  * `silenced until 14:00 by ada: upgrade`
  * @param timeOf formats a time in the user's time zone
@@ -86,10 +93,8 @@ export function suppressionText(hold: Suppression, timeOf: (atMs: number) => str
       const what = hold.kind === 'maintenance' ? 'in maintenance' : 'silenced';
       return `${what} until ${timeOf(hold.untilMs)} by ${hold.who}: ${hold.reason}`;
     }
-    case 'acknowledgement': {
-      const until = hold.untilMs === null ? '' : ` until ${timeOf(hold.untilMs)}`;
-      return `acknowledged${until} by ${hold.who}${hold.comment === '' ? '' : `: ${hold.comment}`}`;
-    }
+    case 'acknowledgement':
+      return acknowledgementText(hold, timeOf);
     case 'node-down':
       return 'node is down';
     case 'node-returned':
@@ -98,20 +103,20 @@ export function suppressionText(hold: Suppression, timeOf: (atMs: number) => str
       return 'all relays in its zone are down';
     case 'dependency':
       return hold.untilMs === null
-        ? `inhibited by dependency ${hold.role}: ${hold.cause}`
+        ? `it depends on ${hold.role}, where ${hold.cause}`
         : `dependency ${hold.role} recovered; alerting resumes at ${timeOf(hold.untilMs)}`;
     case 'unreachable':
       return hold.untilMs === null
         ? `unreachable behind ${hold.parent}`
         : `parent ${hold.parent} recovered; alerting resumes at ${timeOf(hold.untilMs)}`;
     case 'parent-check':
-      return `waiting for a result of its parents, until ${timeOf(hold.untilMs)} at most`;
+      return `its parents are checked first, until ${timeOf(hold.untilMs)} at the latest`;
     case 'setup':
-      return 'needs set-up: it has never had a result, so nobody is notified';
+      return 'it needs set-up before it can give its first result';
     case 'collector':
       return 'covered by the notification about the same fault';
     case 'no-route':
-      return 'no route matches';
+      return NO_ROUTE_TEXTS[hold.channels ?? 'some'];
     case 'other-hours':
       return 'outside the active hours of all matching routes';
     case 'no-channel':
@@ -119,6 +124,14 @@ export function suppressionText(hold: Suppression, timeOf: (atMs: number) => str
     case 'gathering':
       return waitText(hold.untilMs, withheldBy(hold), timeOf);
   }
+}
+
+function acknowledgementText(
+  { who, comment, untilMs }: Extract<Suppression, { by: 'acknowledgement' }>,
+  timeOf: (atMs: number) => string,
+): string {
+  const until = untilMs === null ? '' : ` until ${timeOf(untilMs)}`;
+  return `acknowledged${until} by ${who}${comment === '' ? '' : `: ${comment}`}`;
 }
 
 function waitText(

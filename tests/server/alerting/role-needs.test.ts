@@ -40,7 +40,7 @@ test('an alert inhibited by a role dependency does not notify and shows its caus
     incidents.map((one) => one.title),
   );
   expect(titles).toEqual(['mysql.answers is critical on db-1']);
-  const held = 'inhibited by dependency db.main: mysql.answers is critical on db-1';
+  const held = 'it depends on db.main, where mysql.answers is critical on db-1';
   const { rows } = await server.as(viewer).alerts.list({ standings: ['held'] });
   expect(rows).toMatchObject([{ title: 'http.shop is critical on web-1', held }]);
   const checks = await server.as(viewer).checks.list({ nodeId: 'web-1' });

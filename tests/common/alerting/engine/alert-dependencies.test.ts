@@ -27,7 +27,7 @@ describe('a dependent role', () => {
     const holds = room.engine.problems(room.nowMs).map(({ condition, hold }) => {
       return `${condition.nodeName}: ${hold === null ? 'told' : suppressionText(hold, String)}`;
     });
-    const why = 'inhibited by dependency db.main: mysql.answers is critical on db-1';
+    const why = 'it depends on db.main, where mysql.answers is critical on db-1';
     expect([...holds].sort()).toEqual(['db-1: told', `web-1: ${why}`, `web-2: ${why}`]);
   });
 

@@ -3,7 +3,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Split } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { useState } from 'react';
-import { Button } from '@/app/_components/ui/button';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { FormError } from '@/app/_components/ui/form-error';
@@ -61,6 +61,7 @@ export function RouteList({ first, firstStatus, firstChannels, role }: RouteList
   const channels = useQuery(
     trpc.channels.list.queryOptions(undefined, { initialData: [...firstChannels] }),
   );
+  const hasChannel = channels.data.length > 0;
   const refresh = () => {
     for (const query of [routes, status, channels]) void query.refetch();
     void queries.invalidateQueries(trpc.routes.week.pathFilter());
@@ -111,7 +112,11 @@ export function RouteList({ first, firstStatus, firstChannels, role }: RouteList
       >
         <FormError>{(order.error ?? removeOverride.error)?.message}</FormError>
         {routes.data.length === 0 ? (
-          <EmptyState icon={Split} title="No routes: every channel receives all alerts">
+          <EmptyState
+            icon={Split}
+            title={hasChannel ? 'No routes: every channel receives all alerts' : 'No channel yet'}
+            action={!hasChannel && <ButtonLink href="/alerts/channels">Add a channel</ButtonLink>}
+          >
             Routes send matching alerts to channels or a weekly on-call rota, and escalate
             unacknowledged alerts. Once a route exists, an alert that matches none notifies nobody,
             so start with one that matches all alerts.
