@@ -6,6 +6,7 @@ import type { Severity, SubjectKind } from './alert';
 import type { MessageKind } from './alert-message';
 import type { IncidentStatus } from './alert-query';
 import type { Acknowledgement } from './silence';
+import type { StoppedUnit } from './stopped-units';
 
 /** An incident: related alerts that are notified together. */
 export interface IncidentRow {
@@ -89,6 +90,8 @@ export interface IncidentDetail extends IncidentRow {
   readonly related: readonly RelatedChange[];
   /** Rules that began to fail on its nodes shortly before `startMs`, newest first. */
   readonly driftedRules?: readonly DriftedRule[];
+  /** Up to five systemd units of its failing services that are not running now. */
+  readonly stoppedUnits?: readonly StoppedUnit[];
 }
 
 export interface DriftedRule {

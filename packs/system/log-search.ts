@@ -114,9 +114,11 @@ export async function searchLog(context: CollectContext, task: SearchTask) {
   if (reading.gaps > 0) Object.assign(search, { lastGapMs: steadyMs(host), lastGap: reading.gap });
   const hasGap = search.lastGapMs !== undefined && steadyMs(host) - search.lastGapMs < windowMs;
   const gap = hasGap ? (search.lastGap ?? `Lines of ${watch.source} were skipped.`) : '';
+  const lastFile = lastMatchedFile(search);
   return {
     source: watch.source,
-    place: placeOf(search),
+    place: lastFile === undefined ? '' : `, most recently in ${lastFile}`,
+    last_file: lastFile,
     pattern: watch.pattern,
     window: formatDuration(windowMs),
     threshold: watch.count,
@@ -164,9 +166,8 @@ async function read(
     );
 }
 
-function placeOf({ source, matches, lastFile }: LogSearch): string {
-  const isNamed = isGlob(source) && matches.length > 0 && lastFile !== undefined;
-  return isNamed ? `, most recently in ${lastFile}` : '';
+function lastMatchedFile({ source, matches, lastFile }: LogSearch): string | undefined {
+  return isGlob(source) && matches.length > 0 ? lastFile : undefined;
 }
 
 function forbiddenText(source: string): string {

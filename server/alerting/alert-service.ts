@@ -45,7 +45,7 @@ function alertReads({ database, entries, samples, bus, clock }: AlertServiceDeps
     list: (query: IncidentQuery) => findOpenIncidents(database, query),
     history: (query: IncidentHistoryQuery) => findClosedIncidents(database, query),
     /** @throws {AppError} NOT_FOUND */
-    one: (id: string) => findIncident(database, entries, id),
+    one: (id: string) => findIncident(database, entries, id, clock.wallMs()),
     recorded: () => findRecordedAlerts(database),
     noise: (days: number) => reportNoise(database, days, clock.wallMs()),
     backtest: (request: BacktestRequest) => backtest({ database, samples, clock }, request),

@@ -27,6 +27,7 @@ export default defineOpenCollector({
     group({
       source: fact('File, journal unit or container.'),
       place: fact('For a glob: the end of the output, which names the file of the last match.'),
+      last_file: optional(fact('For a glob: the file of the last match.')),
       pattern: fact('Search pattern.'),
       window: fact('Period in which matches are counted.'),
       threshold: fact<number>('Matches that raise the alert.'),

@@ -22,6 +22,7 @@ import { deliveriesOfIncident } from '../channels/delivery-store';
 import { findDriftedRules } from './drifted-rule-queries';
 import { INCIDENT_COLUMNS, incidentRows, type StoredRow } from './incident-row';
 import { changesAround } from './related-changes';
+import { findStoppedUnits } from './stopped-unit-queries';
 import { findTargetNode } from './target-node-queries';
 import { type FindUndelivered, findUndelivered } from './undelivered-queries';
 
@@ -33,6 +34,7 @@ export async function findIncident(
   database: Database,
   entries: TimelineStore,
   incidentId: string,
+  nowMs: number,
 ): Promise<IncidentDetail> {
   const id = BigInt(incidentId);
   const { rows } = await database.query<StoredRow & { readonly cause: string }>(
@@ -41,7 +43,7 @@ export async function findIncident(
   );
   const [row] = await incidentRows(database, rows);
   if (row === undefined) throw new AppError('NOT_FOUND', `Alert ${incidentId} not found.`);
-  const [members, events, deliveries] = await Promise.all([
+  const [{ members, conditions }, events, deliveries] = await Promise.all([
     findMembers(database, id, row.notifications ?? []),
     findEvents(database, id),
     deliveriesOfIncident(database, id),
@@ -62,6 +64,7 @@ export async function findIncident(
     startMs,
     related,
     driftedRules,
+    stoppedUnits: await findStoppedUnits(database, conditions, nowMs),
     ...(targetNode && { targetNode }),
   };
 }
@@ -101,7 +104,7 @@ async function findMembers(
   database: Database,
   id: bigint,
   notifications: readonly ChannelNotification[],
-): Promise<readonly IncidentMember[]> {
+): Promise<{ members: IncidentMember[]; conditions: Condition[] }> {
   const { rows } = await database.query<StoredMember>(
     `SELECT member.condition, member."isGone", member.hold,
        incident.id::text AS "incidentId", incident."isSettled",
@@ -129,7 +132,10 @@ async function findMembers(
     [id],
   );
   const undeliveredOf = await findUndelivered(database, id, notifications);
-  return rows.map((row) => memberOf(row, undeliveredOf));
+  return {
+    members: rows.map((row) => memberOf(row, undeliveredOf)),
+    conditions: rows.map(({ condition }) => condition),
+  };
 }
 
 function memberOf(stored: StoredMember, undeliveredOf: FindUndelivered): IncidentMember {

@@ -94,6 +94,11 @@ export const checkRouter = router({
     .input(ofNode.extend({ item: itemName.optional() }))
     .query(({ ctx, input }) => ctx.services.checks.explain(input.nodeId, input.check, input.item)),
 
+  /** Get the file, unit or container whose log belongs to a check or to one of its items. */
+  logHints: viewerProcedure
+    .input(z.strictObject({ nodeId, check: machineText(200), item: machineText(512).default('') }))
+    .query(({ ctx, input }) => ctx.services.checks.logHints(input)),
+
   /** Run a check now. */
   run: operatorProcedure
     .input(ofNode)

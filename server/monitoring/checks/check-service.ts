@@ -72,6 +72,8 @@ function checkReads({ checks, clock }: CheckServiceDeps) {
       });
     },
 
+    logHints: checks.logHints,
+
     history: (query: HistoryQuery) => checks.history(query),
 
     /** A check's spans in node order; empty for nodes without it. */

@@ -11,6 +11,7 @@ import { findHistory, findSpans, type HistoryQuery } from './check-history-queri
 import { findProblems, searchChecks } from './check-list-queries';
 import { CHECK_COLUMNS, checkRow, type StoredCheck } from './check-row';
 import { allChecksSql } from './inactive-check-sql';
+import { findLogHints, type LogHintQuery } from './log-hint-queries';
 import { findVitalStates } from './vital-state-queries';
 
 /** A node's check with its stored explanation. */
@@ -43,6 +44,7 @@ export function createCheckStore(database: Database) {
       (await findProblems(database, nowMs)).map(({ handling: _, ...problem }) => problem),
     definitions: (check: string, nodeId: string | undefined) =>
       findDefinitions(database, check, nodeId),
+    logHints: (query: LogHintQuery) => findLogHints(database, query),
     history: (query: HistoryQuery) => findHistory(database, query),
     spans: (rows: readonly CheckRow[], sinceMs: number) => findSpans(database, rows, sinceMs),
 

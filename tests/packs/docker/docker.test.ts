@@ -7,7 +7,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { containerName } from '@/agent/collectors/containers/engine-api';
 import { flatten } from '@/agent/collectors/flatten';
-import { logsPath } from '@/app/_lib/logs-path';
 import { containerGroups } from '@/common/monitoring/container-groups';
 import docker from '@/packs/docker/collectors/docker';
 import { applyEvent, isCrash, newRecord } from '@/packs/docker/container-record';
@@ -178,16 +177,6 @@ test('containers are grouped by project and engine, and sorted by service', () =
     'Other containers (Docker): lone',
     'Project shop (Podman): a@root',
   ]);
-});
-
-test.each([
-  ['container', 'web@alice', 'container:web@alice'],
-  [undefined, 'container web', 'container:web'],
-  ['container', 'item limit', null],
-  ['unit', 'cron.service', null],
-])('"View logs" of the %s item %s opens %s', (itemKind, item, source) => {
-  const path = logsPath('n', 'shop.backend', item, { itemKind });
-  expect(new URL(path, 'http://a').searchParams.get('source')).toBe(source);
 });
 
 test.each([

@@ -223,7 +223,8 @@ test('a channel without a route follows an item through a relapse and its remova
     await rig.restart();
     await settle();
   }
-  const incident = () => findIncident(rig.database, createTimelineStore(rig.database), '1');
+  const incident = () =>
+    findIncident(rig.database, createTimelineStore(rig.database), '1', rig.clock.wallMs());
   expect((await incident()).members).toMatchObject([{ item: name, text: `${name} is full` }]);
   await rig.database.prisma.nodeCheck.deleteMany();
   await settle();

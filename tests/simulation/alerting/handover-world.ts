@@ -170,7 +170,9 @@ export class HandoverWorld implements AsyncDisposable {
     const { database } = this;
     const { rows } = await database.query<{ id: bigint }>('SELECT id FROM "AlertIncident"');
     const entries = createTimelineStore(database);
-    return Promise.all(rows.map(({ id }) => findIncident(database, entries, String(id))));
+    return Promise.all(
+      rows.map(({ id }) => findIncident(database, entries, String(id), this.clock.wallMs())),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

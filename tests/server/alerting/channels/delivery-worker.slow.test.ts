@@ -254,7 +254,8 @@ describe('a new alert on a failing channel', () => {
 
 describe('the delivery state of an alert', () => {
   const setChannel = (change: string) => rig.database.query(`UPDATE "AlertChannel" SET ${change}`);
-  const alert = (id = '1') => findIncident(rig.database, createTimelineStore(rig.database), id);
+  const alert = (id = '1') =>
+    findIncident(rig.database, createTimelineStore(rig.database), id, rig.clock.wallMs());
 
   async function expectUndelivered(state: string, reason: RegExp, id = '1'): Promise<void> {
     const { toldMs, members, notifications } = await alert(id);

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { stoppedUnitText } from '@/common/alerting/stopped-units';
 import { DAY_MS } from '@/common/base/duration';
 import { requestAck } from '@/server/alerting/incidents/ack-store';
 import { findIncident } from '@/server/alerting/incidents/incident-detail-queries';
@@ -208,7 +209,7 @@ describe('the problems of a node', () => {
       true,
       { notified: [], notice: expect.stringContaining('ops is failing'), isUndelivered: true },
     ],
-    ['not routed', 200, false, { notified: [], notice: 'no route matches' }],
+    ['without a channel', 200, false, { notified: [], notice: 'no channel yet' }],
   ])('say who knows when the notification is %s', async (_, status, isRouted, alert) => {
     rig.receiver.status = status;
     if (isRouted) await rig.route('ops');
@@ -243,7 +244,8 @@ describe('the problems of a node', () => {
 });
 
 describe('an alert', () => {
-  const find = () => findIncident(rig.database, createTimelineStore(rig.database), '1');
+  const find = () =>
+    findIncident(rig.database, createTimelineStore(rig.database), '1', rig.clock.wallMs());
   async function become(state: 'critical' | 'ok') {
     await rig.check('db-1', 'linux.cpu', state);
     await rig.pass(60_000);
@@ -254,7 +256,82 @@ describe('an alert', () => {
     await rig.database.prisma.alertChannel.deleteMany();
     await become('critical');
     await become('ok');
-    expect((await find()).events.at(-1)?.text).toBe('not notified: no route matches');
+    expect((await find()).events.at(-1)?.text).toBe('not notified: no channel yet');
+  });
+
+  test('is not blamed on the routes while every channel is disabled', async () => {
+    await rig.route('ops');
+    await rig.database.prisma.alertChannel.updateMany({ data: { isOn: false } });
+    await become('critical');
+    expect((await find()).held).toBe('every channel is disabled');
+  });
+
+  describe('of a service', () => {
+    const NGINX = ['nginx.service'];
+    async function unitTexts(check: string, facts: object, state = 'ok'): Promise<string[]> {
+      const collector = { nodeId: 'db-1', collector: 'systemd_units', status: {}, state };
+      await rig.database.prisma.nodeCollector.create({
+        data: { ...collector, statusAt: new Date(rig.clock.wallMs()), facts },
+      });
+      await rig.check('db-1', check, 'critical');
+      await rig.pass(60_000);
+      return (await find()).stoppedUnits.map(stoppedUnitText);
+    }
+
+    test.each([
+      [
+        'nginx.answers',
+        { ended_services: [...NGINX, 'cron.service'] },
+        'nginx.service is stopped on db-1.',
+      ],
+      [
+        'nginx.answers',
+        { declared_services: NGINX, active_services: ['cron.service'] },
+        'nginx.service is stopped on db-1.',
+      ],
+      [
+        'nginx.answers',
+        { ended_services: NGINX, failed_units: NGINX, causes: { 'nginx.service': 'exit code 1' } },
+        'nginx.service has failed on db-1: exit code 1.',
+      ],
+      [
+        'redis.answers',
+        { crash_looping: ['redis-server.service'] },
+        'redis-server.service keeps restarting on db-1.',
+      ],
+      [
+        'postgresql.answers',
+        {
+          running_services: ['postgresql@16-b.service'],
+          failed_units: ['postgresql@15-a.service'],
+        },
+        'postgresql@15-a.service has failed on db-1.',
+      ],
+    ])('names the unit of %s, given %j', async (check, facts, text) => {
+      expect(await unitTexts(check, facts)).toEqual([text]);
+    });
+
+    test.each([
+      ['it runs', 'nginx.answers', { running_services: NGINX }, 'ok'],
+      [
+        'its successor runs',
+        'mysql.answers',
+        { running_services: ['mariadb.service'], ended_services: ['mysql.service'] },
+        'ok',
+      ],
+      ['systemctl has not responded', 'nginx.answers', { declared_services: NGINX }, 'ok'],
+      ['its collector fails', 'nginx.answers', { ended_services: NGINX }, 'error'],
+      ['the check declares none', 'linux.cpu', { ended_services: NGINX }, 'ok'],
+    ])('blames no unit if %s', async (_, check, facts, state) => {
+      expect(await unitTexts(check, facts, state)).toEqual([]);
+    });
+
+    test('says nothing about the units of a node that is not reporting', async () => {
+      expect(await unitTexts('nginx.answers', { ended_services: NGINX })).toHaveLength(1);
+      rig.offline.add('db-1');
+      for (let minute = 0; minute < 4; minute += 1) await rig.pass(60_000);
+      expect((await find()).stoppedUnits).toEqual([]);
+    });
   });
 
   test('that reopens names the change before its second failure', async () => {
