@@ -25,6 +25,7 @@ interface GroupSetFieldProps {
   readonly placeholder?: string;
   /** False if the form shows the matching nodes itself. */
   readonly showsCount?: boolean;
+  readonly autoFocus?: boolean;
   readonly className?: string;
 }
 
@@ -62,6 +63,7 @@ export function GroupSetField(props: GroupSetFieldProps) {
       <Input
         id={id}
         name={name}
+        autoFocus={props.autoFocus}
         autoCapitalize="none"
         ref={field.input}
         role="combobox"

@@ -18,12 +18,6 @@ import { spanText } from '@/app/(dashboard)/alerts/_components/span-text';
 import { byStatus } from '@/app/(dashboard)/alerts/_components/status-text';
 import { timelineOf } from '@/app/(dashboard)/alerts/[id]/_components/prepare-incident';
 import { timeAround } from '@/app/(dashboard)/alerts/[id]/_components/time-around';
-import {
-  applyValuesPath,
-  readValues,
-  textFrom,
-  valuesFrom,
-} from '@/app/(dashboard)/checks/[check]/_components/backtest-values';
 import { incidentHistoryQuery, incidentQuery } from '@/common/alerting/alert-query';
 import type {
   DeliveryRow,
@@ -213,25 +207,6 @@ test('the chart includes time before an alert and after its resolution', () => {
 });
 
 describe('a backtest', () => {
-  const parameter = { name: 'memory_warning', type: 'float', isSecret: false, value: '92' };
-  const offered = [parameter] as unknown as Parameters<typeof readValues>[1];
-
-  test('reads values from the URL and reports invalid ones', () => {
-    const tried = valuesFrom(['memory_warning=95', 'for=5m']);
-    expect(readValues(tried, offered)).toEqual({
-      request: { parameters: { memory_warning: 95 }, forMs: 5 * MINUTE_MS },
-      errors: {},
-    });
-    expect(textFrom({ ...tried, cpu: ' ' })).toEqual(['memory_warning=95', 'for=5m']);
-    expect(applyValuesPath('linux', tried)).toBe('/packs/linux?set=memory_warning=95');
-    expect(applyValuesPath('linux', { for: '5m' })).toBeUndefined();
-    const { errors } = readValues({ memory_warning: 'much', for: 'long' }, offered);
-    expect(errors).toEqual({
-      memory_warning: 'Expected a number.',
-      for: expect.stringContaining('Expected'),
-    });
-  });
-
   test('summarises the alert count, duration and recipients', () => {
     const messages = [
       { channel: 'Ops room', messages: 6 },

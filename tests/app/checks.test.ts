@@ -4,6 +4,7 @@ import { checksAsCsv } from '@/app/(dashboard)/checks/_components/check-csv';
 import {
   checkParams,
   checkQueryOf,
+  groupingOf,
   isAll,
   isDefaultFilter,
 } from '@/app/(dashboard)/checks/_components/check-params';
@@ -33,6 +34,13 @@ describe('check query from the URL', () => {
     const long = 'x'.repeat(9_999);
     const wild = { ...PARAMS, q: long, group: long, pack: long, check: long, node: long };
     expect(checkQuery.safeParse(checkQueryOf({ ...wild, after: long })).success).toBe(true);
+  });
+
+  test('summarises all checks by default, and keeps the addresses of the former views', () => {
+    expect(groupingOf(PARAMS)).toBe('check');
+    expect(groupingOf({ ...PARAMS, state: [] })).toBeUndefined();
+    for (const view of ['state', 'check', 'node', 'group', 'pack'])
+      expect(groupingOf({ ...PARAMS, view: checkParams.view.parse(view) })).toBe(view);
   });
 
   test('defaults to failing checks unless states are specified', () => {

@@ -2,7 +2,7 @@ import { createLoader, type SearchParams } from 'nuqs/server';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { AppError, messageOf } from '@/common/base/errors';
-import { checkFilterOf, checkParams, checkQueryOf } from './_components/check-params';
+import { checkFilterOf, checkParams, checkQueryOf, groupingOf } from './_components/check-params';
 import { CheckView } from './_components/check-view';
 
 const readParams = createLoader(checkParams);
@@ -19,12 +19,10 @@ export default async function ChecksPage({ searchParams }: ChecksPageProps) {
   const query = checkQueryOf(params);
   const api = await serverApi();
   try {
-    const { view } = params;
+    const by = groupingOf(params);
     const [page, groups] = await Promise.all([
       api.checks.list(query),
-      view === 'list' || view === 'state'
-        ? []
-        : api.checks.groups({ ...checkFilterOf(params), by: view }),
+      by === undefined || by === 'state' ? [] : api.checks.groups({ ...checkFilterOf(params), by }),
     ]);
     return <CheckView first={{ page, groups }} firstParams={params} />;
   } catch (error) {

@@ -1,47 +1,55 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
-import { useMemo, useState } from 'react';
-import { ChartCard } from '@/app/_components/chart/chart-card';
-import type { TimeRange } from '@/app/_components/chart/time-range';
-import { shownNowMs } from '@/app/_lib/now';
+import { type ReactElement, useMemo } from 'react';
+import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { CheckMember } from '@/app/(dashboard)/alerts/[id]/_components/prepare-incident';
-import { timeAround } from '@/app/(dashboard)/alerts/[id]/_components/time-around';
 import { useCollectors } from '@/app/(dashboard)/nodes/[nodeId]/_components/use-collectors';
 import { useSeriesRows } from '@/app/(dashboard)/nodes/[nodeId]/_components/use-series-rows';
-import type { IncidentDetail } from '@/common/alerting/incident';
+import { ChartCard } from './chart-card';
+import { TimeControls } from './time-controls';
+import type { TimeRange } from './time-range';
 import { valueLineOf } from './value-line';
 import { valueSpecOf } from './value-spec';
 
+/** A threshold can change without a change of state. */
+const REFRESH_MS = 15_000;
+const NONE = [] as const;
+
 interface ValueChartProps {
-  readonly member: CheckMember;
-  readonly incident: Pick<IncidentDetail, 'openedMs' | 'closedMs'>;
+  readonly nodeId: string;
+  readonly check: string;
+  /** Default: all items, with the thresholds of the worst. */
+  readonly item?: string | undefined;
+  readonly time: TimeRange;
+  readonly onTime: (time: TimeRange) => void;
+  readonly hasControls?: boolean;
 }
 
-/** Charts the failing value with its thresholds. Renders nothing if it has no series. */
-export function ValueChart({ member: { nodeId, check, item }, incident }: ValueChartProps) {
-  const trpc = useTRPC();
-  const { data: why } = useQuery(
-    trpc.checks.explain.queryOptions({ nodeId, check, item }, { gcTime: 0, retry: false }),
+/** Charts a check's value with its thresholds. Renders nothing if it has no series. */
+export function ValueChart(props: ValueChartProps): ReactElement | null {
+  const { nodeId, check, item, time, onTime, hasControls } = props;
+  const { checks } = useTRPC();
+  const refetchInterval = usePausedAtMs() === null && REFRESH_MS;
+  const { data: { parts } = {} } = useQuery(
+    checks.explain.queryOptions(
+      { nodeId, check, item },
+      { gcTime: 0, retry: false, refetchInterval },
+    ),
   );
+  const { data: detail } = useQuery(checks.get.queryOptions({ nodeId, check }));
+  const title = detail?.definitions[0]?.card.summary || check;
   const rows = useSeriesRows(nodeId);
   const collectors = useCollectors(nodeId, NONE);
-  const [time, setTime] = useState<TimeRange>(() => timeAround(incident, shownNowMs()));
-  const parts = why?.parts;
   const spec = useMemo(() => {
-    const line = parts === undefined ? undefined : valueLineOf(parts, item);
-    return line === undefined ? undefined : valueSpecOf(check, line, rows);
-  }, [parts, rows, check, item]);
+    const line = parts && valueLineOf(parts, item);
+    return line && valueSpecOf(title, line, rows);
+  }, [parts, rows, title, item]);
   if (spec === undefined) return null;
+  const collector = collectors.find((one) => one.collector === spec.collector);
   return (
-    <ChartCard
-      nodeId={nodeId}
-      spec={spec}
-      collector={collectors.find(({ collector }) => collector === spec.collector)}
-      time={time}
-      onTime={setTime}
-    />
+    <div className="flex min-w-0 flex-col gap-3">
+      {hasControls && <TimeControls time={time} onTime={onTime} />}
+      <ChartCard {...{ nodeId, spec, collector, time, onTime }} />
+    </div>
   );
 }
-
-const NONE = [] as const;

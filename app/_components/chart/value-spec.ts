@@ -1,12 +1,12 @@
-import type { ChartColour, ChartSeries, ChartSpec } from '@/app/_components/chart/chart-series';
 import type { Range, RangeSeries, SeriesRow } from '@/common/metrics/range';
+import type { ChartColour, ChartSeries, ChartSpec } from './chart-series';
 import { rowsOf, type ValueLine } from './value-line';
 
 const LINES_MAX = 8;
 
 /** Chart spec for a check's value and thresholds; undefined if the series are missing. */
 export function valueSpecOf(
-  check: string,
+  title: string,
   line: ValueLine,
   rows: readonly SeriesRow[],
 ): ChartSpec | undefined {
@@ -16,8 +16,9 @@ export function valueSpecOf(
   const isAsIs = line.of(1) === 1 && line.of(2) === 2;
   const isShare = first.unit === 'percent';
   return {
-    id: `value ${check}`,
-    title: isAsIs ? first.metric : `Values used by ${check}`,
+    id: `value ${line.path}`,
+    title,
+    hidesCreateAlert: true,
     collector: first.path.split('.')[0] ?? '',
     select: selected.map(({ metric, labels }) => ({ metric, labels })),
     unit: isAsIs || isShare ? first.unit : 'ratio',

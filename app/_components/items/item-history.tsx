@@ -1,8 +1,9 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
+import { CheckStatus } from '@/app/_components/ui/check-status';
 import { Dialog } from '@/app/_components/ui/dialog';
+import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useTRPC } from '@/app/_lib/trpc';
-import { HistoryEntry } from '@/app/(dashboard)/checks/[check]/_components/check-history';
 
 const EVENTS_MAX = 200;
 
@@ -25,8 +26,16 @@ export function ItemHistory({ onClose, ...subject }: ItemHistoryProps) {
         </p>
       ) : (
         <ol className="overflow-y-auto py-1.5">
-          {data.map((row) => (
-            <HistoryEntry key={row.id} row={row} isOfOne />
+          {data.map(({ id, kind, to, output, atMs }) => (
+            <li key={id} className="flex flex-wrap items-start gap-x-3 px-4 py-1.5">
+              {kind === 'state' && to !== null && <CheckStatus state={to} />}
+              {kind !== 'state' &&
+                `${kind === 'flapping-started' ? 'Started' : 'Stopped'} flapping`}
+              <p className="min-w-0 flex-1 basis-48 text-ink-2 [overflow-wrap:anywhere]">
+                {output}
+              </p>
+              <RelativeTime atMs={atMs} className="text-small leading-5 text-ink-3" />
+            </li>
           ))}
           {data.length === EVENTS_MAX && (
             <li className="px-4 py-1.5 text-ink-3">Showing the latest {EVENTS_MAX} events.</li>

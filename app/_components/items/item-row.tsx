@@ -1,26 +1,20 @@
 'use client';
-import { History, VolumeX } from 'lucide-react';
+import { History } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { useState } from 'react';
 import { ForgetItemButton } from '@/app/_components/forget-item-button';
-import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
+import { ConfigureCheck } from '@/app/_components/thresholds/edit-thresholds';
 import { IconButton } from '@/app/_components/ui/button';
 import { CheckStatus } from '@/app/_components/ui/check-status';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { useNow } from '@/app/_lib/now';
 import { useMayEdit } from '@/app/_lib/role';
+import { SilenceButton } from '@/app/(dashboard)/alerts/_components/silence-button';
 import { isProblem } from '@/common/base/check-state';
 import { nodeStatus } from '@/common/fleet/node';
 import type { ItemStatus } from '@/common/monitoring/check-status';
 import type { CheckRow } from '@/common/monitoring/check-view';
 
-const SilenceDialog = dynamic(
-  () =>
-    import('@/app/(dashboard)/alerts/_components/silence-dialog').then(
-      (module) => module.SilenceDialog,
-    ),
-  { ssr: false },
-);
 const ItemHistory = dynamic(() => import('./item-history').then((module) => module.ItemHistory), {
   ssr: false,
 });
@@ -35,8 +29,7 @@ export function ItemRow({ row, item }: ItemRowProps) {
   const { name } = item;
   const mayEdit = useMayEdit();
   const isOffline = useNow((nowMs) => nodeStatus(row, nowMs) !== 'live');
-  const [dialog, setDialog] = useState<'history' | 'silence'>();
-  const close = () => setDialog(undefined);
+  const [showsHistory, setShowsHistory] = useState(false);
   return (
     <li className="flex flex-wrap items-center gap-x-3 gap-y-1 px-3 py-1.5">
       <span className="min-w-20">
@@ -57,30 +50,24 @@ export function ItemRow({ row, item }: ItemRowProps) {
         <IconButton
           label={`History of ${name}`}
           icon={History}
-          onClick={() => setDialog('history')}
+          onClick={() => setShowsHistory(true)}
         />
         {mayEdit && (
-          <IconButton
-            label={`Silence ${name}`}
-            icon={VolumeX}
-            onClick={() => setDialog('silence')}
+          <SilenceButton
+            nodes={[{ id: nodeId, name: nodeName }]}
+            checks={[check]}
+            items={[name]}
+            iconFor={name}
           />
         )}
-        <EditThresholds
-          check={check}
-          nodeId={nodeId}
-          mount={name}
-          iconLabel={`Thresholds of ${name}`}
-        />
+        <ConfigureCheck check={check} nodeId={nodeId} mount={name} iconFor={name} />
       </div>
-      {dialog === 'history' && (
-        <ItemHistory nodeId={nodeId} check={check} item={name} onClose={close} />
-      )}
-      {dialog === 'silence' && (
-        <SilenceDialog
-          starts={[{ nodes: [{ id: nodeId, name: nodeName }], checks: [check], items: [name] }]}
-          onDone={close}
-          onClose={close}
+      {showsHistory && (
+        <ItemHistory
+          nodeId={nodeId}
+          check={check}
+          item={name}
+          onClose={() => setShowsHistory(false)}
         />
       )}
     </li>

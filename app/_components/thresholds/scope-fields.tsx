@@ -71,6 +71,7 @@ export function ScopeFields({
         <GroupSetField
           label="Group"
           name="group"
+          autoFocus
           placeholder="web"
           validate={oneGroupError}
           value={choice.group}

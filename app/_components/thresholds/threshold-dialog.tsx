@@ -10,6 +10,7 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { TextField } from '@/app/_components/ui/text-field';
 import { cx } from '@/app/_lib/cx';
 import { formErrors } from '@/app/_lib/field-errors';
+import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { ThresholdScope, Thresholds } from '@/common/monitoring/threshold';
 import { findLevel, isBroader } from './match-level';
@@ -20,7 +21,7 @@ import { ThresholdLevels, thresholdLabel } from './threshold-levels';
 interface ThresholdDialogProps {
   readonly check: string;
   readonly nodeId?: string | undefined;
-  readonly mount?: string;
+  readonly mount?: string | undefined;
   readonly onClose: () => void;
 }
 
@@ -30,8 +31,9 @@ export function ThresholdDialog({ check, nodeId, mount = '', onClose }: Threshol
     useTRPC().checks.thresholds.queryOptions(input, { retry: false, staleTime: 0 }),
   );
   const first = { zone: '', group: '', nodeId: nodeId ?? '', mount };
+  const title = data?.fields.length === 0 ? `Enable or disable ${check}` : `Thresholds of ${check}`;
   return (
-    <Dialog title={`Thresholds of ${check}`} onClose={onClose} className="sm:max-w-4xl">
+    <Dialog title={title} onClose={onClose} className="sm:max-w-4xl">
       {data === undefined ? (
         <p className={cx('p-4', error === null ? 'text-ink-2' : 'text-critical')}>
           {error?.message ?? 'Loading…'}
@@ -59,6 +61,7 @@ interface ThresholdFormProps {
 function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps) {
   const trpc = useTRPC();
   const cache = useQueryClient();
+  const mayEdit = useMayEdit();
   const { fields, levels } = thresholds;
   const [choice, setChoice] = useState(choiceOf(first));
   const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
@@ -118,8 +121,8 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
       noValidate
       does="Save"
       saving={{ isPending: save.isPending, error: errors.rest }}
-      disabled={!isComplete || !isValid || node.isLoading}
-      note="Applies at once, as a new pack revision."
+      disabled={!mayEdit || !isComplete || !isValid || node.isLoading}
+      note={mayEdit ? 'Saved as a new pack revision.' : 'Saving needs the operator role.'}
       onCancel={onClose}
     >
       <div className="grid items-start gap-6 md:grid-cols-2">
@@ -153,7 +156,7 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
             options={STATES}
             value={shownState}
             onChange={setState}
-            hint="To remove this level, inherit everything."
+            hint={level && 'To remove this override, leave every value empty and select Inherit.'}
           />
         </div>
         <div className="flex min-w-0 flex-col gap-5">

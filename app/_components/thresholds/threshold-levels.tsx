@@ -25,10 +25,10 @@ export function ThresholdLevels({
     ({ applies, enabled, ignoredBy }) => applies && enabled !== null && ignoredBy.length === 0,
   );
   const exception = levels.some(({ scope }) => scope?.mount)
-    ? ', except on items with their own level'
+    ? ', except on items with their own values'
     : '';
   if (levels.length === 0)
-    return <p className="text-ink-2">This check has no thresholds or overrides.</p>;
+    return <p className="text-ink-2">The check is enabled wherever it applies.</p>;
   return (
     <div className="flex flex-col gap-1">
       <ul aria-label="Thresholds by scope">
@@ -67,7 +67,7 @@ export function ThresholdLevels({
       <WarningList warnings={unmatched} />
       <p className="text-small text-ink-3">
         Marked values are in effect for {subject}
-        {mount === '' ? exception : ` and ${mount}`}. Later levels override earlier ones.
+        {mount === '' ? exception : ` and ${mount}`}. Lower rows override higher ones.
       </p>
     </div>
   );

@@ -26,6 +26,7 @@ import { SilenceTime } from './silence-time';
 interface SilenceDialogProps {
   /** Prefilled scopes, at most two. Each creates one silence. */
   readonly starts?: readonly SilenceStart[];
+  /** Preselects “Planned maintenance”. */
   readonly isMaintenance?: boolean;
   readonly onDone: () => void;
   readonly onClose: () => void;
@@ -63,7 +64,13 @@ export function SilenceDialog({
     },
     onSuccess: onDone,
   });
-  const change = (wanted: Partial<SilenceFields>) => setFields({ ...fields, ...wanted });
+  const isKindChosen = useRef(isMaintenance);
+  function change(wanted: Partial<SilenceFields>): void {
+    isKindChosen.current ||= wanted.isMaintenance !== undefined;
+    const next = { ...fields, ...wanted };
+    // A recurring silence is planned maintenance, unless the user says otherwise.
+    setFields(isKindChosen.current ? next : { ...next, isMaintenance: next.repeat !== 'never' });
+  }
   const shown = isTried ? errors : { ...errors, reason: undefined };
 
   function submit(event: FormEvent<HTMLFormElement>) {
@@ -75,15 +82,11 @@ export function SilenceDialog({
   }
 
   return (
-    <Dialog
-      title={isMaintenance ? 'Schedule maintenance' : 'New silence'}
-      onClose={onClose}
-      className="sm:max-w-2xl"
-    >
+    <Dialog title="New silence" onClose={onClose} className="sm:max-w-2xl">
       <DialogForm
         onSubmit={submit}
         noValidate
-        does={isMaintenance ? 'Schedule' : 'Create silence'}
+        does="Create silence"
         saving={create}
         footer={<SilencePreview edit={previewed} />}
         onCancel={onClose}

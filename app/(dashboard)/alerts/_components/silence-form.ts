@@ -128,6 +128,7 @@ interface FieldError {
 }
 
 const FAULTS: readonly FieldError[] = [
+  { path: 'matcher.nodeIds', field: 'nodes', words: 'Too many nodes. Select a group instead.' },
   { path: 'matcher.roles', field: 'roles', words: ROLES_EXPECTED },
   { path: 'matcher.items', field: 'items', words: ITEMS_EXPECTED },
   {

@@ -2,6 +2,7 @@ import { X } from 'lucide-react';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Chip } from '@/app/_components/ui/chip';
 import { ChipSet } from '@/app/_components/ui/chip-set';
+import { FormError } from '@/app/_components/ui/form-error';
 import { MatcherFields } from './matcher-fields';
 import type { SilenceErrors, SilenceFields } from './silence-form';
 
@@ -37,6 +38,7 @@ export function SilenceMatchers({ fields, errors, onChange }: SilencePartProps) 
           ))}
         </ChipSet>
       )}
+      <FormError>{errors.nodes}</FormError>
       <MatcherFields
         groupLabel={nodes.length > 0 ? 'Limit to groups' : 'In groups'}
         fields={fields}

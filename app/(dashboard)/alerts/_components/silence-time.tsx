@@ -1,5 +1,5 @@
 import { Chip } from '@/app/_components/ui/chip';
-import { SelectField } from '@/app/_components/ui/select-field';
+import { ChipSet } from '@/app/_components/ui/chip-set';
 import { TextField } from '@/app/_components/ui/text-field';
 import { REPEATS, readStart } from './silence-form';
 import type { SilencePartProps } from './silence-matchers';
@@ -43,12 +43,19 @@ export function SilenceTime({ fields, errors, onChange }: SilencePartProps) {
         hint={`${readStart(fields).warning ?? 'Default: now'}.`}
         onChange={({ target }) => onChange({ starts: target.value })}
       />
-      <SelectField
-        label="Repeat"
-        value={repeat}
-        options={REPEATS}
-        onChange={(wanted) => onChange({ repeat: wanted })}
-      />
+      <div className="sm:col-span-2">
+        <ChipSet label="Repeat">
+          {REPEATS.map(({ value, label }) => (
+            <Chip
+              key={value}
+              pressed={repeat === value}
+              onPress={() => onChange({ repeat: value })}
+            >
+              {label}
+            </Chip>
+          ))}
+        </ChipSet>
+      </div>
       {(repeat !== 'never' || starts !== '') && (
         <TimeZoneField
           name="timeZone"

@@ -6,16 +6,13 @@ import { Dialog } from '@/app/_components/ui/dialog';
 import { useHotkey } from '@/app/_lib/hotkeys';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import type { IncidentRow } from '@/common/alerting/incident';
+import { SilenceDialog } from './silence-button';
 import type { SilenceStart } from './silence-form';
 import { silenceStartsOf } from './silence-start';
 import type { AlertSelection } from './use-selection';
 
 const AcknowledgeDialog = dynamic(
   () => import('./acknowledge-dialog').then((module) => module.AcknowledgeDialog),
-  { ssr: false },
-);
-const SilenceDialog = dynamic(
-  () => import('./silence-dialog').then((module) => module.SilenceDialog),
   { ssr: false },
 );
 

@@ -10,7 +10,6 @@ import { checkPageParams, statesQuery } from './_components/check-page-params';
 import { CheckPageView } from './_components/check-page-view';
 
 const readParams = createLoader(checkPageParams);
-const HISTORY_SHOWN = 20;
 
 export async function generateMetadata({ params }: PageProps<'/checks/[check]'>) {
   return { title: decodeURIComponent((await params).check).slice(0, 200) };
@@ -23,10 +22,9 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
   const nodeId = wanted.node?.slice(0, NODE_REF_LENGTH_MAX);
   const api = await serverApi();
   const ofNode = nodeId === undefined ? {} : { nodeId };
-  const [detail, page, history, availability] = await Promise.all([
+  const [detail, page, availability] = await Promise.all([
     api.checks.get({ check, ...ofNode }),
     api.checks.list(statesQuery(check, wanted)),
-    api.checks.history({ check, limit: HISTORY_SHOWN, ...ofNode }),
     api.checks.availability({ check, ...ofNode }),
   ]).catch((error: unknown) => {
     if (isMissing(error)) notFound();
@@ -44,10 +42,9 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
   return (
     <CheckPageView
       detail={detail}
-      first={{ page, spans, history }}
+      first={{ page, spans }}
       availability={availability}
       firstParams={wanted}
-      historySize={HISTORY_SHOWN}
       mayRun={user.role !== 'viewer'}
     />
   );

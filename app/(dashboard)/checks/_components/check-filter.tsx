@@ -2,6 +2,7 @@
 import { FleetFilter, UnlinkChip } from '@/app/_components/fleet-filter';
 import { useSummary } from '@/app/_components/problem-summary';
 import { Chip } from '@/app/_components/ui/chip';
+import { SelectField } from '@/app/_components/ui/select-field';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { CHECK_STATES_BY_RANK, PROBLEM_STATES, sumOfCounts } from '@/common/base/check-counts';
 import type { CheckState } from '@/common/base/check-state';
@@ -9,6 +10,15 @@ import { formatCount } from '@/common/base/format';
 import { HEALTH_STATES } from '@/common/base/health';
 import type { CheckPage } from '@/common/monitoring/check-view';
 import { type CheckChange, type CheckParams, isAll, isDefaultFilter } from './check-params';
+
+const GROUPINGS = [
+  { value: 'list', label: 'None' },
+  { value: 'state', label: 'State' },
+  { value: 'check', label: 'Check' },
+  { value: 'node', label: 'Node' },
+  { value: 'group', label: 'Group' },
+  { value: 'pack', label: 'Pack' },
+] as const;
 
 interface CheckFilterProps {
   readonly params: CheckParams;
@@ -26,13 +36,22 @@ export function CheckFilter({ params, page, onChange }: CheckFilterProps) {
   return (
     <FleetFilter
       of="checks"
-      isActive={!isDefaultFilter(params) || params.silent !== 'any' || params.all}
+      isActive={
+        !isDefaultFilter(params) || params.silent !== 'any' || params.all || params.view !== 'list'
+      }
       placeholder="Check, node or output"
       params={params}
       onChange={onChange}
       linked={linked}
       onUnlink={(name) => onChange({ [name]: null })}
     >
+      <SelectField
+        isInline
+        label="Group by"
+        options={GROUPINGS}
+        value={params.view}
+        onChange={(view) => onChange({ view })}
+      />
       {params.view === 'list' && <StateChips params={params} page={page} onChange={onChange} />}
       <SilentChip params={params} page={page} onChange={onChange} />
       {params.all && (

@@ -1,6 +1,7 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { EmptyState } from '@/app/_components/ui/empty-state';
+import Link from 'next/link';
+import { createSerializer } from 'nuqs';
 import { STATUS_TEXT, StatusIcon } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { usePausedAtMs } from '@/app/_lib/live-store';
@@ -12,17 +13,10 @@ import { formatCount } from '@/common/base/format';
 import { HEALTH_STATES } from '@/common/base/health';
 import { CHECK_NODES_MAX, type CheckGrouping } from '@/common/monitoring/check-query';
 import type { CheckGroupRow, CheckTotals } from '@/common/monitoring/check-view';
-import { type CheckChange, type CheckParams, checkFilterOf } from './check-params';
+import { type CheckParams, checkFilterOf, checkParams } from './check-params';
+import { NoChecks } from './no-checks';
 
 const REFRESH_MS = 10_000;
-
-const HEADS: Readonly<Record<CheckGrouping | 'state', string>> = {
-  state: 'State',
-  check: 'Check',
-  node: 'Node',
-  group: 'Group',
-  pack: 'Pack',
-};
 
 interface CheckGroupsProps {
   readonly by: CheckGrouping | 'state';
@@ -30,27 +24,30 @@ interface CheckGroupsProps {
   readonly params: CheckParams;
   /** Server-rendered initial rows. */
   readonly first: readonly CheckGroupRow[] | undefined;
-  readonly onChange: (change: CheckChange) => void;
 }
 
 /** Check counts by state for each group, worst first. */
-export function CheckGroups({ by, totals, params, first, onChange }: CheckGroupsProps) {
+export function CheckGroups({ by, totals, params, first }: CheckGroupsProps) {
   const rows = useGroups(by, params, first) ?? statesOf(totals);
-  if (rows.length === 0) {
-    return (
-      <div className="rounded-lg border border-line bg-surface">
-        <EmptyState title="No matching checks">
-          Groups, packs and nodes appear here once they have checks.
-        </EmptyState>
-      </div>
-    );
-  }
+  // A search also finds checks that apply to no node, such as those that still need a target.
+  const search = params.q.trim().toLowerCase();
+  const { data: known = [] } = useQuery(
+    useTRPC().checks.groups.queryOptions(
+      { ...checkFilterOf(params), all: true, by: 'check' },
+      { enabled: by === 'check' && search !== '' },
+    ),
+  );
+  const inapplicable = known.filter(
+    ({ key }) =>
+      by === 'check' && key.toLowerCase().includes(search) && rows.every((row) => row.key !== key),
+  );
+  if (rows.length + inapplicable.length === 0) return <NoChecks />;
   return (
     <div className="rounded-lg border border-line bg-surface">
       <Table caption={`Checks by ${by}`} className="rounded-lg max-sm:[&_.wide]:hidden">
         <thead>
           <tr>
-            <Th>{HEADS[by]}</Th>
+            <Th className="capitalize">{by}</Th>
             {CHECK_STATES_BY_RANK.map((state) => (
               <Th key={state} numeric className={isWide(state) ? 'wide' : ''}>
                 {HEALTH_STATES[state].word}
@@ -61,7 +58,15 @@ export function CheckGroups({ by, totals, params, first, onChange }: CheckGroups
         </thead>
         <tbody>
           {rows.map((row) => (
-            <GroupRow key={row.key} row={row} onOpen={() => onChange(opened(by, row, params))} />
+            <GroupRow key={row.key} row={row} href={pathOf(by, row.key, params)} />
+          ))}
+          {inapplicable.map(({ key }) => (
+            <tr key={key}>
+              <RowLink href={pathOf(by, key, params)} label={key} />
+              <Td colSpan={CHECK_STATES_BY_RANK.length + 1} className="text-right text-ink-3">
+                Not applicable on any node
+              </Td>
+            </tr>
           ))}
         </tbody>
       </Table>
@@ -112,44 +117,34 @@ function statesOf({ counts, silent }: CheckTotals): CheckGroupRow[] {
   });
 }
 
-/** Filters that list the checks counted in a row. */
-function opened(
-  by: CheckGroupsProps['by'],
-  { key }: CheckGroupRow,
-  params: CheckParams,
-): CheckChange {
-  const list = { view: 'list' as const };
-  switch (by) {
-    case 'state':
-      return { ...list, state: CHECK_STATES_BY_RANK.filter((state) => state === key) };
-    case 'group':
-      return {
-        ...list,
-        state: [],
-        group: params.group === '' ? key : `(${params.group}) & ${key}`,
-      };
-    default:
-      return { ...list, state: [], [by]: key };
-  }
+const pathWith = createSerializer(checkParams);
+
+/** A check's own page, or the list of the checks that a row counts. */
+function pathOf(by: CheckGroupsProps['by'], key: string, params: CheckParams): string {
+  if (by === 'check') return `/checks/${encodeURIComponent(key)}`;
+  const state = CHECK_STATES_BY_RANK.filter((one) => by === 'state' && one === key);
+  const value = by === 'group' && params.group !== '' ? `(${params.group}) & ${key}` : key;
+  return pathWith('/checks', { ...params, [by]: value, state, view: 'list', after: null });
 }
 
-interface GroupRowProps {
-  readonly row: CheckGroupRow;
-  readonly onOpen: () => void;
+function RowLink({ href, label }: { readonly href: string; readonly label: string }) {
+  return (
+    <RowTh className="max-w-72">
+      <Link
+        href={href}
+        prefetch={false}
+        className="touch-target rounded-sm font-medium hover:underline [overflow-wrap:anywhere]"
+      >
+        {label}
+      </Link>
+    </RowTh>
+  );
 }
 
-function GroupRow({ row: { label, counts, silent }, onOpen }: GroupRowProps) {
+function GroupRow({ row: { label, counts, silent }, href }: { row: CheckGroupRow; href: string }) {
   return (
     <tr className="hover:bg-hover/60">
-      <RowTh className="max-w-72">
-        <button
-          type="button"
-          onClick={onOpen}
-          className="touch-target rounded-sm text-left font-medium hover:underline [overflow-wrap:anywhere]"
-        >
-          {label}
-        </button>
-      </RowTh>
+      <RowLink href={href} label={label} />
       {CHECK_STATES_BY_RANK.map((state) => (
         <Td key={state} numeric className={isWide(state) ? 'wide' : ''}>
           <StateCount state={state} count={counts[state]} />

@@ -1,15 +1,13 @@
 'use client';
-import { CircleCheck, SearchX } from 'lucide-react';
 import { Button } from '@/app/_components/ui/button';
-import { EmptyState } from '@/app/_components/ui/empty-state';
 import { Table, Th } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
-import { sumOfCounts } from '@/common/base/check-counts';
 import { formatPlural } from '@/common/base/format';
 import type { CheckSort } from '@/common/monitoring/check-query';
 import type { CheckPage } from '@/common/monitoring/check-view';
-import { type CheckChange, type CheckParams, isFiltered, NO_FILTER } from './check-params';
+import type { CheckChange, CheckParams } from './check-params';
 import { CheckTableRow } from './check-table-row';
+import { NoChecks } from './no-checks';
 import { idOf } from './use-checks';
 
 interface CheckListProps {
@@ -35,7 +33,7 @@ export function CheckList({ page, params, isOld, onChange, onHold }: CheckListPr
         )}
       >
         {page.rows.length === 0 ? (
-          <Nothing page={page} params={params} onChange={onChange} />
+          <NoChecks />
         ) : (
           <Table caption="Checks" rowCount={page.total + 1} className="cards-on-phones rounded-lg">
             <thead>
@@ -102,43 +100,5 @@ function SortedTh({ sort, params, onChange, children }: SortedThProps) {
         {isNow && <span aria-hidden> {sort === 'since' ? '↓' : '↑'}</span>}
       </button>
     </th>
-  );
-}
-
-type NothingProps = Pick<CheckListProps, 'page' | 'params' | 'onChange'>;
-
-function Nothing({ page, params, onChange }: NothingProps) {
-  const known = sumOfCounts(page.counts) + sumOfCounts(page.silent);
-  if (isFiltered(params)) {
-    const clear = { ...NO_FILTER, q: '', group: '', silent: 'any' as const };
-    return (
-      <EmptyState
-        icon={SearchX}
-        title="No matching checks"
-        action={<Button onClick={() => onChange(clear)}>Clear filters</Button>}
-      >
-        {known > 0
-          ? `Found ${formatPlural(known, 'check')} in other states.`
-          : 'The filter searches check names, node names and output.'}
-      </EmptyState>
-    );
-  }
-  if (known === 0) {
-    return (
-      <EmptyState icon={SearchX} title="No check has run yet">
-        Agents run the checks defined in their packs automatically. Results appear within a minute
-        of a node’s first report.
-      </EmptyState>
-    );
-  }
-  return (
-    <EmptyState
-      icon={CircleCheck}
-      title={page.counts.pending > 0 ? 'No problems so far' : 'No problems'}
-      action={<Button onClick={() => onChange({ state: [] })}>Show all checks</Button>}
-    >
-      {formatPlural(page.counts.ok, 'check is', 'checks are')} OK
-      {page.counts.pending > 0 && `, ${page.counts.pending} pending`}.
-    </EmptyState>
   );
 }

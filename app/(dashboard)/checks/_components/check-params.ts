@@ -12,6 +12,7 @@ import {
   CHECK_GROUPINGS,
   CHECK_SORTS,
   type CheckFilter,
+  type CheckGrouping,
   type CheckQuery,
   STALE_FILTERS,
 } from '@/common/monitoring/check-query';
@@ -83,6 +84,12 @@ export function checkQueryOf(params: CheckParams): CheckQuery {
   };
 }
 
+/** The summary table's rows. Without a grouping or state filter, it follows the failing checks. */
+export function groupingOf(params: CheckParams): CheckGrouping | 'state' | undefined {
+  if (params.view !== 'list') return params.view;
+  return isDefaultFilter(params) ? 'check' : undefined;
+}
+
 export function isAll({ state }: Pick<CheckParams, 'state'>): boolean {
   return state.length === 0;
 }
@@ -90,21 +97,3 @@ export function isAll({ state }: Pick<CheckParams, 'state'>): boolean {
 export function isDefaultFilter({ state }: Pick<CheckParams, 'state'>): boolean {
   return state.join() === PROBLEM_STATES.join();
 }
-
-/** Whether any filter other than state is active. */
-export function isFiltered({ q, group, pack, check, node, silent }: CheckParams): boolean {
-  return (
-    [q, group, pack, check, node].some((word) => word !== null && word.trim() !== '') ||
-    silent !== 'any'
-  );
-}
-
-export const NO_FILTER = {
-  q: null,
-  group: null,
-  pack: null,
-  check: null,
-  node: null,
-  silent: null,
-  after: null,
-};

@@ -6,7 +6,6 @@ import { useAttentionText } from '@/app/_components/problem-summary';
 import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
-import { Segmented } from '@/app/_components/ui/segmented';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useMayEdit } from '@/app/_lib/role';
 import { saveFile } from '@/app/_lib/save-file';
@@ -16,17 +15,15 @@ import { checksAsCsv } from './check-csv';
 import { CheckFilter } from './check-filter';
 import { CheckGroups } from './check-groups';
 import { CheckList } from './check-list';
-import { type CheckChange, type CheckParams, checkParams, checkQueryOf } from './check-params';
+import {
+  type CheckChange,
+  type CheckParams,
+  checkParams,
+  checkQueryOf,
+  groupingOf,
+} from './check-params';
+import { CheckTabs } from './check-tabs';
 import { useChecks } from './use-checks';
-
-const VIEWS = [
-  { value: 'list', label: 'Checks' },
-  { value: 'state', label: 'By state' },
-  { value: 'check', label: 'By check' },
-  { value: 'node', label: 'By node' },
-  { value: 'group', label: 'By group' },
-  { value: 'pack', label: 'By pack' },
-] as const;
 
 interface CheckViewProps {
   readonly first:
@@ -39,7 +36,7 @@ interface CheckViewProps {
   readonly firstParams: CheckParams;
 }
 
-/** The fleet's checks, filtered to problems by default. */
+/** The fleet's checks. By default: the failing ones, and then a summary of all. */
 export function CheckView({ first, firstParams }: CheckViewProps) {
   const [params, setParams] = useQueryStates(checkParams, { history: 'push', scroll: false });
   // Typing creates a single history entry, regardless of pauses.
@@ -60,7 +57,7 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
     firstQuery: checkQueryOf(firstParams),
     held,
   });
-  const { view } = params;
+  const by = groupingOf(params);
   useCopyCall({ title: 'These checks', path: 'checks.list', type: 'query', input: query });
   const fault = error ?? (page === undefined ? first.fault : undefined);
   return (
@@ -72,6 +69,9 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
           <>
             <ButtonLink href="/checks/rules" prefetch={false}>
               Metric rules
+            </ButtonLink>
+            <ButtonLink href="/lab" prefetch={false}>
+              Lab
             </ButtonLink>
             <Button
               icon={Download}
@@ -88,14 +88,7 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
           </>
         }
       />
-      <div className="overflow-x-auto">
-        <Segmented
-          label="Check view"
-          options={VIEWS}
-          value={view}
-          onChange={(wanted) => change({ view: wanted })}
-        />
-      </div>
+      <CheckTabs />
       <CheckFilter params={params} page={page} onChange={change} />
       {fault !== undefined && (
         <ErrorCard
@@ -106,16 +99,17 @@ export function CheckView({ first, firstParams }: CheckViewProps) {
           {page !== undefined && <p>Showing the last loaded data.</p>}
         </ErrorCard>
       )}
-      {page !== undefined && view === 'list' && (
-        <CheckList page={page} params={params} isOld={isOld} onChange={change} onHold={setHeld} />
-      )}
-      {page !== undefined && view !== 'list' && (
+      {page !== undefined &&
+        params.view === 'list' &&
+        (by === undefined || page.rows.length > 0) && (
+          <CheckList page={page} params={params} isOld={isOld} onChange={change} onHold={setHeld} />
+        )}
+      {page !== undefined && by !== undefined && (
         <CheckGroups
-          by={view}
+          by={by}
           totals={page}
           params={params}
-          first={firstParams.view === view ? first.groups : undefined}
-          onChange={change}
+          first={groupingOf(firstParams) === by ? first.groups : undefined}
         />
       )}
     </>

@@ -9,6 +9,8 @@ import { Button } from '@/app/_components/ui/button';
 import { ConfirmDialog } from '@/app/_components/ui/confirm-dialog';
 import { FormError } from '@/app/_components/ui/form-error';
 import { useTRPC } from '@/app/_lib/trpc';
+import { SilenceButton } from '@/app/(dashboard)/alerts/_components/silence-button';
+import { checkOf } from '@/common/alerting/problem-sources';
 import { formatPlural } from '@/common/base/format';
 
 export function PauseButton({ names, paused }: { names: string[]; paused: boolean }): ReactElement {
@@ -93,6 +95,7 @@ export function SelectionActions({
       <span className="mr-2 font-medium">{title} selected</span>
       <PauseButton names={names} paused />
       <PauseButton names={names} paused={false} />
+      <SilenceButton nodes={[]} checks={names.map((name) => checkOf('monitor', name))} />
       <Button onClick={() => setSettingParents(true)}>Set parents</Button>
       {isSettingParents && (
         <ParentsDialog

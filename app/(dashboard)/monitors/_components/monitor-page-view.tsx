@@ -16,9 +16,9 @@ import { PageHeader } from '@/app/_components/ui/page-header';
 import { curlFlags } from '@/app/_lib/call-text';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
+import { SilenceButton } from '@/app/(dashboard)/alerts/_components/silence-button';
 import { checkOf } from '@/common/alerting/problem-sources';
 import type { MonitorDetail } from '@/common/monitoring/monitor-view';
-import { SilenceDialog } from '../../alerts/_components/silence-dialog';
 import { LatencyChart } from './latency-chart';
 import { PauseButton, RemoveButton } from './monitor-actions';
 import { MonitorDialog } from './monitor-dialog';
@@ -126,7 +126,7 @@ function HeartbeatCommand({
 function Actions({ monitor }: { monitor: MonitorDetail }): ReactElement {
   const { name, title, definition } = monitor;
   const router = useRouter();
-  const [dialog, setDialog] = useState<'edit' | 'clone' | 'silence'>();
+  const [dialog, setDialog] = useState<'edit' | 'clone'>();
   const close = (): void => setDialog(undefined);
   return (
     <>
@@ -149,15 +149,8 @@ function Actions({ monitor }: { monitor: MonitorDetail }): ReactElement {
           )}
         </>
       )}
-      <Button onClick={() => setDialog('silence')}>Silence</Button>
+      <SilenceButton nodes={[]} checks={[checkOf('monitor', name)]} />
       <RemoveButton names={[name]} title={title} onRemoved={() => router.push('/monitors')} />
-      {dialog === 'silence' && (
-        <SilenceDialog
-          starts={[{ nodes: [], checks: [checkOf('monitor', name)] }]}
-          onDone={close}
-          onClose={close}
-        />
-      )}
     </>
   );
 }

@@ -4,6 +4,7 @@ import { type ReactElement, useId, useState } from 'react';
 import { Button } from '@/app/_components/ui/button';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
+import { SilenceButton } from '@/app/(dashboard)/alerts/_components/silence-button';
 import { formatPlural } from '@/common/base/format';
 import { groupName } from '@/common/fleet/desired-state';
 import { type GroupAction, GroupAssignmentDialog } from './group-assignment-dialog';
@@ -20,6 +21,7 @@ export function SelectionBar({ selection }: { readonly selection: NodeSelection 
         </span>
         <Button onClick={() => setAction('add')}>Add to group</Button>
         <Button onClick={() => setAction('remove')}>Remove from group</Button>
+        <SilenceButton nodes={[...selection.nodes.values()]} checks={[]} />
         <Button variant="quiet" onClick={selection.clear}>
           Clear selection
         </Button>

@@ -27,7 +27,12 @@ export function FixRule({ drift }: { readonly drift: DriftedRule }): ReactElemen
   return (
     <>
       {isFailing && (
-        <Button className="mt-1.5" busy={preview.isPending} onClick={() => preview.mutate()}>
+        <Button
+          variant="primary"
+          className="mt-1.5"
+          busy={preview.isPending}
+          onClick={() => preview.mutate()}
+        >
           Preview fix
         </Button>
       )}

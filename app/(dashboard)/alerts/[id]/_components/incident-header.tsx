@@ -23,6 +23,7 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
   const trpc = useTRPC();
   const release = useMutation(trpc.alerts.unacknowledge.mutationOptions());
   const isOpen = closedMs === null;
+  const hasFix = incident.driftedRules?.some(({ isFailing }) => isFailing);
   const actions = useIncidentActions({
     rows: [incident],
     picked: { targetIds: () => [id], clear: () => undefined },
@@ -44,7 +45,7 @@ export function IncidentHeader({ incident, mayAct }: IncidentHeaderProps) {
               {ack === null ? (
                 <Button
                   icon={Check}
-                  variant="primary"
+                  variant={hasFix ? 'secondary' : 'primary'}
                   onClick={actions.acknowledge}
                   aria-keyshortcuts="e"
                 >

@@ -3,14 +3,18 @@ import { useQuery } from '@tanstack/react-query';
 import { parseAsString, useQueryState } from 'nuqs';
 import { type ReactElement, useState } from 'react';
 import { ValueChart } from '@/app/_components/chart/value-chart';
-import { CheckDiagnosis } from '@/app/_components/check-why';
-import { Disclosure } from '@/app/_components/ui/disclosure';
+import { CheckActions } from '@/app/_components/check-actions';
+import { CheckEvaluation } from '@/app/_components/check-why';
+import { NodeOwner } from '@/app/_components/node-owner';
+import { ConfigureCheck } from '@/app/_components/thresholds/edit-thresholds';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { useCopyCall } from '@/app/_lib/copy-calls';
+import { usePausedAtMs } from '@/app/_lib/live-store';
+import { shownNowMs } from '@/app/_lib/now';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { useRuleUpdates } from '@/app/_lib/use-rule-updates';
-import type { IncidentDetail } from '@/common/alerting/incident';
+import type { IncidentDetail, IncidentMember } from '@/common/alerting/incident';
 import { MonitorContext } from '../../../monitors/_components/monitor-context';
 import { Evidence } from './evidence';
 import { IncidentHeader } from './incident-header';
@@ -19,8 +23,13 @@ import { LikelyCause } from './likely-cause';
 import { MemberTable } from './member-table';
 import { NotificationSummary } from './notification-summary';
 import { PeerDifferences } from './peer-differences';
-import { type CheckMember, explainedMember } from './prepare-incident';
-import { CheckActions, SingleProblem } from './single-problem';
+import { beyondTitle, checkOf, explainedMember, isCheck, nodeOf } from './prepare-incident';
+import { ProblemSubject } from './problem-subject';
+import { timeAround } from './time-around';
+
+/** A unit can stop without a change to the alert. */
+const REFRESH_MS = 15_000;
+const COLUMN = 'flex min-w-0 flex-1 flex-col gap-5 empty:hidden';
 
 interface IncidentViewProps {
   readonly first: IncidentDetail;
@@ -28,29 +37,36 @@ interface IncidentViewProps {
   readonly mayReadLogs: boolean;
 }
 
-/** What is wrong, who was notified, the chart and evidence, and then the likely cause. */
+function useIncident(first: IncidentDetail) {
+  const input = { id: first.id };
+  const refetchInterval = usePausedAtMs() === null && REFRESH_MS;
+  const { data, error, refetch } = useQuery(
+    useTRPC().alerts.one.queryOptions(input, { initialData: first, gcTime: 0, refetchInterval }),
+  );
+  const refresh = (): void => void refetch();
+  useAlertUpdates(refresh);
+  useCopyCall({ title: 'This alert', path: 'alerts.one', type: 'query', input });
+  return { incident: data, error, refresh };
+}
+
+/** The likely cause, its fix and the value's chart; then the evidence and who was notified. */
 export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps): ReactElement {
-  const trpc = useTRPC();
-  const {
-    data: incident,
-    error,
-    refetch,
-  } = useQuery(trpc.alerts.one.queryOptions({ id: first.id }, { initialData: first, gcTime: 0 }));
-  useAlertUpdates(() => void refetch());
-  useCopyCall({
-    title: 'This alert',
-    path: 'alerts.one',
-    type: 'query',
-    input: { id: first.id },
-  });
-  const [of, setOf] = useQueryState('of', parseAsString.withOptions({ history: 'push' }));
+  const { incident, error, refresh } = useIncident(first);
+  const [of, setOf] = useQueryState(
+    'of',
+    parseAsString.withOptions({ history: 'push', scroll: true }),
+  );
   const { members, subjects } = incident;
   const explained = explainedMember(members, of);
+  const [time, setTime] = useState(() => timeAround(first, shownNowMs()));
   const subject = explained ?? members[0];
-  const node = subject?.nodeId ? { id: subject.nodeId, name: subject.nodeName } : undefined;
+  const node = nodeOf(subject);
+  const monitors = members.flatMap(({ monitor, isGone, isUnreachable }) =>
+    monitor && !isGone && !isUnreachable ? monitor.name : [],
+  );
   // A rule can report its drift after the alert has opened.
   const causeNode = incident.targetNode ?? node;
-  useRuleUpdates(causeNode === undefined ? [] : [causeNode.id], () => void refetch());
+  useRuleUpdates(causeNode === undefined ? [] : [causeNode.id], refresh);
   return (
     <>
       <IncidentHeader incident={incident} mayAct={mayAct} />
@@ -59,73 +75,61 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps):
           {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      {subjects === 1 && subject && <SingleProblem member={subject} title={incident.title} />}
-      <NotificationSummary incident={incident} />
+      {subject && <Problem member={subject} title={incident.title} />}
+      {causeNode && <NodeOwner nodeId={causeNode.id} />}
       <div className="flex flex-col gap-5 xl:flex-row xl:items-start">
-        <div className="flex min-w-0 flex-1 flex-col gap-5 empty:hidden">
-          {subjects > 1 && (
-            <MemberTable
-              members={members}
-              total={subjects}
-              title={incident.title}
-              explained={explained?.key}
-              onExplain={(key) => void setOf(key)}
-            />
-          )}
-          {subjects > 1 && explained && explained.severity !== 'ok' && (
-            <CheckActions member={explained} />
-          )}
-          {explained !== undefined && (
-            <ValueChart key={`chart ${explained.key}`} member={explained} incident={incident} />
-          )}
-          {explained?.evidence !== undefined && (
-            <Evidence evidence={explained.evidence} mayReadLogs={mayReadLogs} />
-          )}
-          {members.map(
-            ({ key, monitor, isGone, isUnreachable }) =>
-              monitor &&
-              !isGone &&
-              !isUnreachable && <MonitorContext key={key} name={monitor.name} />,
+        <div className={COLUMN}>
+          <LikelyCause incident={incident} member={subject} node={causeNode} />
+          {node && subject?.severity !== 'ok' && (
+            <PeerDifferences node={node} check={subject?.check ?? null} />
           )}
         </div>
-        <div className="flex min-w-0 flex-1 flex-col gap-5">
-          <LikelyCause incident={incident} member={subject} node={causeNode} />
-          {node && subject && subject.severity !== 'ok' && (
-            <PeerDifferences node={node} check={subject.check} />
+        <div className={COLUMN}>
+          {explained && (
+            <ValueChart key={explained.key} {...checkOf(explained)} time={time} onTime={setTime} />
           )}
-          {explained !== undefined && !explained.isGone && (
-            <Evaluation key={explained.key} member={explained} mayRun={mayAct} />
-          )}
-          <IncidentTimeline incident={incident} mayAct={mayAct} />
+          {monitors.map((name) => (
+            <MonitorContext key={name} name={name} />
+          ))}
         </div>
       </div>
+      {subjects > 1 && (
+        <MemberTable
+          members={members}
+          total={subjects}
+          title={incident.title}
+          explained={explained?.key}
+          onExplain={(key) => void setOf(key)}
+        />
+      )}
+      {explained?.evidence && <Evidence evidence={explained.evidence} mayReadLogs={mayReadLogs} />}
+      {explained && !explained.isGone && (
+        <div className="rounded-lg border border-line bg-surface px-4 py-1.5">
+          <CheckEvaluation key={explained.key} {...checkOf(explained)} />
+        </div>
+      )}
+      <NotificationSummary incident={incident} />
+      <IncidentTimeline incident={incident} mayAct={mayAct} />
     </>
   );
 }
 
-interface EvaluationProps {
-  readonly member: CheckMember;
-  /** Whether the user may run checks. */
-  readonly mayRun: boolean;
-}
-
-/** The items and expressions of one of the incident's checks, loaded when they are unfolded. */
-function Evaluation({ member: { nodeId, check, item }, mayRun }: EvaluationProps): ReactElement {
-  const [wasOpened, setOpened] = useState(false);
-  const { data } = useQuery(
-    useTRPC().checks.get.queryOptions({ nodeId, check }, { enabled: wasOpened }),
-  );
-  // Passive checks cannot be run.
-  const canRun = data?.definitions.every(({ card }) => card.way !== 'passive') ?? false;
+/** What the title does not say about the selected problem, and where to act. */
+function Problem({ member, title }: { member: IncidentMember; title: string }): ReactElement {
   return (
-    <Disclosure
-      summary="How the check was evaluated"
-      onToggle={() => setOpened(true)}
-      className="rounded-lg border border-line bg-surface px-4 py-1.5 open:pb-4"
-    >
-      {wasOpened && (
-        <CheckDiagnosis nodeId={nodeId} check={check} item={item} mayRun={mayRun && canRun} />
+    <div className="flex flex-wrap items-center gap-x-4 gap-y-2 [overflow-wrap:anywhere]">
+      <div className="min-w-0 flex-1 basis-64">
+        <p className="whitespace-pre-line">{beyondTitle(member.text, title)}</p>
+        <p className="text-ink-2 [&_a]:font-normal [&_a]:text-accent">
+          <ProblemSubject member={member} />
+          {member.isFlapping && ' · flapping'}
+        </p>
+      </div>
+      {isCheck(member) && member.severity !== 'ok' && (
+        <CheckActions {...checkOf(member)}>
+          <ConfigureCheck check={member.check} nodeId={member.nodeId} mount={member.item} />
+        </CheckActions>
       )}
-    </Disclosure>
+    </div>
   );
 }

@@ -5,6 +5,7 @@ import Link from 'next/link';
 import type { ReactElement, ReactNode } from 'react';
 import { Card } from '@/app/_components/ui/card';
 import { Disclosure } from '@/app/_components/ui/disclosure';
+import { StatusIcon } from '@/app/_components/ui/status';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { shownNowMs } from '@/app/_lib/now';
 import { useMayEdit } from '@/app/_lib/role';
@@ -16,6 +17,7 @@ import type {
   RelatedChange,
 } from '@/common/alerting/incident';
 import { checkOf } from '@/common/alerting/problem-sources';
+import { stoppedUnitText } from '@/common/alerting/stopped-units';
 import { formatCount, formatExact, formatPlural } from '@/common/base/format';
 import { type HostChange, RECORDING_DELAY_MS } from '@/common/fleet/host-difference';
 import { EventIcon } from '../../../_components/event-icon';
@@ -40,13 +42,16 @@ const CAUSES_SHOWN = 3;
 const CHANGES_SHOWN = 6;
 
 interface LikelyCauseProps {
-  readonly incident: Pick<IncidentDetail, 'related' | 'driftedRules' | 'startMs' | 'subjects'>;
+  readonly incident: Pick<
+    IncidentDetail,
+    'related' | 'driftedRules' | 'stoppedUnits' | 'startMs' | 'subjects'
+  >;
   readonly member: IncidentMember | undefined;
   /** The node whose own changes are listed. */
   readonly node: { readonly id: string; readonly name: string } | undefined;
 }
 
-/** What changed in the 30 minutes before an alert, most likely first, with its diff. */
+/** An alert's stopped units, and what changed in the 30 minutes before it, most likely first, with its diff. */
 export function LikelyCause(props: LikelyCauseProps): ReactElement | null {
   // A rollback's own text names the revision and the check that stopped it.
   return props.member?.check === checkOf('rollback') ? null : <Causes {...props} />;
@@ -86,7 +91,16 @@ function Causes({ incident, member, node }: LikelyCauseProps): ReactElement {
     ...others.map((event): Cause => ({ is: 'event', atMs: event.atMs, event })),
   ];
   return (
-    <Card flush title="Likely cause" note="changes in the 30 minutes before">
+    <Card flush title="Likely cause">
+      {incident.stoppedUnits?.map((one) => (
+        <p
+          key={`${one.nodeId} ${one.unit}`}
+          className="flex gap-2.5 px-4 pt-3 [overflow-wrap:anywhere]"
+        >
+          <StatusIcon kind="critical" className="mt-0.5" />
+          {stoppedUnitText(one)}
+        </p>
+      ))}
       {error !== null && (
         <p className="px-4 pt-3 text-critical">
           Failed to load the node’s changes: {error.message}
@@ -114,7 +128,7 @@ function Causes({ incident, member, node }: LikelyCauseProps): ReactElement {
 function nothingText(member: IncidentMember | undefined): string {
   return member?.isNodeRemoved
     ? `${member.nodeName} was removed, and its history with it.`
-    : 'No change was recorded.';
+    : 'No change was recorded in the 30 minutes before the alert.';
 }
 
 interface LineProps {

@@ -1,6 +1,5 @@
 'use client';
 import { Activity } from 'lucide-react';
-import Link from 'next/link';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
@@ -11,8 +10,8 @@ import { subjectName } from '@/common/alerting/alert';
 import type { IncidentMember } from '@/common/alerting/incident';
 import { formatPlural } from '@/common/base/format';
 import { SeverityStatus } from '../../_components/severity-status';
-import { CheckName } from './check-name';
 import { isCheck } from './prepare-incident';
+import { ProblemSubject } from './problem-subject';
 
 interface MemberTableProps {
   readonly members: readonly IncidentMember[];
@@ -77,31 +76,12 @@ export function MemberTable({ members, total, title, explained, onExplain }: Mem
 }
 
 function Subject({ member, title }: { readonly member: IncidentMember; readonly title: string }) {
-  const { nodeId, nodeName, check, text, isFlapping, toldTo, why } = member;
+  const { item, text, isFlapping, toldTo, why } = member;
   return (
     <>
       <p className="[overflow-wrap:anywhere]">
-        {check !== null && (
-          <>
-            {member.item !== undefined && <span className="font-medium">{member.item} · </span>}
-            <CheckName member={member} check={check} />
-            {nodeName !== '' && ' on '}
-          </>
-        )}
-        {nodeId === null || member.isNodeRemoved ? (
-          nodeName
-        ) : (
-          <Link
-            href={`/nodes/${nodeId}`}
-            prefetch={false}
-            className={cx(
-              'touch-target rounded-sm hover:underline',
-              check === null && 'font-medium',
-            )}
-          >
-            {nodeName}
-          </Link>
-        )}
+        {item !== undefined && <span className="font-medium">{item} · </span>}
+        <ProblemSubject member={member} />
       </p>
       <p className="text-ink-2 [overflow-wrap:anywhere]">{title.includes(text) ? '' : text}</p>
       <p className="flex flex-wrap gap-x-3 text-small text-ink-3 [overflow-wrap:anywhere]">

@@ -1,7 +1,9 @@
+import { useQuery } from '@tanstack/react-query';
 import { BellOff, BellRing, UserCheck } from 'lucide-react';
-import Link from 'next/link';
 import type { ReactElement } from 'react';
+import { ButtonLink } from '@/app/_components/ui/button';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
+import { useTRPC } from '@/app/_lib/trpc';
 import type { IncidentDetail } from '@/common/alerting/incident';
 import { NotificationStatus } from '../../_components/notification-status';
 import { reasonsOf, routingPath } from './prepare-incident';
@@ -9,6 +11,7 @@ import { reasonsOf, routingPath } from './prepare-incident';
 /** Who was notified and who acknowledged the alert, or why nobody was. */
 export function NotificationSummary({ incident }: { incident: IncidentDetail }): ReactElement {
   const { ack, toldMs, closedMs, notifications = [] } = incident;
+  const hasChannel = useQuery(useTRPC().channels.list.queryOptions()).data?.length !== 0;
   const isAcknowledged = ack !== null && closedMs === null;
   const bell = toldMs === null ? BellOff : BellRing;
   const Icon = isAcknowledged ? UserCheck : bell;
@@ -37,13 +40,9 @@ export function NotificationSummary({ incident }: { incident: IncidentDetail }):
           </p>
         )}
       </div>
-      <Link
-        href={routingPath(incident)}
-        prefetch={false}
-        className="touch-target text-accent hover:underline max-sm:ml-6.5"
-      >
-        Who is notified when
-      </Link>
+      <ButtonLink href={hasChannel ? routingPath(incident) : '/alerts/channels'} prefetch={false}>
+        {hasChannel ? 'Who is notified when' : 'Add a channel'}
+      </ButtonLink>
     </section>
   );
 }

@@ -1,3 +1,4 @@
+import type { CheckOnNode } from '@/app/_components/check-actions';
 import {
   type DeliveryRow,
   type IncidentDetail,
@@ -7,7 +8,7 @@ import {
 } from '@/common/alerting/incident';
 
 /** An incident member that is a check on a managed node. */
-export interface CheckMember extends IncidentMember {
+interface CheckMember extends IncidentMember {
   readonly nodeId: string;
   readonly check: string;
 }
@@ -24,6 +25,14 @@ export function explainedMember(
 export function isCheck(member: IncidentMember): member is CheckMember {
   const { kind, nodeId, check, isNodeRemoved } = member;
   return kind === 'check' && nodeId !== null && check !== null && !isNodeRemoved;
+}
+
+export function checkOf({ nodeId, check, item }: CheckMember): CheckOnNode {
+  return { nodeId, check, item };
+}
+
+export function nodeOf(member?: IncidentMember): { id: string; name: string } | undefined {
+  return member?.nodeId ? { id: member.nodeId, name: member.nodeName } : undefined;
 }
 
 const REASONS_MAX = 3;

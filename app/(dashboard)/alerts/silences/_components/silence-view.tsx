@@ -1,7 +1,6 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
-import { BellOff, Wrench } from 'lucide-react';
-import dynamic from 'next/dynamic';
+import { BellOff } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { Button } from '@/app/_components/ui/button';
 import { Chip } from '@/app/_components/ui/chip';
@@ -15,13 +14,9 @@ import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import type { SilenceRow } from '@/common/alerting/silence-view';
 import { formatPlural } from '@/common/base/format';
 import { AlertTabs } from '../../_components/alert-tabs';
+import { SilenceDialog } from '../../_components/silence-button';
 import { silenceParams } from './silence-params';
 import { SilenceTable } from './silence-table';
-
-const SilenceDialog = dynamic(
-  () => import('../../_components/silence-dialog').then((module) => module.SilenceDialog),
-  { ssr: false },
-);
 
 /** Poll, because silences start and expire without user action. */
 const REFRESH_MS = 15_000;
@@ -65,14 +60,9 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
         note={noteOf(silences)}
         actions={
           mayAct && (
-            <>
-              <Button icon={Wrench} onClick={() => void setParams({ maintenance: true })}>
-                Schedule maintenance
-              </Button>
-              <Button icon={BellOff} variant="primary" onClick={open} aria-keyshortcuts="s">
-                New silence
-              </Button>
-            </>
+            <Button icon={BellOff} variant="primary" onClick={open} aria-keyshortcuts="s">
+              New silence
+            </Button>
           )
         }
       />
@@ -90,9 +80,8 @@ export function SilenceView({ first, firstAll, mayAct }: SilenceViewProps) {
       <section aria-label="Silences" className="min-w-0 rounded-lg border border-line bg-surface">
         {silences.length === 0 ? (
           <EmptyState icon={BellOff} title="No silences">
-            Create a silence to suppress notifications during maintenance. History is still
-            recorded, and problems that remain when it expires send notifications. From a script:{' '}
-            <code className="font-mono text-small">opsbro alerts silence --for 30m -- reason</code>
+            A silence suppresses notifications, once or on a schedule such as a weekly maintenance
+            window. Problems that remain when it expires are notified.
           </EmptyState>
         ) : (
           <SilenceTable silences={silences} mayAct={mayAct} onChanged={() => void refetch()} />

@@ -1,20 +1,20 @@
+import Link from 'next/link';
 import { Badge } from '@/app/_components/ui/badge';
-import { Card } from '@/app/_components/ui/card';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import { formatPlural } from '@/common/base/format';
 import type { CheckDefinitionView, CheckDetail } from '@/common/monitoring/check-view';
 import { definitionLines } from './prepare-definition';
 
 /** The check's definition, file and level. Lists each variant with its node count. */
 export function CheckDefinitions({ detail }: { readonly detail: CheckDetail }) {
-  const { definitions, nodesLookedAt } = detail;
+  const { definitions } = detail;
   return (
-    <Card
-      flush
-      title="Definition"
-      note={nodesLookedAt > 1 ? `on ${formatPlural(nodesLookedAt, 'node')}` : undefined}
+    <Disclosure
+      summary="Definition"
+      className="rounded-lg border border-line bg-surface px-4 py-1.5"
     >
       {definitions.length === 0 && (
-        <p className="p-4 text-ink-2">No node has reported a definition for this check.</p>
+        <p className="pb-2 text-ink-2">No node has reported a definition for this check.</p>
       )}
       {definitions.map((definition) => (
         <Definition
@@ -23,7 +23,7 @@ export function CheckDefinitions({ detail }: { readonly detail: CheckDetail }) {
           isOnly={definitions.length === 1}
         />
       ))}
-    </Card>
+    </Disclosure>
   );
 }
 
@@ -34,9 +34,11 @@ interface DefinitionProps {
 
 function Definition({ definition: { card, nodes }, isOnly }: DefinitionProps) {
   return (
-    <section className="border-line px-4 py-3 not-first:border-t">
+    <section className="border-line py-3 not-first:border-t">
       <p className="mb-2 flex flex-wrap items-center gap-2 text-small text-ink-3">
-        <Badge title="Pack that defines this check">{card.pack}</Badge>
+        <Link href={`/packs/${card.pack}`} prefetch={false} className="text-accent underline">
+          Pack {card.pack} and its parameters
+        </Link>
         <Badge title="Pack levels, each overriding the previous: core (built in), global, zone, local">
           pack level: {card.level}
         </Badge>

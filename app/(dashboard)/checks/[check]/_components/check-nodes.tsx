@@ -21,7 +21,7 @@ interface CheckNodesProps {
   readonly check: string;
   readonly page: CheckPage;
   readonly firstSpans: readonly (readonly CheckSpan[])[];
-  /** The node whose explanation is shown. */
+  /** The node whose chart and result are shown. */
   readonly explained: string | undefined;
   readonly onExplain: (nodeId: string) => void;
   readonly onAfter: (after: string | null) => void;
@@ -36,7 +36,7 @@ export function CheckNodes(props: CheckNodesProps) {
   return (
     <Card flush title="Nodes" note={formatPlural(page.total, 'node')}>
       <Table caption={`${check} by node`} className="cards-on-phones">
-        <TableHead columns={['State', 'Node', 'Last 24 h', 'Output', 'Since']} action="Explain" />
+        <TableHead columns={['State', 'Node', 'Last 24 h', 'Output', 'Since']} action="Show" />
         <tbody>
           {page.rows.map((row, index) => (
             <NodeOfCheck
@@ -113,8 +113,8 @@ function NodeOfCheck({ row, spans, isExplained, onExplain }: NodeOfCheckProps) {
       </Td>
       <Td className="text-right align-top">
         {row.applies && !isExplained && (
-          <Button variant="quiet" onClick={onExplain} aria-label={`Explain on ${row.nodeName}`}>
-            Explain
+          <Button variant="quiet" onClick={onExplain} aria-label={`Show ${row.nodeName}`}>
+            Show
           </Button>
         )}
       </Td>

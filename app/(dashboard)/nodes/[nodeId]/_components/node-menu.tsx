@@ -1,5 +1,6 @@
 'use client';
 import {
+  BellOff,
   Ellipsis,
   GitCompareArrows,
   KeyRound,
@@ -12,6 +13,8 @@ import dynamic from 'next/dynamic';
 import { useRouter } from 'next/navigation';
 import { useState } from 'react';
 import { Menu, MenuItem } from '@/app/_components/ui/menu';
+import { useMayEdit } from '@/app/_lib/role';
+import { SilenceDialog } from '@/app/(dashboard)/alerts/_components/silence-button';
 import type { NodeDetail } from '@/common/fleet/node';
 
 const EnrolmentDialog = dynamic(
@@ -45,8 +48,11 @@ interface NodeMenuProps {
 
 /** Enrolment details and infrequent actions. */
 export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
-  const [open, setOpen] = useState<'enrolment' | 'zone' | 'key' | 'retire' | 'remove'>();
+  const [open, setOpen] = useState<
+    'silence' | 'enrolment' | 'zone' | 'key' | 'retire' | 'remove'
+  >();
   const router = useRouter();
+  const mayEdit = useMayEdit();
   const dialog = {
     node,
     onClose: () => setOpen(undefined),
@@ -62,6 +68,12 @@ export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
         button={<Ellipsis aria-hidden className="size-4" strokeWidth={1.75} />}
         buttonClassName="touch-target inline-flex size-8 items-center justify-center rounded-md border border-line-strong bg-surface transition-colors hover:bg-hover max-md:size-10"
       >
+        {mayEdit && (
+          <MenuItem onSelect={() => setOpen('silence')}>
+            <BellOff aria-hidden {...ICON} />
+            Silence…
+          </MenuItem>
+        )}
         <MenuItem onSelect={() => setOpen('enrolment')}>
           <ShieldQuestion aria-hidden {...ICON} />
           Enrolment details
@@ -96,6 +108,7 @@ export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
           </>
         )}
       </Menu>
+      {open === 'silence' && <SilenceDialog starts={[{ nodes: [node], checks: [] }]} {...dialog} />}
       {open === 'enrolment' && <EnrolmentDialog node={node} onClose={dialog.onClose} />}
       {open === 'zone' && <ZoneDialog {...dialog} />}
       {open === 'key' && <NewKeyDialog {...dialog} />}

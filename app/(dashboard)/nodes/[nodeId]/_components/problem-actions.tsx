@@ -1,13 +1,12 @@
 'use client';
-import { BellOff } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { type ReactElement, useState } from 'react';
 import { ForgetItemButton } from '@/app/_components/forget-item-button';
-import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
-import { Button, ButtonLink, IconButton } from '@/app/_components/ui/button';
+import { ConfigureCheck } from '@/app/_components/thresholds/edit-thresholds';
+import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { logsPath } from '@/app/_lib/logs-path';
 import { useMayEdit } from '@/app/_lib/role';
-import type { SilenceStart } from '@/app/(dashboard)/alerts/_components/silence-form';
+import { SilenceButton } from '@/app/(dashboard)/alerts/_components/silence-button';
 import { patchPath } from '@/app/(dashboard)/updates/_components/patch-path';
 import type { NodeRow } from '@/common/fleet/node';
 import type { NodeProblemRow } from '@/common/monitoring/node-problem';
@@ -16,13 +15,6 @@ const AcknowledgeDialog = dynamic(
   () =>
     import('@/app/(dashboard)/alerts/_components/acknowledge-dialog').then(
       (module) => module.AcknowledgeDialog,
-    ),
-  { ssr: false },
-);
-const SilenceDialog = dynamic(
-  () =>
-    import('@/app/(dashboard)/alerts/_components/silence-dialog').then(
-      (module) => module.SilenceDialog,
     ),
   { ssr: false },
 );
@@ -41,36 +33,31 @@ interface ProblemActionsProps {
 
 /** The next step for a problem, and the ways to stop its notifications. */
 export function ProblemActions({ node, row }: ProblemActionsProps): ReactElement | null {
-  const [dialog, setDialog] = useState<'acknowledge' | 'silence'>();
-  const close = (): void => setDialog(undefined);
+  const [isAcknowledging, setAcknowledging] = useState(false);
+  const close = (): void => setAcknowledging(false);
   const { id, name } = node;
   const { alert, check, item, handling } = row;
   const subject = item ?? check ?? name;
   if (!useMayEdit()) return null;
-  const ofItem = item === undefined ? {} : { mount: item };
   return (
     <>
       <NextStep node={node} row={row} />
       {handling === null && alert && (
-        <Button onClick={() => setDialog('acknowledge')}>Acknowledge</Button>
+        <Button onClick={() => setAcknowledging(true)}>Acknowledge</Button>
       )}
       {row.canForget && item !== undefined && <ForgetItemButton nodeId={id} item={item} />}
       {check !== null && (
-        <EditThresholds
-          check={check}
-          nodeId={id}
-          {...ofItem}
-          iconLabel={`Thresholds of ${subject}`}
-        />
+        <ConfigureCheck check={check} nodeId={id} mount={item} iconFor={subject} />
       )}
       {handling === null && (check !== null || (row.kind === 'node' && alert)) && (
-        <IconButton
-          label={`Silence ${subject}`}
-          icon={BellOff}
-          onClick={() => setDialog('silence')}
+        <SilenceButton
+          nodes={[node]}
+          checks={check === null ? [] : [check]}
+          {...(item !== undefined && { items: [item] })}
+          iconFor={subject}
         />
       )}
-      {dialog === 'acknowledge' && alert && (
+      {isAcknowledging && alert && (
         <AcknowledgeDialog
           ids={[alert.id]}
           title={`${alert.id}: ${row.title}`}
@@ -78,16 +65,8 @@ export function ProblemActions({ node, row }: ProblemActionsProps): ReactElement
           onClose={close}
         />
       )}
-      {dialog === 'silence' && (
-        <SilenceDialog starts={[silenceStartOf({ node, row })]} onDone={close} onClose={close} />
-      )}
     </>
   );
-}
-
-function silenceStartOf({ node: { id, name }, row }: ProblemActionsProps): SilenceStart {
-  const scope = { nodes: [{ id, name }], checks: row.check === null ? [] : [row.check] };
-  return row.item === undefined ? scope : { ...scope, items: [row.item] };
 }
 
 function NextStep({ node, row }: ProblemActionsProps): ReactElement | null {
@@ -109,5 +88,5 @@ function stepOf({ node, row }: ProblemActionsProps): { label: string; href: stri
   const label = PATCH_LABELS[row.traits?.resolvedBy ?? ''];
   if (label !== undefined && state === 'warning')
     return { label, href: patchPath(node.id, node.name) };
-  return { label: 'View logs', href: logsPath(node.id, check, row.item, row.traits) };
+  return { label: 'View logs', href: logsPath(node.id, check, row.item) };
 }

@@ -4,7 +4,7 @@ import Link from 'next/link';
 import { useId, useState } from 'react';
 import { CheckDiagnosis } from '@/app/_components/check-why';
 import { SubmitResult } from '@/app/_components/submit-result';
-import { EditThresholds } from '@/app/_components/thresholds/edit-thresholds';
+import { ConfigureCheck } from '@/app/_components/thresholds/edit-thresholds';
 import { CheckFlags } from '@/app/_components/ui/check-flags';
 import { CheckStatus } from '@/app/_components/ui/check-status';
 import { HeartbeatBar } from '@/app/_components/ui/heartbeat-bar';
@@ -24,7 +24,7 @@ interface NodeCheckProps {
   readonly mayRun: boolean;
 }
 
-/** A node's check. Expands to show the values behind its state and their sources. */
+/** A node's check. Expands to show its items and actions. */
 export function NodeCheck({ row, mayRun }: NodeCheckProps) {
   const id = useId();
   const [isOpen, setOpen] = useState(false);
@@ -75,21 +75,17 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
         <tr id={id}>
           <td colSpan={COLUMNS} className="border-b border-line bg-canvas p-0">
             <div className="flex flex-col gap-3 px-4 py-3 sm:pl-10">
-              <CheckDiagnosis
-                nodeId={row.nodeId}
-                check={row.check}
-                mayRun={mayRun && row.way !== 'passive'}
-              />
+              <CheckDiagnosis nodeId={row.nodeId} check={row.check} />
               {row.way === 'passive' && mayRun && (
                 <SubmitResult nodeId={row.nodeId} check={row.check} />
               )}
               <p className="flex flex-wrap items-center gap-x-4 gap-y-2">
-                <EditThresholds check={row.check} nodeId={row.nodeId} />
+                <ConfigureCheck check={row.check} nodeId={row.nodeId} />
                 <Link
                   href={`/checks/${encodeURIComponent(row.check)}?node=${row.nodeId}`}
                   className="text-accent hover:underline"
                 >
-                  Definition, parameters and history
+                  Chart and definition
                 </Link>
               </p>
             </div>

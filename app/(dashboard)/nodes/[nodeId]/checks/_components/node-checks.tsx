@@ -13,6 +13,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import { useAlertUpdates } from '@/app/_lib/use-alert-updates';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import { checkCountText } from '@/common/base/check-counts';
+import { isProblem } from '@/common/base/check-state';
 import { formatPlural } from '@/common/base/format';
 import type { NodeCheckRow } from '@/common/monitoring/check-view';
 import { NodeCheck } from './node-check';
@@ -25,7 +26,7 @@ interface NodeChecksProps {
   readonly mayRun: boolean;
 }
 
-/** A node's checks, worst first, with expandable explanations. */
+/** A node's checks, problems first. The others are folded. */
 export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
@@ -51,9 +52,17 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
   });
   const applying = data.filter(({ applies }) => applies);
   const pending = applying.filter(({ state }) => state === 'pending');
-  const others = data.filter(({ applies }) => !applies);
-  const [showsOthers, setShowsOthers] = useState(false);
-  const shown = showsOthers ? data : applying;
+  const { failing = [], passing = [], inapplicable = [] } = Object.groupBy(data, partOf);
+  const [unfolded, setUnfolded] = useState({ passing: false, inapplicable: false });
+  const shown = [
+    ...failing,
+    ...(unfolded.passing ? passing : []),
+    ...(unfolded.inapplicable ? inapplicable : []),
+  ];
+  const folds = [
+    ['passing', passing.length, 'without a problem'],
+    ['inapplicable', inapplicable.length, 'not applicable here'],
+  ] as const;
   return (
     <Card flush title="Checks" note={checkCountText(applying.length, pending.length)}>
       {error !== null && (
@@ -64,11 +73,15 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
           {error.message} Showing the last loaded data.
         </ErrorCard>
       )}
-      {shown.length === 0 ? (
+      {applying.length === 0 && (
         <EmptyState icon={CircleCheck} title="No checks on this node yet">
           Checks from packs appear within a minute of the agent’s first report.
         </EmptyState>
-      ) : (
+      )}
+      {applying.length > 0 && failing.length === 0 && (
+        <p className="px-4 py-3 text-ink-2">No check has reported a problem.</p>
+      )}
+      {shown.length > 0 && (
         <Table caption="Node checks" className="cards-on-phones">
           <thead>
             <tr>
@@ -87,14 +100,25 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
           </tbody>
         </Table>
       )}
-      {others.length > 0 && (
-        <div className="border-t border-line p-3">
-          <Button variant="quiet" onClick={() => setShowsOthers(!showsOthers)}>
-            {showsOthers ? 'Hide' : 'Show'} {formatPlural(others.length, 'check')} that{' '}
-            {others.length === 1 ? 'does' : 'do'} not apply here
-          </Button>
-        </div>
-      )}
+      <div className="flex flex-wrap gap-2 border-t border-line p-3 empty:hidden">
+        {folds.map(
+          ([part, count, words]) =>
+            count > 0 && (
+              <Button
+                key={part}
+                variant="quiet"
+                onClick={() => setUnfolded({ ...unfolded, [part]: !unfolded[part] })}
+              >
+                {unfolded[part] ? 'Hide' : 'Show'} {formatPlural(count, 'check')} {words}
+              </Button>
+            ),
+        )}
+      </div>
     </Card>
   );
+}
+
+function partOf({ applies, state, soft }: NodeCheckRow): 'failing' | 'passing' | 'inapplicable' {
+  if (!applies) return 'inapplicable';
+  return isProblem(state) || soft !== null ? 'failing' : 'passing';
 }

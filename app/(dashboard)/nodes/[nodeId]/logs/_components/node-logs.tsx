@@ -9,13 +9,14 @@ import { FormError } from '@/app/_components/ui/form-error';
 import { OutputText } from '@/app/_components/ui/output-text';
 import { TextField } from '@/app/_components/ui/text-field';
 import { useTRPC } from '@/app/_lib/trpc';
+import { chooseLogSource, type LogHints } from '@/common/monitoring/check-logs';
 
 interface NodeLogsProps {
   readonly nodeId: string;
   readonly source: string;
   readonly search: string;
-  /** The check that linked here. A source named after its pack is preselected. */
-  readonly check: string;
+  /** About the problem that linked here. */
+  readonly hints: LogHints;
 }
 
 /** Each read is audited, so nothing is fetched in the background. */
@@ -38,14 +39,13 @@ function useFieldDefault(value: string): Pick<ComponentProps<'input'>, 'ref' | '
   return { ref, defaultValue: value };
 }
 
-export function NodeLogs({ nodeId, source: chosen, search, check }: NodeLogsProps) {
+export function NodeLogs({ nodeId, source: chosen, search, hints }: NodeLogsProps) {
   const trpc = useTRPC();
   const router = useRouter();
   const listId = useId();
   const listing = useQuery(trpc.exec.logs.queryOptions({ nodeId }, ON_DEMAND));
   const sources = listing.data?.text.split('\n').filter(Boolean) ?? [];
-  const [pack = ''] = check.split('.');
-  const source = chosen || (sources.find((each) => each.includes(pack)) ?? sources[0] ?? '');
+  const source = chosen || (listing.isSuccess ? chooseLogSource(hints, sources) : '');
   const log = useQuery(
     trpc.exec.logs.queryOptions(
       { nodeId, source, search },
