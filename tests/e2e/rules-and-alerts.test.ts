@@ -101,7 +101,7 @@ test.each(VIEWS)(
     const path = `/compliance?view=${view}`;
     const { page } = await revisit({ browser, launched, session }, path, look);
     await page
-      .getByRole('table', { name: view === 'rules' ? 'Not compliant' : 'Rule results by node' })
+      .getByRole('table', { name: view === 'rules' ? 'Rules to review' : 'Rule results by node' })
       .waitFor();
     await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
     expect(await page.locator('main details:not([open])').count()).toBe(0);

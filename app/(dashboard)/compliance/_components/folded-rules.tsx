@@ -24,14 +24,14 @@ export function FoldedRules<Rule>({ rules, has, table }: FoldedRulesProps<Rule>)
   const { open = [], compliant = [], inapplicable = [] } = Object.groupBy(rules, groupOf);
   const rest = open.slice(OPEN_MAX);
   const folds = [
-    [`${formatCount(rest.length)} more not compliant`, rest],
+    [`${formatCount(rest.length)} more to review`, rest],
     [formatPlural(compliant.length, 'compliant rule'), compliant],
     [`${formatCount(inapplicable.length)} not applicable`, inapplicable],
   ] as const;
   return (
     <div>
       {open.length > 0 && (
-        <div className="mb-2">{table(open.slice(0, OPEN_MAX), 'Not compliant')}</div>
+        <div className="mb-2">{table(open.slice(0, OPEN_MAX), 'Rules to review')}</div>
       )}
       {folds.map(
         ([summary, some], at) =>

@@ -27,7 +27,7 @@ export function ZoneTable({ zones, onAction }: ZoneTableProps) {
           <Th>Gossip</Th>
           <Th>DNS</Th>
           <Th>Raft</Th>
-          <Th>Key</Th>
+          <Th>Zone key</Th>
           <Th numeric>Nodes</Th>
           <Th>
             <span className="sr-only">Actions</span>
@@ -49,7 +49,7 @@ export function ZoneTable({ zones, onAction }: ZoneTableProps) {
             <Td label="Raft">
               <SwitchCell text={moduleText(zone, 'raft')} status={zone.switches.raft} />
             </Td>
-            <Td label="Key" className="font-mono text-small">
+            <Td label="Zone key" className="font-mono text-small">
               {zone.keys[0]?.id ?? '–'}
             </Td>
             <Td numeric label="Nodes">

@@ -6,7 +6,7 @@ type State = CollectorView['state'];
 export const COLLECTOR_STATUS: Readonly<Record<State, readonly [StatusKind, string]>> = {
   ok: ['ok', 'OK'],
   error: ['critical', 'Error'],
-  'missing-configuration': ['warning', 'Needs set-up'],
+  'missing-configuration': ['unknown', 'Needs set-up'],
   'not-eligible': ['pending', 'Not applicable'],
   pending: ['pending', 'Not run yet'],
 };

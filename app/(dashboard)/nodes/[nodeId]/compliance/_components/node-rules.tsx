@@ -47,7 +47,11 @@ export function NodeRules({ nodeId, first }: NodeRulesProps) {
   }
   const rules = data
     .flatMap((file) => file.rules.map((rule) => ({ ...rule, file: file.id })))
-    .sort((one, other) => RULE_STATUSES.indexOf(one.state) - RULE_STATUSES.indexOf(other.state));
+    .sort(
+      (one, other) =>
+        RULE_STATUSES.indexOf(one.state) - RULE_STATUSES.indexOf(other.state) ||
+        other.sinceMs - one.sinceMs,
+    );
   const counts = { ...NO_RULES };
   for (const { state } of rules) counts[state] += 1;
   return (
