@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { CollectorMemory } from '@/agent/collectors/collector-memory';
-import { compareDebVersions } from '@/agent/collectors/debian/deb-version';
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import type { Host } from '@/agent/collectors/host';
 import { fact } from '@/agent/collectors/shape';
+import { compareDebVersions } from '@/common/base/package-versions/deb-version';
 import { detectContainer } from '../virtualisation/container';
 
 const MODULES = '/lib/modules';

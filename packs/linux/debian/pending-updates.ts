@@ -1,6 +1,6 @@
-import { compareDebVersions } from '@/agent/collectors/debian/deb-version';
 import { fieldOf, stanzasOf } from '@/agent/collectors/debian/stanza';
 import type { Host } from '@/agent/collectors/host';
+import { compareDebVersions } from '@/common/base/package-versions/deb-version';
 import type { Update } from '../updates/query-updates';
 import { type InstalledPackages, packageKey, readInstalledPackages } from './installed-packages';
 import { findPackageLists, openPackageList, type PackageList } from './package-lists';

@@ -1,4 +1,4 @@
-import { compareDebVersions, parseDebVersion } from '@/agent/collectors/debian/deb-version';
+import { compareDebVersions, parseDebVersion } from '@/common/base/package-versions/deb-version';
 
 /**
  * Compares package versions in Debian's order, which rpm and pacman share except in rare cases.

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { compareDebVersions } from '@/agent/collectors/debian/deb-version';
+import { compareDebVersions } from '@/common/base/package-versions/deb-version';
 
 describe('Debian versions', () => {
   test.each([
