@@ -61,6 +61,8 @@ export const probeResult = z.object({
   state: z.enum(RESULT_STATES),
   output: machineText(500),
   latencyMs: z.number().min(0).nullable(),
+  /** The earliest expiry in the certificate chains that the probe read. */
+  certificateExpiresMs: z.number().exactOptional(),
   /** Only for the probe of a service. */
   response: z.enum(RESPONSE_CLASSES).exactOptional(),
   /** The node withheld the request, because the service's host has just denied several. */

@@ -20,6 +20,12 @@ export function packageDatabase(host: Host): string | undefined {
   );
 }
 
+/** The program that owns a database: `dpkg`, `apk`, `pacman` or `rpm`. */
+export function managerOf(file: string): string {
+  const others = { [STATUS_FILE]: 'dpkg', [APK_DATABASE]: 'apk', [PACMAN_DATABASE]: 'pacman' };
+  return Object.entries(others).find(([path]) => path === file)?.[1] ?? 'rpm';
+}
+
 /** Sorted entries such as `bash 5.2.15-2`, reread when the database changes. */
 export async function installedPackages(
   host: Host,

@@ -29,6 +29,9 @@ export type ServedCertificate = z.output<typeof servedCertificate>;
 export type CertificateStatus = {
   readonly readable: boolean;
   readonly status: string;
+  readonly subject?: string;
+  /** The earliest expiry, in UTC. */
+  readonly valid_to?: string;
   readonly days_left?: number;
   readonly threshold_scale?: number;
 };
@@ -107,7 +110,8 @@ export function certificateStatus(
       readable: false,
       status: 'is missing, unreadable or not in PEM format. Restore it before the next reload.',
     };
-  const leftMs = Math.min(file.validToMs, served?.validToMs ?? file.validToMs) - wallMs;
+  const validToMs = Math.min(file.validToMs, served?.validToMs ?? file.validToMs);
+  const leftMs = validToMs - wallMs;
   // Coarse steps, because every change of a fact is reported.
   const stepMs = Math.abs(leftMs) < 2 * DAY_MS || file.thresholdScale < 0.25 ? HOUR_MS : DAY_MS;
   const steps = Math.floor(leftMs / stepMs);
@@ -118,6 +122,8 @@ export function certificateStatus(
   return {
     readable: true,
     status: `(${file.subject}) ${expiry}${causeOf(file, served)}`,
+    subject: file.subject,
+    valid_to: new Date(validToMs).toISOString(),
     days_left: Number(((steps * stepMs) / DAY_MS).toFixed(3)),
     threshold_scale: file.thresholdScale,
   };

@@ -15,6 +15,8 @@ import { listInventory } from '@/server/monitoring/inventory/inventory-service';
 import { createLabService } from '@/server/monitoring/lab/lab-service';
 import type { ClientSamplerDeps } from '@/server/monitoring/roles/client-sampler';
 import { openRoleModule } from '@/server/monitoring/roles/role-module';
+import { DeployedMonitors } from '@/server/monitors/deployed-monitors';
+import { listMonitorCertificates } from '@/server/monitors/monitor-certificates';
 import { createConfigurationService } from '@/server/packs/configuration/configuration-service';
 import { readPolicy } from '@/server/packs/rollouts/rollout-store';
 import type { AuditService } from '@/server/platform/audit/audit-service';
@@ -50,6 +52,8 @@ export function createMonitoringServices(deps: MonitoringServicesDeps) {
     const policy = await readPolicy(database);
     return policy.needsApproval || frozenBy(policy, deps.clock.wallMs()) !== undefined;
   }
+  const deployed = new DeployedMonitors(database);
+  const monitorCertificates = () => listMonitorCertificates(database, deployed);
   return {
     availability: createAvailabilityService(deps),
     checks: openCheckModule(deps),
@@ -57,7 +61,9 @@ export function createMonitoringServices(deps: MonitoringServicesDeps) {
     configuration: createConfigurationService(deps),
     dashboards: createDashboardService(deps),
     groups: createGroupService({ ...deps, groups: createGroupStore(database) }),
-    inventory: { list: (query: InventoryQuery) => listInventory(database, query) },
+    inventory: {
+      list: (query: InventoryQuery) => listInventory({ database, monitorCertificates }, query),
+    },
     kv: createKvService(deps),
     lab: createLabService(deps),
     roles: openRoleModule(deps),

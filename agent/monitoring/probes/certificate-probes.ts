@@ -60,10 +60,11 @@ export async function checkTls(
     rules,
   );
   if (!rules.verify || result.state === 'critical') return result;
-  if (distrust !== undefined) return down(`the certificate is not trusted: ${distrust}`);
+  const rejected = (output: string): ProbeResult => ({ ...result, ...down(output) });
+  if (distrust !== undefined) return rejected(`the certificate is not trusted: ${distrust}`);
   return misnamed === undefined
     ? result
-    : down(`the certificate is not valid for ${probe.servername}`);
+    : rejected(`the certificate is not valid for ${probe.servername}`);
 }
 
 function withExpiry(
@@ -74,9 +75,11 @@ function withExpiry(
 ): ProbeResult {
   const certificate = `${issuer === undefined ? 'certificate' : `issuer certificate "${issuer}"`}${owner}`;
   const daysLeft = (atMs - rules.wallMs) / DAY_MS;
-  if (daysLeft < 0) return down(`the ${certificate} has expired`);
+  if (daysLeft < 0)
+    return { ...down(`the ${certificate} has expired`), certificateExpiresMs: atMs };
   return {
     ...result,
+    certificateExpiresMs: atMs,
     state: daysLeft < rules.certificate_days ? 'warning' : 'ok',
     output: `${result.output}, ${certificate} expires in ${formatPlural(Math.floor(daysLeft), 'day')}`,
   };

@@ -1,7 +1,7 @@
 import { defineCollector, notEligible } from '@/agent/collectors/define-collector';
 import { withinBytes } from '@/agent/collectors/findings';
 import { fact, gauge } from '@/agent/collectors/shape';
-import { installedPackages, packageDatabase } from '../package-database';
+import { installedPackages, managerOf, packageDatabase } from '../package-database';
 
 /** About 12,000 packages. */
 const LIST_BYTES_MAX = 500_000;
@@ -17,6 +17,7 @@ export default defineCollector({
   timeoutMs: 60_000,
   shape: {
     count: gauge('count', 'Packages installed.'),
+    manager: fact<string>('The package manager: dpkg, rpm, apk or pacman.'),
     installed: fact<string[]>('Package names and versions, sorted by name, up to the size limit.'),
     truncated: fact<boolean>('True if the list exceeds the size limit.'),
   },
@@ -26,6 +27,7 @@ export default defineCollector({
     const packages = await installedPackages(host, file, signal);
     const count = packages.length;
     const installed = withinBytes(packages, LIST_BYTES_MAX);
-    return { kind: 'data', data: { count, installed, truncated: installed.length < count } };
+    const truncated = installed.length < count;
+    return { kind: 'data', data: { count, manager: managerOf(file), installed, truncated } };
   },
 });

@@ -34,7 +34,7 @@ export default defineCollector({
   shape: {
     count: gauge('count', 'Configured certificate files.'),
     certificates: fact<(CertificateStatus & { name: string; server: string })[]>(
-      'The 200 that expire first, each with name, server, readable, status, days_left and threshold_scale.',
+      'The 200 that expire first, each with name, server, readable, status, subject, valid_to, days_left and threshold_scale.',
     ),
   },
   async collect(context) {

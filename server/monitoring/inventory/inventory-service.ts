@@ -1,149 +1,133 @@
-import { z } from 'zod';
-import type {
-  Inventory,
-  InventoryKind,
-  InventoryQuery,
-  InventoryRow,
+import { chunked } from '@/common/base/chunked';
+import {
+  GAP_REASONS,
+  type GapReason,
+  type Inventory,
+  type InventoryKind,
+  type InventoryQuery,
 } from '@/common/fleet/inventory';
+import { INVENTORY_NODES_MAX } from '@/common/fleet/inventory-text';
+import { readVersionSearch, searchProblem } from '@/common/fleet/version-search';
 import type { Database } from '@/server/db/database';
-import { findInventoryNodes, findSharedFacts } from './inventory-queries';
+import { findInventoryNodes, findSharedFacts, type InventoryNode } from './inventory-queries';
+import { INVENTORY_SOURCES, type InventoryItem, type NodeItems } from './inventory-sources';
+import { keyOf, type Selection, selectByText, selectByVersion } from './select-items';
 
-type Item = Omit<InventoryRow, 'nodeIds'>;
-
-interface NodeItems {
-  readonly items: readonly Item[];
-  readonly isTruncated: boolean;
+export interface InventoryDeps {
+  readonly database: Database;
+  /** The certificates that monitors observe. */
+  readonly monitorCertificates: () => Promise<readonly InventoryItem[]>;
 }
 
-const NODES_MAX = 2_000;
+type Row = InventoryItem & { readonly nodeIds: string[] };
+type Reported = NodeItems & { readonly nodeIds: readonly string[] };
+
 const MISSING_NAMES_MAX = 100;
 /** Other queries get their turn between batches. */
 const NODES_PER_BATCH = 50;
 
-/** Agents of version 0.1.0 cut packages and updates at these sizes without reporting it. */
-const PACKAGES_LENGTH_NEAR_LIMIT = 47_800;
-const UPDATES_MAX = 50;
-const PORTS_MAX = 256;
-
-const packages = z
-  .object({ installed: z.array(z.string()), truncated: z.boolean().optional() })
-  .transform(({ installed, truncated }) => ({
-    items: installed.map((line) => {
-      const [name = '', detail = ''] = line.split(' ');
-      return { name, detail, note: '' };
-    }),
-    isTruncated:
-      truncated ??
-      installed.reduce((length, line) => length + line.length + 3, 0) > PACKAGES_LENGTH_NEAR_LIMIT,
-  }));
-
-const update = z.object({
-  name: z.string(),
-  installed: z.string().nullish(),
-  candidate: z.string().nullish(),
-  security: z.boolean().nullish(),
-});
-
-const updates = z
-  .object({ updates: z.array(update), truncated: z.boolean().optional() })
-  .transform((facts) => ({
-    items: facts.updates.map(({ name, installed, candidate, security }) => ({
-      name,
-      detail: [installed, candidate].filter(Boolean).join(' → '),
-      note: security ? 'security' : '',
-    })),
-    isTruncated: facts.truncated ?? facts.updates.length >= UPDATES_MAX,
-  }));
-
-const sockets = z.array(
-  z.object({ address: z.string(), port: z.number(), process: z.string().nullable() }),
-);
-
-const ports = z
-  .object({ details: z.object({ tcp: sockets, udp: sockets }) })
-  .transform(({ details }) => ({
-    items: Object.entries(details).flatMap(([protocol, list]) =>
-      list.map(({ address, port, process }) => ({
-        name: `${port}/${protocol}`,
-        detail: process ?? '',
-        note: address,
-      })),
-    ),
-    isTruncated: Math.max(details.tcp.length, details.udp.length) >= PORTS_MAX,
-  }));
-
-const SOURCES: Readonly<
-  Record<InventoryKind, readonly [collector: string, schema: z.ZodType<NodeItems>]>
-> = {
-  packages: ['packages', packages],
-  updates: ['package_updates', updates],
-  ports: ['openports', ports],
-};
-
 const collator = new Intl.Collator('en', { numeric: true });
 
-/** Packages, pending updates or listening ports across the fleet, from the last reported facts. */
+/** Packages, pending updates, listening ports or certificates, as they were last reported. */
 export async function listInventory(
-  database: Database,
-  { kind, query, group, limit }: InventoryQuery,
+  deps: InventoryDeps,
+  asked: InventoryQuery,
 ): Promise<Inventory> {
-  const nodes = await findInventoryNodes(database, group);
-  const wanted = query.trim().toLowerCase();
-  const rows = new Map<string, Item & { readonly nodeIds: string[] }>();
-  const searched = new Set<string>();
-  let truncated = 0;
-  for await (const { nodeIds, items, isTruncated } of readItems(
-    database,
-    kind,
-    nodes.map(({ id }) => id),
-  )) {
-    for (const id of nodeIds) searched.add(id);
-    if (isTruncated) truncated += nodeIds.length;
-    for (const item of items) {
-      const key = `${item.name} ${item.detail} ${item.note}`;
-      if (!key.toLowerCase().includes(wanted)) continue;
-      const row = rows.get(key) ?? { ...item, nodeIds: [] };
-      row.nodeIds.push(...nodeIds);
-      rows.set(key, row);
-    }
-  }
-  const rank = ({ name, note }: Item) =>
-    name.toLowerCase() === wanted || note === 'security' ? 0 : 1;
-  const sorted = [...rows.values()].sort(
-    (a, b) =>
-      rank(a) - rank(b) || collator.compare(a.name, b.name) || collator.compare(a.detail, b.detail),
+  const { kind, query, group, limit } = asked;
+  const nodes = await findInventoryNodes(deps.database, group);
+  const text = query.trim().toLowerCase();
+  const search = kind === 'packages' ? readVersionSearch(query) : undefined;
+  const { rows, outcomes, installedOn, truncated } = await collect(
+    readItems(deps, asked, nodes.slice(0, INVENTORY_NODES_MAX)),
+    (reported) => (search ? selectByVersion(reported, search) : selectByText(reported, text)),
   );
+  // Most nodes have no certificate, and then report nothing.
+  const unreported = kind === 'certificates' ? 'searched' : 'no-data';
+  const outcomeOf = ({ id }: InventoryNode, at: number) =>
+    outcomes.get(id) ?? (at < INVENTORY_NODES_MAX ? unreported : 'node-limit');
+  const byOutcome = Map.groupBy(nodes, outcomeOf);
+  const missing = nodes.filter((node, at) => outcomeOf(node, at) !== 'searched');
+  const problem = search || rows.length > 0 ? undefined : searchProblem(kind, query);
   return {
-    rows: sorted.slice(0, limit),
-    total: rows.size,
-    nodeNames: Object.fromEntries(
-      nodes.filter(({ id }) => searched.has(id)).map(({ id, name }) => [id, name]),
-    ),
-    missing: nodes.length - searched.size,
-    missingNames: Object.fromEntries(
-      nodes
-        .filter(({ id }) => !searched.has(id))
-        .slice(0, MISSING_NAMES_MAX)
-        .map(({ id, name }) => [id, name]),
-    ),
+    rows: rows
+      .sort(orderOf(kind, text))
+      .slice(0, limit)
+      .map(({ isFailing: _, ...row }) => row),
+    total: rows.length,
+    nodeNames: namesOf(byOutcome.get('searched') ?? []),
+    missing: missing.length,
+    missingNames: namesOf(missing.slice(0, MISSING_NAMES_MAX)),
+    gaps: GAP_REASONS.flatMap((reason) => {
+      const own = byOutcome.get(reason);
+      return own
+        ? { reason, count: own.length, names: namesOf(own.slice(0, MISSING_NAMES_MAX)) }
+        : [];
+    }),
     truncated,
+    ...(search && { comparison: { ...search, installedOn } }),
+    ...(problem && { problem }),
   };
 }
 
+/** Groups the selected items, and records for each reporting node whether it was searched. */
+async function collect(
+  reports: AsyncIterable<Reported>,
+  select: (reported: NodeItems) => Selection | GapReason,
+) {
+  const rows = new Map<string, Row>();
+  const outcomes = new Map<string, GapReason | 'searched'>();
+  let [installedOn, truncated] = [0, 0];
+  for await (const { nodeIds, ...reported } of reports) {
+    const selected = select(reported);
+    const isGap = typeof selected === 'string';
+    for (const id of nodeIds) outcomes.set(id, isGap ? selected : 'searched');
+    truncated += Number(reported.isTruncated) * nodeIds.length;
+    if (isGap) continue;
+    if (selected.isInstalled) installedOn += nodeIds.length;
+    for (const item of selected.items) addNodes(rows, item, nodeIds);
+  }
+  return { rows: [...rows.values()], outcomes, installedOn, truncated };
+}
+
+function addNodes(rows: Map<string, Row>, item: InventoryItem, nodeIds: readonly string[]): void {
+  const key = `${keyOf(item)} ${item.monitor ?? ''}`;
+  const row = rows.get(key) ?? { ...item, nodeIds: [] };
+  row.nodeIds.push(...nodeIds);
+  rows.set(key, row);
+}
+
+function orderOf(kind: InventoryKind, text: string): (a: Row, b: Row) => number {
+  const rank = ({ name, note, expiresMs, isFailing }: Row): number => {
+    if (kind === 'certificates') return expiresMs ?? (isFailing ? 0 : Number.MAX_SAFE_INTEGER);
+    return name.toLowerCase() === text || note === 'security' ? 0 : 1;
+  };
+  return (a, b) =>
+    rank(a) - rank(b) || collator.compare(a.name, b.name) || collator.compare(a.detail, b.detail);
+}
+
+function namesOf(nodes: readonly InventoryNode[]): Record<string, string> {
+  return Object.fromEntries(nodes.map(({ id, name }) => [id, name]));
+}
+
 async function* readItems(
-  database: Database,
-  kind: InventoryKind,
-  ids: readonly string[],
-): AsyncGenerator<NodeItems & { readonly nodeIds: readonly string[] }> {
-  const [collector, schema] = SOURCES[kind];
-  for (let from = 0; from < Math.min(ids.length, NODES_MAX); from += NODES_PER_BATCH) {
-    for (const { nodeIds, facts } of await findSharedFacts(
-      database,
-      collector,
-      ids.slice(from, from + NODES_PER_BATCH),
-    )) {
-      const parsed = schema.safeParse(JSON.parse(facts));
-      if (parsed.success) yield { ...parsed.data, nodeIds };
+  { database, monitorCertificates }: InventoryDeps,
+  { kind, group }: InventoryQuery,
+  nodes: readonly InventoryNode[],
+): AsyncGenerator<Reported> {
+  // A monitor belongs to no group.
+  if (kind === 'certificates' && group.trim() === '')
+    yield { items: await monitorCertificates(), isTruncated: false, nodeIds: [] };
+  const batches = chunked(
+    nodes.map(({ id }) => id),
+    NODES_PER_BATCH,
+  );
+  for (const [collector, schema] of INVENTORY_SOURCES[kind]) {
+    for (const ids of batches) {
+      const shared = await findSharedFacts(database, collector, ids);
+      yield* shared.flatMap(({ nodeIds, facts }) => {
+        const { data } = schema.safeParse(JSON.parse(facts));
+        return data ? { ...data, nodeIds } : [];
+      });
     }
   }
 }

@@ -1,3 +1,4 @@
+import { compareInstalled } from '@/common/base/package-versions/compare-installed';
 import { compareDebVersions, parseDebVersion } from '@/common/base/package-versions/deb-version';
 
 /**
@@ -16,19 +17,7 @@ export function compareVersions(found: string, wanted: string): number {
   return compareDebVersions(comparable, other);
 }
 
-/** apk suffixes that sort after the plain version, in ascending order. */
-const APK_SUFFIXES = ['cvs', 'svn', 'git', 'hg', 'p'];
-
-/** Compares in apk's order: `1.2_rc1` < `1.2` < `1.2_p1` < `1.2a` < `1.2.1`. */
+/** Compares in apk's order, or in Debian's if apk would reject one of the versions. */
 export function compareApkVersions(found: string, wanted: string): number {
-  const toDebian = (version: string) =>
-    version
-      .replace(/_(?=alpha|beta|pre|rc)/g, '~')
-      .replace(
-        /_([a-z]+)/g,
-        (suffix, name: string) => 'ABCDE'[APK_SUFFIXES.indexOf(name)] ?? suffix,
-      )
-      // A part with a leading zero is compared digit by digit: 4.09 is older than 4.5.
-      .replace(/(?<=\.)0\d+/g, (part) => [...part].join('_'));
-  return compareVersions(toDebian(found), toDebian(wanted));
+  return compareInstalled('apk', found, wanted) ?? compareVersions(found, wanted);
 }

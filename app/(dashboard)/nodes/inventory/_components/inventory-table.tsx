@@ -4,9 +4,14 @@ import { Package } from 'lucide-react';
 import Link from 'next/link';
 import { useState } from 'react';
 import { EmptyState } from '@/app/_components/ui/empty-state';
+import { FormError } from '@/app/_components/ui/form-error';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
-import { formatPlural, NOT_KNOWN } from '@/common/base/format';
-import type { Inventory, InventoryKind } from '@/common/fleet/inventory';
+import { cx } from '@/app/_lib/cx';
+import { useNow } from '@/app/_lib/now';
+import { NOT_KNOWN } from '@/common/base/format';
+import type { Inventory, InventoryKind, InventoryRow } from '@/common/fleet/inventory';
+import { emptyInventoryText, gapText, inventorySummary } from '@/common/fleet/inventory-text';
+import { expiresSoon, expiryText } from '@/common/monitoring/certificate-expiry';
 
 export const COLUMNS: Readonly<
   Record<InventoryKind, readonly [name: string, detail: string, note: string]>
@@ -14,34 +19,30 @@ export const COLUMNS: Readonly<
   packages: ['Package', 'Version', ''],
   updates: ['Package', 'Update', 'Type'],
   ports: ['Port', 'Process', 'Address'],
+  certificates: ['Certificate', 'Expires', 'Source'],
 };
 
 const NAMES_SHOWN = 3;
 
 export function InventoryTable({ kind, inventory }: { kind: InventoryKind; inventory: Inventory }) {
-  const { rows, total, nodeNames, missing, missingNames, truncated } = inventory;
-  const [, detailLabel, noteLabel] = COLUMNS[kind];
-  const notes = [
-    `${rows.length < total ? `${rows.length} of ` : ''}${formatPlural(total, 'entry', 'entries')} on ${formatPlural(Object.keys(nodeNames).length, 'node')}.`,
-
-    truncated > 0 && `The list is incomplete on ${formatPlural(truncated, 'node')}.`,
-  ];
+  const { rows, nodeNames, gaps, problem } = inventory;
+  if (problem !== undefined) return <FormError>{problem}</FormError>;
+  const empty = emptyInventoryText(kind, inventory);
   return (
     <>
-      <p role="status" className="text-ink-2">
-        {notes.filter(Boolean).join(' ')}
+      <p role="status" className="text-ink-2 [overflow-wrap:anywhere]">
+        {inventorySummary(kind, inventory)}
       </p>
-      {missing > 0 && (
-        <div className="flex flex-wrap gap-x-3 text-ink-2">
-          Not searched, {formatPlural(missing, 'node')} without this data or beyond the limit of
-          2,000:
-          <NodeLinks ids={Object.keys(missingNames)} names={missingNames} />
+      {gaps.map((gap) => (
+        <div key={gap.reason} className="flex flex-wrap gap-x-3 text-ink-2">
+          {gapText(kind, gap)}
+          <NodeLinks ids={Object.keys(gap.names)} names={gap.names} />
         </div>
-      )}
+      ))}
       <div className="rounded-lg border border-line bg-surface">
         {rows.length === 0 ? (
-          <EmptyState icon={Package} title="No matching entries">
-            Nodes report their inventory shortly after they join.
+          <EmptyState icon={Package} title={empty.title}>
+            {empty.help}
           </EmptyState>
         ) : (
           <Table
@@ -50,24 +51,13 @@ export function InventoryTable({ kind, inventory }: { kind: InventoryKind; inven
           >
             <TableHead columns={[...COLUMNS[kind].filter(Boolean), 'Nodes']} />
             <tbody>
-              {rows.map(({ name, detail, note, nodeIds }) => (
-                <tr
-                  key={`${name} ${detail} ${note}`}
-                  className="[overflow-wrap:anywhere] hover:bg-hover/60"
-                >
-                  <RowTh className="font-medium">{name}</RowTh>
-                  <Td label={detailLabel} className="font-mono text-small">
-                    {detail || NOT_KNOWN}
-                  </Td>
-                  {noteLabel !== '' && (
-                    <Td label={noteLabel} className={note === 'security' ? 'text-warning' : ''}>
-                      {note || 'regular'}
-                    </Td>
-                  )}
-                  <Td className="sm:w-2/5">
-                    <NodeLinks ids={nodeIds} names={nodeNames} />
-                  </Td>
-                </tr>
+              {rows.map((row) => (
+                <Row
+                  key={`${row.name} ${row.detail} ${row.note} ${row.monitor}`}
+                  kind={kind}
+                  row={row}
+                  names={nodeNames}
+                />
               ))}
             </tbody>
           </Table>
@@ -75,6 +65,45 @@ export function InventoryTable({ kind, inventory }: { kind: InventoryKind; inven
       </div>
     </>
   );
+}
+
+interface RowProps {
+  readonly kind: InventoryKind;
+  readonly row: InventoryRow;
+  readonly names: Inventory['nodeNames'];
+}
+
+function Row({ kind, row: { name, detail, note, nodeIds, expiresMs, monitor }, names }: RowProps) {
+  const [, detailLabel, noteLabel] = COLUMNS[kind];
+  const isCertificate = kind === 'certificates';
+  return (
+    <tr className="[overflow-wrap:anywhere] hover:bg-hover/60">
+      <RowTh className="font-medium">{name}</RowTh>
+      <Td label={detailLabel} className={cx(!isCertificate && 'font-mono text-small')}>
+        {expiresMs ? <Expiry atMs={expiresMs} /> : detail || NOT_KNOWN}
+      </Td>
+      {noteLabel !== '' && (
+        <Td label={noteLabel} className={cx(note === 'security' && 'text-warning')}>
+          {monitor ? (
+            <Link href={`/monitors/${monitor}`} className="text-accent hover:underline">
+              {note}
+            </Link>
+          ) : (
+            note || 'regular'
+          )}
+        </Td>
+      )}
+      <Td className={cx(!isCertificate && 'sm:w-2/5')}>
+        <NodeLinks ids={nodeIds} names={names} />
+      </Td>
+    </tr>
+  );
+}
+
+function Expiry({ atMs }: { readonly atMs: number }) {
+  const text = useNow((nowMs) => expiryText(atMs, nowMs));
+  const isSoon = useNow((nowMs) => expiresSoon(atMs, nowMs));
+  return <span className={isSoon ? 'font-medium text-warning' : ''}>{text}</span>;
 }
 
 function NodeLinks({ ids, names }: { ids: readonly string[]; names: Inventory['nodeNames'] }) {

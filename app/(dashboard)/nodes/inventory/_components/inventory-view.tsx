@@ -1,6 +1,6 @@
 'use client';
 
-import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query';
+import { useMutation, useQuery } from '@tanstack/react-query';
 import { Download } from 'lucide-react';
 import { parseAsString, parseAsStringLiteral, useQueryStates } from 'nuqs';
 import { GroupSetField } from '@/app/_components/group-set-field';
@@ -15,6 +15,7 @@ import { saveFile } from '@/app/_lib/save-file';
 import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import { asCsv } from '@/common/base/csv';
 import type { Inventory, InventoryKind } from '@/common/fleet/inventory';
+import { readVersionSearch } from '@/common/fleet/version-search';
 import { FleetTabs } from '../../_components/fleet-tabs';
 import { COLUMNS, InventoryTable } from './inventory-table';
 
@@ -22,7 +23,15 @@ const KINDS = [
   { value: 'packages', label: 'Packages' },
   { value: 'updates', label: 'Pending updates' },
   { value: 'ports', label: 'Listening ports' },
+  { value: 'certificates', label: 'Certificates' },
 ] as const;
+
+const PLACEHOLDERS: Readonly<Record<InventoryKind, string>> = {
+  packages: 'Package, or openssl < 3.0.15',
+  updates: 'Package or version',
+  ports: 'Port, process or address',
+  certificates: 'Name, file or monitor',
+};
 
 const PARAMS = {
   kind: parseAsStringLiteral(KINDS.map(({ value }) => value)).withDefault('packages'),
@@ -35,10 +44,16 @@ const EXPORT_ROWS_MAX = 5_000;
 export function InventoryView({ isAdmin }: { readonly isAdmin: boolean }) {
   const api = useTRPCClient();
   const [{ kind, q, group }, setParams] = useQueryStates(PARAMS);
-  const input = { kind, query: q.slice(0, 128), group };
+  const input = {
+    kind,
+    query: q.slice(0, 128),
+    group,
+    limit: kind === 'packages' && q === '' ? 25 : 100,
+  };
   const { data, error } = useQuery({
     ...useTRPC().inventory.list.queryOptions(input, { retry: false }),
-    placeholderData: keepPreviousData,
+    placeholderData: (last, query) => (query?.meta?.kind === kind ? last : undefined),
+    meta: { kind },
   });
   const download = useMutation({
     async mutationFn() {
@@ -75,12 +90,14 @@ export function InventoryView({ isAdmin }: { readonly isAdmin: boolean }) {
             label="Inventory of"
             options={KINDS}
             value={kind}
-            onChange={(next) => void setParams({ kind: next })}
+            onChange={(next) =>
+              void setParams({ kind: next, ...(readVersionSearch(q) && { q: '' }) })
+            }
           />
         </div>
         <QueryField
           label="Filter the inventory"
-          placeholder={kind === 'ports' ? 'Port, process or address' : 'Package or version'}
+          placeholder={PLACEHOLDERS[kind]}
           value={q}
           onChange={(next) => void setParams({ q: next })}
         />
@@ -106,7 +123,9 @@ export function InventoryView({ isAdmin }: { readonly isAdmin: boolean }) {
 function inventoryCsv(kind: InventoryKind, { rows, nodeNames }: Inventory): string {
   const head = ['Node', ...COLUMNS[kind].filter(Boolean)];
   const lines = rows.flatMap(({ name, detail, note, nodeIds }) =>
-    nodeIds.map((id) => [nodeNames[id] ?? id, name, detail, note].slice(0, head.length)),
+    (nodeIds.length > 0 ? nodeIds : ['']).map((id) =>
+      [nodeNames[id] ?? id, name, detail, note].slice(0, head.length),
+    ),
   );
   return asCsv([head, ...lines]);
 }
