@@ -18,6 +18,13 @@ const newPassword = z
   .min(PASSWORD_LENGTH_MIN, `At least ${PASSWORD_LENGTH_MIN} characters.`)
   .max(PASSWORD_LENGTH_MAX, `At most ${PASSWORD_LENGTH_MAX} characters.`);
 
+/** When an account expires, in milliseconds since 1970; null for never. */
+const expiresMs = z
+  .int('Expected the expiry in milliseconds since 1970, or null.')
+  .max(Date.UTC(9999, 0), 'The expiry must be before the year 9999.')
+  .nullable()
+  .optional();
+
 export const userTarget = z.strictObject({ userId: id });
 export const sessionTarget = z.strictObject({ sessionId: id });
 export const accountName = z.strictObject({ name: personName });
@@ -26,6 +33,7 @@ export const invitation = z.strictObject({
   name: z.string().trim().min(1, 'Enter a name.').max(64),
   email: z.email('Enter a valid email address.').max(254),
   role: z.enum(ROLES),
+  expiresMs,
 });
 export type Invitation = z.infer<typeof invitation>;
 
@@ -34,6 +42,8 @@ export const userEdit = z.strictObject({
   role: z.enum(ROLES),
   grants: z.array(z.enum(GRANTS)).max(GRANTS.length),
   disabled: z.boolean(),
+  /** Unchanged if omitted. */
+  expiresMs,
 });
 export type UserEdit = z.infer<typeof userEdit>;
 
@@ -66,12 +76,18 @@ export interface UserRow {
   readonly role: Role;
   readonly grants: readonly Grant[];
   readonly disabled: boolean;
+  /** From then on, the user's sessions, tokens and sign-ins are refused. Null for never. */
+  readonly expiresMs: number | null;
   readonly twoFactor: boolean;
   readonly createdMs: number;
   /** Null if the user has never signed in. */
   readonly lastSignInMs: number | null;
   /** Number of active sessions. */
   readonly sessions: number;
+}
+
+export function hasExpired({ expiresMs }: Pick<UserRow, 'expiresMs'>, nowMs: number): boolean {
+  return expiresMs !== null && expiresMs <= nowMs;
 }
 
 /** The caller's account. */

@@ -74,6 +74,7 @@ export function authLibraryOptions(deps: AuthLibraryDeps) {
         role: { type: 'string', input: false, required: true },
         grants: { type: 'string[]', input: false, required: false },
         disabledAt: { type: 'date', input: false, required: false },
+        expiresAt: { type: 'date', input: false, required: false },
       },
     },
     // The library never extends a session beyond seven days. Idle time is derived from `updatedAt`.
@@ -158,6 +159,8 @@ function databaseHooks({ database, bus, clock, log, oidc }: AuthLibraryDeps) {
         before: async ({ userId }: { userId: string }) => {
           const user = await database.prisma.user.findUnique({ where: { id: userId } });
           if (user?.disabledAt !== null) throw disabled();
+          if (user.expiresAt !== null && user.expiresAt.getTime() <= clock.wallMs())
+            throw expired();
         },
       },
       delete: {
@@ -171,5 +174,12 @@ function disabled(): APIError {
   return new APIError('FORBIDDEN', {
     code: 'ACCOUNT_DISABLED',
     message: 'This account is disabled. An admin can enable it again.',
+  });
+}
+
+function expired(): APIError {
+  return new APIError('FORBIDDEN', {
+    code: 'ACCOUNT_EXPIRED',
+    message: 'This account has expired. An admin can extend it.',
   });
 }

@@ -31,6 +31,7 @@ export interface FoundUser {
   readonly role?: unknown;
   readonly grants?: unknown;
   readonly disabledAt?: Date | null | undefined;
+  readonly expiresAt?: Date | null | undefined;
 }
 
 interface RecognitionDeps {
@@ -39,7 +40,7 @@ interface RecognitionDeps {
   readonly sessions: SessionStore;
 }
 
-/** Finds a session's user, and ends sessions that are idle or belong to a disabled account. */
+/** Finds a session's user, and ends sessions that are idle or belong to a disabled or expired account. */
 export function createSessionLookup({ clock, log, sessions }: RecognitionDeps) {
   /** A write failure, such as a full disk, must not block read access. */
   async function seen(id: string, address: string, nowMs: number): Promise<void> {
@@ -51,7 +52,11 @@ export function createSessionLookup({ clock, log, sessions }: RecognitionDeps) {
   return async ({ session, user }: FoundSession, address: string) => {
     const nowMs = clock.wallMs();
     const seenMs = session.updatedAt.getTime();
-    const untilMs = Math.min(seenMs + SESSION_IDLE_MS_MAX, session.expiresAt.getTime());
+    const untilMs = Math.min(
+      seenMs + SESSION_IDLE_MS_MAX,
+      session.expiresAt.getTime(),
+      user.expiresAt?.getTime() ?? Number.POSITIVE_INFINITY,
+    );
     if (untilMs <= nowMs || (user.disabledAt ?? null) !== null) return undefined;
     if (nowMs - seenMs > SEEN_EVERY_MS) await seen(session.id, address, nowMs);
     const provenMs = (session.provenAt ?? session.createdAt).getTime();

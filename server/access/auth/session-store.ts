@@ -83,10 +83,11 @@ export async function findValidCredentials(
   const { rows } = await sql.query<{ id: string; role: string; grants: readonly string[] }>(
     `SELECT s.id, u.role, u.grants FROM "Session" s JOIN "User" u ON u.id = s."userId"
      WHERE s.id = ANY($1) AND u."disabledAt" IS NULL AND s."expiresAt" > $3 AND s."updatedAt" > $4
+       AND (u."expiresAt" IS NULL OR u."expiresAt" > $3)
      UNION ALL
      SELECT t.id, u.role, u.grants FROM "ApiToken" t JOIN "User" u ON u.id = t."userId"
      WHERE t.id = ANY($2) AND u."disabledAt" IS NULL AND t."expiresAt" > $3
-       AND t."revokedAt" IS NULL`,
+       AND t."revokedAt" IS NULL AND (u."expiresAt" IS NULL OR u."expiresAt" > $3)`,
     [given.sessionIds, given.tokenIds, given.now, given.idleSince],
   );
   return rows;

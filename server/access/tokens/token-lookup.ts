@@ -64,6 +64,8 @@ export function createTokenLookup(deps: TokenLookupDeps) {
 function refusalOf(token: FoundToken, address: string, nowMs: number): string | undefined {
   const named = `The token "${token.name}"`;
   if (token.revokedAt !== null) return `${named} was revoked.`;
+  if (token.ownerExpiresAt !== null && token.ownerExpiresAt.getTime() <= nowMs)
+    return `${named} belongs to an expired account.`;
   if (token.expiresAt.getTime() <= nowMs) return `${named} has expired. Create a new one.`;
   if (token.disabledAt !== null) return `${named} belongs to a disabled account.`;
   if (token.addressRange === '') return undefined;

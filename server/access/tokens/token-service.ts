@@ -1,3 +1,4 @@
+import { hasExpired } from '@/common/admin/account';
 import {
   type IssuedToken,
   type NewToken,
@@ -83,7 +84,9 @@ export function createTokenService(deps: TokenServiceDeps) {
       });
       const text = `${by.user.name} created the token "${name}"`;
       await timeline.record({ kind: 'token-created', nodeId: null, actor: by.user.name, text });
-      return { id: token.id, token: formatToken(parts), expiresMs };
+      const ownerExpiresMs = (await deps.users.find(deps.database, user.id))?.expiresMs;
+      const untilMs = Math.min(expiresMs, ownerExpiresMs ?? expiresMs);
+      return { id: token.id, token: formatToken(parts), expiresMs: untilMs };
     },
 
     /**
@@ -112,7 +115,7 @@ export function createTokenService(deps: TokenServiceDeps) {
 
 /** Users own the tokens they create. The console has no account, so it must select one. */
 async function resolveOwner(
-  { database, users }: TokenServiceDeps,
+  { database, clock, users }: TokenServiceDeps,
   by: Actor,
   userId: string | undefined,
 ): Promise<User> {
@@ -133,6 +136,9 @@ async function resolveOwner(
   if (owner === undefined) throw new AppError('NOT_FOUND', `Account ${userId} not found.`);
   if (owner.disabled) {
     throw new AppError('CONFLICT', `Account ${owner.email} is disabled. Enable it first.`);
+  }
+  if (hasExpired(owner, clock.wallMs())) {
+    throw new AppError('CONFLICT', `Account ${owner.email} has expired. Extend it first.`);
   }
   return owner;
 }

@@ -25,11 +25,13 @@ export interface FoundToken extends Row {
   readonly role: string;
   readonly grants: readonly string[];
   readonly disabledAt: Date | null;
+  readonly ownerExpiresAt: Date | null;
 }
 
+/** A token expires with its owner at the latest. */
 const COLUMNS = `t.id, t.name, t.scopes, t.packs, t."needsApproval", t."addressRange",
-  t."createdAt", t."expiresAt", t."lastUsedAt", t."lastAddress", t."revokedAt", t."userId",
-  u.name AS "userName"`;
+  t."createdAt", least(t."expiresAt", u."expiresAt") AS "expiresAt", t."lastUsedAt",
+  t."lastAddress", t."revokedAt", t."userId", u.name AS "userName"`;
 const OWNED = '"ApiToken" t JOIN "User" u ON u.id = t."userId"';
 
 export type TokenStore = ReturnType<typeof createTokenStore>;
@@ -48,7 +50,8 @@ export function createTokenStore(database: Database) {
 
     async find(sql: Sql, id: string): Promise<FoundToken | undefined> {
       const { rows } = await sql.query<FoundToken>(
-        `SELECT ${COLUMNS}, t."secretHash", u.email, u.role, u.grants, u."disabledAt"
+        `SELECT ${COLUMNS}, t."secretHash", u.email, u.role, u.grants, u."disabledAt",
+           u."expiresAt" AS "ownerExpiresAt"
          FROM ${OWNED} WHERE t.id = $1`,
         [id],
       );

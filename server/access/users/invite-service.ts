@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { LinkResponse } from '@/common/admin/account';
+import { hasExpired, type LinkResponse } from '@/common/admin/account';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Database, Sql } from '@/server/db/database';
@@ -38,6 +38,7 @@ export function createInviteService(deps: InviteServiceDeps) {
   ): Promise<(InviteState & { readonly id: string }) | undefined> {
     const user = link && (await users.find(sql, link.userId));
     if (link === undefined || user === undefined || user.disabled) return undefined;
+    if (hasExpired(user, clock.wallMs())) return undefined;
     return { id: user.id, name: user.name, email: user.email, kind: link.kind };
   }
 

@@ -5,12 +5,12 @@ export const userRouter = router({
   /** List users. */
   list: adminProcedure.query(({ ctx }) => ctx.services.users.list()),
 
-  /** Create an account and its invitation link. */
+  /** Create an account and its invitation link. With `expiresMs`, the account stops working at that time. */
   invite: provenAdminProcedure
     .input(invitation)
     .mutation(({ ctx, input }) => ctx.services.users.invite(ctx.actor, input)),
 
-  /** Update a user. */
+  /** Update a user. An omitted `expiresMs` is unchanged, and null removes the expiry. */
   edit: provenAdminProcedure
     .input(userEdit)
     .mutation(({ ctx, input }) => ctx.services.users.edit(ctx.actor, input)),

@@ -1,5 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import type { Invitation, OneTimeLink, UserEdit, UserRow } from '@/common/admin/account';
+import {
+  hasExpired,
+  type Invitation,
+  type OneTimeLink,
+  type UserEdit,
+  type UserRow,
+} from '@/common/admin/account';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
 import type { Database, Sql } from '@/server/db/database';
@@ -7,6 +13,7 @@ import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { utcText } from '@/server/platform/utc-text';
 import type { LoginLimiter } from '../auth/login-limiter';
 import type { SessionStore } from '../auth/session-store';
 import { LINK_LIFE_MS, type LinkKind, linkStore } from './one-time-link-store';
@@ -68,40 +75,53 @@ function createAccountWriter({ database, clock, users, audit, timeline, origin }
     recordEvent: (by: Actor, text: string): Promise<void> =>
       timeline.record({ kind: 'user-edited', nodeId: null, actor: by.user.name, text }),
 
-    async link(sql: Sql, userId: string, kind: LinkKind): Promise<OneTimeLink> {
+    /** @throws {AppError} CONFLICT for an expired account, whose link would be refused */
+    async link(
+      sql: Sql,
+      user: Pick<UserRow, 'id' | 'expiresMs'>,
+      kind: LinkKind,
+    ): Promise<OneTimeLink> {
       const nowMs = clock.wallMs();
-      const code = await linkStore.issue(sql, userId, kind, nowMs);
-      return { link: `${origin}/invite#${code}`, expiresMs: nowMs + LINK_LIFE_MS };
+      if (hasExpired(user, nowMs))
+        throw new AppError('CONFLICT', 'This account has expired. Extend it first.');
+      const code = await linkStore.issue(sql, user.id, kind, nowMs);
+      const expiresMs = Math.min(nowMs + LINK_LIFE_MS, user.expiresMs ?? Number.POSITIVE_INFINITY);
+      return { link: `${origin}/invite#${code}`, expiresMs };
     },
   };
 }
 
 function linkChanges(
-  { database, users, audit }: UserServiceDeps,
+  { database, clock, users, audit }: UserServiceDeps,
   { change, recordEvent, link }: AccountWriter,
 ) {
   return {
-    /** @throws {AppError} CONFLICT when the address has an account */
-    async invite(by: Actor, { name, email, role }: Invitation): Promise<OneTimeLink> {
-      const user = { id: randomUUID(), name, email: email.toLowerCase(), role };
+    /** @throws {AppError} CONFLICT when the address has an account; INVALID for a past expiry */
+    async invite(
+      by: Actor,
+      { name, email, role, expiresMs = null }: Invitation,
+    ): Promise<OneTimeLink> {
+      requireFuture(expiresMs, clock.wallMs());
+      const user = { id: randomUUID(), name, email: email.toLowerCase(), role, expiresMs };
       const made = await database.transaction(async (sql) => {
         if (!(await users.add(sql, user))) {
           throw new AppError('CONFLICT', `${user.email} already has an account. Edit it instead.`);
         }
-        const after = { email: user.email, role };
+        const after = { email: user.email, role, ...(expiresMs !== null && { expiresMs }) };
         const target = { target: `user:${user.id}`, targetName: name };
         await audit.record(sql, { by, action: 'user.invite', ...target, after });
-        return link(sql, user.id, 'invite');
+        return link(sql, user, 'invite');
       });
-      await recordEvent(by, `${by.user.name} invited ${name} as ${role}`);
+      const until = expiresMs === null ? '' : ` until ${utcText(expiresMs)}`;
+      await recordEvent(by, `${by.user.name} invited ${name} as ${role}${until}`);
       return made;
     },
 
     /** Creates a password reset link. The second factor is unchanged. */
     async resetLink(by: Actor, userId: string): Promise<OneTimeLink> {
       let made: OneTimeLink | undefined;
-      await change(by, userId, async (sql, { lastSignInMs }) => {
-        made = await link(sql, userId, lastSignInMs === null ? 'invite' : 'reset');
+      await change(by, userId, async (sql, user) => {
+        made = await link(sql, user, user.lastSignInMs === null ? 'invite' : 'reset');
         return { action: 'user.reset-link' };
       });
       return made ?? missing();
@@ -112,14 +132,28 @@ function linkChanges(
 function rightChanges(deps: UserServiceDeps, { change, recordEvent }: AccountWriter) {
   const { clock, users, sessions, bus } = deps;
   return {
-    /** @throws {AppError} NOT_FOUND; CONFLICT if no admin would remain */
-    async edit(by: Actor, { userId, role, grants, disabled }: UserEdit): Promise<void> {
+    /** @throws {AppError} NOT_FOUND; CONFLICT if no admin would remain; INVALID for a past expiry */
+    async edit(by: Actor, edit: UserEdit): Promise<void> {
+      const { userId, role, grants, disabled } = edit;
+      const nowMs = clock.wallMs();
       const user = await change(by, userId, async (sql, before) => {
-        if (role !== 'admin' || disabled) await keepAnAdmin(sql, users, userId);
-        const disabledAt = disabled ? new Date(clock.wallMs()) : null;
-        await users.change(sql, userId, { role, grants: [...new Set(grants)], disabledAt });
-        if (disabled) await sessions.endAll(sql, userId);
-        return { action: 'user.edit', ...difference(before, { role, grants, disabled }) };
+        const { expiresMs = before.expiresMs } = edit;
+        requireFuture(expiresMs, nowMs, before.expiresMs);
+        if (role !== 'admin' || disabled || expiresMs !== null)
+          await keepAnAdmin(sql, users, userId);
+        const disabledAt = disabled ? new Date(nowMs) : null;
+        await users.change(sql, userId, {
+          role,
+          grants: [...new Set(grants)],
+          disabledAt,
+          expiresMs,
+        });
+        // Extending an expired account must not revive its sessions.
+        if (disabled || hasExpired(before, nowMs)) await sessions.endAll(sql, userId);
+        return {
+          action: 'user.edit',
+          ...difference(before, { role, grants, disabled, expiresMs }),
+        };
       });
       bus.publish({ kind: 'access', userId });
       await recordEvent(by, `${by.user.name} changed the permissions of ${user.name}`);
@@ -178,16 +212,25 @@ async function keepAnAdmin(sql: Sql, users: UserStore, withoutId: string): Promi
   if (!admins.includes(withoutId) || admins.length > 1) return;
   throw new AppError(
     'CONFLICT',
-    'This is the last admin who can sign in. Make another user an admin first.',
+    'This is the last admin who can sign in and does not expire. First make another user an admin without an expiry.',
+  );
+}
+
+/** @param keptMs the account's current expiry, which may stay although it has passed */
+function requireFuture(expiresMs: number | null, nowMs: number, keptMs?: number | null): void {
+  if (expiresMs === keptMs || !hasExpired({ expiresMs }, nowMs)) return;
+  throw new AppError(
+    'INVALID',
+    'The expiry must be in the future. To end access now, disable the account.',
   );
 }
 
 /** The old and new values of changed fields. */
 function difference(
-  before: Pick<UserRow, 'role' | 'grants' | 'disabled'>,
-  after: Pick<UserRow, 'role' | 'grants' | 'disabled'>,
+  before: Pick<UserRow, 'role' | 'grants' | 'disabled' | 'expiresMs'>,
+  after: Pick<UserRow, 'role' | 'grants' | 'disabled' | 'expiresMs'>,
 ): { before: object; after: object } {
-  const keys = (['role', 'grants', 'disabled'] as const).filter(
+  const keys = (['role', 'grants', 'disabled', 'expiresMs'] as const).filter(
     (key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]),
   );
   const of = (values: typeof before) => Object.fromEntries(keys.map((key) => [key, values[key]]));

@@ -1,5 +1,4 @@
 import type { UserRow } from '@/common/admin/account';
-import type { Grant, Role } from '@/common/admin/user';
 import type { Database, Sql } from '@/server/db/database';
 import { userOf } from '../auth/session-lookup';
 
@@ -10,17 +9,19 @@ interface Row {
   readonly role: string;
   readonly grants: readonly string[];
   readonly disabledAt: Date | null;
+  readonly expiresAt: Date | null;
   readonly twoFactorEnabled: boolean;
   readonly createdAt: Date;
   readonly lastSignInAt: Date | null;
   readonly sessions: number;
 }
 
-const COLUMNS = `id, name, email, role, grants, "disabledAt", "twoFactorEnabled", "createdAt",
+const COLUMNS = `id, name, email, role, grants, "disabledAt", "expiresAt", "twoFactorEnabled",
+  "createdAt",
   (SELECT max(at) FROM "AuditEntry" WHERE "actorId" = "User".id AND action = 'user.sign-in')
     AS "lastSignInAt",
-  (SELECT count(*)::int4 FROM "Session" WHERE "userId" = "User".id AND "expiresAt" > now())
-    AS sessions`;
+  (SELECT count(*)::int4 FROM "Session" WHERE "userId" = "User".id
+    AND least("Session"."expiresAt", "User"."expiresAt") > now()) AS sessions`;
 
 export type UserStore = ReturnType<typeof createUserStore>;
 
@@ -46,12 +47,12 @@ function userRows(database: Database) {
     /** @returns false when the address has an account */
     async add(
       sql: Sql,
-      user: { readonly id: string; readonly name: string; readonly email: string; role: Role },
+      user: Pick<UserRow, 'id' | 'name' | 'email' | 'role' | 'expiresMs'>,
     ): Promise<boolean> {
       const { affected } = await sql.query(
-        `INSERT INTO "User" (id, name, email, role, "updatedAt") VALUES ($1, $2, $3, $4, now())
-         ON CONFLICT (email) DO NOTHING`,
-        [user.id, user.name, user.email, user.role],
+        `INSERT INTO "User" (id, name, email, role, "expiresAt", "updatedAt")
+         VALUES ($1, $2, $3, $4, $5, now()) ON CONFLICT (email) DO NOTHING`,
+        [user.id, user.name, user.email, user.role, dateOf(user.expiresMs)],
       );
       return affected > 0;
     },
@@ -59,12 +60,12 @@ function userRows(database: Database) {
     async change(
       sql: Sql,
       id: string,
-      to: { readonly role: Role; readonly grants: readonly Grant[]; disabledAt: Date | null },
+      to: Pick<UserRow, 'role' | 'grants' | 'expiresMs'> & { readonly disabledAt: Date | null },
     ): Promise<void> {
       await sql.query(
-        `UPDATE "User" SET role = $2, grants = $3, "disabledAt" = $4, "updatedAt" = now()
-         WHERE id = $1`,
-        [id, to.role, [...to.grants], to.disabledAt],
+        `UPDATE "User" SET role = $2, grants = $3, "disabledAt" = $4, "expiresAt" = $5,
+           "updatedAt" = now() WHERE id = $1`,
+        [id, to.role, [...to.grants], to.disabledAt, dateOf(to.expiresMs)],
       );
     },
 
@@ -77,13 +78,13 @@ function userRows(database: Database) {
     },
 
     /**
-     * Locks the admins who can sign in, excluding pending invitations, until the transaction ends.
-     * This serialises two admins removing each other.
+     * Locks the admins who can sign in and never expire, excluding pending invitations, until the
+     * transaction ends. This serialises two admins removing each other.
      */
     async lockAdmins(sql: Sql): Promise<readonly string[]> {
       const { rows } = await sql.query<{ id: string }>(
         `SELECT id FROM "User"
-         WHERE role = 'admin' AND "disabledAt" IS NULL
+         WHERE role = 'admin' AND "disabledAt" IS NULL AND "expiresAt" IS NULL
            AND EXISTS (SELECT 1 FROM "Account" WHERE "Account"."userId" = "User".id)
          ORDER BY id FOR UPDATE`,
       );
@@ -122,6 +123,10 @@ const credentials = {
   },
 };
 
+function dateOf(atMs: number | null): Date | null {
+  return atMs === null ? null : new Date(atMs);
+}
+
 function shown(row: Row): UserRow {
   const { id, name, email, role, grants } = userOf(row);
   return {
@@ -131,6 +136,7 @@ function shown(row: Row): UserRow {
     role,
     grants,
     disabled: row.disabledAt !== null,
+    expiresMs: row.expiresAt?.getTime() ?? null,
     twoFactor: row.twoFactorEnabled,
     createdMs: row.createdAt.getTime(),
     lastSignInMs: row.lastSignInAt?.getTime() ?? null,

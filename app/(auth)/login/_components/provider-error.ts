@@ -5,6 +5,8 @@ const WORDS: Readonly<Record<string, string>> = {
   unable_to_link_account: 'Your identity provider did not re-authenticate you.',
   unable_to_update_account: 'Your identity provider did not re-authenticate you.',
   email_not_found: 'Your identity provider did not return an email address.',
+  ACCOUNT_DISABLED: 'This account is disabled. An admin can enable it again.',
+  ACCOUNT_EXPIRED: 'This account has expired. An admin can extend it.',
   access_denied: 'Single sign-on was denied or cancelled.',
   state_mismatch: 'The sign-in did not start from this page. Try again here.',
 };

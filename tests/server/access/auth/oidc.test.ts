@@ -196,6 +196,14 @@ describe('the OIDC provider', () => {
     expect(await me(browser)).toBeNull();
   });
 
+  test('rejects an expired account', async () => {
+    const { id } = await addUser(server, 'Ada', 'viewer');
+    await server.database.prisma.user.update({ where: { id }, data: { expiresAt: new Date() } });
+    const browser = new Browser(server);
+    expect(await signIn(browser)).toContain('error=ACCOUNT_EXPIRED');
+    expect(await me(browser)).toBeNull();
+  });
+
   const stranger = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey;
   test.each([
     ['nonce', { nonce: 'another-nonce' }],

@@ -12,6 +12,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { Role } from '@/common/admin/user';
 import { OneTimeLink } from '../../_components/one-time-link';
 import { ROLE_LABELS, ROLE_OPTIONS } from '../../_components/role-text';
+import { ExpiryField } from './expiry-field';
 
 interface InviteDialogProps {
   readonly onInvited: () => void;
@@ -24,9 +25,10 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
   const [name, setName] = useState('');
   const [email, setEmail] = useState('');
   const [role, setRole] = useState<Role>('viewer');
+  const [expiresMs, setExpiresMs] = useState<number | null>(null);
   const invite = useMutation(trpc.users.invite.mutationOptions({ onSuccess: onInvited }));
   const ready = personNameError(name) === undefined && emailError(email) === undefined;
-  const wanted = { name: name.trim(), email: email.trim(), role };
+  const wanted = { name: name.trim(), email: email.trim(), role, expiresMs };
 
   function submit(event: FormEvent) {
     event.preventDefault();
@@ -84,6 +86,7 @@ export function InviteDialog({ onInvited, onClose }: InviteDialogProps) {
           options={ROLE_OPTIONS}
           hint={ROLE_LABELS[role].help}
         />
+        <ExpiryField onChange={setExpiresMs} />
         <CopyAs path="users.invite" isProven input={ready ? wanted : undefined} />
       </DialogForm>
     </Dialog>

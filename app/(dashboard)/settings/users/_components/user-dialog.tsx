@@ -10,6 +10,7 @@ import { useTRPC } from '@/app/_lib/trpc';
 import type { UserRow } from '@/common/admin/account';
 import type { Grant } from '@/common/admin/user';
 import { GRANT_LABELS, GRANT_LIST, ROLE_LABELS, ROLE_OPTIONS } from '../../_components/role-text';
+import { ExpiryField } from './expiry-field';
 import { RemoveUserDialog } from './remove-user-dialog';
 import { UserCredentials } from './user-credentials';
 
@@ -26,8 +27,9 @@ export function UserDialog({ user, isOwn, onChanged, onClose }: UserDialogProps)
   const [role, setRole] = useState(user.role);
   const [grants, setGrants] = useState<readonly Grant[]>(user.grants);
   const [disabled, setDisabled] = useState(user.disabled);
+  const [expiresMs, setExpiresMs] = useState(user.expiresMs);
   const [removing, setRemoving] = useState(false);
-  const wanted = { userId: user.id, role, grants: [...grants], disabled };
+  const wanted = { userId: user.id, role, grants: [...grants], disabled, expiresMs };
   const edit = useMutation(
     trpc.users.edit.mutationOptions({
       onSuccess() {
@@ -77,6 +79,7 @@ export function UserDialog({ user, isOwn, onChanged, onClose }: UserDialogProps)
             />
           ))}
         </fieldset>
+        <ExpiryField initialMs={user.expiresMs} onChange={setExpiresMs} />
         <CheckField
           label="Disabled"
           hint="Blocks sign-in and immediately invalidates sessions and tokens. Past activity is retained."

@@ -1,10 +1,12 @@
 'use client';
 import { Badge } from '@/app/_components/ui/badge';
+import { ExactTime } from '@/app/_components/ui/exact-time';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { cx } from '@/app/_lib/cx';
-import type { UserRow } from '@/common/admin/account';
+import { useNow } from '@/app/_lib/now';
+import { hasExpired, type UserRow } from '@/common/admin/account';
 import { GRANT_LABELS, ROLE_LABELS } from '../../_components/role-text';
 
 interface UserTableProps {
@@ -21,6 +23,7 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
           <Th>Name</Th>
           <Th>User role</Th>
           <Th>State</Th>
+          <Th>Expires</Th>
           <Th>Two-factor</Th>
           <Th>Last sign-in</Th>
           <Th numeric>Sessions</Th>
@@ -58,6 +61,9 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
             <Td label="State">
               <UserState user={user} />
             </Td>
+            <Td label="Expires">
+              {user.expiresMs ? <ExactTime atMs={user.expiresMs} /> : 'never'}
+            </Td>
             <Td label="Two-factor">
               {user.twoFactor ? <Status kind="ok" word="On" /> : <span>off</span>}
             </Td>
@@ -75,7 +81,9 @@ export function UserTable({ users, ownId, onOpen }: UserTableProps) {
 }
 
 function UserState({ user }: { user: UserRow }) {
+  const isExpired = useNow((nowMs) => hasExpired(user, nowMs));
   if (user.disabled) return <Status kind="revoked" word="Disabled" />;
+  if (isExpired) return <Status kind="revoked" word="Expired" />;
   if (user.lastSignInMs === null) return <Status kind="pending" word="Invited" />;
   return <Status kind="ok" word="Active" />;
 }
