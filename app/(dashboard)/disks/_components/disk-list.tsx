@@ -14,7 +14,7 @@ import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import { DAY_MS } from '@/common/base/duration';
 import { formatAge, formatBytes, formatCount, formatValue, NOT_KNOWN } from '@/common/base/format';
-import { type DiskForecast, diskQueries, forecastDisks } from './disk-forecast';
+import { type DiskForecast, diskQueries, forecastDisks } from '@/common/metrics/disk-forecast';
 
 const PERIODS = ['1h', '6h', '1d', '7d'] as const;
 const PERIOD = parseAsStringLiteral(PERIODS).withDefault('6h');

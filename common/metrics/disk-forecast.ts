@@ -1,5 +1,9 @@
 import { DAY_MS } from '@/common/base/duration';
-import type { PromqlSample } from '@/server/metrics/prometheus/typed-queries';
+
+interface PromqlSample {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number | null;
+}
 
 export interface DiskForecast {
   readonly node: string;

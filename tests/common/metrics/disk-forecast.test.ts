@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { forecastDisks } from '@/app/(dashboard)/disks/_components/disk-forecast';
+import { forecastDisks } from '@/common/metrics/disk-forecast';
 
 const samples = (name: string | undefined, values: Record<string, number | null>) =>
   Object.entries(values).map(([mount, value]) => ({
