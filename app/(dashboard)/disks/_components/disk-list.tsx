@@ -1,25 +1,31 @@
 'use client';
-import { useQueries } from '@tanstack/react-query';
+import { useQueries, useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { parseAsStringLiteral, useQueryState } from 'nuqs';
 import type { ReactElement } from 'react';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
-import { Meter } from '@/app/_components/ui/meter';
 import { Segmented } from '@/app/_components/ui/segmented';
 import { Skeleton } from '@/app/_components/ui/skeleton';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
-import { DAY_MS } from '@/common/base/duration';
+import { DAY_MS, parseDuration } from '@/common/base/duration';
 import { formatAge, formatBytes, formatCount, formatValue, NOT_KNOWN } from '@/common/base/format';
 import { type DiskForecast, diskQueries, forecastDisks } from '@/common/metrics/disk-forecast';
+import {
+  FORECAST_MS_MAX,
+  type ForecastLines,
+  forecastLines,
+  usageQuery,
+} from '@/common/metrics/disk-forecast-lines';
+import { usePage } from '../../compliance/access/_components/use-page';
+import { ForecastChart } from './forecast-chart';
 
 const PERIODS = ['1h', '6h', '1d', '7d'] as const;
 const PERIOD = parseAsStringLiteral(PERIODS).withDefault('6h');
-const SHOWN_MAX = 200;
-const YEAR_MS = 365 * DAY_MS;
+const DISKS_PER_PAGE = 20;
 
 /** The file systems of all reporting nodes, by when they will be full. */
 export function DiskList(): ReactElement {
@@ -33,8 +39,17 @@ export function DiskList(): ReactElement {
   });
   const [free = [], percents = [], rates = []] = results.map(({ data }) => data?.series);
   const disks = forecastDisks({ available: free, used: percents, trend: rates });
-  const error = results.find((result) => result.error !== null)?.error;
   const isLoading = results.some(({ isPending }) => isPending);
+  const [shown, pages] = usePage(disks, DISKS_PER_PAGE);
+  const toMs = results[0]?.dataUpdatedAt ?? 0;
+  const range = { fromMs: toMs - (parseDuration(period) ?? 0), toMs };
+  const options = { enabled: !isLoading && shown.length > 0, retry: false };
+  const usage = useQuery(metrics.rangeQuery.queryOptions(usageQuery(shown, range), options));
+  const error = [...results, usage].find((result) => result.error !== null)?.error;
+  const rows = shown.map((disk) => ({
+    disk,
+    lines: forecastLines(disk, usage.data?.series ?? [], range),
+  }));
   return (
     <>
       <div className="flex flex-wrap items-center gap-3 text-ink-2">
@@ -48,25 +63,32 @@ export function DiskList(): ReactElement {
       </div>
       {error && <ErrorCard title="Failed to query the disks">{error.message}</ErrorCard>}
       <WarningList warnings={[...new Set(results.flatMap(({ data }) => data?.warnings ?? []))]} />
-      {isLoading ? <Skeleton className="h-40" /> : <DiskTable disks={disks} />}
+      {isLoading ? <Skeleton className="h-40" /> : <DiskTable rows={rows} count={disks.length} />}
+      {pages}
     </>
   );
 }
 
-function DiskTable({ disks }: { readonly disks: readonly DiskForecast[] }): ReactElement {
-  if (disks.length === 0) return <EmptyState title="No node has reported a disk in five minutes" />;
-  const count = formatCount(disks.length);
+interface Row {
+  readonly disk: DiskForecast;
+  readonly lines: ForecastLines;
+}
+
+function DiskTable({ rows, count }: { rows: readonly Row[]; count: number }): ReactElement {
+  if (count === 0) return <EmptyState title="No node has reported a disk in five minutes" />;
   return (
     <Card
       flush
       title="Disks"
-      note={disks.length > SHOWN_MAX ? `first ${SHOWN_MAX} of ${count}` : count}
+      note={`${formatCount(count)}. The dashed line is the forecast; the top edge is full.`}
     >
       <Table caption="Disks by when they will be full" className="cards-on-phones">
-        <TableHead columns={['Disk', 'Full in', 'Used', 'Free', 'Growth per day']} />
+        <TableHead
+          columns={['Disk', 'Usage and forecast', 'Full in', 'Used', 'Free', 'Growth per day']}
+        />
         <tbody>
-          {disks.slice(0, SHOWN_MAX).map((disk) => (
-            <DiskRow key={`${disk.node} ${disk.mount}`} disk={disk} />
+          {rows.map((row) => (
+            <DiskRow key={`${row.disk.node} ${row.disk.mount}`} {...row} />
           ))}
         </tbody>
       </Table>
@@ -74,7 +96,7 @@ function DiskTable({ disks }: { readonly disks: readonly DiskForecast[] }): Reac
   );
 }
 
-function DiskRow({ disk }: { readonly disk: DiskForecast }): ReactElement {
+function DiskRow({ disk, lines }: Row): ReactElement {
   const { node, mount, usedPercent, availableBytes, growthBytesPerDay } = disk;
   const chart = `diskusage_pct_used{node=${JSON.stringify(node)},mount=${JSON.stringify(mount)}}`;
   return (
@@ -88,16 +110,16 @@ function DiskRow({ disk }: { readonly disk: DiskForecast }): ReactElement {
           <span className="font-medium">{node}</span> {mount}
         </Link>
       </RowTh>
+      <Td className="w-full sm:w-1/3">
+        <ForecastChart {...lines} />
+      </Td>
       <Td
         label="Full in"
         className={(disk.fullInMs ?? Infinity) < DAY_MS ? 'font-medium text-warning' : undefined}
       >
         {fullInText(disk)}
       </Td>
-      <Td label="Used">
-        {formatValue(usedPercent, 'percent')}
-        <Meter percent={usedPercent} className="max-w-32" />
-      </Td>
+      <Td label="Used">{formatValue(usedPercent, 'percent')}</Td>
       <Td label="Free">{formatBytes(availableBytes)}</Td>
       <Td label="Growth per day">
         {growthBytesPerDay === null ? NOT_KNOWN : formatBytes(Math.max(0, growthBytesPerDay))}
@@ -110,5 +132,5 @@ function fullInText({ fullInMs }: DiskForecast): string {
   if (fullInMs === null) return 'Unknown';
   if (fullInMs === 0) return 'Full';
   if (fullInMs === Infinity) return 'Not growing';
-  return fullInMs > YEAR_MS ? 'Over a year' : formatAge(fullInMs);
+  return fullInMs > FORECAST_MS_MAX ? 'Over a year' : formatAge(fullInMs);
 }
