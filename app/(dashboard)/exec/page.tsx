@@ -1,7 +1,6 @@
 import { MissingPermission } from '@/app/_components/missing-permission';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
-import { FleetTabs } from '../nodes/_components/fleet-tabs';
 import { ExecForm } from './_components/exec-form';
 import { RecentRuns } from './_components/recent-runs';
 import { RunResults } from './_components/run-results';
@@ -16,9 +15,9 @@ export default async function ExecPage({ searchParams }: PageProps<'/exec'>) {
     <>
       <PageHeader
         title="Run a command"
-        note="Each node runs only what its exec.allow setting permits."
+        trail={[{ href: '/nodes', label: 'Nodes' }]}
+        note="Each node runs only the commands that its host allows."
       />
-      <FleetTabs />
       {role !== 'viewer' && grants.includes('exec') ? (
         <>
           <ExecForm />

@@ -35,8 +35,8 @@ export interface ReportService {
 
 const RULE = [
   'Availability is uptime divided by uptime plus downtime, rounded down. Planned maintenance and missing data count as neither.',
-  'Coverage is the share of the time outside maintenance that has data. It starts when a monitor or role is created or a node enrols. Data is missing while no server runs, while a result is pending or unknown or a monitor is paused, and after a node leaves.',
-  'A monitor is down from a confirmed failure until it recovers; a warning counts as up. A role is down while none of its members is healthy. A node is down while its status is down or stale.',
+  'Coverage is the share of the time outside maintenance that has data. It starts when a monitor or service is created or a node enrols. Data is missing while no server runs, while a result is pending or unknown or a monitor is paused, and after a node leaves.',
+  'A monitor is down from a confirmed failure until it recovers; a warning counts as up. A service is down while none of its members is healthy. A node is down while its status is down or stale.',
   'Deleted monitors and removed nodes are not included.',
 ];
 

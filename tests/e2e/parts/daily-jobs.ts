@@ -144,7 +144,7 @@ test('the availability report has the outage, and can be downloaded and printed'
   expect(readFileSync(await download.path(), 'utf8')).toMatch(
     /,UTC,monitor,shop,Shop,[\d.]+,[\d.]+,1,/,
   );
-  await page.getByLabel('Time zone').selectOption('Europe/Paris');
+  await page.getByLabel('Time zone').fill('Europe/Paris');
   await page.getByText(', Europe/Paris').waitFor();
   await page.getByLabel('Month').selectOption({ index: 2 });
   await page.getByText('Nothing to report').waitFor();

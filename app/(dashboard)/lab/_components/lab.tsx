@@ -17,7 +17,6 @@ import { SelectField } from '@/app/_components/ui/select-field';
 import { quoted } from '@/app/_lib/call-text';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useChosenNode } from '@/app/_lib/use-chosen-node';
-import { FleetTabs } from '@/app/(dashboard)/nodes/_components/fleet-tabs';
 import type { FunctionDoc } from '@/common/expression/function-table';
 import type { NodeRow } from '@/common/fleet/node';
 import { ExpressionField } from './expression-field';
@@ -85,7 +84,6 @@ export function Lab({ nodes, functions: ofLanguage }: LabProps) {
         title="Lab"
         note="Evaluate an expression on a node and explain the result. Evaluation is read-only."
       />
-      <FleetTabs />
       <div className="grid items-start gap-5 xl:grid-cols-[minmax(0,1fr)_23rem]">
         <div className="flex min-w-0 flex-col gap-5">
           <form

@@ -1,5 +1,6 @@
 import { FunctionDoc } from '@/app/_components/function-doc';
 import { Card } from '@/app/_components/ui/card';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
@@ -37,10 +38,16 @@ export default async function FunctionsPage({ searchParams }: FunctionsPageProps
         if (functions.length === 0) return null;
         return (
           <Card key={group} flush title={group} note={formatPlural(functions.length, 'function')}>
-            <ul className="divide-y divide-line">
+            <ul className="grid gap-x-4 px-4 py-2 sm:grid-cols-2 lg:grid-cols-4">
               {functions.map((doc) => (
-                <li key={doc.name} id={doc.name} className="scroll-mt-16 px-4 py-3">
-                  <FunctionDoc doc={doc} />
+                <li
+                  key={doc.name}
+                  id={doc.name}
+                  className="min-w-0 scroll-mt-16 has-open:col-span-full has-open:pb-3"
+                >
+                  <Disclosure summary={doc.name}>
+                    <FunctionDoc doc={doc} />
+                  </Disclosure>
                 </li>
               ))}
             </ul>

@@ -5,7 +5,6 @@ import type { ReactElement } from 'react';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { useMayEdit } from '@/app/_lib/role';
-import { FleetTabs } from '../../nodes/_components/fleet-tabs';
 import { PendingUpdates } from './pending-updates';
 import { RunList } from './run-list';
 
@@ -27,7 +26,6 @@ export function UpdatesView(): ReactElement {
           )
         }
       />
-      <FleetTabs />
       <RunList />
       <PendingUpdates />
     </>

@@ -20,6 +20,7 @@ const KINDS = [
 
 export function ReportFilter({ month, months, timeZones }: ReportFilterProps) {
   const [{ timeZone, kind, search }, setParams] = useQueryStates(REPORT_PARAMS, { shallow: false });
+  const zones = [...new Set(['UTC', ...timeZones, timeZone])];
   return (
     <div className="grid max-w-4xl grid-cols-2 gap-3 lg:grid-cols-4 print:hidden">
       <SelectField
@@ -31,15 +32,21 @@ export function ReportFilter({ month, months, timeZones }: ReportFilterProps) {
         }))}
         onChange={(value) => void setParams({ month: value })}
       />
-      <SelectField
+      <TextField
         label="Time zone"
-        value={timeZone}
-        options={[...new Set(['UTC', ...timeZones, timeZone])].map((value) => ({
-          value,
-          label: value,
-        }))}
-        onChange={(value) => void setParams({ timeZone: value })}
+        name="timeZone"
+        list="time-zones"
+        defaultValue={timeZone}
+        validate={(text) => (zones.includes(text) ? undefined : 'Select a zone from the list.')}
+        onChange={({ target: { value } }) =>
+          zones.includes(value) && void setParams({ timeZone: value })
+        }
       />
+      <datalist id="time-zones">
+        {zones.map((zone) => (
+          <option key={zone} value={zone} />
+        ))}
+      </datalist>
       <SelectField
         label="Show"
         value={kind ?? 'all'}
