@@ -1,5 +1,6 @@
 import type { RuleScope, TokenScope } from '@/common/admin/api-token';
 import type { Policy } from '@/server/platform/policy';
+import { SCOPE_HELP } from './scope-help';
 
 /** The properties of a procedure that determine its scope. */
 interface ScopedProcedure {
@@ -28,25 +29,20 @@ const OF_RULES: readonly (TokenScope & { readonly scope: RuleScope })[] = [
  * @param procedures keyed by path, such as `nodes.edit`, although their declared type is nested
  */
 export function scopesOf(procedures: object): TokenScope[] {
-  const verbs = new Map<string, string[]>();
-  const grants = new Map<string, TokenScope>();
+  const areaScopes = new Set<string>();
+  const grants = new Set<string>();
   const ruleScopes = new Set<RuleScope | undefined>();
   for (const [path, { _def }] of Object.entries<ScopedProcedure>({ ...procedures })) {
     const policy = policyOf(_def.meta);
     if (policy === undefined || policy.role === 'anyone' || policy.proven) continue;
     ruleScopes.add(policy.ruleScope);
-    const { grant } = policy;
-    if (grant !== undefined) {
-      grants.set(grant, { scope: grant, help: `Use the owner's "${grant}" permission` });
-    }
-    const [area = '', verb = ''] = path.split('.');
-    const scope = `${area}:${_def.type === 'mutation' ? 'write' : 'read'}`;
-    verbs.set(scope, [...(verbs.get(scope) ?? []), verb]);
+    if (policy.grant !== undefined) grants.add(policy.grant);
+    areaScopes.add(`${path.split('.')[0]}:${_def.type === 'mutation' ? 'write' : 'read'}`);
   }
-  const scopes = [...verbs].map(([scope, names]) => ({ scope, help: names.sort().join(', ') }));
-  scopes.sort((a, b) => a.scope.localeCompare(b.scope));
+  const described = (scope: string): TokenScope => ({ scope, help: SCOPE_HELP[scope] ?? '' });
+  const sorted = [...areaScopes].sort((a, b) => a.localeCompare(b));
   const ofRules = OF_RULES.filter(({ scope }) => ruleScopes.has(scope));
-  return [...EVERYTHING, ...grants.values(), ...ofRules, ...scopes];
+  return [...EVERYTHING, ...[...grants].map(described), ...ofRules, ...sorted.map(described)];
 }
 
 /** A procedure's declared policy, if any. */

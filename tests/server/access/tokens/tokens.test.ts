@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { systemClock } from '@/common/node/system-clock';
+import { SCOPE_HELP } from '@/server/access/tokens/scope-help';
 import { consoleActor } from '@/server/api/console/console-actor';
 import { actorFor, startTestServer, type TestServer } from '../../../support/test-server';
 import { addUser, type Browser, callAnswer, signedIn } from '../auth/browser';
@@ -187,6 +188,13 @@ test('scopes match the router, excluding procedures forbidden to tokens', async 
     expect.arrayContaining(['*:read', '*:write', 'nodes:read', 'nodes:write']),
   );
   expect(scopes.filter((scope) => scope.startsWith('auth:'))).toEqual([]);
+});
+
+test('every scope has a description, and every description a scope', async () => {
+  const { browser } = await signedIn(server, 'Vic', 'viewer');
+  const scopes = (await browser.query('tokens.scopes')).data as { scope: string; help: string }[];
+  expect(scopes.filter(({ help }) => help === '')).toEqual([]);
+  expect(scopes.map(({ scope }) => scope)).toEqual(expect.arrayContaining(Object.keys(SCOPE_HELP)));
 });
 
 describe('a socket without an origin', () => {

@@ -60,7 +60,7 @@ function AreaLabel({ area: { area, read, write } }: { area: ScopeArea }) {
     <div className="min-w-0 py-1">
       <p className="font-mono">{area === '*' ? 'everything' : area}</p>
       {read !== undefined && <p className="text-small text-ink-3">{read.help}</p>}
-      {write !== undefined && <p className="text-small text-ink-3">write: {write.help}</p>}
+      {write !== undefined && <p className="text-small text-ink-3">{write.help}</p>}
     </div>
   );
 }
