@@ -71,10 +71,10 @@ export class CustomDashboards {
     return this.#edit(name, by, () => text);
   }
 
-  /** Appends a panel, creating the dashboard if needed. */
-  addPanel(name: string, panel: TargetPanel, by: Actor): Promise<void> {
+  /** Appends a panel, creating the dashboard with this title if needed. */
+  addPanel(name: string, panel: TargetPanel, by: Actor, title = name): Promise<void> {
     return this.#edit(name, by, (text) =>
-      text === undefined ? newDashboardText(name, panel) : withPanel(text, panel),
+      text === undefined ? newDashboardText(title, panel) : withPanel(text, panel),
     );
   }
 

@@ -27,11 +27,13 @@ export const dashboardRouter = router({
       ctx.services.dashboards.own.save(input.name, input.text, ctx.actor),
     ),
 
-  /** Append a panel, creating the dashboard if needed. */
+  /** Append a panel, creating the dashboard if needed. `title` is used only for a new one. */
   addPanel: operatorProcedure
-    .input(named.extend({ panel: targetPanel }))
+    .input(
+      named.extend({ panel: targetPanel, title: z.string().trim().min(1).max(120).optional() }),
+    )
     .mutation(({ ctx, input }) =>
-      ctx.services.dashboards.own.addPanel(input.name, input.panel, ctx.actor),
+      ctx.services.dashboards.own.addPanel(input.name, input.panel, ctx.actor, input.title),
     ),
 
   /** Delete a custom dashboard. This cannot be undone. */

@@ -55,7 +55,7 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
     event.preventDefault();
     if (dashboardNameError(name) !== undefined || title.trim() === '') return;
     const panel = { title: title.trim(), help: '', unit: null, group, targets: [...targets] };
-    add.mutate({ name, panel });
+    add.mutate({ name, panel, title: typed.trim() });
   }
 
   return (
@@ -75,18 +75,15 @@ function AddDialog({ targets, group, onClose }: AddDialogProps) {
           name="name"
           list={id}
           autoComplete="off"
-          autoCapitalize="none"
-          spellCheck={false}
+          maxLength={120}
           value={typed}
           validate={(text) => dashboardNameError(nameOf(text))}
-          hint="An existing custom dashboard or a new name, such as shop-front."
+          hint="An existing custom dashboard or the title of a new one."
           onChange={({ target }) => setTyped(target.value)}
         />
         <datalist id={id}>
           {own.map((dashboard) => (
-            <option key={dashboard.id} value={dashboard.id}>
-              {dashboard.title}
-            </option>
+            <option key={dashboard.id} value={dashboard.id} label={dashboard.title} />
           ))}
         </datalist>
       </DialogForm>
