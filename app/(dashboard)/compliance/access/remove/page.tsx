@@ -5,6 +5,7 @@ import { RolloutNotice } from '@/app/_components/rollout-notice';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
+import { namesAccount } from '@/common/compliance/access/personal-key';
 import { NeedsRole } from '../../../settings/_components/needs-role';
 import { keyRows, loginsOf } from '../_components/prepare-access';
 import { ACCESS_TRAIL } from '../_components/trail';
@@ -34,6 +35,10 @@ export default async function RemoveAccessPage({
   const offered = isUnlisted
     ? [...keys, { fingerprint: key, type: '', comments: [], uses: [] }]
     : keys;
+  const selected = offered.filter(
+    ({ fingerprint, comments }) =>
+      fingerprint === key || comments.some((comment) => account && namesAccount(comment, account)),
+  );
   return (
     <>
       <PageHeader
@@ -45,7 +50,11 @@ export default async function RemoveAccessPage({
       />
       <PermissionNotice grant="enforce" action="Removing access" />
       <RolloutNotice subject="A removal" />
-      <RemovalForm account={account} keys={offered} selected={key === undefined ? [] : [key]} />
+      <RemovalForm
+        account={account}
+        keys={offered}
+        selected={selected.map((one) => one.fingerprint)}
+      />
     </>
   );
 }
