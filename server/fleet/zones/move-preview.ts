@@ -56,7 +56,7 @@ export function fixedZoneWarning(
   to: string,
 ): string | undefined {
   if (applied?.isZoneFixed !== true || applied.zone === to) return undefined;
-  return `The agent of ${name} stays in zone ${applied.zone}, which its local configuration sets. To complete the move, remove the setting zone on the host and restart the agent.`;
+  return `The agent of ${name} stays in zone ${applied.zone}, which its local configuration sets. To move it, remove the setting zone on the host and restart the agent.`;
 }
 
 /**

@@ -28,7 +28,7 @@ export function ZoneDialog({ node, onDone, onClose }: ZoneDialogProps) {
       { enabled: zone !== now, retry: false, gcTime: 0 },
     ),
   );
-  const mayMove = zone !== now && !preview.isPending;
+  const mayMove = zone !== now && !preview.isPending && preview.data?.warning === undefined;
   const names = [...new Set([now, ...zones.map(({ name }) => name)])].sort();
 
   function submit(event: FormEvent) {
