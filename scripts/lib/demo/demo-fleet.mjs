@@ -17,6 +17,7 @@ const DNS_PORT = 6766;
  * @typedef {object} DemoFleetOptions
  * @property {number} demo the number of agents
  * @property {string} data the launcher's data directory
+ * @property {string} [site] the directory of the shop's files; by default in `data`
  * @property {string} agentUrl the server URL for agents
  * @property {string} serverKey
  * @property {boolean} hasShop
@@ -31,7 +32,7 @@ const DNS_PORT = 6766;
  * @returns {AsyncGenerator<DemoAgent, void>} yields each as it starts, so that none is orphaned
  */
 export async function* startDemoFleet(options) {
-  const { demo: count, data, server, agentUrl, say, hasShop, ...rest } = options;
+  const { demo: count, data, site = join(data, 'site'), server, agentUrl, say, hasShop, ...rest } = options;
   server.demonstrate({ agents: count, isPlaying: false, incidents: [], happening: [] });
   const names = demoNames(count);
   await addZones(consoleApi(data), new Set(names.map(({ zone }) => zone)));
@@ -40,7 +41,7 @@ export async function* startDemoFleet(options) {
     const directory = join(data, 'demo', called.name);
     const host = demoHost(index);
     const dns = { address: host, port: await freePort(host, index === 0 ? DNS_PORT : 0) };
-    writeDemoSettings(directory, { dns, siteDirectory: join(data, 'site', called.name) });
+    writeDemoSettings(directory, { dns, siteDirectory: join(site, called.name) });
     writeOrderCheck(directory, !hasShop);
     const nodeId = await server.enrol(demoPublicKey(directory), called.name, called.zone);
     const line = await openDemoLine(agentUrl);

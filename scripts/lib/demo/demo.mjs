@@ -3,6 +3,7 @@ import { startDemoFleet } from './demo-fleet.mjs';
 import { INCIDENTS, ORDER_INCIDENT } from './demo-incidents.mjs';
 import { DemoPlay } from './demo-play.mjs';
 import { SHOP_INCIDENTS, ShopStory } from './shop-story.mjs';
+import { openSiteDirectory } from './site-directory.mjs';
 
 /** @typedef {Omit<import('./demo-fleet.mjs').DemoFleetOptions, 'say' | 'hasShop'>} DemoOptions */
 /** @typedef {import('../server-process.mjs').ServerProcess} ServerProcess */
@@ -25,9 +26,10 @@ export class Demo {
     const { server } = options;
     const show = () => this.#show(server, options.demo);
     await stage('demo', async (report) => {
-      this.#story = await ShopStory.open(options, show);
+      const site = openSiteDirectory(options.data);
+      this.#story = await ShopStory.open({ ...options, site }, show);
       const hasShop = this.#story !== undefined;
-      for await (const agent of startDemoFleet({ ...options, hasShop, say: report })) {
+      for await (const agent of startDemoFleet({ ...options, site, hasShop, say: report })) {
         this.#agents.push(agent);
         if (this.#isOver) return;
       }

@@ -12,11 +12,11 @@ const BALANCER_PORT = 8000;
 
 /**
  * Writes the shop's files, and starts its web servers and load balancer on loopback.
- * @param {{ data: string, demo: number }} options
+ * @param {{ site: string, demo: number }} options
  * @param {() => void} onChange called when a web server starts, stops or changes its port
  */
-export async function openShopSite({ data, demo }, onChange) {
-  const directory = publicDirectory(join(data, 'site'));
+export async function openShopSite({ site, demo }, onChange) {
+  const directory = publicDirectory(site);
   const releases = publicDirectory(join(directory, 'releases'));
   writeFileSync(join(releases, `${GOOD_RELEASE}.txt`), `Demo shop ${GOOD_RELEASE}\n`);
   const names = demoNames(demo);

@@ -46,7 +46,7 @@ export class ShopStory {
   #outcomeTimer;
 
   /**
-   * @param {{ data: string, demo: number }} options
+   * @param {{ data: string, site: string, demo: number }} options
    * @param {() => void} onChange called when `happening()` may have changed
    * @returns {Promise<ShopStory | undefined>} undefined if the server has a user's packs
    */
