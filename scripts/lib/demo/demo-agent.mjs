@@ -9,6 +9,7 @@ import { root } from '../set-up.mjs';
 import { setOrderFailure } from './order-check.mjs';
 
 const bundle = join(root, 'dist/agent/opsbro.mjs');
+const LOCK_RETRY_MS = 10_000;
 
 /**
  * @typedef {object} DemoAgentOptions
@@ -37,6 +38,11 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
   let child = begin();
   /** @type {import('node:child_process').ChildProcess | undefined} */
   let strain;
+
+  /** @type {import('node:child_process').ChildProcess | undefined} */
+  let holder;
+  /** @type {NodeJS.Timeout | undefined} */
+  let lockTimer;
 
   function begin() {
     return spawn(process.execPath, words, {
@@ -75,11 +81,30 @@ export function startDemoAgent({ called, directory, nodeId, line, serverKey, fla
     strain(durationMs) {
       strain = keepBusy(durationMs);
     },
+    /** Holds a lock with `opsbro lock`, and acquires it again after a failure. @param {string} name */
+    holdLock(name) {
+      const locking = [...flags, bundle, 'lock', name, '--data', directory, '--', 'cat'];
+      const hold = () => {
+        if (holder?.exitCode === null && holder.signalCode === null) return;
+        // `cat` runs until its input closes, so it cannot outlive the launcher.
+        holder = spawn(process.execPath, locking, {
+          cwd: root,
+          env: environment,
+          detached: true,
+          stdio: ['pipe', 'ignore', 'ignore'],
+        });
+      };
+      hold();
+      lockTimer = setInterval(hold, LOCK_RETRY_MS);
+    },
     memoryBytes: () => memoryOf(child.pid),
-    stop() {
+    async stop() {
+      clearInterval(lockTimer);
       line.close();
       strain?.kill('SIGKILL');
       child.kill('SIGCONT');
+      holder?.stdin?.end();
+      holder?.kill('SIGTERM');
       return stopProcess(child);
     },
   };

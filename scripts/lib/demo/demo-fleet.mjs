@@ -3,7 +3,7 @@ import { consoleApi } from './console-api.mjs';
 import { startDemoAgent } from './demo-agent.mjs';
 import { demoPublicKey } from './demo-identity.mjs';
 import { openDemoLine } from './demo-line.mjs';
-import { DEMO_ZONES, demoHost, demoNames } from './demo-names.mjs';
+import { DEMO_ZONES, demoHost, demoNames, SITE_SIZE } from './demo-names.mjs';
 import { writeDemoSettings } from './demo-settings.mjs';
 import { freePort } from './free-port.mjs';
 import { writeOrderCheck } from './order-check.mjs';
@@ -41,7 +41,8 @@ export async function* startDemoFleet(options) {
     const directory = join(data, 'demo', called.name);
     const host = demoHost(index);
     const dns = { address: host, port: await freePort(host, index === 0 ? DNS_PORT : 0) };
-    writeDemoSettings(directory, { dns, siteDirectory: join(site, called.name) });
+    const hasInventory = hasShop && index < SITE_SIZE;
+    writeDemoSettings(directory, { dns, siteDirectory: join(site, called.name), hasInventory });
     writeOrderCheck(directory, !hasShop);
     const nodeId = await server.enrol(demoPublicKey(directory), called.name, called.zone);
     const line = await openDemoLine(agentUrl);

@@ -20,10 +20,11 @@ const STEP_MS_MAX = 180_000;
 /** How long the banner shows the outcome of a rollout. */
 const OUTCOME_MS = 120_000;
 const scope = 'global';
+const LOCK = 'shop-scheduler';
 
 /** @typedef {import('./demo-play.mjs').Happening} Happening */
 /** @typedef {import('./shop-pack.mjs').Files} Files */
-/** @typedef {readonly { name: string, nodeId: string }[]} Agents */
+/** @typedef {readonly { name: string, nodeId: string, holdLock: (name: string) => void }[]} Agents */
 
 /** The names are inputs of `demo.trigger`. */
 export const SHOP_INCIDENTS = [
@@ -94,6 +95,9 @@ export class ShopStory {
     };
     const key = { nodeId: agents[0]?.nodeId, key: BANNER_KEY };
     await api.mutate('zones.switchDns', { name: SITE_ZONE, isOn: true });
+    // Raft needs three nodes, which the smallest demos lack.
+    const hasRaft = nodes.length >= 2;
+    if (hasRaft) await api.mutate('zones.switchRaft', { name: SITE_ZONE, isOn: true });
     await waitFor('joining the cluster', async () => {
       if ((await api.query('kv.get', key)) !== null) return true;
       return api.mutate('kv.put', { ...key, value: 'Free delivery this week' });
@@ -109,6 +113,7 @@ export class ShopStory {
     await this.#deploy('Generate the backend list', balancerFiles(backendsPath));
     await waitFor('generating backends', async () => balancer.backends().length === nodes.length);
     await this.#deploy('Monitor the shop', monitorFiles(this.url));
+    if (hasRaft) agents[0]?.holdLock(LOCK);
     if (nodes.length < 2) return;
     report(`misconfiguring ${this.#victim?.name}`);
     await this.#misconfigure();
