@@ -36,9 +36,9 @@ const RESTART_MS_MAX = 30_000;
 
 /**
  * Supervises an agent and restarts it with backoff if it exits.
- * @param {{ directory: string, name: string, server: string, serverKey: string, flags: readonly string[], onEnd: (reason: string) => void }} options
+ * @param {{ directory: string, name: string, server: string, serverKey: string, flags: readonly string[], options?: readonly string[], onEnd: (reason: string) => void }} launch `flags` are for Node.js, `options` for the agent
  */
-export function keepAgent({ directory, name, server, serverKey, flags, onEnd }) {
+export function keepAgent({ directory, name, server, serverKey, flags, options = [], onEnd }) {
   let stopped = false;
   let waitMs = RESTART_MS_MIN;
   /** @type {NodeJS.Timeout | undefined} */
@@ -48,7 +48,7 @@ export function keepAgent({ directory, name, server, serverKey, flags, onEnd }) 
   function start() {
     const settings = ['--data', directory, '--server', server, '--server-key', serverKey];
     const named = name === '' ? [] : ['--name', name];
-    const words = [...flags, bundle, 'agent', 'start', ...settings, ...named];
+    const words = [...flags, bundle, 'agent', 'start', ...settings, ...named, ...options];
     const started = spawn(process.execPath, words, {
       cwd: root,
       env: agentEnvironment(process.env),

@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { agentPublicKey, keepAgent, stopProcess } from './agent-process.mjs';
 import { Demo } from './demo/demo.mjs';
+import { joinDemoCluster, leaveDemoCluster } from './demo/host-membership.mjs';
 import { isolateDemo } from './demo/isolate-demo.mjs';
 import { launchOptions, USAGE } from './launch-options.mjs';
 import { compressInBackground } from './page-compression.mjs';
@@ -47,6 +48,7 @@ async function start(args) {
   let agent;
   const demo = new Demo();
   stopOnSignal(async () => {
+    if (agent !== undefined) await leaveDemoCluster(options.data);
     await Promise.all([agent?.stop(), demo.stop()]);
     await stopProcess(server.child);
   });
@@ -71,6 +73,7 @@ async function start(args) {
       return ready;
     },
   );
+  await leaveDemoCluster(options.data);
   await stage('agent', async (show) => {
     if (publicKey === undefined) return show('not started with the server');
     await server.enrol(await publicKey, hostname());
@@ -80,6 +83,7 @@ async function start(args) {
       server: agentUrl,
       serverKey,
       flags,
+      options: options.demo > 0 ? await joinDemoCluster(options.data) : [],
       onEnd: (reason) => process.stderr.write(`\nThe agent exited: ${reason}.\n`),
     });
     show(options.name || hostname());

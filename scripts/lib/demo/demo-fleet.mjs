@@ -32,7 +32,16 @@ const DNS_PORT = 6766;
  * @returns {AsyncGenerator<DemoAgent, void>} yields each as it starts, so that none is orphaned
  */
 export async function* startDemoFleet(options) {
-  const { demo: count, data, site = join(data, 'site'), server, agentUrl, say, hasShop, ...rest } = options;
+  const {
+    demo: count,
+    data,
+    site = join(data, 'site'),
+    server,
+    agentUrl,
+    say,
+    hasShop,
+    ...rest
+  } = options;
   server.demonstrate({ agents: count, isPlaying: false, incidents: [], happening: [] });
   const names = demoNames(count);
   await addZones(consoleApi(data), new Set(names.map(({ zone }) => zone)));
@@ -56,7 +65,6 @@ export async function* startDemoFleet(options) {
 }
 
 /**
- * Gossip stays off in the default zone, where it would open a port on all of this host's addresses.
  * @param {import('./console-api.mjs').ConsoleApi} api
  * @param {ReadonlySet<string>} used
  */
