@@ -84,7 +84,7 @@ export class PassiveMonitors {
   /** A role that has lost all members becomes unknown. */
   async evaluateRoles(): Promise<void> {
     const { database, clock } = this.#deps;
-    const roles = await createRoleStore(database).list(clock.wallMs());
+    const roles = await createRoleStore(database).list(clock.wallMs(), true);
     const current = new Map(roles.map((role) => [ROLE_PREFIX + role.id, role]));
     // After a server outage, healthy members look stale until their agents reconnect.
     const awaitsAgents = clock.nowMs() - this.#startedMs < RETURN_MS_MAX;

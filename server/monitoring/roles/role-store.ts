@@ -15,8 +15,10 @@ const DEFINITIONS_MAX = 20;
 export function createRoleStore(database: Database) {
   return {
     /** The roles that files define. */
-    async list(nowMs: number): Promise<RoleSummary[]> {
-      const { rows } = await database.query<RoleSummary>(LIST, [staleBefore(nowMs), ROLES_MAX]);
+    /** @param withDetected also the services that packs declare, which come last */
+    async list(nowMs: number, withDetected = false): Promise<RoleSummary[]> {
+      const values = [staleBefore(nowMs), ROLES_MAX, withDetected];
+      const { rows } = await database.query<RoleSummary>(LIST, values);
       return [...rows];
     },
 
@@ -42,13 +44,14 @@ function staleBefore(nowMs: number): Date {
   return new Date(nowMs - STALE_AFTER_MS);
 }
 
-/** Each node's reported roles. `$1` is the staleness cutoff. */
+/** Each node's reported roles. `$1` is the staleness cutoff, and `$3` includes detected ones. */
 const REPORTED_ROLES = `
   SELECT doc.key, doc.json, doc.json ->> 'health' AS health,
     (doc.json ->> 'sinceMs')::float8 AS "sinceMs",
     NOT ${isLiveSql({ node: 'node', staleBefore: '$1' })} AS "isOld"
   FROM "NodeDocument" doc JOIN "Node" node ON node.id = doc."nodeId"
-  WHERE ${isDefinedRoleSql('doc')}`;
+  WHERE ${isDefinedRoleSql('doc')}
+    OR $3 AND doc.kind = 'role' AND doc.json ->> 'health' IS NOT NULL`;
 
 const COUNTS = [
   ...ROLE_HEALTHS.map(
@@ -62,7 +65,8 @@ const LIST = `
   SELECT key AS id, min(json ->> 'pack') AS pack, min(json ->> 'summary') AS summary, ${COUNTS},
     min("sinceMs") FILTER (WHERE NOT "isOld" AND health = 'failing') AS "failingSinceMs"
   FROM (${REPORTED_ROLES}) said GROUP BY key
-  ORDER BY count(*) FILTER (WHERE NOT "isOld" AND health = 'failing') = 0, key LIMIT $2`;
+  ORDER BY bool_and(json -> 'isDetected' IS NOT NULL),
+    count(*) FILTER (WHERE NOT "isOld" AND health = 'failing') = 0, key LIMIT $2`;
 
 /** The definition without per-node fields. Its path depends on the agent's data directory. */
 const DEFINITION = `(json - '{health,reason,sinceMs,checks,endpoints,probes,isDraining,path}'::text[])`;

@@ -113,7 +113,7 @@ async function monitorRows(
   );
   const subjectOf = (name: string): Subject =>
     name.startsWith(ROLE_PREFIX)
-      ? { kind: 'role', id: name.slice(ROLE_PREFIX.length), name: name.slice(ROLE_PREFIX.length) }
+      ? serviceSubject(name.slice(ROLE_PREFIX.length))
       : { kind: 'monitor', id: name, name: titles.get(name) || name };
   const nowMs = clock.wallMs();
   const monitors = (await findTrackedMonitors(database)).filter(({ name }) =>
@@ -137,6 +137,11 @@ async function monitorRows(
     }
   }
   return rows;
+}
+
+/** The service that a pack declares has the ID `PACK.service`. */
+function serviceSubject(id: string): Subject {
+  return { kind: 'role', id, name: id.replace(/\.service$/, '') };
 }
 
 async function nodeRows(

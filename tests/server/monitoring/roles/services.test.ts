@@ -1,6 +1,8 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { RETURN_MS_MAX } from '@/common/fleet/node';
 import { rolesSql } from '@/server/monitoring/roles/roles-sql';
 import { saveServiceClients } from '@/server/monitoring/roles/service-client-store';
+import { PassiveMonitors } from '@/server/monitors/passive-monitors';
 import { findMemberships } from '@/server/patching/patch-fleet-queries';
 import { FakeClock } from '../../../support/fake-clock';
 import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
@@ -164,4 +166,16 @@ test('a healthy member needs set-up only while a collector of its own pack does'
     { nodeId: 'loopback' },
   ]);
   expect(await roles.get({ role: 'redis' })).not.toHaveProperty('needingSetUp');
+});
+
+test('the availability of a detected service is recorded', async () => {
+  const started = new FakeClock(clock.wallMs() - RETURN_MS_MAX);
+  const record = vi.fn();
+  const recorder = { record, measuredRoles: () => [], status: () => undefined };
+  const deps = { database: server.database, clock: started };
+  const passive = new PassiveMonitors(deps as never, recorder as never);
+  await started.advance(RETURN_MS_MAX);
+  await passive.evaluateRoles();
+  const states = record.mock.calls.map(([{ name }, { state }]) => `${name} ${state}`);
+  expect(states).toContain('role:redis.service warning');
 });
