@@ -1,12 +1,14 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactElement, useState } from 'react';
+import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
 import type { CheckWhy } from '@/common/monitoring/check-view';
 import { CheckActions, type CheckOnNode } from './check-actions';
 import { CheckExplanationView } from './explain/check-explanation';
 import { CheckItems } from './items/check-items';
+import { SubmitResult } from './submit-result';
 import { CheckStatus } from './ui/check-status';
 import { Disclosure } from './ui/disclosure';
 import { FormError } from './ui/form-error';
@@ -28,6 +30,10 @@ function useExplanation({ nodeId, check, item }: CheckOnNode): {
 /** A check's current result on a node, with its actions and items. */
 export function CheckDiagnosis(subject: CheckOnNode): ReactElement {
   const { why, error } = useExplanation(subject);
+  const { nodeId, check } = subject;
+  const enabled = useMayEdit();
+  const { data } = useQuery(useTRPC().checks.get.queryOptions({ nodeId, check }, { enabled }));
+  const isPassive = enabled && data?.definitions[0]?.card.way === 'passive';
   if (why === undefined)
     return error ? <FormError>{error}</FormError> : <Skeleton className="h-20" />;
   if (why.isDevice) return <CheckItems {...subject} />;
@@ -36,12 +42,13 @@ export function CheckDiagnosis(subject: CheckOnNode): ReactElement {
       <div className="flex flex-wrap items-center gap-x-3 gap-y-2">
         <p className="min-w-0 flex-1 basis-64 leading-6">
           <CheckStatus state={why.state} />{' '}
-          <span className="whitespace-pre-line [overflow-wrap:anywhere]">{why.output}</span>
+          <span className="ml-1 whitespace-pre-line [overflow-wrap:anywhere]">{why.output}</span>
           {!why.isLive && <span className="block text-small text-ink-3">{why.note}</span>}
         </p>
         <CheckActions {...subject} />
       </div>
       <CheckItems {...subject} />
+      {isPassive && <SubmitResult nodeId={nodeId} check={check} />}
       <CheckEvaluation {...subject} />
     </div>
   );

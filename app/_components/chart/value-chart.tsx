@@ -17,6 +17,7 @@ const NONE = [] as const;
 
 interface ValueChartProps {
   readonly nodeId: string;
+  readonly nodeName: string;
   readonly check: string;
   /** Default: all items, with the thresholds of the worst. */
   readonly item?: string | undefined;
@@ -27,7 +28,7 @@ interface ValueChartProps {
 
 /** Charts a check's value with its thresholds. Renders nothing if it has no series. */
 export function ValueChart(props: ValueChartProps): ReactElement | null {
-  const { nodeId, check, item, time, onTime, hasControls } = props;
+  const { nodeId, nodeName, check, item, time, onTime, hasControls } = props;
   const { checks } = useTRPC();
   const refetchInterval = usePausedAtMs() === null && REFRESH_MS;
   const { data: { parts } = {} } = useQuery(
@@ -37,7 +38,7 @@ export function ValueChart(props: ValueChartProps): ReactElement | null {
     ),
   );
   const { data: detail } = useQuery(checks.get.queryOptions({ nodeId, check }));
-  const title = detail?.definitions[0]?.card.summary || check;
+  const title = `${nodeName}: ${detail?.definitions[0]?.card.summary || check}`;
   const rows = useSeriesRows(nodeId);
   const collectors = useCollectors(nodeId, NONE);
   const spec = useMemo(() => {

@@ -1,12 +1,13 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import { Power, SlidersHorizontal } from 'lucide-react';
+import { Settings, SlidersHorizontal } from 'lucide-react';
 import dynamic from 'next/dynamic';
 import { type ReactElement, useState } from 'react';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
+import { hasThresholds } from '@/common/monitoring/threshold';
 
 const ThresholdDialog = dynamic(
   () => import('./threshold-dialog').then((module) => module.ThresholdDialog),
@@ -25,18 +26,18 @@ interface Target {
 interface EditThresholdsProps extends Target {
   /** Shows an icon with this name instead of a labelled button. */
   readonly iconLabel?: string | undefined;
-  /** False for a check that can only be enabled or disabled. */
-  readonly hasThresholds?: boolean;
+  /** False for a check without thresholds, which can still be enabled or disabled. */
+  readonly isTunable?: boolean;
 }
 
 /** Opens the threshold editor, preset to the node or mount that the page shows. */
 export function EditThresholds(props: EditThresholdsProps): ReactElement | null {
-  const { iconLabel, hasThresholds = true, startsOpen = false, isForViewers, ...target } = props;
+  const { iconLabel, isTunable = true, startsOpen = false, isForViewers, ...target } = props;
   const [isOpen, setOpen] = useState(startsOpen);
   const mayEdit = useMayEdit();
-  if (!mayEdit && !(isForViewers && hasThresholds)) return null;
-  const label = hasThresholds ? `${mayEdit ? 'Edit' : 'View'} thresholds` : 'Enable or disable';
-  const button = { icon: hasThresholds ? SlidersHorizontal : Power, onClick: () => setOpen(true) };
+  if (!mayEdit && !(isForViewers && isTunable)) return null;
+  const label = isTunable ? `${mayEdit ? 'Edit' : 'View'} thresholds` : 'Configure';
+  const button = { icon: isTunable ? SlidersHorizontal : Settings, onClick: () => setOpen(true) };
   return (
     <>
       {iconLabel ? (
@@ -63,8 +64,7 @@ export function ConfigureCheck({
     useTRPC().checks.thresholds.queryOptions({ check, nodeId }, { enabled, retry: false }),
   );
   if (data === undefined) return null;
-  const hasThresholds = data.fields.length > 0;
-  const iconLabel =
-    iconFor && `${hasThresholds ? 'Thresholds of' : 'Enable or disable'} ${iconFor}`;
-  return <EditThresholds {...target} hasThresholds={hasThresholds} iconLabel={iconLabel} />;
+  const isTunable = hasThresholds(data);
+  const iconLabel = iconFor && `${isTunable ? 'Thresholds of' : 'Configure'} ${iconFor}`;
+  return <EditThresholds {...target} isTunable={isTunable} iconLabel={iconLabel} />;
 }

@@ -43,7 +43,11 @@ export function ThresholdBacktest({ check, scope, values }: ThresholdBacktestPro
   if (!isFetching && JSON.stringify(asked) !== JSON.stringify(input)) setAsked(input);
   const actual = scope.mount === '' ? 'Actual' : 'Actual, all mounts';
   return (
-    <section aria-label="Backtest" aria-busy={isFetching} className="flex flex-col gap-3">
+    <section
+      aria-label="Backtest"
+      aria-busy={isFetching}
+      className="flex flex-col gap-3 aria-busy:animate-breathe"
+    >
       <div className="flex items-center justify-between gap-2">
         <h3 className="font-medium">Backtest</h3>
         <Segmented label="Period" options={PERIODS} value={days} onChange={setDays} />

@@ -12,7 +12,7 @@ import { cx } from '@/app/_lib/cx';
 import { formErrors } from '@/app/_lib/field-errors';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import type { ThresholdScope, Thresholds } from '@/common/monitoring/threshold';
+import { hasThresholds, type ThresholdScope, type Thresholds } from '@/common/monitoring/threshold';
 import { findLevel, isBroader } from './match-level';
 import { choiceOf, ScopeFields, scopeOf } from './scope-fields';
 import { ThresholdBacktest } from './threshold-backtest';
@@ -31,7 +31,7 @@ export function ThresholdDialog({ check, nodeId, mount = '', onClose }: Threshol
     useTRPC().checks.thresholds.queryOptions(input, { retry: false, staleTime: 0 }),
   );
   const first = { zone: '', group: '', nodeId: nodeId ?? '', mount };
-  const title = data?.fields.length === 0 ? `Enable or disable ${check}` : `Thresholds of ${check}`;
+  const title = data && !hasThresholds(data) ? `Configure ${check}` : `Thresholds of ${check}`;
   return (
     <Dialog title={title} onClose={onClose} className="sm:max-w-4xl">
       {data === undefined ? (
@@ -166,7 +166,7 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
             mount={first.mount}
             onEdit={edit}
           />
-          {fields.length > 0 && !thresholds.isOfDevices && isComplete && isValid && (
+          {hasThresholds(thresholds) && !thresholds.isOfDevices && isComplete && isValid && (
             <ThresholdBacktest check={check} scope={scope} values={values} />
           )}
         </div>

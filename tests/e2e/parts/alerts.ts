@@ -236,10 +236,13 @@ attempts: 1
   );
   const { page, faults } = await open('/alerts?check=own.root');
   await page.getByRole('link', { name: `${hostname()}: / is in use` }).click();
-  await page.getByRole('heading', { name: 'diskusage.pct_used' }).waitFor();
+  await page.getByRole('figure', { name: 'The root file system' }).waitFor();
+  await page.getByRole('button', { name: 'Configure', exact: true }).waitFor();
+  expect(await page.getByRole('button', { name: 'Edit thresholds' }).count()).toBe(0);
   const shown = await page.locator('main').innerText();
   expect(shown.match(/is in use/g)).toHaveLength(1);
   expect(shown).not.toContain('{{');
+  expect(shown.indexOf('Likely cause')).toBeLessThan(shown.search(/notified/i));
   await page.getByText('How the check was evaluated').click();
   await page.getByText('critical_if', { exact: true }).waitFor();
   await page.getByRole('table', { name: 'Processes by memory' }).getByRole('row').nth(1).waitFor();
@@ -247,6 +250,34 @@ attempts: 1
   expect(await dialog.getByLabel('Items').inputValue()).toBe('/');
   await dialog.getByLabel('Reason').fill('expected');
   await dialog.getByText(/Suppresses 1 current problem/).waitFor();
+  expect(faults).toEqual([]);
+});
+
+test('a search finds an inapplicable check, and a check opens with its chart', async () => {
+  const { page, faults } = await open('/checks?q=cert');
+  await page.getByRole('link', { name: 'tls.certificates' }).waitFor();
+  await navigate(page, `${launched.url}/checks`);
+  await page
+    .getByRole('table', { name: 'Checks by check' })
+    .getByRole('link', { name: 'linux.memory' })
+    .click();
+  await page.getByRole('figure').getByRole('rowheader', { name: 'warning threshold' }).waitFor();
+  expect(await page.locator('main').innerText()).not.toContain('{{');
+  await page.getByText('How the check was evaluated').click();
+  await page.getByText('critical_if', { exact: true }).first().waitFor();
+  expect(faults).toEqual([]);
+});
+
+test('a recurring silence is planned maintenance, unless the user clears that', async () => {
+  const { page, faults } = await open('/alerts/silences');
+  const dialog = await openWindow(page, page.getByRole('button', { name: 'New silence' }));
+  const planned = dialog.getByLabel('Planned maintenance');
+  expect(await planned.isChecked()).toBe(false);
+  await dialog.getByRole('button', { name: 'every week' }).click();
+  expect(await planned.isChecked()).toBe(true);
+  await planned.uncheck();
+  await dialog.getByRole('button', { name: 'every day' }).click();
+  expect(await planned.isChecked()).toBe(false);
   expect(faults).toEqual([]);
 });
 

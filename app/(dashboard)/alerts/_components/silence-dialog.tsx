@@ -86,7 +86,7 @@ export function SilenceDialog({
       <DialogForm
         onSubmit={submit}
         noValidate
-        does="Create silence"
+        does={fields.isMaintenance ? 'Schedule maintenance' : 'Create silence'}
         saving={create}
         footer={<SilencePreview edit={previewed} />}
         onCancel={onClose}

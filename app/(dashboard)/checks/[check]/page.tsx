@@ -17,7 +17,7 @@ export async function generateMetadata({ params }: PageProps<'/checks/[check]'>)
 
 export default async function CheckPage({ params, searchParams }: PageProps<'/checks/[check]'>) {
   const check = decodeURIComponent((await params).check).slice(0, 200);
-  const user = await requireUser(`/checks/${encodeURIComponent(check)}`);
+  await requireUser(`/checks/${encodeURIComponent(check)}`);
   const wanted = await readParams(searchParams);
   const nodeId = wanted.node?.slice(0, NODE_REF_LENGTH_MAX);
   const api = await serverApi();
@@ -45,7 +45,6 @@ export default async function CheckPage({ params, searchParams }: PageProps<'/ch
       first={{ page, spans }}
       availability={availability}
       firstParams={wanted}
-      mayRun={user.role !== 'viewer'}
     />
   );
 }

@@ -2,13 +2,12 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { createSerializer } from 'nuqs';
-import { STATUS_TEXT, StatusIcon } from '@/app/_components/ui/status';
+import { CheckStatus } from '@/app/_components/ui/check-status';
 import { RowTh, Table, Td, Th } from '@/app/_components/ui/table';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useCheckUpdates } from '@/app/_lib/use-check-updates';
-import { CHECK_STATES_BY_RANK, countsOf, rankOf, sumOfCounts } from '@/common/base/check-counts';
-import type { CheckState } from '@/common/base/check-state';
+import { CHECK_STATES_BY_RANK, countsOf, sumOfCounts } from '@/common/base/check-counts';
 import { formatCount } from '@/common/base/format';
 import { HEALTH_STATES } from '@/common/base/health';
 import { CHECK_NODES_MAX, type CheckGrouping } from '@/common/monitoring/check-query';
@@ -44,16 +43,11 @@ export function CheckGroups({ by, totals, params, first }: CheckGroupsProps) {
   if (rows.length + inapplicable.length === 0) return <NoChecks />;
   return (
     <div className="rounded-lg border border-line bg-surface">
-      <Table caption={`Checks by ${by}`} className="rounded-lg max-sm:[&_.wide]:hidden">
+      <Table caption={`Checks by ${by}`} className="rounded-lg">
         <thead>
           <tr>
-            <Th className="capitalize">{by}</Th>
-            {CHECK_STATES_BY_RANK.map((state) => (
-              <Th key={state} numeric className={isWide(state) ? 'wide' : ''}>
-                {HEALTH_STATES[state].word}
-              </Th>
-            ))}
-            <Th numeric>No data</Th>
+            <Th className="capitalize sm:w-80">{by}</Th>
+            <Th>Results</Th>
           </tr>
         </thead>
         <tbody>
@@ -63,9 +57,7 @@ export function CheckGroups({ by, totals, params, first }: CheckGroupsProps) {
           {inapplicable.map(({ key }) => (
             <tr key={key}>
               <RowLink href={pathOf(by, key, params)} label={key} />
-              <Td colSpan={CHECK_STATES_BY_RANK.length + 1} className="text-right text-ink-3">
-                Not applicable on any node
-              </Td>
+              <Td className="text-ink-3">Not applicable on any node</Td>
             </tr>
           ))}
         </tbody>
@@ -142,34 +134,20 @@ function RowLink({ href, label }: { readonly href: string; readonly label: strin
 }
 
 function GroupRow({ row: { label, counts, silent }, href }: { row: CheckGroupRow; href: string }) {
+  const stale = sumOfCounts(silent);
   return (
     <tr className="hover:bg-hover/60">
       <RowLink href={href} label={label} />
-      {CHECK_STATES_BY_RANK.map((state) => (
-        <Td key={state} numeric className={isWide(state) ? 'wide' : ''}>
-          <StateCount state={state} count={counts[state]} />
-        </Td>
-      ))}
-      <Td numeric className="text-ink-3">
-        {sumOfCounts(silent) === 0 ? '' : formatCount(sumOfCounts(silent))}
+      <Td>
+        <div className="flex flex-wrap gap-x-4">
+          {CHECK_STATES_BY_RANK.filter((state) => counts[state] > 0).map((state) => (
+            <span key={state} className="inline-flex items-center gap-1.5">
+              <CheckStatus state={state} /> {formatCount(counts[state])}
+            </span>
+          ))}
+          {stale > 0 && <span className="text-ink-3">No data {formatCount(stale)}</span>}
+        </div>
       </Td>
     </tr>
   );
-}
-
-/** Zero counts are de-emphasised. */
-function StateCount({ state, count }: { readonly state: CheckState; readonly count: number }) {
-  if (count === 0) return <span className="text-ink-3">·</span>;
-  const { kind } = HEALTH_STATES[state];
-  return (
-    <span className={`inline-flex items-center gap-1 ${STATUS_TEXT[kind]}`}>
-      <StatusIcon kind={kind} className="size-3.5" />
-      {formatCount(count)}
-    </span>
-  );
-}
-
-/** Phones only have room for problem states. */
-function isWide(state: CheckState): boolean {
-  return rankOf(state) > rankOf('unknown') && state !== 'ok';
 }

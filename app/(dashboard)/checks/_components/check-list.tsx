@@ -61,7 +61,7 @@ export function CheckList({ page, params, isOld, onChange, onHold }: CheckListPr
           </Table>
         )}
       </section>
-      <nav aria-label="Pages" className="flex items-center gap-2 text-ink-2">
+      <nav aria-label="Pages" className="flex items-center gap-2 text-ink-2 empty:hidden">
         {params.after !== null && <Button onClick={() => onChange({ after: null })}>First</Button>}
         {page.next !== null && <Button onClick={() => onChange({ after: page.next })}>Next</Button>}
         {(params.after !== null || page.next !== null) && (

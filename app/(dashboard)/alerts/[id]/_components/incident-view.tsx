@@ -86,7 +86,13 @@ export function IncidentView({ first, mayAct, mayReadLogs }: IncidentViewProps):
         </div>
         <div className={COLUMN}>
           {explained && (
-            <ValueChart key={explained.key} {...checkOf(explained)} time={time} onTime={setTime} />
+            <ValueChart
+              key={explained.key}
+              {...checkOf(explained)}
+              nodeName={explained.nodeName}
+              time={time}
+              onTime={setTime}
+            />
           )}
           {monitors.map((name) => (
             <MonitorContext key={name} name={name} />

@@ -7,7 +7,6 @@ import { AvailabilityCard } from '@/app/_components/availability-card';
 import { useTimeRange } from '@/app/_components/chart/use-time-range';
 import { ValueChart } from '@/app/_components/chart/value-chart';
 import { CheckDiagnosis } from '@/app/_components/check-why';
-import { SubmitResult } from '@/app/_components/submit-result';
 import { ConfigureCheck } from '@/app/_components/thresholds/edit-thresholds';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
@@ -35,12 +34,11 @@ interface CheckPageViewProps {
   /** For the node in the URL, or for all nodes. */
   readonly availability: readonly Availability[];
   readonly firstParams: CheckPageParams;
-  readonly mayRun: boolean;
 }
 
 /** A check's value and result on one node, its status on all nodes, and its definition. */
 export function CheckPageView(props: CheckPageViewProps) {
-  const { detail, first, firstParams, mayRun } = props;
+  const { detail, first, firstParams } = props;
   const { check } = detail;
   const [params, setParams] = useQueryStates(checkPageParams, {
     history: 'push',
@@ -67,7 +65,7 @@ export function CheckPageView(props: CheckPageViewProps) {
   const [time, onTime] = useTimeRange('1h');
   const startsOpen = useSearchParams().has('edit');
   const explained = page.rows.find((row) => row.nodeId === nodeId || row.nodeName === nodeId);
-  const isPassive = detail.definitions.some(({ card }) => card.way === 'passive');
+  const nodeName = explained?.nodeName ?? nodeId ?? '';
   return (
     <>
       <PageHeader
@@ -94,10 +92,9 @@ export function CheckPageView(props: CheckPageViewProps) {
       />
       {nodeId !== undefined && (
         <Fragment key={nodeId}>
-          <ValueChart {...{ nodeId, check, time, onTime }} hasControls />
-          <Card title={`Result on ${explained?.nodeName ?? nodeId}`}>
+          <ValueChart {...{ nodeId, nodeName, check, time, onTime }} hasControls />
+          <Card title={`Result on ${nodeName}`}>
             <CheckDiagnosis nodeId={nodeId} check={check} />
-            {isPassive && mayRun && <SubmitResult nodeId={nodeId} check={check} />}
           </Card>
         </Fragment>
       )}

@@ -7,9 +7,9 @@ export const metadata = { title: 'Checks' };
 
 export default async function NodeChecksPage({ params }: PageProps<'/nodes/[nodeId]/checks'>) {
   const { nodeId } = await params;
-  const user = await requireUser(`/nodes/${nodeId}/checks`);
+  await requireUser(`/nodes/${nodeId}/checks`);
   const node = await findNode(nodeId);
   const api = await serverApi();
   const first = await api.checks.onNode({ nodeId: node.id });
-  return <NodeChecks nodeId={node.id} first={first} mayRun={user.role !== 'viewer'} />;
+  return <NodeChecks nodeId={node.id} first={first} />;
 }

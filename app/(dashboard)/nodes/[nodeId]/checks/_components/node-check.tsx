@@ -3,7 +3,6 @@ import { ChevronRight } from 'lucide-react';
 import Link from 'next/link';
 import { useId, useState } from 'react';
 import { CheckDiagnosis } from '@/app/_components/check-why';
-import { SubmitResult } from '@/app/_components/submit-result';
 import { ConfigureCheck } from '@/app/_components/thresholds/edit-thresholds';
 import { CheckFlags } from '@/app/_components/ui/check-flags';
 import { CheckStatus } from '@/app/_components/ui/check-status';
@@ -19,13 +18,8 @@ import type { NodeCheckRow } from '@/common/monitoring/check-view';
 
 const COLUMNS = 6;
 
-interface NodeCheckProps {
-  readonly row: NodeCheckRow;
-  readonly mayRun: boolean;
-}
-
 /** A node's check. Expands to show its items and actions. */
-export function NodeCheck({ row, mayRun }: NodeCheckProps) {
+export function NodeCheck({ row }: { readonly row: NodeCheckRow }) {
   const id = useId();
   const [isOpen, setOpen] = useState(false);
   const isOld = useNow((nowMs) => nodeStatus(row, nowMs) !== 'live');
@@ -76,9 +70,6 @@ export function NodeCheck({ row, mayRun }: NodeCheckProps) {
           <td colSpan={COLUMNS} className="border-b border-line bg-canvas p-0">
             <div className="flex flex-col gap-3 px-4 py-3 sm:pl-10">
               <CheckDiagnosis nodeId={row.nodeId} check={row.check} />
-              {row.way === 'passive' && mayRun && (
-                <SubmitResult nodeId={row.nodeId} check={row.check} />
-              )}
               <p className="flex flex-wrap items-center gap-x-4 gap-y-2">
                 <ConfigureCheck check={row.check} nodeId={row.nodeId} />
                 <Link

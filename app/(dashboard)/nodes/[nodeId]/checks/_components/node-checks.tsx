@@ -23,11 +23,10 @@ const REFRESH_MS = 10_000;
 interface NodeChecksProps {
   readonly nodeId: string;
   readonly first: readonly NodeCheckRow[];
-  readonly mayRun: boolean;
 }
 
 /** A node's checks, problems first. The others are folded. */
-export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
+export function NodeChecks({ nodeId, first }: NodeChecksProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
   const { data, error, refetch } = useQuery(
@@ -95,7 +94,7 @@ export function NodeChecks({ nodeId, first, mayRun }: NodeChecksProps) {
           </thead>
           <tbody>
             {shown.map((row) => (
-              <NodeCheck key={row.check} row={row} mayRun={mayRun} />
+              <NodeCheck key={row.check} row={row} />
             ))}
           </tbody>
         </Table>
