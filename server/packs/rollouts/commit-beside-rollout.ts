@@ -1,6 +1,6 @@
 import { AppError } from '@/common/base/errors';
 import { modifiesHosts } from '@/common/packs/change-kind';
-import { differencesOf, type RevisionFile } from '@/common/packs/pack-revision';
+import { differencesOf } from '@/common/packs/pack-revision';
 import { packOfParameters } from '@/common/packs/parameters/parameter-overrides';
 import type { RolloutNode } from '@/common/packs/rollout-progress';
 import { UNDONE_MAX } from '@/common/protocol/pack-deployments';
@@ -11,17 +11,11 @@ import {
   type RevisionChange,
   revisionOf,
 } from '../commit-revision';
-import { findChanged, findTexts, type StoredRevision } from '../revision-store';
+import { editedFiles, sourcesOf } from '../edited-files';
+import { findChanged, type StoredRevision } from '../revision-store';
 import { findRulePacks } from '../rule-packs';
-import { findActiveRevisions } from '../secrets/secret-queries';
-import { shippedPacks } from '../shipped-packs';
 import { rolloutConflict } from './admit-push';
-import {
-  changesOnlyThresholds,
-  type EditedFile,
-  editedChecks,
-  type PackSources,
-} from './edited-checks';
+import { changesOnlyThresholds, editedChecks } from './edited-checks';
 import { firstRevisionOf, rebaseRollout, type StoredRollout, saveRollout } from './rollout-store';
 
 /**
@@ -86,39 +80,4 @@ function dependsOn(path: string, other: string): boolean {
 function excusing(node: RolloutNode, checks: readonly string[]): RolloutNode {
   if (!node.isSent || checks.length === 0) return node;
   return { ...node, editedChecks: [...new Set([...(node.editedChecks ?? []), ...checks])] };
-}
-
-async function editedFiles(
-  sql: Sql,
-  before: readonly RevisionFile[],
-  after: readonly RevisionFile[],
-): Promise<EditedFile[]> {
-  const paths = differencesOf(before, after).map(({ path }) => path);
-  const isRead = (path: string): boolean => paths.includes(path) && !!packOfParameters(path);
-  const was = new Map(await textsOf(sql, before, isRead));
-  const is = new Map(await textsOf(sql, after, isRead));
-  return paths.map((path) => ({ path, before: was.get(path) ?? '', after: is.get(path) ?? '' }));
-}
-
-/** A pack's built-in files, and its deployed ones in every scope. */
-async function sourcesOf(sql: Sql, pack: string | undefined): Promise<PackSources> {
-  if (pack === undefined) return [];
-  const isOwn = (path: string): boolean => path.startsWith(`${pack}/`);
-  const sources = [...shippedPacks()].filter(([path]) => isOwn(path));
-  for (const { scope, number } of await findActiveRevisions(sql))
-    sources.push(...(await textsOf(sql, (await revisionOf(sql, scope, number)).files, isOwn)));
-  return sources;
-}
-
-async function textsOf(
-  sql: Sql,
-  files: readonly RevisionFile[],
-  isWanted: (path: string) => boolean,
-): Promise<[path: string, text: string][]> {
-  const wanted = files.filter(({ path }) => isWanted(path));
-  const texts = await findTexts(
-    sql,
-    wanted.map(({ sha256 }) => sha256),
-  );
-  return wanted.map(({ path, sha256 }) => [path, texts.get(sha256) ?? '']);
 }
