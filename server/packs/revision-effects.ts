@@ -5,7 +5,7 @@ import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
 import { overridesOf, packOfParameters } from '@/common/packs/parameters/parameter-overrides';
 import type { Sql } from '@/server/db/database';
 import { isAuditOnly } from './audit-only-files';
-import { findChanged, findRevision, findTexts } from './revision-store';
+import { findChanged, findFormerNumber, findRevision, findTexts } from './revision-store';
 import { shippedPacks } from './shipped-packs';
 
 const OVERRIDE_LISTS: readonly string[] = Object.values(OVERRIDE_PARAMETERS);
@@ -64,15 +64,22 @@ async function canFileAffect(
   file: ChangedFile,
   checks: readonly string[],
 ): Promise<boolean> {
-  const [pack = '', folder = '', ...rest] = file.path.replace(/\.ya?ml$/, '').split('/');
+  const [pack = '', folder = ''] = file.path.split('/');
   const own = checks.filter((check) => check.startsWith(`${pack}.`));
   if (packOfParameters(file.path) !== undefined)
     return own.length > 0 && changesSettingOf(sql, file, own);
-  if (DEFINITIONS.test(folder)) return own.includes(`${pack}.${rest.join('/')}`);
+  const defined = definedBy(file.path);
+  if (defined !== undefined) return own.includes(defined);
   if (!checks.some((check) => check.startsWith(AGENT_CHECKS)) && (await isAuditOnly(sql, file)))
     return false;
   // Enforced rules and generators can change anything on a host.
   return folder !== 'detectors' || own.length > 0;
+}
+
+/** The ID of the check, monitor or other thing that a file defines, if it does nothing else. */
+export function definedBy(path: string): string | undefined {
+  const [pack = '', folder = '', ...rest] = path.replace(/\.ya?ml$/, '').split('/');
+  return DEFINITIONS.test(folder) ? `${pack}.${rest.join('/')}` : undefined;
 }
 
 async function changesSettingOf(
@@ -82,7 +89,10 @@ async function changesSettingOf(
 ): Promise<boolean> {
   const [pack = ''] = file.path.split('/');
   const after = await settingsIn(sql, file);
-  const before = await settingsIn(sql, { ...file, number: file.number - 1 });
+  const before = await settingsIn(sql, {
+    ...file,
+    number: await findFormerNumber(sql, file.scope, file.number),
+  });
   const changed = [...after, ...before].filter(([id]) => !after.has(id) || !before.has(id));
   // Unreadable files are given the benefit of the doubt.
   if (after.size + before.size === 0) return true;
