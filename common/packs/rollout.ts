@@ -70,6 +70,14 @@ export const ROLLOUT_STATE_LABELS: Readonly<Record<RolloutState, string>> = {
 export const ROLLOUT_NODE_STATES = ['failed', 'queued', 'handed', 'taken', 'expired'] as const;
 export type RolloutNodeState = (typeof ROLLOUT_NODE_STATES)[number];
 
+export const ROLLOUT_NODE_LABELS: Readonly<Record<RolloutNodeState, string>> = {
+  failed: 'Failed',
+  queued: 'Offline, queued',
+  handed: 'Sent',
+  taken: 'Applied',
+  expired: 'Offline too long',
+};
+
 /** A node in a started wave. */
 export interface RolloutNodeRow {
   readonly nodeId: string;

@@ -2,9 +2,9 @@ import { AppError } from '@/common/base/errors';
 import { formatPlural } from '@/common/base/format';
 import type { ValuesOf } from '@/common/node/cli/command';
 import {
+  ROLLOUT_NODE_LABELS,
   ROLLOUT_STATE_LABELS,
   type RolloutNodeRow,
-  type RolloutNodeState,
   type RolloutPlan,
   type RolloutView,
   rolloutPlan,
@@ -12,14 +12,6 @@ import {
 import { confirmedText, holdText } from '@/common/packs/rollout-text';
 import { type CliTools, defineCommand } from '../define-command';
 import { duration, flag, reasonOption, revisionArgument, SCOPED_OPTIONS, text } from '../options';
-
-const NODE_STATE_LABELS: Readonly<Record<RolloutNodeState, string>> = {
-  failed: 'failed',
-  queued: 'queued',
-  handed: 'sent',
-  taken: 'applied',
-  expired: 'expired',
-};
 
 type Options = ValuesOf<typeof SCOPED_OPTIONS>;
 
@@ -157,7 +149,7 @@ async function status({ client, out }: CliTools, options: Options): Promise<void
 
 function stateOf({ state, rollback }: RolloutNodeRow): string {
   if (rollback === 'unconfirmed') return 'rollback not confirmed';
-  if (rollback !== 'confirmed') return NODE_STATE_LABELS[state];
+  if (rollback !== 'confirmed') return ROLLOUT_NODE_LABELS[state].toLowerCase();
   return state === 'failed' ? 'failed, rolled back' : 'rolled back';
 }
 

@@ -2,19 +2,18 @@ import Link from 'next/link';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import {
+  ROLLOUT_NODE_LABELS,
   ROLLOUT_NODE_STATES,
   type RolloutNodeRow,
   type RolloutNodeState,
 } from '@/common/packs/rollout';
 
-const LOOKS: Readonly<
-  Record<RolloutNodeState, { readonly kind: StatusKind; readonly word: string }>
-> = {
-  failed: { kind: 'critical', word: 'Degraded' },
-  queued: { kind: 'stale', word: 'Offline, queued' },
-  handed: { kind: 'pending', word: 'Sent' },
-  taken: { kind: 'ok', word: 'Applied' },
-  expired: { kind: 'stale', word: 'Offline too long' },
+const KINDS: Readonly<Record<RolloutNodeState, StatusKind>> = {
+  failed: 'critical',
+  queued: 'stale',
+  handed: 'pending',
+  taken: 'ok',
+  expired: 'stale',
 };
 
 const SHOWN_MAX = 50;
@@ -26,7 +25,7 @@ interface RolloutNodesProps {
 }
 
 /** After a confirmed rollback, a row is a record and no longer the node's status. */
-function lookOf(node: RolloutNodeRow, isUndone: boolean): (typeof LOOKS)[RolloutNodeState] {
+function lookOf(node: RolloutNodeRow, isUndone: boolean): { kind: StatusKind; word: string } {
   const { state, rollback, newFailures } = node;
   if (rollback === 'unconfirmed') return { kind: 'critical', word: 'Rollback not confirmed' };
   if (rollback === 'confirmed')
@@ -36,7 +35,8 @@ function lookOf(node: RolloutNodeRow, isUndone: boolean): (typeof LOOKS)[Rollout
     };
   if (isUndone) return { kind: 'stale', word: 'Offline, not sent' };
   const isFailing = state === 'taken' && newFailures.length > 0;
-  return isFailing ? { kind: 'warning', word: 'Applied, with a new failure' } : LOOKS[state];
+  if (isFailing) return { kind: 'warning', word: 'Applied, with a new failure' };
+  return { kind: KINDS[state], word: ROLLOUT_NODE_LABELS[state] };
 }
 
 /** Unconfirmed rollbacks and new failures are shown even in a large fleet. */
