@@ -215,6 +215,12 @@ export interface PackEditDraft extends PackEdited {
   readonly before: Readonly<Record<string, string>>;
 }
 
+/** The changes that undo a revision. */
+export interface PackUndoDraft extends PackEditDraft {
+  /** An approval or a freeze applies, so it must be pushed with a rollout. */
+  readonly needsRollout: boolean;
+}
+
 /** A pack as the catalogue lists it. */
 export interface CatalogueRow {
   readonly name: string;

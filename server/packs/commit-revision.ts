@@ -14,6 +14,7 @@ import { listZones } from '@/server/fleet/zones/zone-store';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
+import { revisionSubject } from '@/server/platform/timeline/subjects';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { authorisePackFiles } from './pack-limit';
 import {
@@ -25,6 +26,7 @@ import {
   nextNumber,
   type StoredRevision,
 } from './revision-store';
+import { revisionName } from './revision-text';
 
 export interface CommitTools {
   readonly audit: AuditService;
@@ -149,16 +151,26 @@ interface Committed {
   readonly number: number;
   readonly author: string;
   readonly reason: string;
+  /** Its rollout may still await an approval or the end of a freeze. */
+  readonly isInWaves: boolean;
 }
 
 /** Publishes a committed revision to agents and the timeline. */
 export async function announceRevision(
   { bus, timeline }: { readonly bus: Bus; readonly timeline: TimelineService },
-  { scope, number, author, reason }: Committed,
+  { scope, number, author, reason, isInWaves }: Committed,
 ): Promise<void> {
   bus.publish({ kind: 'packs', scope });
   const text = `${reason} (revision ${number}${scope === GLOBAL_SCOPE ? '' : ` of ${scope}`})`;
-  await timeline.record({ kind: 'configuration-pushed', nodeId: null, actor: author, text });
+  await timeline.record({
+    kind: 'configuration-pushed',
+    nodeId: null,
+    actor: author,
+    text,
+    subject: revisionSubject(scope, number),
+    summary: `${isInWaves ? 'Created a rollout of' : 'Deployed'} ${revisionName(scope, number)}`,
+    detail: reason,
+  });
 }
 
 /** @throws {AppError} NOT_FOUND for the scope of an unknown zone */

@@ -222,6 +222,11 @@ export const revisionRouter = router({
     .input(z.strictObject({ edit: ruleEdit }))
     .mutation(({ ctx, input }) => ctx.services.ruleForms.draft(input.edit)),
 
+  /** Compute the changes that undo one revision and keep the later ones. Nothing is deployed. */
+  draftUndo: operatorProcedure
+    .input(ofScope.extend({ revision: revision.min(1) }))
+    .query(({ ctx, input }) => ctx.services.revisions.draftUndo(input, ctx.actor)),
+
   /** Deploy the files of an earlier revision, and the secrets that later revisions replaced. A token that is limited to packs restores only those. */
   restore: deployProcedure.input(packRestore).mutation(async ({ ctx, input }) => ({
     revision: await ctx.services.revisions.restore(input, ctx.actor),

@@ -72,6 +72,7 @@ import { findOldAgentWarnings, withOldAgentWarnings } from './status/old-agent-q
 import { recheckNodes } from './status/recheck-nodes';
 import { withServices } from './status/service-health-queries';
 import { findUnmatchedSettings } from './status/unmatched-settings';
+import { draftUndo } from './undo/draft-undo';
 import {
   type DraftFaults,
   type DraftValidationDeps,
@@ -259,6 +260,9 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       return { revision, ...deleted, ...(warnings.length > 0 && { warnings }) };
     },
 
+    draftUndo: ({ scope, revision }: { scope: string; revision: number }, by: Actor) =>
+      draftUndo(database, { scope, revision, by, nowMs: deps.clock.wallMs() }),
+
     /** Restores earlier files as a new revision, because history is append-only. They are not validated again. */
     restore({ revision, ...wanted }: PackRestore, by: Actor): Promise<number> {
       const next: Push['next'] = async (sql, before) =>
@@ -385,7 +389,13 @@ async function push(deps: RevisionServiceDeps, by: Actor, wanted: Push): Promise
     }
     return revision;
   });
-  await announceRevision(deps, { scope, number: committed, author, reason });
+  await announceRevision(deps, {
+    scope,
+    number: committed,
+    author,
+    reason,
+    isInWaves: rollout !== undefined,
+  });
   return committed;
 }
 

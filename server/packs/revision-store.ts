@@ -70,6 +70,20 @@ export async function findFormerNumber(sql: Sql, scope: string, number: number):
   return rows[0]?.former ?? 0;
 }
 
+/** The newest revision that changed a file; number 0 if none did. */
+export async function findLastChange(
+  sql: Sql,
+  scope: string,
+  path: string,
+): Promise<Pick<RevisionRow, 'number' | 'author'>> {
+  const { rows } = await sql.query<Pick<RevisionRow, 'number' | 'author'>>(
+    `SELECT number, author FROM "PackRevision"
+     WHERE scope = $1 AND changed @> $2::jsonb AND NOT "isInternal" ORDER BY number DESC LIMIT 1`,
+    [scope, JSON.stringify([{ path }])],
+  );
+  return rows[0] ?? { number: 0, author: '' };
+}
+
 /** The files that changed since a time, or after a revision. */
 export async function findRecentPaths(
   sql: Sql,
