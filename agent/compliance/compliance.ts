@@ -555,6 +555,7 @@ function eventsOf({ id, rules }: ComplianceReport, before: ComplianceReport): Ru
     const isFirst = from === 'pending' && ['compliant', 'not-eligible'].includes(rule.state);
     if ((rule.state === from || isFirst) && rule.changes.length === 0) return [];
     const { name, title, state: to, atMs, changes } = rule;
-    return [{ rules: id, rule: name, title, atMs, from, to, text: ruleNote(rule), changes }];
+    const event = { rules: id, rule: name, title, atMs, from, to, text: ruleNote(rule), changes };
+    return [to === 'fixed' ? { ...event, remediated: rule.differences } : event];
   });
 }

@@ -86,6 +86,7 @@ export function toReportedRuleEvent({
   text,
   changes,
   title: _title,
+  remediated: _remediated,
   ...event
 }: RuleEvent): ReportedRuleEvent {
   return { ...event, text: cut(text), changes: changes.slice(0, 64) };

@@ -91,6 +91,8 @@ export const ruleEvent = z
     to: z.enum(COMPLIANCE_STATES),
     /** Describes the difference or the reason. */
     text: z.string(),
+    /** The differences that a successful remediation removed. */
+    remediated: z.array(difference).readonly().optional(),
     changes: z.array(z.string()).readonly(),
   })
   .readonly();

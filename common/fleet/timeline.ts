@@ -26,6 +26,8 @@ export const TIMELINE_KINDS = [
   'fleet-resumed',
   'generator-state',
   'generator-wrote',
+  'package-changed',
+  'file-changed',
   'incident-opened',
   'incident-closed',
   'incident-taken',
@@ -105,6 +107,7 @@ const KINDS_OF = {
   push: ['configuration-pushed', 'desired-state-applied', 'node-edited'],
   rule: ['rule-state', 'rule-fixed', 'fleet-paused', 'fleet-resumed'],
   generator: ['generator-state', 'generator-wrote'],
+  host: ['package-changed', 'file-changed'],
   execution: ['execution'],
   login: ['user-signed-in', 'user-created', 'user-edited', 'token-created', 'token-revoked'],
 } as const satisfies Readonly<Record<string, readonly TimelineKind[]>>;
@@ -153,5 +156,10 @@ export interface TimelineEntry {
   readonly nodeName: string | null;
   /** A user name, `agent` or `server`. */
   readonly actor: string;
+  /** Continues the node's name: `left the cluster`. */
   readonly text: string;
+  /** The event for people to read: `Locked the account leaver on web-1.` */
+  readonly sentence: string;
+  /** What it is about besides the node, such as `check linux.memory`; may be empty. */
+  readonly subject: string;
 }

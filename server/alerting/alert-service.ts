@@ -13,6 +13,7 @@ import type { SampleStore } from '@/server/metrics/storage/sample-store';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
+import { incidentSubject } from '@/server/platform/timeline/subjects';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { backtest } from './backtest/backtest';
 import { requestAck } from './incidents/ack-store';
@@ -88,7 +89,16 @@ function alertChanges({ database, entries, audit, bus, clock }: AlertServiceDeps
           : ({ kind: 'acknowledged', text: ack.comment } as const);
       await addEvents(sql, [{ incidentId: id, atMs, actor, ...event }]);
       const words = `${text} alert ${id}: ${title}`;
-      return entries.add(sql, [{ atMs, kind: 'incident-taken', nodeId: null, actor, text: words }]);
+      return entries.add(sql, [
+        {
+          atMs,
+          kind: 'incident-taken',
+          nodeId: null,
+          actor,
+          text: words,
+          subject: incidentSubject(id),
+        },
+      ]);
     });
     for (const entry of added) bus.publish({ kind: 'timeline', entry });
     bus.publish({ kind: 'alerts', what: 'acknowledgement', id });

@@ -11,6 +11,7 @@ import type { Clock } from '@/common/base/clock';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
 import type { Bus } from '@/server/platform/live/bus';
+import { incidentSubject } from '@/server/platform/timeline/subjects';
 import type { NewEntry, TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { utcText } from '@/server/platform/utc-text';
 import { listChannels } from './channels/channel-store';
@@ -202,7 +203,16 @@ function timelineOf(
     );
     const [nodeId = null] = nodeIds.size === 1 ? nodeIds : [];
     const text = `alert ${incidentId} ${verbOf(kind, incident, atMs)}: ${incident.title}`;
-    return [{ atMs, kind: KINDS[kind], nodeId, actor: 'server', text }];
+    return [
+      {
+        atMs,
+        kind: KINDS[kind],
+        nodeId,
+        actor: 'server',
+        text,
+        subject: incidentSubject(incidentId),
+      },
+    ];
   });
 }
 

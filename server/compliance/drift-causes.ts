@@ -32,8 +32,8 @@ export function driftCauses(
     // Queried separately, so that a busy generator cannot crowd out a push.
     const runs = await entries.within({ ...span, kinds: RUN_KINDS });
     const known = [...(await entries.within(span)), ...runs].map(
-      ({ atMs, text, actor }): DriftCause => {
-        return { atMs, kind: 'timeline', text, actor };
+      ({ atMs, sentence, actor }): DriftCause => {
+        return { atMs, kind: 'timeline', text: sentence, actor };
       },
     );
     const { traces, note } = await tracesOf(ask, nodeId, { fromMs, untilMs });

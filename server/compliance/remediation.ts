@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError, messageOf } from '@/common/base/errors';
+import { formatPlural } from '@/common/base/format';
 import {
   type EnforcedRules,
   enforcedRules,
@@ -12,7 +13,9 @@ import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import { authorise } from '@/server/platform/policy';
 import type { RequestNode } from '@/server/platform/requests/request-service';
+import { rulesSubject } from '@/server/platform/timeline/subjects';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import type { NewEntry } from '@/server/platform/timeline/timeline-store';
 
 export interface RemediationDeps {
   readonly ask: RequestNode;
@@ -57,10 +60,11 @@ export function remediation({ ask, audit, clock, timeline, isChangeRestricted }:
       authorise({ role: 'operator', grant: 'enforce', proven: true }, by, call, clock.wallMs());
       const target = { target: `node:${nodeId}`, targetName: rules };
       await audit.recordAlone({ by, action: 'rule.enforce', ...target, after: { rules, rule } });
-      const ended = async (after: object, outcome: string) => {
+      const ended = async (after: object, outcome: string, words: Outcome) => {
         await audit.recordAlone({ by, action: 'rule.enforced', ...target, after });
         const text = `ran remediation for ${rules}: ${outcome}`;
-        await timeline.record({ kind: 'execution', nodeId, actor: by.user.name, text });
+        const event = { nodeId, actor: by.user.name, text, subject: rulesSubject(rules) };
+        await timeline.record({ ...event, ...words, kind: 'execution' });
       };
       try {
         const response = await ask(
@@ -73,17 +77,29 @@ export function remediation({ ask, audit, clock, timeline, isChangeRestricted }:
         const answer = enforcedRules.safeParse(response);
         if (!answer.success) throw notUnderstood();
         const states = answer.data.map(({ name, state }) => `${name}: ${state}`);
-        await ended({ rules, states }, states.join(', ').slice(0, OUTCOME_LENGTH));
+        await ended({ rules, states }, states.join(', ').slice(0, OUTCOME_LENGTH), {
+          summary: `Ran the remediation of ${rules}`,
+          detail: outcomeText(answer.data),
+        });
         return answer.data;
       } catch (error) {
-        await ended(
-          { rules, refused: messageOf(error) },
-          messageOf(error).slice(0, OUTCOME_LENGTH),
-        );
+        const detail = messageOf(error).slice(0, OUTCOME_LENGTH);
+        const summary = `The remediation of ${rules} failed`;
+        await ended({ rules, refused: messageOf(error) }, detail, { summary, detail });
         throw error;
       }
     },
   };
+}
+
+type Outcome = Pick<NewEntry, 'summary' | 'detail'>;
+
+function outcomeText(results: EnforcedRules): string {
+  const applicable = results.filter(({ state }) => state !== 'not-eligible');
+  if (applicable.length === 0) return 'no rule applies';
+  const passing = applicable.filter(({ state }) => state === 'fixed' || state === 'compliant');
+  const verb = passing.length === 1 ? 'passes' : 'pass';
+  return `${passing.length} of ${formatPlural(applicable.length, 'rule')} ${verb}`;
 }
 
 function notUnderstood(): AppError {

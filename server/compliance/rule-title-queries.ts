@@ -1,3 +1,4 @@
+import { type Difference, type RuleEvent, ruleNote } from '@/common/compliance/compliance';
 import type { RuleRow } from '@/common/compliance/compliance-view';
 import type { ReportedRuleEvent } from '@/common/compliance/reported-rules';
 import type { Sql } from '@/server/db/database';
@@ -32,7 +33,7 @@ export async function withTitles<Row extends RuleLabel>(
 
 export interface DescribedRuleEvents {
   /** With their titles. */
-  readonly ruleEvents: (ReportedRuleEvent & RuleLabel)[];
+  readonly ruleEvents: (ReportedRuleEvent & RuleLabel & Pick<RuleEvent, 'remediated'>)[];
   /** The IDs of the events' files that are generators. */
   readonly generators: ReadonlySet<string>;
 }
@@ -40,6 +41,8 @@ export interface DescribedRuleEvents {
 interface RuleFile {
   readonly place: number;
   readonly rules: string;
+  /** By rule, the differences of its last run. */
+  readonly remediated: Readonly<Record<string, Difference[] | null>> | null;
   readonly isGenerator: boolean | null;
   readonly titles: Readonly<Record<string, string | null>> | null;
 }
@@ -56,19 +59,37 @@ export async function describeRuleEvents(
   return reported.map(({ events }, place) => {
     const files = found.filter((file) => file.place === place);
     const ruleEvents = events.map((event) => {
-      const title = files.find(({ rules }) => rules === event.rules)?.titles?.[event.rule];
-      return typeof title === 'string' ? { ...event, title } : event;
+      const file = files.find(({ rules }) => rules === event.rules);
+      const title = file?.titles?.[event.rule];
+      const remediated = file?.remediated?.[event.rule];
+      // The document may be of a later run than the event.
+      const isSameRun = Array.isArray(remediated) && isDescribedBy(event, remediated);
+      return {
+        ...event,
+        ...(typeof title === 'string' && { title }),
+        ...(isSameRun && { remediated }),
+      };
     });
     const generators = files.filter(({ isGenerator }) => isGenerator).map(({ rules }) => rules);
     return { ruleEvents, generators: new Set(generators) };
   });
 }
 
+function isDescribedBy(
+  { to, text }: ReportedRuleEvent,
+  differences: readonly Difference[],
+): boolean {
+  const note = ruleNote({ differences, reason: '' });
+  return to === 'fixed' && note !== '' && note.startsWith(text.replace(/…$/, '')) && text !== '';
+}
+
 async function findRuleFiles(sql: Sql, wanted: readonly object[]): Promise<readonly RuleFile[]> {
   const { rows } = await sql.query<RuleFile>(
     `SELECT place, rules, items -> 0 ->> 'type' = 'generator' AS "isGenerator",
        (SELECT json_object_agg(name, title)
-        FROM jsonb_to_recordset(items) AS item(name text, title text)) AS titles
+        FROM jsonb_to_recordset(items) AS item(name text, title text)) AS titles,
+       (SELECT json_object_agg(name, differences)
+        FROM jsonb_to_recordset(items) AS item(name text, differences jsonb)) AS remediated
      FROM jsonb_to_recordset($1::jsonb) AS wanted(place int4, "nodeId" text, rules text), LATERAL (
        SELECT json -> 'rules' AS items FROM "NodeDocument"
        WHERE "nodeId" = wanted."nodeId" AND kind = 'rules' AND key = wanted.rules LIMIT 1) file`,

@@ -1,14 +1,34 @@
-import { isProblem } from '@/common/base/check-state';
+import { type CheckState, isProblem } from '@/common/base/check-state';
 import type { ComplianceState, RuleEvent } from '@/common/compliance/compliance';
 import { stateLabel } from '@/common/compliance/compliance';
+import { parseDifferences, remediationText } from '@/common/compliance/remediation-text';
 import type { CheckHistoryEntry } from '@/common/monitoring/check-report';
 import type { GroupChange } from '@/common/monitoring/detection';
 import type { Report } from '@/common/protocol/report';
-import { groupSubject, type NewEntry } from '@/server/platform/timeline/timeline-store';
+import { checkSubject, groupSubject, rulesSubject } from '@/server/platform/timeline/subjects';
+import type { NewEntry } from '@/server/platform/timeline/timeline-store';
 
-type Reported = Pick<NewEntry, 'kind' | 'atMs' | 'text' | 'subject'>;
+type Reported = Pick<NewEntry, 'kind' | 'atMs' | 'text' | 'subject' | 'summary' | 'detail'>;
 
 const OUTPUT_LENGTH = 300;
+
+const CHECK_CHANGES: Readonly<Record<CheckState, string>> = {
+  ok: 'recovered',
+  warning: 'raised a warning',
+  critical: 'became critical',
+  unknown: 'could not determine its status',
+  pending: 'stopped running',
+  stale: 'stopped reporting',
+};
+
+const RULE_CHANGES: Readonly<Record<Exclude<ComplianceState, 'fixed'>, string>> = {
+  error: 'could not be applied',
+  drifted: 'started failing',
+  unknown: 'could not be checked',
+  pending: 'is waiting for its next run',
+  compliant: 'passes again',
+  'not-eligible': 'no longer applies',
+};
 
 /**
  * Timeline entries for a node's reported checks, rules and groups.
@@ -49,7 +69,9 @@ function checkEntry(event: CheckHistoryEntry): Reported[] {
   const text = isEnded
     ? `check ${check} is ${excerpt}`
     : `check ${check} ${to === 'warning' ? 'has a warning' : `is ${to}`}${excerpt === '' ? '' : `: ${excerpt}`}`;
-  return [{ kind: 'check-state', atMs, text }];
+  const summary = `The check ${check} ${CHECK_CHANGES[to]}`;
+  const subject = checkSubject(event.check);
+  return [{ kind: 'check-state', atMs, text, subject, summary, detail: excerpt }];
 }
 
 /** Drift, its end, and every change that a rule made. */
@@ -62,12 +84,27 @@ function ruleEntry(event: RuleEvent, isGenerator: boolean): Reported[] {
   const excerpt = text === '' ? '' : `: ${cut(text)}`;
   const hasChanged = changes.length > 0;
   const status = to === 'error' ? 'has an error' : `is ${stateLabel(to)}`;
+  const name = isGenerator ? `generator ${rules}` : `rule "${title ?? rule}" of ${rules}`;
+  const about = { atMs, subject: rulesSubject(rules), ...ruleWords(event, name) };
   if (isGenerator) {
     const kind = hasChanged ? 'generator-wrote' : 'generator-state';
-    return [{ kind, atMs, text: `generator ${rules} ${status}${excerpt}` }];
+    return [{ ...about, kind, text: `generator ${rules} ${status}${excerpt}` }];
   }
   const kind = hasChanged ? 'rule-fixed' : 'rule-state';
-  return [{ kind, atMs, text: `rule ${rules} ${ruleLabel(rule, title)} ${status}${excerpt}` }];
+  return [{ ...about, kind, text: `rule ${rules} ${ruleLabel(rule, title)} ${status}${excerpt}` }];
+}
+
+/** A rule may change a host and still fail, so only a successful run is worded as its changes. */
+function ruleWords(
+  { to, text, changes, remediated = parseDifferences(text) }: RuleEvent,
+  name: string,
+): Pick<Reported, 'summary' | 'detail'> {
+  if (to === 'fixed' && remediated.length > 0) return { summary: cut(remediationText(remediated)) };
+  // Its text describes the state before the remediation.
+  if (to === 'fixed') return { summary: `Remediated the ${name}` };
+  const isUnsettled = changes.length > 0 && to === 'drifted';
+  const change = isUnsettled ? 'is still failing after a change' : RULE_CHANGES[to];
+  return { summary: `The ${name} ${change}`, detail: cut(text) };
 }
 
 function ruleLabel(rule: string, title: string | undefined): string {

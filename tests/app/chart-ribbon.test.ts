@@ -5,7 +5,7 @@ import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 
 function change(atMs: number, kind: TimelineKind): TimelineEntry {
   const who = { nodeId: 'n', nodeName: 'web', actor: 'agent' };
-  return { id: String(atMs), atMs, kind, ...who, text: kind };
+  return { id: String(atMs), atMs, kind, ...who, sentence: '', subject: '', text: kind };
 }
 
 describe('the ribbon', () => {

@@ -3,6 +3,7 @@ import type { DeliveryRow, IncidentDetail, IncidentMember } from '@/common/alert
 import { deliveryText, notificationText } from '@/common/alerting/notification-text';
 import { formatAgo, formatDuration } from '@/common/base/duration';
 import { formatBytes, formatPercent } from '@/common/base/format';
+import { eventSentence } from '@/common/fleet/event-sentence';
 import type { Output } from '../output';
 import { timestampText } from './timestamp-text';
 
@@ -33,8 +34,10 @@ export function incidentLines(
     ...section('Notifications', deliveries.map(deliveryLine).toReversed()),
     ...section(
       'Related changes',
-      related.toReversed().map(({ atMs, nodeName, text }) => {
-        return `${timestampText(atMs)}  ${nodeName === null ? '' : `${nodeName} `}${text}`;
+      related.toReversed().map((event) => {
+        // A server before version 0.5.0 sends no sentence.
+        const sentence = event.sentence ?? eventSentence({ ...event, summary: '', detail: '' });
+        return `${timestampText(event.atMs)}  ${sentence}`;
       }),
     ),
   ];

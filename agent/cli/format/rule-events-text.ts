@@ -1,4 +1,5 @@
 import type { RuleEvent } from '@/common/compliance/compliance';
+import { remediationText } from '@/common/compliance/remediation-text';
 import type { Output } from '../output';
 import { ruleStateText } from './rule-text';
 import { timestampText } from './timestamp-text';
@@ -17,12 +18,12 @@ export async function printRuleEvents(events: readonly RuleEvent[], out: Output)
       { title: 'changes' },
       { title: 'details', flexible: true },
     ],
-    rows: events.map(({ atMs, rules, rule, title, from, to, changes, text }) => [
+    rows: events.map(({ atMs, rules, rule, title, from, to, changes, text, remediated = [] }) => [
       timestampText(atMs),
       `${rules}: ${title ?? rule}`,
       `${ruleStateText(from, out)} → ${ruleStateText(to, out)}`,
       changes.join(' '),
-      text,
+      remediated.length > 0 ? `${remediationText(remediated)}.` : text,
     ]),
   });
 }

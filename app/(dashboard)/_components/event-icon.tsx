@@ -36,7 +36,6 @@ import {
 import type { TimelineKind } from '@/common/fleet/timeline';
 
 const ICONS: Readonly<Partial<Record<TimelineKind, LucideIcon>>> = {
-  'agent-started': Play,
   'agent-stopped': Square,
   'host-rebooted': Power,
   'collector-state': Gauge,
@@ -50,10 +49,11 @@ const ICONS: Readonly<Partial<Record<TimelineKind, LucideIcon>>> = {
   'fleet-resumed': CirclePlay,
   'generator-state': FileCog,
   'generator-wrote': FileCog,
+  'package-changed': Package,
+  'file-changed': FilePen,
   execution: Terminal,
   'group-added': Users,
   'group-removed': Users,
-  'member-joined': Network,
   'member-died': Unplug,
   'member-returned': PlugZap,
   'member-left': LogOut,

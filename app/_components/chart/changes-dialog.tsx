@@ -1,8 +1,8 @@
 'use client';
 import { formatExact } from '@/common/base/format';
+import { eventLine } from '@/common/fleet/event-sentence';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Dialog } from '../ui/dialog';
-import { changeText } from './change-text';
 
 interface ChangesDialogProps {
   /** Oldest first. */
@@ -23,7 +23,7 @@ export function ChangesDialog({ changes, onClose }: ChangesDialogProps) {
             >
               {formatExact(change.atMs)}
             </time>
-            <span className="min-w-0 [overflow-wrap:anywhere]">{changeText(change)}</span>
+            <span className="min-w-0 [overflow-wrap:anywhere]">{eventLine(change)}</span>
           </li>
         ))}
       </ol>

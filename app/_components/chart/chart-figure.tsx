@@ -5,13 +5,13 @@ import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
 import { saveFile } from '@/app/_lib/save-file';
 import { formatExact, formatPlural } from '@/common/base/format';
+import { eventLine } from '@/common/fleet/event-sentence';
 import type { CollectorView } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { Range } from '@/common/metrics/range';
 import { IconButton } from '../ui/button';
 import { Menu, MenuItem } from '../ui/menu';
 import { WarningList } from '../ui/warning-list';
-import { changeText } from './change-text';
 import { ChartBody } from './chart-body';
 import type { ChartDisplay } from './chart-series';
 import { CreateAlert } from './create-alert';
@@ -78,7 +78,7 @@ function ChangeTip({ mark, side }: ChangeTipProps) {
       <p className="text-ink-3">{formatExact(atMs)}</p>
       {changes.slice(0, SHOWN).map((change) => (
         <p key={change.id} className="line-clamp-2 [overflow-wrap:anywhere]">
-          {changeText(change)}
+          {eventLine(change)}
         </p>
       ))}
       {more > 0 && <p className="text-ink-3">and {formatPlural(more, 'more change')}</p>}

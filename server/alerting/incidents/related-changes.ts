@@ -2,6 +2,7 @@ import type { AlertSubject, Condition } from '@/common/alerting/alert';
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import type { Incident } from '@/common/alerting/engine/incident';
 import type { RelatedChange } from '@/common/alerting/incident';
+import { eventLine } from '@/common/fleet/event-sentence';
 import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 import type { Sql } from '@/server/db/database';
 import { entriesAffecting, revisionOf } from '@/server/packs/revision-effects';
@@ -110,7 +111,7 @@ export async function withRelated(
     const found = before.filter((entry) => !predatesOutage(entry, conditions));
     const checks = subjects.flatMap(({ condition: { check } }) => check ?? []);
     const related = [
-      ...new Set((await entriesAffecting(database, found, checks)).toReversed().map(inWords)),
+      ...new Set((await entriesAffecting(database, found, checks)).toReversed().map(eventLine)),
     ]
       .filter((text) => !listed.has(text))
       .slice(0, NOTIFIED_MAX - listed.size);
@@ -127,11 +128,6 @@ function predatesOutage(
 ): boolean {
   const node = conditions.find((one) => one.kind === 'node' && one.nodeId === nodeId);
   return node !== undefined && RUN_KINDS.includes(kind) && atMs < node.sinceMs - OUTAGE_BEFORE_MS;
-}
-
-function inWords({ nodeName, text, actor }: TimelineEntry): string {
-  const who = actor === 'agent' || actor === 'server' ? '' : ` (${actor})`;
-  return `${nodeName === null ? '' : `${nodeName} `}${text}${who}`;
 }
 
 function changesBefore(

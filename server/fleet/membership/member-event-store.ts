@@ -5,7 +5,8 @@ import type { NameOf } from '@/common/fleet/suspicion-text';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { Database, Sql } from '@/server/db/database';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
-import { CLUSTER_SUBJECT, type TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { CLUSTER_SUBJECT } from '@/server/platform/timeline/subjects';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { REVOKED_NODES } from '../nodes/revoked-node-store';
 import { memberEntry } from './member-entry';
 

@@ -56,6 +56,6 @@ export async function rolloutConflict(
     const message = `Revision ${revision} for ${scope} is being rolled out for other packs: ${packs.join(', ')}. Try again when it has ended, or add --wait to deploy after it.`;
     return new AppError('CONFLICT', message, { reasonCode: OTHER_PACKS_ROLLOUT });
   }
-  const message = `Revision ${revision} for ${scope} is being rolled out. Wait for it to finish, or end it now in Packs → Deployments or with "opsbro packs rollout finish" or "abort". Until then, only monitoring changes to other files can be deployed.`;
+  const message = `Revision ${revision} for ${scope} is being rolled out. Wait for it to finish, or end it now under Deployments or with "opsbro packs rollout finish" or "abort". Until then, only monitoring changes to other files can be deployed.`;
   return new AppError('CONFLICT', message);
 }

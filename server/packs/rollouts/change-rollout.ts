@@ -6,9 +6,11 @@ import type { Database, Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
+import { revisionSubject } from '@/server/platform/timeline/subjects';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
+import { revisionName } from '../revision-text';
 import { authoriseRollout } from './authorise-rollout';
-import { lockOpenRollout, type StoredRollout, saveRollout } from './rollout-store';
+import { firstRevisionOf, lockOpenRollout, type StoredRollout, saveRollout } from './rollout-store';
 
 export interface ChangeTools {
   readonly database: Database;
@@ -75,6 +77,13 @@ export async function changeRollout(
   bus.publish({ kind: 'packs', scope });
   if (changed.state === 'undone') bus.publish({ kind: 'alerts', what: 'outside', id: '' });
   const text = `${WORDS[act]} revision ${changed.revision} of the packs for ${scope}`;
-  const kind = 'configuration-pushed';
-  await timeline.record({ kind, nodeId: null, actor: by.user.name, text });
+  const first = firstRevisionOf(changed);
+  await timeline.record({
+    kind: 'configuration-pushed',
+    nodeId: null,
+    actor: by.user.name,
+    text,
+    subject: revisionSubject(scope, first),
+    summary: `${by.user.name} ${WORDS[act]} ${revisionName(scope, first)}`,
+  });
 }

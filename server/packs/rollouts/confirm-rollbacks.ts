@@ -1,5 +1,7 @@
 import { grouped } from '@/common/base/grouped';
 import { namesText } from '@/common/patching/patch-gaps';
+import { revisionSubject } from '@/server/platform/timeline/subjects';
+import { revisionSummary } from '../revision-text';
 import type { ChangeTools } from './change-rollout';
 import { findPendingRollbacks, type PendingRollback } from './pending-rollback-queries';
 import { saveRollbackConfirmed } from './rollout-store';
@@ -18,8 +20,16 @@ export async function confirmRollbacks(tools: ChangeTools): Promise<void> {
   for (const [rollout, nodes] of grouped(confirmed, rolloutText)) {
     const rest = pending.filter((node) => node.reason !== '' && rolloutText(node) === rollout);
     const open = rest.length === 0 ? '' : `; rollback not confirmed on ${names(rest)}`;
-    const text = `${rollout} was rolled back on ${names(nodes)}${open}`;
-    await timeline.record({ kind: 'configuration-pushed', nodeId: null, actor: 'server', text });
+    const predicate = `was rolled back on ${names(nodes)}${open}`;
+    const [{ scope = '', firstRevision = 0 } = {}] = nodes;
+    await timeline.record({
+      kind: 'configuration-pushed',
+      nodeId: null,
+      actor: 'server',
+      text: `${rollout} ${predicate}`,
+      subject: revisionSubject(scope, firstRevision),
+      summary: revisionSummary(scope, firstRevision, predicate),
+    });
   }
 }
 

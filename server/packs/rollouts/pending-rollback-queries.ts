@@ -12,6 +12,8 @@ import { isImminent, stepKey } from './convergence-signals';
 export interface PendingRollback {
   readonly scope: string;
   readonly revision: number;
+  /** Lower than `revision` if a change was deployed beside the rollout. */
+  readonly firstRevision: number;
   readonly stoppedMs: number;
   readonly nodeId: string;
   readonly name: string;
@@ -23,7 +25,6 @@ export interface PendingRollback {
 }
 
 interface Row extends Omit<PendingRollback, 'reason'> {
-  readonly firstRevision: number;
   readonly changed: readonly FileDifference[];
   readonly known: Baseline;
   readonly running: number;
@@ -51,10 +52,10 @@ export async function findPendingRollbacks(sql: Sql, nowMs: number): Promise<Pen
     [new Date(nowMs - STALE_AFTER_MS), GLOBAL_SCOPE, scopeOfZone('')],
   );
   return rows.map((row) => {
-    const { scope, revision, stoppedMs, nodeId, name, isLive, isAwaited } = row;
+    const { scope, revision, firstRevision, stoppedMs, nodeId, name, isLive, isAwaited } = row;
     const missing = missingEvidence(row);
     const reason = missing !== '' && !isLive ? `the node is offline, and ${missing}` : missing;
-    return { scope, revision, stoppedMs, nodeId, name, isLive, isAwaited, reason };
+    return { scope, revision, firstRevision, stoppedMs, nodeId, name, isLive, isAwaited, reason };
   });
 }
 

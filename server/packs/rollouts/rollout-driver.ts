@@ -18,7 +18,9 @@ import {
 import { waveSize } from '@/common/packs/wave';
 import type { Sql } from '@/server/db/database';
 import type { RequestService } from '@/server/platform/requests/request-service';
+import { revisionSubject } from '@/server/platform/timeline/subjects';
 import { findChanged } from '../revision-store';
+import { revisionSummary, wavePredicate } from '../revision-text';
 import { findChangedSecrets } from '../secrets/secret-impacts';
 import { shippedPacks } from '../shipped-packs';
 import type { ChangeTools } from './change-rollout';
@@ -160,7 +162,33 @@ export class RolloutDriver {
     if (words === undefined) return;
     const text = `revision ${after.revision} of the packs for ${scope} ${words}`;
     log.info('rollout advanced', { text });
-    await timeline.record({ kind: 'configuration-pushed', nodeId: null, actor: 'server', text });
+    const first = firstRevisionOf(before);
+    const isNewWave = isOpen(after.state) && after.state === before.state;
+    const predicate = isNewWave ? await this.#wavePredicate(after) : words;
+    await timeline.record({
+      kind: 'configuration-pushed',
+      nodeId: null,
+      actor: 'server',
+      text,
+      subject: revisionSubject(scope, first),
+      summary: revisionSummary(scope, first, predicate),
+    });
+  }
+
+  async #wavePredicate({ wave, plan, nodes }: Rollout): Promise<string> {
+    const ids = nodes
+      .filter((node) => node.wave === wave && node.isSent)
+      .map(({ nodeId }) => nodeId);
+    const sent = await this.#deps.database.prisma.node.findMany({
+      where: { id: { in: ids } },
+      select: { name: true },
+      orderBy: { name: 'asc' },
+    });
+    return wavePredicate(
+      wave,
+      Math.max(wave, plan.waves.length),
+      sent.map(({ name }) => name),
+    );
   }
 }
 

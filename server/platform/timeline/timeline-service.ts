@@ -1,9 +1,9 @@
 import type { Clock } from '@/common/base/clock';
-import type { TimelineEntry, TimelineFilter, TimelineKind } from '@/common/fleet/timeline';
+import type { TimelineEntry, TimelineFilter } from '@/common/fleet/timeline';
 import type { Database } from '@/server/db/database';
 import type { Bus } from '../live/bus';
 import { CHANGE_KINDS, RUN_KINDS } from './change-kinds';
-import type { TimelineQuery, TimelineStore } from './timeline-store';
+import type { NewEntry, TimelineQuery, TimelineStore } from './timeline-store';
 
 export interface TimelineServiceDeps {
   readonly database: Database;
@@ -72,13 +72,7 @@ export function createTimelineService({ database, entries, bus, clock }: Timelin
     },
 
     /** Records and publishes a server observation or user action. */
-    async record(entry: {
-      readonly kind: TimelineKind;
-      readonly nodeId: string | null;
-      readonly actor: string;
-      readonly text: string;
-      readonly subject?: string;
-    }): Promise<void> {
+    async record(entry: Omit<NewEntry, 'atMs'>): Promise<void> {
       const added = await database.transaction((sql) =>
         entries.add(sql, [{ ...entry, atMs: clock.wallMs() }]),
       );

@@ -1,4 +1,6 @@
+import { parseDifferences, remediationText } from '@/common/compliance/remediation-text';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
+import { eventSentence } from '@/common/fleet/event-sentence';
 import {
   kindsOf,
   type TimelineEntry,
@@ -8,6 +10,7 @@ import {
 import type { Database, Sql, SqlValue } from '@/server/db/database';
 import { groupSetSql, ZONE_OF_NODE } from '@/server/db/node-sql';
 import { isRetained } from '../jobs/clock-reading-store';
+import { groupSubject, SUBJECT_SQL } from './subjects';
 
 export interface NewEntry {
   readonly atMs: number;
@@ -15,8 +18,11 @@ export interface NewEntry {
   readonly nodeId: string | null;
   readonly actor: string;
   readonly text: string;
-  /** An additional lookup key besides the node; see `groupSubject`. */
+  /** An additional lookup key besides the node; see `subjects.ts`. */
   readonly subject?: string;
+  /** See `EventWords`. */
+  readonly summary?: string;
+  readonly detail?: string;
 }
 
 export interface TimelineQuery extends TimelineFilter {
@@ -33,7 +39,7 @@ export interface TimelineSpan {
   readonly limit: number;
 }
 
-interface Row {
+export interface EntryRow {
   readonly id: bigint;
   readonly at: Date;
   readonly kind: TimelineKind;
@@ -41,17 +47,19 @@ interface Row {
   readonly nodeName: string | null;
   readonly actor: string;
   readonly text: string;
+  readonly subject: string;
+  readonly summary: string;
+  readonly detail: string;
 }
 
 export type TimelineStore = ReturnType<typeof createTimelineStore>;
 
-/** The subject of entries about member joins, failures and leaves. */
-export const CLUSTER_SUBJECT = 'cluster';
-
 /** Rows per statement, to limit how long the connection is held. */
 const ROWS_AT_ONCE = 2_000;
 
-const COLUMNS = `entry.id, entry.at, entry.kind, entry."nodeId", node.name AS "nodeName", entry.actor, entry.text`;
+/** Of "TimelineEntry" aliased as `entry`, joined with "Node" aliased as `node`. */
+export const ENTRY_COLUMNS = `entry.id, entry.at, entry.kind, entry."nodeId", node.name AS "nodeName",
+  entry.actor, entry.text, ${SUBJECT_SQL} AS subject, entry.summary, entry.detail`;
 
 /** Stores the timeline, one row per entry. */
 export function createTimelineStore(database: Database) {
@@ -62,14 +70,14 @@ const entryWrites = {
   /** Writes in the caller's transaction, atomically with the cause. */
   async add(sql: Sql, entries: readonly NewEntry[]): Promise<readonly TimelineEntry[]> {
     if (entries.length === 0) return [];
-    const { rows } = await sql.query<Row>(
+    const { rows } = await sql.query<EntryRow>(
       `WITH entry AS (
-         INSERT INTO "TimelineEntry" (at, kind, "nodeId", actor, text, subject)
+         INSERT INTO "TimelineEntry" (at, kind, "nodeId", actor, text, subject, summary, detail)
          SELECT * FROM unnest($1::timestamptz[], $2::text[], $3::text[], $4::text[], $5::text[],
-           $6::text[])
+           $6::text[], $7::text[], $8::text[])
          RETURNING *
        )
-       SELECT ${COLUMNS} FROM entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+       SELECT ${ENTRY_COLUMNS} FROM entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
        ORDER BY entry.id`,
       [
         entries.map(({ atMs }) => new Date(atMs)),
@@ -78,6 +86,8 @@ const entryWrites = {
         entries.map(({ actor }) => actor),
         entries.map(({ text }) => text),
         entries.map(({ subject }) => subject ?? ''),
+        entries.map(({ summary }) => summary ?? ''),
+        entries.map(({ detail }) => detail ?? ''),
       ],
     );
     return rows.map(entryOf);
@@ -86,13 +96,13 @@ const entryWrites = {
   /** Updates the text of entries when more information arrives. */
   async reword(sql: Sql, words: readonly { readonly id: string; readonly text: string }[]) {
     if (words.length === 0) return [];
-    const { rows } = await sql.query<Row>(
+    const { rows } = await sql.query<EntryRow>(
       `WITH entry AS (
          UPDATE "TimelineEntry" earlier SET text = said.text
          FROM unnest($1::int8[], $2::text[]) AS said(id, text)
          WHERE earlier.id = said.id AND earlier.text <> said.text RETURNING earlier.*
        )
-       SELECT ${COLUMNS} FROM entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+       SELECT ${ENTRY_COLUMNS} FROM entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
        ORDER BY entry.id`,
       [words.map(({ id }) => BigInt(id)), words.map(({ text }) => text)],
     );
@@ -105,8 +115,8 @@ function entryReads(database: Database) {
     /** Newest first. An entry may arrive long after it happened, so order is by time, then by id. */
     async list({ before, limit, ...filter }: TimelineQuery): Promise<readonly TimelineEntry[]> {
       const values: SqlValue[] = [limit, before === undefined ? null : BigInt(before)];
-      const { rows } = await database.query<Row>(
-        `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+      const { rows } = await database.query<EntryRow>(
+        `SELECT ${ENTRY_COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
          WHERE ($2::int8 IS NULL
              OR (entry.at, entry.id) < (SELECT at, id FROM "TimelineEntry" WHERE id = $2))
            AND ${timelineFilterSql(filter, values)}
@@ -120,8 +130,8 @@ function entryReads(database: Database) {
 
     /** A group's joins and leaves, newest first. */
     async ofGroup(group: string, limit: number): Promise<readonly TimelineEntry[]> {
-      const { rows } = await database.query<Row>(
-        `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+      const { rows } = await database.query<EntryRow>(
+        `SELECT ${ENTRY_COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
          WHERE entry.subject = $1 ORDER BY entry.at DESC, entry.id DESC LIMIT $2`,
         [groupSubject(group), limit],
       );
@@ -140,8 +150,8 @@ function entryReads(database: Database) {
     /** The existing entries among `ids`, oldest first. */
     async find(ids: readonly string[], filter: TimelineFilter = {}) {
       const values: SqlValue[] = [ids.map(BigInt)];
-      const { rows } = await database.query<Row>(
-        `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+      const { rows } = await database.query<EntryRow>(
+        `SELECT ${ENTRY_COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
          WHERE entry.id = ANY($1::int8[]) AND ${timelineFilterSql(filter, values)}
          ORDER BY entry.id`,
         values,
@@ -152,8 +162,8 @@ function entryReads(database: Database) {
     /** Entries written after `id`, oldest first, for a reconnecting page. */
     async since(id: string, filter: TimelineFilter, limit: number) {
       const values: SqlValue[] = [BigInt(id), limit];
-      const { rows } = await database.query<Row>(
-        `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+      const { rows } = await database.query<EntryRow>(
+        `SELECT ${ENTRY_COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
          WHERE entry.id > $1 AND ${timelineFilterSql(filter, values)}
          ORDER BY entry.id LIMIT $2`,
         values,
@@ -168,8 +178,8 @@ async function findWithin(
   sql: Sql,
   { kinds, nodeIds, fromMs, untilMs, limit }: TimelineSpan,
 ): Promise<readonly TimelineEntry[]> {
-  const { rows } = await sql.query<Row>(
-    `SELECT ${COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
+  const { rows } = await sql.query<EntryRow>(
+    `SELECT ${ENTRY_COLUMNS} FROM "TimelineEntry" entry LEFT JOIN "Node" node ON node.id = entry."nodeId"
      WHERE entry.at BETWEEN $1 AND $2 AND entry.kind = ANY($3::text[])
        AND (entry."nodeId" IS NULL OR entry."nodeId" = ANY($4::text[]))
      ORDER BY entry.at DESC, entry.id DESC LIMIT $5`,
@@ -195,13 +205,16 @@ export async function expireEntries(database: Database, beforeMs: number): Promi
   }
 }
 
-/** The subject of entries about a group. */
-export function groupSubject(group: string): string {
-  return `group ${group}`;
+export function entryOf({ id, at, summary, detail, ...row }: EntryRow): TimelineEntry {
+  const sentence = eventSentence({ ...row, summary: summary || storedRemediation(row), detail });
+  return { ...row, id: String(id), atMs: at.getTime(), sentence };
 }
 
-function entryOf({ id, at, ...row }: Row): TimelineEntry {
-  return { ...row, id: String(id), atMs: at.getTime() };
+/** Up to version 0.4.0, a remediation was stored as the differences that it removed. */
+function storedRemediation({ kind, text }: Pick<EntryRow, 'kind' | 'text'>): string {
+  if (kind !== 'rule-fixed' && kind !== 'generator-wrote') return '';
+  const differences = parseDifferences(/ is fixed: (.*)/s.exec(text)?.[1] ?? '');
+  return differences.length === 0 ? '' : remediationText(differences);
 }
 
 export async function findLastEntryId(sql: Sql) {
@@ -216,7 +229,7 @@ export async function findLastEntryId(sql: Sql) {
  * @param values the statement's parameters, to which new ones are appended
  * @throws {AppError} INVALID for an invalid group expression, with its position
  */
-function timelineFilterSql(filter: TimelineFilter, values: SqlValue[]): string {
+export function timelineFilterSql(filter: TimelineFilter, values: SqlValue[]): string {
   const { nodeId, about, topics = [], exceptKinds, group, zone, fromMs, untilMs } = filter;
   const value = (given: SqlValue) => `$${values.push(given)}`;
   const conditions = ['TRUE'];

@@ -188,5 +188,5 @@ test('a notification lists recent changes', async () => {
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.pass(60_000);
   const [message] = rig.receiver.messages;
-  expect(message?.incidents[0]?.related).toEqual(['db-1 groups are now db (Ada)']);
+  expect(message?.incidents[0]?.related).toEqual(['Edited db-1: groups are now db (by Ada).']);
 });

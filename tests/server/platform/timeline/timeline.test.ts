@@ -53,6 +53,14 @@ const record = (text: string, nodeId: string | null = 'a') =>
 const textsOf = (entries: readonly TimelineEntry[]) => entries.map(({ text }) => text);
 
 describe('the list', () => {
+  test('words a remediation that an earlier release stored as what was done', async () => {
+    const text = 'rule a.b c is fixed: account of user leaver: expected locked, found not locked';
+    await service.record({ kind: 'rule-fixed', nodeId: 'a', actor: 'agent', text });
+    expect(await service.list({ limit: 1 })).toMatchObject([
+      { text, sentence: 'Locked the account leaver on node a.' },
+    ]);
+  });
+
   test('is newest first by event time, regardless of report time', async () => {
     await write([2_000, 1_000, 3_000]);
     expect(textsOf(await service.list({ limit: 10 }))).toEqual(['3000 2', '2000 0', '1000 1']);
