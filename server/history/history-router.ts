@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { historyQuery } from '@/common/admin/history-entry';
 import { moment } from '@/common/base/moment';
 import { nodeRef } from '@/common/base/node-ref';
 import { machineText } from '@/common/base/text';
@@ -9,6 +10,11 @@ const at = z.strictObject({ atMs: moment });
 
 /** History at one-minute resolution, retained for 400 days. */
 export const historyRouter = router({
+  /** List the events of the fleet, a node, a service or a check, grouped by alert and deployment. */
+  entries: viewerProcedure
+    .input(historyQuery)
+    .query(({ ctx, input }) => ctx.services.past.entries(input)),
+
   /** Get a snapshot of all nodes at a past time. */
   fleet: viewerProcedure.input(at).query(({ ctx, input }) => ctx.services.past.fleet(input.atMs)),
 

@@ -1,3 +1,4 @@
+import type { HistoryPage, HistoryQuery } from '@/common/admin/history-entry';
 import type { FleetChanges, PastCompliance, PastFleet } from '@/common/admin/history-view';
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
@@ -16,6 +17,7 @@ import { createComplianceStore } from '@/server/compliance/compliance-store';
 import type { Database } from '@/server/db/database';
 import { fleetChanges } from './change-queries';
 import { rulesAt } from './compliance-history';
+import { historyPage } from './entries/history-page';
 import { evidencePage } from './evidence-page';
 import { nodesAt } from './fleet-history';
 import { changesBefore } from './host-changes';
@@ -67,6 +69,9 @@ export function createHistoryService({ database, clock }: HistoryServiceDeps) {
       const [one, other] = [await partsOf(left), await partsOf(right)];
       return SNAPSHOT_PARTS.map((part) => differenceOf(part, one.get(part), other.get(part)));
     },
+
+    entries: (query: HistoryQuery): Promise<HistoryPage> =>
+      historyPage(database, query, clock.wallMs()),
 
     peers: (problem: Problem): Promise<PeerComparison | null> =>
       compareWithPeers(database, problem, clock.wallMs()),

@@ -9,6 +9,9 @@ import {
 } from '@/common/fleet/node-snapshot';
 import type { Database, Sql } from '@/server/db/database';
 import type { Claim } from '@/server/platform/jobs/claims';
+import type { Bus } from '@/server/platform/live/bus';
+import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
+import { hostEvents } from './host-events';
 import { sampleProcesses } from './process-store';
 import {
   findStamps,
@@ -23,6 +26,8 @@ export interface SnapshotRecorderDeps {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Log;
+  readonly entries: Pick<TimelineStore, 'add'>;
+  readonly bus: Bus;
   /** Only the claim holder writes. */
   readonly claim: Claim;
 }
@@ -112,12 +117,12 @@ class SeenStamps {
 }
 
 async function record(
-  { database, claim, clock }: SnapshotRecorderDeps,
+  { database, claim, clock, entries: timeline, bus }: SnapshotRecorderDeps,
   source: SnapshotSource,
   nodeIds: readonly string[],
 ): Promise<void> {
   if (nodeIds.length === 0) return;
-  await database.transaction(async (sql) => {
+  const added = await database.transaction(async (sql) => {
     await claim.assertHeld(sql);
     const present = await PRESENT[source](sql, nodeIds);
     const byPart = new Map<SnapshotPart, Map<string, SnapshotEntries>>();
@@ -127,9 +132,15 @@ async function record(
         byPart.set(part, ofPart.set(nodeId, entries));
       }
     }
-    for (const [part, now] of byPart)
-      await addSnapshots(sql, await changesOf(sql, part, now, clock));
+    const stored: NewSnapshot[] = [];
+    for (const [part, now] of byPart) {
+      const snapshots = await changesOf(sql, part, now, clock);
+      await addSnapshots(sql, snapshots);
+      stored.push(...snapshots);
+    }
+    return timeline.add(sql, await hostEvents(sql, stored));
   });
+  for (const entry of added) bus.publish({ kind: 'timeline', entry });
 }
 
 async function changesOf(

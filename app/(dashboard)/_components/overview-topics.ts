@@ -1,6 +1,6 @@
 import type { TimelineFilter, TimelineTopic } from '@/common/fleet/timeline';
 
-/** Every topic but groups, of which each new node joins several. The Timeline page has them all. */
+/** Every topic but groups, of which each new node joins several. History has them all. */
 export const OVERVIEW_TOPICS: TimelineTopic[] = [
   'state',
   'alert',
@@ -9,6 +9,7 @@ export const OVERVIEW_TOPICS: TimelineTopic[] = [
   'push',
   'rule',
   'generator',
+  'host',
   'execution',
   'login',
 ];

@@ -9,6 +9,8 @@ import { SNAPSHOT_RETENTION_MS } from '@/common/fleet/node-snapshot';
 import { addWaiver } from '@/server/compliance/waiver-store';
 import { startSnapshotRecorder } from '@/server/history/snapshot-recorder';
 import { HELD } from '@/server/platform/jobs/claims';
+import { createBus } from '@/server/platform/live/bus';
+import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 import { startTestServer, type TestServer, viewer } from '../../support/test-server';
@@ -55,6 +57,8 @@ beforeAll(async () => {
   );
   const then = new FakeClock(THEN_MS);
   const recorder = startSnapshotRecorder({
+    entries: createTimelineStore(database),
+    bus: createBus(),
     database,
     clock: then,
     log: new QuietLog(),

@@ -18,6 +18,8 @@ import {
   recordedAfter,
 } from '@/server/history/snapshot-store';
 import { HELD } from '@/server/platform/jobs/claims';
+import { createBus } from '@/server/platform/live/bus';
+import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { FakeClock } from '../../support/fake-clock';
 import { QuietLog } from '../../support/quiet-log';
 import { openTestDatabase, type TestDatabase } from '../../support/test-database';
@@ -43,7 +45,14 @@ beforeEach(async () => {
       return { id, name: `node ${id}`, hostname: id, publicKey, memberOf: ['linux'] };
     }),
   });
-  recorder = startSnapshotRecorder({ database, clock, log: new QuietLog(), claim: HELD });
+  recorder = startSnapshotRecorder({
+    entries: createTimelineStore(database),
+    bus: createBus(),
+    database,
+    clock,
+    log: new QuietLog(),
+    claim: HELD,
+  });
   past = createHistoryService({ database, clock });
 });
 afterEach(() => recorder.stop());
@@ -82,6 +91,32 @@ const partOf = (parts: readonly PartDifference[], wanted: SnapshotPart) =>
   parts.find(({ part }) => part === wanted);
 
 const rowsOf = async () => (await database.query('SELECT 1 FROM "NodePast"')).rows.length;
+
+test('changed packages and files become events, but a first report does not', async () => {
+  const report = (collector: string, told: object, factsSequence: number) =>
+    database.prisma.nodeCollector.updateMany({
+      where: { collector },
+      data: { facts: told, factsSequence },
+    });
+  const events = async () =>
+    (await past.entries({ nodeId: 'a', limit: 10 })).entries.flatMap((entry) =>
+      entry.events.map(({ sentence }) => sentence),
+    );
+  await looked();
+  await facts('packages', { installed: ['openssl 3.0.1', 'vim 9'] });
+  await facts('configuration_files', { files: ['/etc/hosts aa'] });
+  await looked();
+  expect(await events()).toEqual([]);
+  await report('packages', { installed: ['openssl 3.0.2', 'curl 8'] }, 2);
+  await looked();
+  await report('configuration_files', { files: ['/etc/hosts bb'] }, 2);
+  await looked();
+  await looked();
+  expect(await events()).toEqual([
+    'The file /etc/hosts changed on node a.',
+    '3 packages changed on node a: curl 8 was installed, openssl changed from 3.0.1 to 3.0.2, vim was removed.',
+  ]);
+});
 
 describe('a fleet snapshot', () => {
   test('is unaffected by later changes', async () => {
@@ -153,7 +188,14 @@ describe('recorded history', () => {
     const wellMs = await check('ok');
     const before = await rowsOf();
     await recorder.stop();
-    recorder = startSnapshotRecorder({ database, clock, log: new QuietLog(), claim: HELD });
+    recorder = startSnapshotRecorder({
+      entries: createTimelineStore(database),
+      bus: createBus(),
+      database,
+      clock,
+      log: new QuietLog(),
+      claim: HELD,
+    });
     await looked();
     expect(await rowsOf()).toBe(before);
     await check('warning');

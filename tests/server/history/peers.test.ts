@@ -4,6 +4,8 @@ import type { Job } from '@/common/base/job';
 import { createHistoryService } from '@/server/history/history-service';
 import { startSnapshotRecorder } from '@/server/history/snapshot-recorder';
 import { HELD } from '@/server/platform/jobs/claims';
+import { createBus } from '@/server/platform/live/bus';
+import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { QuietLog } from '../../support/quiet-log';
 import { AlertRig } from '../alerting/alert-rig';
 import { addDocument } from '../fleet/groups/reported-documents';
@@ -26,7 +28,14 @@ beforeEach(async () => {
   await addHosts(WEB, ['linux', 'web']);
   await rig.check('web-1', CHECK, 'critical');
   const { database, clock } = rig;
-  recorder = startSnapshotRecorder({ database, clock, log: new QuietLog(), claim: HELD });
+  recorder = startSnapshotRecorder({
+    entries: createTimelineStore(database),
+    bus: createBus(),
+    database,
+    clock,
+    log: new QuietLog(),
+    claim: HELD,
+  });
   await record(0);
   await record(30 * DAY_MS);
 });
