@@ -202,7 +202,6 @@ test('the clock and randomness are injected everywhere but at the edges', () => 
     'app/_components/ui/copy-button.tsx',
     'app/_components/ui/query-field.tsx',
     'app/(dashboard)/packs/editor/_components/delay.ts',
-    'app/(dashboard)/settings/audit/_components/audit-filter.tsx',
   ]);
   const REAL =
     /Date\.now|new Date\(\)|performance\.now|Math\.random|randomInt|getRandomValues|\bset(Timeout|Interval)\(/;

@@ -3,10 +3,9 @@ import { useState } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
 import type { AuditRow } from '@/common/admin/audit';
+import { auditPhrase, auditTargetText } from '@/common/admin/audit-text';
 import type { AuditChange } from './audit-filter';
-import { type Change, changesOf } from './prepare-changes';
-
-const SHOWN_MAX = 6;
+import { type Change, changesOf, fieldLabel } from './prepare-changes';
 
 interface AuditEntryProps {
   readonly entry: AuditRow;
@@ -15,9 +14,9 @@ interface AuditEntryProps {
 
 /** An audit entry. Clicking the actor, action or target filters by it. */
 export function AuditEntry({ entry, onFilter }: AuditEntryProps) {
-  const [whole, setWhole] = useState(false);
+  const [isOpen, setOpen] = useState(false);
   const changes = changesOf(entry.before, entry.after);
-  const hidden = changes.length - SHOWN_MAX;
+  const target = auditTargetText(entry);
   return (
     <li className="grid gap-x-4 gap-y-1 px-4 py-2.5 sm:grid-cols-[7.5rem_minmax(0,1fr)]">
       <p className="text-small leading-5 text-ink-3">
@@ -30,25 +29,31 @@ export function AuditEntry({ entry, onFilter }: AuditEntryProps) {
             <span className="font-medium">{entry.actorName || entry.actorId}</span>
           </Part>{' '}
           <Part onPress={() => onFilter({ action: entry.action })} hint="Filter by this action">
-            <code className="font-mono text-ink-2">{entry.action}</code>
+            <span className="text-ink-2">{auditPhrase(entry.action)}</span>
           </Part>{' '}
-          <Part onPress={() => onFilter({ target: entry.target })} hint="Filter by this target">
-            {entry.targetName || entry.target}
-          </Part>
+          {target !== '' && (
+            <Part onPress={() => onFilter({ target: entry.target })} hint="Filter by this target">
+              {target}
+            </Part>
+          )}
         </p>
         <p className="mt-0.5 flex flex-wrap items-center gap-x-2 gap-y-1 text-small text-ink-3">
           <Badge title="Source">{entry.door}</Badge>
-          {entry.address !== '' && <span className="font-mono">{entry.address}</span>}
-          {entry.targetName !== '' && <span className="font-mono">{entry.target}</span>}
+          <button
+            type="button"
+            aria-expanded={isOpen}
+            className="touch-target rounded-sm text-accent hover:underline"
+            onClick={() => setOpen(!isOpen)}
+          >
+            Details
+          </button>
+          {isOpen && (
+            <span className="font-mono">
+              {[entry.action, entry.target, entry.address].join(' ')}
+            </span>
+          )}
         </p>
-        {changes.length > 0 && (
-          <AuditDiff changes={whole ? changes : changes.slice(0, SHOWN_MAX)} />
-        )}
-        {hidden > 0 && !whole && (
-          <Part onPress={() => setWhole(true)} hint="Show details">
-            <span className="text-small text-accent">{hidden} more</span>
-          </Part>
-        )}
+        {isOpen && changes.length > 0 && <AuditDiff changes={changes} />}
       </div>
     </li>
   );
@@ -79,7 +84,7 @@ function AuditDiff({ changes }: { changes: readonly Change[] }) {
     <dl className="mt-1.5 grid gap-x-4 gap-y-1 rounded-md bg-canvas px-3 py-2 sm:grid-cols-[auto_minmax(0,1fr)]">
       {changes.map(({ path, before, after }) => (
         <div key={path} className="contents">
-          <dt className="text-small leading-5 text-ink-3">{path}</dt>
+          <dt className="text-small leading-5 text-ink-3">{fieldLabel(path)}</dt>
           <dd className="font-mono [overflow-wrap:anywhere]">
             {before !== undefined && (
               <del className="rounded-sm bg-critical-tint px-1 text-critical decoration-1">

@@ -1,6 +1,6 @@
 import { parseAsString } from 'nuqs/server';
 
-const PAGE_SIZE = 50;
+const PAGE_SIZE = 20;
 
 /** URL parameters. */
 export const auditParams = {

@@ -20,6 +20,13 @@ export function changesOf(before: Json, after: Json): Change[] {
     .filter(({ before: was, after: is }) => was !== is && !(was === undefined && isNothing(is)));
 }
 
+/** `files.0.change` becomes `files 1 › change`. */
+export function fieldLabel(path: string): string {
+  return path
+    .replace(/\.(\d{1,3})(?=\.)/g, (_, index: string) => ` ${Number(index) + 1}`)
+    .replaceAll('.', ' › ');
+}
+
 const EMPTY = 'empty';
 const NONE = 'none';
 const NOTHING = 'nothing';
