@@ -6,6 +6,8 @@ const DRAFT_FILES_MAX = 1_500;
 const draftFile = packFileChange.extend({
   /** The deployed text when editing began; null if the scope did not have the file. */
   before: packFileChange.shape.text,
+  /** It is merged with the current built-in file, so the push lists it in `follows`. */
+  isUpdate: z.boolean().optional(),
 });
 
 export type DraftFile = z.infer<typeof draftFile>;

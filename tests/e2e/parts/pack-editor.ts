@@ -155,7 +155,7 @@ test('a draft of several files is previewed, outlasts the session and deploys as
   const revision = await deployDraft(page, 'Add the store');
   const [newest] = await api.packs.history.query({ scope });
   expect([newest?.number, newest?.changed.length]).toEqual([revision, 7]);
-  await page.getByText('All nodes run the deployed revision.').waitFor();
+  await page.getByText('1 of 1 node converged').waitFor();
   await load(page, `${url}/packs/editor`);
   await page.getByText('Changes are saved as your draft').waitFor();
   expect(faults).toEqual([]);

@@ -1,7 +1,7 @@
 import Link from 'next/link';
-import { Card } from '@/app/_components/ui/card';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { formatPlural } from '@/common/base/format';
 import { grouped } from '@/common/base/grouped';
 import { type NodeConvergence, stepText } from '@/common/packs/node-convergence';
 import type { PackNodeRow } from '@/common/packs/pack-revision';
@@ -28,16 +28,18 @@ export function NodeRevisions({ nodes }: NodeRevisionsProps) {
       convergence.state !== 'converged' || services.some(isUnhealthy),
   );
   return (
-    <Card flush title="Nodes" note={`${converged.length} of ${nodes.length} converged`}>
-      <ServiceSummary services={nodes.flatMap(({ services = [] }) => services)} />
-      {others.length === 0 ? (
-        <p className="p-4 text-ink-2">
-          {nodes.length === 0 ? 'No nodes in this scope.' : 'All nodes run the deployed revision.'}
-        </p>
-      ) : (
+    <>
+      <div className="flex flex-wrap gap-x-5 gap-y-1 p-4">
+        <Status
+          kind={converged.length === nodes.length && nodes.length > 0 ? 'ok' : 'pending'}
+          word={`${converged.length} of ${formatPlural(nodes.length, 'node')} converged`}
+        />
+        <ServiceSummary services={nodes.flatMap(({ services = [] }) => services)} />
+      </div>
+      {others.length > 0 && (
         <Table
           caption="Nodes that have not converged or have an unhealthy service"
-          className="cards-on-phones"
+          className="cards-on-phones border-t border-line"
         >
           <TableHead columns={['Node', 'Status', 'Services', 'Running', 'Reason']} />
           <tbody>
@@ -78,14 +80,14 @@ export function NodeRevisions({ nodes }: NodeRevisionsProps) {
           </tbody>
         </Table>
       )}
-    </Card>
+    </>
   );
 }
 
 function ServiceSummary({ services }: { readonly services: readonly NodeService[] }) {
   if (services.length === 0) return null;
   return (
-    <ul aria-label="Services" className="flex flex-wrap gap-x-5 gap-y-1 border-b border-line p-4">
+    <ul aria-label="Services" className="flex flex-wrap gap-x-5 gap-y-1">
       {[...grouped(services, ({ name }) => name)].map(([name, members]) => {
         const passing = members.filter(({ health }) => health === 'passing').length;
         const isFailing = members.some(({ health }) => health === 'failing');

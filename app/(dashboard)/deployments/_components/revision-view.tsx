@@ -6,20 +6,20 @@ import { Card } from '@/app/_components/ui/card';
 import { CodeLine } from '@/app/_components/ui/code-line';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RelativeTime } from '@/app/_components/ui/relative-time';
-import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { Status } from '@/app/_components/ui/status';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import { editorPath } from '@/app/(dashboard)/packs/_components/editor-path';
-import { isListed } from '@/app/(dashboard)/packs/_components/is-listed';
 import { ScopeChoice } from '@/app/(dashboard)/packs/_components/scope-choice';
 import { formatPlural } from '@/common/base/format';
-import type { PackFileText, PackNodeRow, RevisionRow } from '@/common/packs/pack-revision';
-import type { RolloutView } from '@/common/packs/rollout';
+import { clipped } from '@/common/base/text';
+import type { PackNodeRow, RevisionRow } from '@/common/packs/pack-revision';
+import { isOpen, type RolloutView } from '@/common/packs/rollout';
 import type { RolloutPolicy } from '@/common/packs/rollout-policy';
 import { NodeRevisions } from './node-revisions';
 import { PolicyCard } from './policy-card';
 import { type RevisionComparison, RevisionDialog } from './revision-dialog';
-import { RolloutBoard } from './rollout-board';
+import { ROLLOUT_LOOKS, RolloutBoard } from './rollout-board';
 import { SourceNote } from './source-note';
 
 interface RevisionViewProps {
@@ -35,10 +35,12 @@ interface RevisionViewProps {
 
 /** Poll interval for nodes applying or rejecting a revision. */
 const REFRESH_MS = 2_000;
+const LISTED_MAX = 5;
+const REASON_LENGTH = 120;
 
-/** Deployed files, the nodes that run them, and revision history. */
+/** The current deployment, and the list of deployments. */
 export function RevisionView({ scope, scopes, mayChange, mayFreeze, ...first }: RevisionViewProps) {
-  const { packs } = useTRPC();
+  const { packs, rollouts } = useTRPC();
   const live = { refetchInterval: REFRESH_MS };
   const history = useQuery(
     packs.history.queryOptions({ scope }, { initialData: [...first.history], ...live }),
@@ -46,13 +48,17 @@ export function RevisionView({ scope, scopes, mayChange, mayFreeze, ...first }: 
   const nodes = useQuery(
     packs.nodes.queryOptions({ scope }, { initialData: [...first.nodes], ...live }),
   );
-  const present = history.data[0]?.number ?? 0;
+  const waves = useQuery(
+    rollouts.list.queryOptions({ scope }, { initialData: [...first.rollouts], ...live }),
+  );
+  const [current, former] = history.data;
+  const [last] = waves.data;
   const [shown, setShown] = useState<RevisionComparison>();
   const files = useQuery(
-    packs.files.queryOptions({ scope, revision: present }, { enabled: mayChange }),
+    packs.files.queryOptions({ scope, revision: current?.number ?? 0 }, { enabled: mayChange }),
   );
   useCopyCall({
-    title: 'Pack revision history',
+    title: 'These deployments',
     path: 'packs.history',
     type: 'query',
     input: { scope },
@@ -65,146 +71,135 @@ export function RevisionView({ scope, scopes, mayChange, mayFreeze, ...first }: 
     <>
       <PageHeader
         title="Deployments"
-        trail={[{ href: '/packs', label: 'Packs' }]}
-        note={present === 0 ? 'Nothing deployed yet' : `Revision ${present}`}
         actions={
-          mayChange && (
-            <>
-              {present > 0 && (
-                <Button
-                  onClick={() => setShown({ from: present, to: history.data[1]?.number ?? 0 })}
-                >
-                  Roll back
-                </Button>
-              )}
-              <ButtonLink variant="primary" href={editorPath(scope, { new: 'check' })}>
-                New file
+          <>
+            <ScopeChoice scope={scope} scopes={scopes} page="/deployments" />
+            {mayChange && (
+              <ButtonLink variant="primary" href={editorPath(scope)}>
+                Edit packs
               </ButtonLink>
-            </>
-          )
+            )}
+          </>
         }
       />
-      <ScopeChoice scope={scope} scopes={scopes} page="/deployments" />
-      <LastRollout scope={scope} first={first.rollouts} mayChange={mayChange} />
-      {mayChange && (
-        <FileList scope={scope} files={files.data?.files.filter(({ path }) => isListed(path))} />
+      {current === undefined ? (
+        <Card title="Nothing deployed yet">
+          <p className="pb-3 text-ink-2">
+            The nodes run the built-in packs. Edit a pack here, or deploy a directory:
+          </p>
+          <CodeLine text={'npx opsbro packs push ./packs --reason "…"'} copyLabel="Copy command" />
+        </Card>
+      ) : (
+        <Card
+          flush
+          title="Current deployment"
+          note={`Revision ${current.number}`}
+          actions={
+            mayChange &&
+            !(last && isOpen(last.state)) && (
+              <Button onClick={() => setShown({ from: current.number, to: former?.number ?? 0 })}>
+                Roll back
+              </Button>
+            )
+          }
+        >
+          <div className="border-b border-line p-4">
+            <RevisionSummary row={current} />
+          </div>
+          <NodeRevisions nodes={nodes.data} />
+        </Card>
       )}
+      {last !== undefined && isRelevant(last, history.data) && (
+        <RolloutBoard rollout={last} mayChange={mayChange} onChange={() => void waves.refetch()} />
+      )}
+      <DeploymentList
+        rows={history.data}
+        rollouts={waves.data}
+        onShow={mayChange ? setShown : undefined}
+      />
       {files.data !== undefined && files.data.sourced > 0 && (
         <SourceNote scope={scope} {...files.data} />
       )}
-      <NodeRevisions nodes={nodes.data} />
       <PolicyCard first={first.policy} mayChange={mayFreeze} />
-      <RevisionHistory rows={history.data} onShow={mayChange ? setShown : undefined} />
       {shown !== undefined && <RevisionDialog scope={scope} {...shown} onClose={close} />}
     </>
   );
 }
 
-interface FileListProps {
-  /** Undefined while loading. */
-  readonly files: readonly PackFileText[] | undefined;
-  readonly scope: string;
+/** Whether a rollout led to the current deployment, or has left something to do. */
+function isRelevant(rollout: RolloutView, [current, former]: readonly RevisionRow[]): boolean {
+  const { revision, state, unconfirmedRollbacks, undoings } = rollout;
+  if (isOpen(state) || unconfirmedRollbacks > 0 || undoings.some(({ isLeft }) => isLeft))
+    return true;
+  // A rollback is itself a revision, which follows the rollout.
+  return revision >= ((state === 'undone' ? former : current)?.number ?? 0);
 }
 
-function FileList({ files, scope }: FileListProps) {
-  if (files === undefined) return <Card title="Files">Loading…</Card>;
+function RevisionSummary({ row }: { readonly row: RevisionRow }) {
+  const { reason, author, createdMs, changed } = row;
   return (
-    <Card flush title="Files" note={formatPlural(files.length, 'file')}>
-      {files.length === 0 ? (
-        <div className="flex flex-col gap-3 p-4 text-ink-2">
-          <p>
-            Deployed files override checks, detectors or parameters with the same path on each node.
-            Create a file here, or deploy a directory from the server host:
-          </p>
-          <CodeLine text={'npx opsbro packs push ./packs --reason "…"'} copyLabel="Copy command" />
-        </div>
-      ) : (
-        <Table caption="Files" className="[&_tbody_tr:last-child>*]:border-b-0">
-          <TableHead columns={['File']} action="Actions" />
-          <tbody>
-            {files.map(({ path }) => (
-              <tr key={path} className="hover:bg-hover/60">
-                <RowTh className="font-mono [overflow-wrap:anywhere]">{path}</RowTh>
-                <Td numeric>
-                  <ButtonLink href={editorPath(scope, { file: path })} prefetch={false}>
-                    Edit
-                  </ButtonLink>
-                </Td>
-              </tr>
-            ))}
-          </tbody>
-        </Table>
-      )}
-    </Card>
+    <p className="min-w-0 flex-1 basis-48 [overflow-wrap:anywhere]">
+      <span title={reason}>{clipped(reason, REASON_LENGTH)}</span>
+      <span className="block text-small text-ink-3">
+        {author}, <RelativeTime atMs={createdMs} />, {formatPlural(changed.length, 'file')}
+      </span>
+    </p>
   );
 }
 
-interface RevisionHistoryProps {
+interface DeploymentListProps {
   readonly rows: readonly RevisionRow[];
+  readonly rollouts: readonly RolloutView[];
   /** Set if the user may read file contents. */
   readonly onShow: ((comparison: RevisionComparison) => void) | undefined;
 }
 
-/** Who changed what, when and why. */
-function RevisionHistory({ rows, onShow }: RevisionHistoryProps) {
-  if (rows.length === 0) return null;
+function DeploymentList({ rows, rollouts, onShow }: DeploymentListProps) {
+  const [isWhole, setWhole] = useState(false);
+  const [current] = rows;
+  if (current === undefined) return null;
   return (
-    <Card flush title="History" note="retained indefinitely">
-      <Table caption="History" className="[&_tbody_tr:last-child>*]:border-b-0">
-        <TableHead columns={['Revision', 'Reason']} action="Actions" />
-        <tbody>
-          {rows.map((row, at) => (
-            <tr key={row.number} className="hover:bg-hover/60">
-              <RowTh className="tabular-nums">{row.number}</RowTh>
-              <Td className="[overflow-wrap:anywhere]">
-                {row.reason}
-                <span className="block text-small text-ink-3">
-                  {row.author}, <RelativeTime atMs={row.createdMs} />:{' '}
-                  {row.changed.length === 1
-                    ? `${row.changed[0]?.change} ${row.changed[0]?.path}`
-                    : formatPlural(row.changed.length, 'changed file')}
-                </span>
-              </Td>
-              <Td numeric>
-                {onShow !== undefined && (
-                  <div className="flex flex-wrap justify-end gap-2 py-1">
-                    {at > 0 && (
-                      <Button
-                        onClick={() => onShow({ from: rows[0]?.number ?? 0, to: row.number })}
-                      >
-                        Roll back to {row.number}
-                      </Button>
-                    )}
-                    <Button
-                      onClick={() =>
-                        onShow({ from: rows[at + 1]?.number ?? row.number - 1, to: row.number })
-                      }
-                    >
-                      Changes
-                    </Button>
-                  </div>
-                )}
-              </Td>
-            </tr>
-          ))}
-        </tbody>
-      </Table>
+    <Card
+      flush
+      title="All deployments"
+      actions={
+        <ButtonLink href="/history?kind=push" prefetch={false} variant="quiet">
+          History
+        </ButtonLink>
+      }
+    >
+      <ol className="divide-y divide-line">
+        {rows.slice(0, isWhole ? undefined : LISTED_MAX).map((row, at) => {
+          const { number } = row;
+          const rollout = rollouts.find(({ revision }) => revision === number);
+          return (
+            <li key={number} className="flex flex-wrap items-center gap-x-3 gap-y-1 px-4 py-2">
+              <span className="min-w-6 font-medium tabular-nums">{number}</span>
+              <RevisionSummary row={row} />
+              {rollout !== undefined && <Status {...ROLLOUT_LOOKS[rollout.state]} />}
+              {onShow !== undefined && at > 0 && (
+                <Button onClick={() => onShow({ from: current.number, to: number })}>
+                  Roll back to {number}
+                </Button>
+              )}
+              {onShow !== undefined && (
+                <Button
+                  onClick={() => onShow({ from: rows[at + 1]?.number ?? number - 1, to: number })}
+                >
+                  Changes
+                </Button>
+              )}
+            </li>
+          );
+        })}
+      </ol>
+      {!isWhole && rows.length > LISTED_MAX && (
+        <div className="border-t border-line p-2">
+          <Button variant="quiet" onClick={() => setWhole(true)}>
+            Show older
+          </Button>
+        </div>
+      )}
     </Card>
   );
-}
-
-interface LastRolloutProps {
-  readonly scope: string;
-  readonly first: readonly RolloutView[];
-  readonly mayChange: boolean;
-}
-
-/** The current or most recent rollout, updated live. */
-function LastRollout({ scope, first, mayChange }: LastRolloutProps) {
-  const { rollouts } = useTRPC();
-  const live = { initialData: [...first], refetchInterval: REFRESH_MS };
-  const { data, refetch } = useQuery(rollouts.list.queryOptions({ scope }, live));
-  const [last] = data;
-  if (last === undefined) return null;
-  return <RolloutBoard rollout={last} mayChange={mayChange} onChange={() => void refetch()} />;
 }

@@ -29,19 +29,20 @@ interface RolloutBoardProps {
   readonly onChange: () => void;
 }
 
-const LOOKS: Readonly<Record<RolloutState, { readonly kind: StatusKind; readonly word: string }>> =
-  {
-    waiting: { kind: 'pending', word: 'Awaiting approval' },
-    running: { kind: 'pending', word: 'In progress' },
-    paused: { kind: 'stale', word: 'Paused' },
-    done: { kind: 'ok', word: 'Completed' },
-    undone: { kind: 'critical', word: 'Rolled back' },
-  };
+export const ROLLOUT_LOOKS: Readonly<
+  Record<RolloutState, { readonly kind: StatusKind; readonly word: string }>
+> = {
+  waiting: { kind: 'pending', word: 'Awaiting approval' },
+  running: { kind: 'pending', word: 'In progress' },
+  paused: { kind: 'stale', word: 'Paused' },
+  done: { kind: 'ok', word: 'Completed' },
+  undone: { kind: 'critical', word: 'Rolled back' },
+};
 
-function lookOf(rollout: RolloutView): (typeof LOOKS)[RolloutState] {
+function lookOf(rollout: RolloutView): (typeof ROLLOUT_LOOKS)[RolloutState] {
   const { state, applied, fleet, unconfirmedRollbacks } = rollout;
   if (unconfirmedRollbacks > 0) return { kind: 'critical', word: 'Rollback not confirmed' };
-  if (state !== 'done' || applied >= fleet) return LOOKS[state];
+  if (state !== 'done' || applied >= fleet) return ROLLOUT_LOOKS[state];
   return {
     kind: 'stale',
     word: `Ended, not confirmed on ${formatPlural(fleet - applied, 'node')}`,

@@ -19,7 +19,7 @@ import { isOverridesPath } from '@/common/packs/parameters/parameter-overrides';
 import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
 import { editorPath } from '../../_components/editor-path';
 import { CopyDialog } from './copy-dialog';
-import { EditDialog } from './edit-dialog';
+import { PackActionDialog } from './pack-action-dialog';
 import { PackSecrets } from './pack-secrets';
 import { ParametersDialog } from './parameters-dialog';
 
@@ -120,7 +120,7 @@ export function PackLevels({ name, scopes, levels, mayChange, isBuiltIn }: PackL
         )}
         {typeof begun === 'object' && <ParametersDialog firstScope={begun.scope} {...beginning} />}
         {begun === 'copy' && <CopyDialog {...beginning} />}
-        {shown !== undefined && <EditDialog wanted={shown} onClose={close} />}
+        {shown !== undefined && <PackActionDialog wanted={shown} onClose={close} />}
       </Card>
       {mayChange && (
         <PackSecrets pack={name} onEnter={(scope) => setBegun({ scope })} onEdit={setWanted} />

@@ -4,6 +4,7 @@ import { ParameterTable } from '@/app/_components/parameter-table';
 import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
 import { CheckNumbers } from '@/app/_components/ui/check-numbers';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { PageHeader } from '@/app/_components/ui/page-header';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
@@ -24,6 +25,8 @@ interface PackViewProps {
   readonly mayChange: boolean;
   readonly isBuiltIn: boolean;
 }
+
+const UNFOLDED_PARAMETERS_MAX = 8;
 
 /** A pack's description, errors, checks and effective parameters. */
 export function PackView({ detail, checks, ...server }: PackViewProps) {
@@ -59,17 +62,16 @@ export function PackView({ detail, checks, ...server }: PackViewProps) {
       )}
       <PackLevels name={name} {...server} />
       <PackChecks name={name} checks={checks} />
-      <Card
-        flush
-        title="Effective parameters"
-        note={`reported by ${formatPlural(nodesLookedAt, 'node')}`}
-      >
-        {parameters.length === 0 ? (
-          <p className="p-4 text-ink-2">This pack has no parameters.</p>
-        ) : (
+      {parameters.length > 0 && (
+        <Disclosure
+          summary="Effective parameters"
+          note={`reported by ${formatPlural(nodesLookedAt, 'node')}`}
+          open={parameters.length <= UNFOLDED_PARAMETERS_MAX}
+          className="rounded-lg border border-line bg-surface px-4 py-1.5"
+        >
           <ParameterTable parameters={parameters} of={nodesLookedAt} />
-        )}
-      </Card>
+        </Disclosure>
+      )}
     </>
   );
 }

@@ -64,7 +64,8 @@ export function DeployCard({ workspace, isRefused, onOpen }: DeployCardProps): R
   );
   const waves =
     typedWaves ?? (pending.some(({ path }) => modifiesHosts(path)) ? DEFAULT_WAVES : '');
-  const push = { ...draft, reason: reason.trim(), rollout: rolloutOf(waves) };
+  const follows = pending.flatMap(({ path, isUpdate }) => (isUpdate ? path : []));
+  const push = { ...draft, follows, reason: reason.trim(), rollout: rolloutOf(waves) };
   const isBlocked = conflicts.length > 0 || isRefused;
 
   function add(file: PackFileChange): void {
@@ -90,7 +91,7 @@ export function DeployCard({ workspace, isRefused, onOpen }: DeployCardProps): R
             autoComplete="off"
             maxLength={500}
             value={reason}
-            hint="Required. Shown in the revision history."
+            hint="Required. Shown in the history."
             error={isTried && push.reason === '' ? 'Enter a reason for the history.' : undefined}
             onChange={({ target }) => setReason(target.value)}
           />

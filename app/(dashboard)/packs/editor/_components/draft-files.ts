@@ -15,7 +15,7 @@ export function withChange(
   const own = files.find(({ path }) => path === change.path);
   const before = own === undefined || own.text === present ? present : own.before;
   const others = without(files, change.path);
-  return change.text === present ? others : [...others, { ...change, before }];
+  return change.text === present ? others : [...others, { ...own, ...change, before }];
 }
 
 export function without(files: DraftFiles, path: string): DraftFiles {
