@@ -6,7 +6,10 @@ const isBuild = process.env.NODE_ENV === 'production';
 /** With their current addresses. The query is passed on, and browsers keep the fragment. */
 const FORMER_ADDRESSES = {
   '/timeline': '/history',
-  '/timeline/changes': '/history/changes',
+  '/timeline/changes': '/history?view=compare',
+  '/history/changes': '/history?view=compare',
+  '/nodes/compare': '/history?view=compare',
+  '/alerts/history': '/history?kind=alerts',
   '/nodes/:node/timeline': '/nodes/:node/history',
   '/packs/revisions': '/deployments',
   '/settings/channels': '/alerts/channels',
@@ -47,13 +50,21 @@ const config: NextConfig = {
   images: { unoptimized: true },
   // Browsers request this path while a navigation replaces the icon link.
   rewrites: async () => [{ source: '/favicon.ico', destination: '/favicon.svg' }],
-  redirects: async () =>
-    Object.entries(FORMER_ADDRESSES).map(([source, destination]) => ({
+  redirects: async () => [
+    ...Object.entries(FORMER_ADDRESSES).map(([source, destination]) => ({
       // `/nodes/groups/cluster` is the page of a group.
       source: source.replace(':node', ':node((?!groups/)[^/]+)'),
       destination,
       permanent: true,
     })),
+    // These pages showed a past time.
+    ...['/', '/nodes'].map((source) => ({
+      source,
+      has: [{ type: 'query' as const, key: 'at' }],
+      destination: '/history?view=compare',
+      permanent: true,
+    })),
+  ],
   // Through the package's index, every icon would be compiled three times to use a hundred.
   modularizeImports: { 'lucide-react': { transform: 'lucide-react/icons/{{kebabCase member}}' } },
   experimental: {

@@ -12,7 +12,6 @@ import { BottomNavigation, SideNavigation } from '../_components/shell/navigatio
 import { PaletteButton } from '../_components/shell/palette-button';
 import { SampleStoreBanner } from '../_components/shell/sample-store-banner';
 import { ShellWindows } from '../_components/shell/shell-windows';
-import { TimeMachine } from '../_components/shell/time-machine';
 import { UserMenu } from '../_components/shell/user-menu';
 import { currentUser } from '../_lib/current-user';
 import { serverApi } from '../_lib/server-api';
@@ -49,7 +48,6 @@ export default async function DashboardLayout({ children }: { children: ReactNod
             <PaletteButton />
             <div className="ml-auto flex items-center gap-1">
               <CopyPageButton />
-              <TimeMachine />
               <LiveSwitch />
               <HealthLink />
               <span className="ml-1">

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { mergeEntries } from '@/app/(dashboard)/_components/timeline/merge-entries';
 import { CPU } from '@/app/(dashboard)/nodes/[nodeId]/_components/cpu-charts';
 import {
   DISK_TRAFFIC,
@@ -16,7 +15,6 @@ import { mountsOf } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-m
 import { topProcessesOf } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-processes';
 import { filterLines, treeLines } from '@/app/(dashboard)/nodes/[nodeId]/_components/prepare-tree';
 import type { CollectorView } from '@/common/fleet/node';
-import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { Range, RangeSeries, SeriesRow } from '@/common/metrics/range';
 
 function rangeWith(
@@ -240,18 +238,4 @@ describe('facts', () => {
     expect(factForm(null)).toEqual({ is: 'leaf', text: 'unknown' });
     expect(factForm('')).toEqual({ is: 'leaf', text: 'empty' });
   });
-});
-
-test('the timeline shows each entry once, by the time at which it happened', () => {
-  const entry = (id: string, atMs: number): TimelineEntry => ({
-    id,
-    atMs,
-    kind: 'agent-started',
-    nodeId: 'n',
-    nodeName: 'n',
-    actor: 'agent',
-    text: '',
-  });
-  const merged = mergeEntries([entry('2', 20), entry('1', 10)], [entry('3', 5), entry('2', 20)]);
-  expect(merged.map(({ id }) => id)).toEqual(['2', '1', '3']);
 });

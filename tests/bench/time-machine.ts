@@ -87,14 +87,12 @@ async function measurePages(url: string, cookie: string): Promise<void> {
     if (answer.status !== 200 || !html.includes('</html>')) throw new Error(`${path}: ${html}`);
   };
   const pages: Readonly<Record<string, () => string>> = {
-    Overview: () => `/?at=${someMoment()}`,
-    Nodes: () => `/nodes?at=${someMoment()}`,
     Compliance: () => `/compliance?at=${someMoment()}`,
     'node diff': () =>
-      `/nodes/compare?left=${someNode()}&leftAt=${someMoment()}&right=${someNode()}`,
+      `/history?view=compare&left=${someNode()}&leftAt=${someMoment()}&right=${someNode()}`,
     'what changed in a day': () => {
       const fromMs = someMoment();
-      return `/history/changes?from=${fromMs}&to=${fromMs + DAY_MS}`;
+      return `/history?view=compare&from=${fromMs}&to=${fromMs + DAY_MS}`;
     },
     timeline: () => `/history?kind=rule&to=${someMoment()}`,
   };

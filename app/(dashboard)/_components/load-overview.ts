@@ -6,7 +6,7 @@ import type { TimelineEntry } from '@/common/fleet/timeline';
 import { OVERVIEW_EVENTS } from './overview-topics';
 import { type ChannelProgress, channelProgress } from './setup-steps';
 
-export const EVENTS_SHOWN = 20;
+const EVENTS_SHOWN = 20;
 
 const NOT_IN_USE = { counts: NO_RULES, days: [], rows: [], files: [], isInUse: false };
 

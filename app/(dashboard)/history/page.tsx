@@ -1,38 +1,34 @@
-import { createLoader, type SearchParams } from 'nuqs/server';
+import { GitCompareArrows } from 'lucide-react';
+import { ButtonLink } from '@/app/_components/ui/button';
+import { PageHeader } from '@/app/_components/ui/page-header';
 import { requireUser } from '@/app/_lib/current-user';
-import { serverApi } from '@/app/_lib/server-api';
-import { AppError } from '@/common/base/errors';
-import { filterOf, timelineParams } from './_components/timeline-params';
-import { TimelineView } from './_components/timeline-view';
+import { CompareView } from './_components/compare-view';
+import { HistoryPanel } from './_components/history-panel';
+import { PastComplianceButton } from './_components/past-compliance-button';
 
-const ENTRIES_SHOWN = 100;
+export const metadata = { title: 'History' };
 
-const readParams = createLoader(timelineParams);
-
-export const metadata = { title: 'Timeline' };
-
-interface TimelinePageProps {
-  readonly searchParams: Promise<SearchParams>;
-}
-
-export default async function TimelinePage({ searchParams }: TimelinePageProps) {
-  await requireUser('/history');
-  const filter = filterOf(await readParams(searchParams));
-  const api = await serverApi();
-  const [first, zones] = await Promise.all([
-    api.timeline.list({ ...filter, limit: ENTRIES_SHOWN }).catch((error: unknown) => {
-      // The page reports an invalid group set beside the field.
-      if (error instanceof Error && AppError.is(error.cause)) return undefined;
-      throw error;
-    }),
-    api.zones.list(),
-  ]);
+export default async function FleetHistoryPage({ searchParams }: PageProps<'/history'>) {
+  const params = await searchParams;
+  const query = new URLSearchParams(
+    Object.entries(params).map(([name, value]) => [name, `${value}`]),
+  );
+  await requireUser(query.size === 0 ? '/history' : `/history?${query}`);
+  if (params.view === 'compare') return <CompareView params={params} />;
   return (
-    <TimelineView
-      first={first}
-      firstFilter={filter}
-      zones={zones.map(({ name }) => name)}
-      pageSize={ENTRIES_SHOWN}
-    />
+    <>
+      <PageHeader
+        title="History"
+        actions={
+          <>
+            <PastComplianceButton label="Past compliance" />
+            <ButtonLink href="/history?view=compare" icon={GitCompareArrows}>
+              Compare
+            </ButtonLink>
+          </>
+        }
+      />
+      <HistoryPanel searchParams={params} />
+    </>
   );
 }

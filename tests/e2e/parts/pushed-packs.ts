@@ -58,15 +58,19 @@ async function expectApplied(page: Page, name: string, value: number): Promise<v
     (reported) => Number(reported) === value,
   );
   await load(page, `${launched.url}/packs/linux`);
+  await page.getByText('Effective parameters').click();
   expect(await page.getByRole('row', { name: new RegExp(`^${name}.*${value}`) }).count()).toBe(1);
 }
+
+const openInEditor = (page: Page, file: string) =>
+  load(page, `${launched.url}/packs/editor?${new URLSearchParams({ file })}`);
 
 const CHECK = 'summary: Ours\ncritical_if: "{{collector.memory.memtotal}} < 0"\n';
 
 test('a file is edited in the UI, runs on the node, is rejected when invalid and is restored', async () => {
   const { page, faults } = await open('/deployments');
   await page.getByText('Nothing deployed yet').waitFor();
-  await page.getByRole('link', { name: 'New file' }).click();
+  await page.getByRole('link', { name: 'Edit packs' }).click();
   const dialog = page.getByRole('dialog');
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
   await page.getByLabel('Pack', { exact: true }).fill('linux');
@@ -74,16 +78,16 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await click('Add to draft');
   await replaceText(editorOf(page), CHECK);
   expect(await deployDraft(page, 'We want it')).toBe(1);
-  await page.getByText('All nodes run the deployed revision.').waitFor();
+  await page.getByText('1 of 1 node converged').waitFor();
 
-  await page.getByRole('link', { name: 'Edit' }).click();
+  await openInEditor(page, 'linux/checks/ours.yaml');
   await replaceText(editorOf(page), CHECK.replace('< 0', '<'));
   // The error is reported while typing, and by the node if validation is skipped.
   await page.getByRole('button', { name: 'linux/checks/ours.yaml:2' }).waitFor();
   await page.getByText('Fix the errors first.').waitFor();
   await click('Discard changes');
   await click('Discard');
-  await page.getByRole('link', { name: 'Deployments' }).click();
+  await page.getByRole('main').getByRole('link', { name: 'Deployments' }).click();
   await deploy('linux/checks/ours.yaml', CHECK.replace('< 0', '<'), { skipValidation: true });
   await page.getByText(/Rejected revision 2 of global: linux\/checks\/ours\.yaml:2:/).waitFor();
 
@@ -91,9 +95,9 @@ test('a file is edited in the UI, runs on the node, is rejected when invalid and
   await dialog.getByText(/^\+ critical_if: .* < 0"$/).waitFor();
   await dialog.getByRole('button', { name: 'Roll back' }).click();
   await page.getByText('Revision 3', { exact: true }).waitFor();
-  await page.getByText('All nodes run the deployed revision.').waitFor();
+  await page.getByText('1 of 1 node converged').waitFor();
 
-  await page.getByRole('link', { name: 'Edit' }).click();
+  await openInEditor(page, 'linux/checks/ours.yaml');
   await replaceText(editorOf(page), CHECK.replace('Ours', 'Ours, in waves'));
   await click('Preview changes');
   await page.getByText('No status changes').waitFor();
@@ -127,7 +131,7 @@ test('UI edits are compared with the source folder', async () => {
   const { page, faults } = await open('/deployments');
   const card = page.getByRole('region', { name: 'From a1b2c3d4e5f6 of our-packs' });
   await card.getByText('matches the source').waitFor();
-  await page.getByRole('row', { name: path }).getByRole('link', { name: 'Edit' }).click();
+  await openInEditor(page, path);
   await replaceText(editorOf(page), 'As we want it.\n');
   await deployDraft(page, 'It was wrong');
   await card.getByText('1 file modified on this server').waitFor();
@@ -166,6 +170,31 @@ test('backtested values are deployed to all nodes', async () => {
   await dialog.getByRole('button', { name: 'Deploy' }).click();
   await dialog.waitFor({ state: 'detached' });
   await expectApplied(page, 'memory_warning', 91.5);
+  expect(faults).toEqual([]);
+});
+
+test("a check's history names who changed its threshold, and undoes only that change", async () => {
+  const set = (check: string, values: Record<string, number>) =>
+    api.packs.setThresholds.mutate({ check, scope: { group: 'linux' }, values, enabled: null });
+  const { revision } = await set('linux.memory', { memory_warning: 89 });
+  await set('linux.disks', { disk_warning: 84 });
+  const [{ author = '' } = {}] = await api.packs.history.query({ scope: 'global' });
+  const { page, faults } = await open('/history?check=linux.memory');
+  const entry = page.getByRole('listitem').filter({ hasText: `Revision ${revision}` });
+  await entry.getByText(`by ${author}`).waitFor();
+  await page.getByRole('figure', { name: 'Events over time' }).getByText('Deployments').waitFor();
+  expect(await page.getByText('Edit linux.disks').count()).toBe(0);
+  await entry.getByRole('button', { name: 'Undo this change' }).click();
+  const dialog = page.getByRole('dialog', { name: `Undo revision ${revision}` });
+  await dialog.getByText(/^− .*memory group=linux memory_warning=89/).waitFor();
+  await dialog.getByLabel('Gradual rollout').fill('');
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  await page.getByText(`Undo revision ${revision}: Edit linux.memory`).waitFor();
+  const { files } = await api.packs.files.query({ scope: 'global' });
+  const text = files.find(({ path }) => path === 'linux/parameters.yaml')?.text;
+  expect(text).toContain('disk_warning=84');
+  expect(text).not.toContain('memory_warning=89');
+  await set('linux.disks', {});
   expect(faults).toEqual([]);
 });
 
@@ -348,7 +377,7 @@ test('a secret is changed in waves, and its rollout is rolled back', async () =>
   await dialog.waitFor({ state: 'detached' });
 
   await load(page, `${launched.url}/deployments`);
-  const row = page.getByRole('row', { name: /Changed the secret redis\.password/ });
+  const row = page.getByRole('listitem').filter({ hasText: 'Changed the secret redis.password' });
   await row.getByRole('button', { name: 'Changes' }).click();
   await dialog.getByText('changed secret redis.password for all nodes').waitFor();
   expect(await page.content()).not.toContain('hunter');

@@ -8,7 +8,6 @@ import { useCopyCall } from '@/app/_lib/copy-calls';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { NoiseReport } from '@/common/alerting/incident';
 import { formatPlural } from '@/common/base/format';
-import { AlertTabs } from '../../_components/alert-tabs';
 import { FlappingCheckTable } from './flapping-check-table';
 import { noiseParams } from './noise-params';
 import { NoisyCheckTable } from './noisy-check-table';
@@ -42,10 +41,9 @@ export function NoiseView({ first, firstDays }: NoiseViewProps) {
     <>
       <PageHeader
         title="Noise report"
-        trail={[{ href: '/alerts/history', label: 'Alert history' }]}
+        trail={[{ href: '/history?kind=alerts', label: 'History' }]}
         note={`${formatPlural(report.incidents, 'alert')}, ${formatPlural(report.messages, 'message')}`}
       />
-      <AlertTabs openHref="/alerts/history" />
       <div>
         <Segmented
           label="Period"

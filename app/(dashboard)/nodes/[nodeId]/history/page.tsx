@@ -1,17 +1,12 @@
 import { requireUser } from '@/app/_lib/current-user';
-import { serverApi } from '@/app/_lib/server-api';
+import { HistoryPanel } from '../../../history/_components/history-panel';
 import { findNode } from '../find-node';
-import { NodeTimeline } from './_components/node-timeline';
 
-const ENTRIES_SHOWN = 50;
+export const metadata = { title: 'History' };
 
-export const metadata = { title: 'Timeline' };
-
-export default async function TimelinePage({ params }: PageProps<'/nodes/[nodeId]/history'>) {
-  const { nodeId } = await params;
+export default async function NodeHistoryPage(props: PageProps<'/nodes/[nodeId]/history'>) {
+  const { nodeId } = await props.params;
   await requireUser(`/nodes/${nodeId}/history`);
   const { id } = await findNode(nodeId);
-  const api = await serverApi();
-  const first = await api.timeline.list({ nodeId: id, limit: ENTRIES_SHOWN });
-  return <NodeTimeline nodeId={id} first={first} pageSize={ENTRIES_SHOWN} />;
+  return <HistoryPanel nodeId={id} searchParams={await props.searchParams} />;
 }

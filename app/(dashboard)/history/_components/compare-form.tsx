@@ -1,19 +1,14 @@
 'use client';
 import { ArrowLeftRight } from 'lucide-react';
-import dynamic from 'next/dynamic';
 import { useRouter } from 'next/navigation';
 import { useState } from 'react';
 import { NodePicker } from '@/app/_components/node-picker';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { ExactTime } from '@/app/_components/ui/exact-time';
 import type { NodeRow } from '@/common/fleet/node';
+import { MomentDialog } from './moment-dialog';
 
-const MomentDialog = dynamic(
-  () => import('@/app/_components/shell/moment-dialog').then((module) => module.MomentDialog),
-  { ssr: false },
-);
-
-interface Side {
+export interface Side {
   readonly node: NodeRow | undefined;
   /** Undefined means the current time. */
   readonly atMs: number | undefined;
@@ -62,10 +57,7 @@ function SideFields({ label, side, onChange }: SideFieldsProps) {
       </div>
       {choosing && (
         <MomentDialog
-          onMoment={(chosenMs) => {
-            setChoosing(false);
-            onChange({ node, atMs: chosenMs });
-          }}
+          onMoment={(chosenMs) => onChange({ node, atMs: chosenMs })}
           onClose={() => setChoosing(false)}
         />
       )}
@@ -80,5 +72,5 @@ function addressOf(left: Side, right: Side): string {
     right: right.node?.id,
     rightAt: right.atMs,
   }).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`]));
-  return `/nodes/compare?${params.join('&')}`;
+  return `/history?view=compare&${params.join('&')}`;
 }

@@ -1,8 +1,10 @@
 import { PART_LABELS } from '@/app/_components/snapshot-parts';
-import { Card } from '@/app/_components/ui/card';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { formatCount } from '@/common/base/format';
 import type { PartDifference } from '@/common/fleet/node-snapshot';
+
+const UNFOLDED_MAX = 5;
 
 /** Differences between the two sides in one section. */
 export function PartDifferences({ difference }: { readonly difference: PartDifference }) {
@@ -11,10 +13,12 @@ export function PartDifferences({ difference }: { readonly difference: PartDiffe
   const missing = missingWords(isKnown);
   const note = `${formatCount(total)} different, ${formatCount(same)} identical`;
   return (
-    <Card flush title={title} note={missing ?? note}>
-      {missing === undefined && total === 0 && (
-        <p className="px-4 py-3 text-ink-3">No differences.</p>
-      )}
+    <Disclosure
+      summary={title}
+      note={missing ?? note}
+      open={total > 0 && total <= UNFOLDED_MAX}
+      className="rounded-lg border border-line bg-surface px-4 py-1.5"
+    >
       {missing === undefined && total > 0 && (
         <Table
           caption={`Differences: ${title}`}
@@ -37,7 +41,7 @@ export function PartDifferences({ difference }: { readonly difference: PartDiffe
           Showing the first {formatCount(differences.length)} of {formatCount(total)}.
         </p>
       )}
-    </Card>
+    </Disclosure>
   );
 }
 

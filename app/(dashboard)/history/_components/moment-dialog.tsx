@@ -1,12 +1,12 @@
 'use client';
 import { type FormEvent, useState } from 'react';
+import { Button } from '@/app/_components/ui/button';
+import { Dialog } from '@/app/_components/ui/dialog';
 import { DialogForm } from '@/app/_components/ui/dialog-form';
+import { TextField } from '@/app/_components/ui/text-field';
 import { localText, readLocalTime, zoneName } from '@/app/_lib/local-time';
 import { shownNowMs } from '@/app/_lib/now';
 import { HOUR_MS } from '@/common/base/duration';
-import { Button } from '../ui/button';
-import { Dialog } from '../ui/dialog';
-import { TextField } from '../ui/text-field';
 
 const OFFERED = [
   { label: 'An hour ago', agoMs: HOUR_MS },
@@ -25,15 +25,20 @@ export function MomentDialog({ onMoment, onClose }: MomentDialogProps) {
   const [text, setText] = useState(() => localText(shownNowMs() - 24 * HOUR_MS));
   const [error, setError] = useState<string>();
 
+  function choose(atMs: number): void {
+    onMoment(atMs);
+    onClose();
+  }
+
   function submit(event: FormEvent) {
     event.preventDefault();
     const { atMs, problem } = readLocalTime(text);
-    if (atMs <= shownNowMs()) onMoment(atMs);
+    if (atMs <= shownNowMs()) choose(atMs);
     else setError(problem ?? 'Enter a time in the past.');
   }
 
   return (
-    <Dialog title="View a past snapshot" onClose={onClose} className="sm:max-w-md">
+    <Dialog title="Select a past time" onClose={onClose} className="sm:max-w-md">
       <DialogForm
         onSubmit={submit}
         does="Show"
@@ -43,7 +48,7 @@ export function MomentDialog({ onMoment, onClose }: MomentDialogProps) {
       >
         <div className="flex flex-wrap gap-2">
           {OFFERED.map(({ label, agoMs }) => (
-            <Button key={label} onClick={() => onMoment(Math.round(shownNowMs() - agoMs))}>
+            <Button key={label} onClick={() => choose(Math.round(shownNowMs() - agoMs))}>
               {label}
             </Button>
           ))}
