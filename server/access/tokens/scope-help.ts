@@ -1,7 +1,6 @@
 /** What each scope allows, within the owner's own role and permissions. */
 export const SCOPE_HELP: Readonly<Record<string, string>> = {
   enforce: 'Apply fixes and start patch runs, if the owner may',
-  exec: 'Run commands and read logs on nodes, if the owner may',
   'account:read': 'See the owner’s account and sessions',
   'account:write': 'Rename the owner’s account and end its sessions',
   'agentBuilds:read': 'List agent builds',

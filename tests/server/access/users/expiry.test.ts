@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { User } from '@/common/admin/user';
 import { DAY_MS, HOUR_MS } from '@/common/base/duration';
+import { systemClock } from '@/common/node/system-clock';
 import { actorFor, startTestServer, type TestServer } from '../../../support/test-server';
 import { addUser, Browser, PASSWORD, signedIn } from '../auth/browser';
 import { PageSocket } from '../auth/page-socket';
@@ -27,7 +28,7 @@ const rowOf = async (email: string) =>
 
 test('at the expiry, sockets close, and sessions, tokens and sign-ins are refused', async () => {
   const { user, browser } = await signedIn(server, 'Bob', 'operator');
-  const { token } = await server.services.tokens.create(actorFor(user), {
+  const { token } = await server.services.tokens.create(actorFor(user, systemClock), {
     name: 'script',
     scopes: ['*:read'],
     expiresInDays: 30,
@@ -35,7 +36,7 @@ test('at the expiry, sockets close, and sessions, tokens and sign-ins are refuse
   });
   const headers = { authorization: `Bearer ${token}` };
   const callWithToken = () => fetch(`${server.url}/api/trpc/nodes.inventory`, { headers });
-  const expiresMs = Date.now() + 4_000;
+  const expiresMs = Date.now() + 8_000;
   expect((await edit(user, { expiresMs })).status).toBe(200);
   const sockets = [PageSocket.ofPage(server, browser.cookie), new PageSocket(server, headers)];
   await Promise.all(sockets.map((socket) => socket.subscribe('nodes.watch')));
