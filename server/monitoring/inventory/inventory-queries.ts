@@ -26,7 +26,7 @@ export interface SharedFacts {
   readonly facts: string;
 }
 
-/** A collector's facts as JSON, once for all nodes that report the same. */
+/** A collector's facts as JSON, once for all nodes that report the same and that it applies to. */
 export async function findSharedFacts(
   sql: Sql,
   collector: string,
@@ -34,8 +34,22 @@ export async function findSharedFacts(
 ): Promise<readonly SharedFacts[]> {
   const { rows } = await sql.query<SharedFacts>(
     `SELECT array_agg("nodeId") AS "nodeIds", facts::text AS facts FROM "NodeCollector"
-     WHERE collector = $1 AND "nodeId" = ANY($2::text[]) AND facts IS NOT NULL GROUP BY 2`,
+     WHERE collector = $1 AND "nodeId" = ANY($2::text[]) AND facts IS NOT NULL
+       AND state <> 'not-eligible' GROUP BY 2`,
     [collector, nodeIds],
   );
   return rows;
+}
+
+/** The nodes on which one of these collectors fails. */
+export async function findFailingNodeIds(
+  sql: Sql,
+  collectors: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const { rows } = await sql.query<{ nodeId: string }>(
+    `SELECT "nodeId" FROM "NodeCollector"
+     WHERE state IN ('error', 'missing-configuration') AND collector = ANY($1::text[])`,
+    [collectors],
+  );
+  return new Set(rows.map(({ nodeId }) => nodeId));
 }

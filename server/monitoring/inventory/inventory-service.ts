@@ -9,7 +9,12 @@ import {
 import { INVENTORY_NODES_MAX } from '@/common/fleet/inventory-text';
 import { readVersionSearch, searchProblem } from '@/common/fleet/version-search';
 import type { Database } from '@/server/db/database';
-import { findInventoryNodes, findSharedFacts, type InventoryNode } from './inventory-queries';
+import {
+  findFailingNodeIds,
+  findInventoryNodes,
+  findSharedFacts,
+  type InventoryNode,
+} from './inventory-queries';
 import { INVENTORY_SOURCES, type InventoryItem, type NodeItems } from './inventory-sources';
 import { keyOf, type Selection, selectByText, selectByVersion } from './select-items';
 
@@ -41,10 +46,9 @@ export async function listInventory(
     readItems(deps, asked, nodes.slice(0, INVENTORY_NODES_MAX)),
     (reported) => (search ? selectByVersion(reported, search) : selectByText(reported, text)),
   );
-  // Most nodes have no certificate, and then report nothing.
-  const unreported = kind === 'certificates' ? 'searched' : 'no-data';
+  const unreported = await unreportedOutcome(deps, kind);
   const outcomeOf = ({ id }: InventoryNode, at: number) =>
-    outcomes.get(id) ?? (at < INVENTORY_NODES_MAX ? unreported : 'node-limit');
+    outcomes.get(id) ?? (at < INVENTORY_NODES_MAX ? unreported(id) : 'node-limit');
   const byOutcome = Map.groupBy(nodes, outcomeOf);
   const missing = nodes.filter((node, at) => outcomeOf(node, at) !== 'searched');
   const problem = search || rows.length > 0 ? undefined : searchProblem(kind, query);
@@ -67,6 +71,17 @@ export async function listInventory(
     ...(search && { comparison: { ...search, installedOn } }),
     ...(problem && { problem }),
   };
+}
+
+/** Most nodes have no certificate and report nothing, so only a failed collector is a gap. */
+async function unreportedOutcome(
+  { database }: InventoryDeps,
+  kind: InventoryKind,
+): Promise<(nodeId: string) => GapReason | 'searched'> {
+  if (kind !== 'certificates') return () => 'no-data';
+  const collectors = INVENTORY_SOURCES[kind].map(([collector]) => collector);
+  const failing = await findFailingNodeIds(database, collectors);
+  return (nodeId) => (failing.has(nodeId) ? 'no-data' : 'searched');
 }
 
 /** Groups the selected items, and records for each reporting node whether it was searched. */

@@ -332,7 +332,7 @@ test('the inventory finds a package and a port, and exports CSV', async () => {
   expect(readFileSync(await download.path(), 'utf8')).toMatch(
     new RegExp(`^Node,Package,Version\r\n${hostname()},dpkg,\\d`),
   );
-  await page.getByText('Listening ports').click();
+  await page.getByText('Ports', { exact: true }).click();
   await page.getByLabel('Filter the inventory', { exact: true }).fill(String(port));
   await page.getByRole('row', { name: `${port}/tcp` }).waitFor();
   await expectAccessible(page);

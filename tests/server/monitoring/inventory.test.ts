@@ -31,11 +31,11 @@ beforeAll(async () => {
 });
 afterAll(() => server[Symbol.asyncDispose]());
 
-function setFacts(nodeId: string, collector: string, facts: object) {
+function setFacts(nodeId: string, collector: string, facts: object, state = 'ok') {
   return server.database.query(
     `INSERT INTO "NodeCollector" ("nodeId", collector, status, state, "statusAt", facts)
-     VALUES ($1, $2, '{}', 'ok', now(), $3::jsonb)`,
-    [nodeId, collector, JSON.stringify(facts)],
+     VALUES ($1, $2, '{}', $4, now(), $3::jsonb)`,
+    [nodeId, collector, JSON.stringify(facts), state],
   );
 }
 
@@ -116,12 +116,14 @@ test('certificates are listed by expiry, after those that could not be read', as
     { ...file, name: '/www.pem', subject: 'www.example', valid_to: soon },
   ];
   await setFacts('alpine', 'webserver_certificates', { certificates });
-  const { rows, missing } = await search('', 'certificates');
+  await setFacts('old', 'tls', { targets }, 'not-eligible');
+  await setFacts('cut', 'webserver_certificates', {}, 'error');
+  const { rows, missingNames } = await search('', 'certificates');
   expect(rows.map(({ name, detail, nodeIds }) => [name, detail, nodeIds.length])).toEqual([
     ['mail', 'refused', 2],
     ['www.example', soon, 1],
     ['shop.example', late, 2],
     ['/old.pem', 'The file expires in 90 days', 1],
   ]);
-  expect(missing).toBe(0);
+  expect(missingNames).toEqual({ cut: 'cut' });
 });

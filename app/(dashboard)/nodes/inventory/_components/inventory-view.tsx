@@ -21,8 +21,8 @@ import { COLUMNS, InventoryTable } from './inventory-table';
 
 const KINDS = [
   { value: 'packages', label: 'Packages' },
-  { value: 'updates', label: 'Pending updates' },
-  { value: 'ports', label: 'Listening ports' },
+  { value: 'updates', label: 'Updates' },
+  { value: 'ports', label: 'Ports' },
   { value: 'certificates', label: 'Certificates' },
 ] as const;
 
