@@ -12,7 +12,7 @@ import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import { DAY_MS, parseDuration } from '@/common/base/duration';
-import { formatAge, formatBytes, formatCount, formatValue, NOT_KNOWN } from '@/common/base/format';
+import { formatAge, formatBytes, formatValue, NOT_KNOWN } from '@/common/base/format';
 import { type DiskForecast, diskQueries, forecastDisks } from '@/common/metrics/disk-forecast';
 import {
   FORECAST_MS_MAX,
@@ -63,7 +63,7 @@ export function DiskList(): ReactElement {
       </div>
       {error && <ErrorCard title="Failed to query the disks">{error.message}</ErrorCard>}
       <WarningList warnings={[...new Set(results.flatMap(({ data }) => data?.warnings ?? []))]} />
-      {isLoading ? <Skeleton className="h-40" /> : <DiskTable rows={rows} count={disks.length} />}
+      {isLoading ? <Skeleton className="h-40" /> : <DiskTable rows={rows} />}
       {pages}
     </>
   );
@@ -74,14 +74,10 @@ interface Row {
   readonly lines: ForecastLines;
 }
 
-function DiskTable({ rows, count }: { rows: readonly Row[]; count: number }): ReactElement {
-  if (count === 0) return <EmptyState title="No node has reported a disk in five minutes" />;
+function DiskTable({ rows }: { readonly rows: readonly Row[] }): ReactElement {
+  if (rows.length === 0) return <EmptyState title="No node has reported a disk in five minutes" />;
   return (
-    <Card
-      flush
-      title="Disks"
-      note={`${formatCount(count)}. The dashed line is the forecast; the top edge is full.`}
-    >
+    <Card flush title="Disks" note="The dashed line is the forecast. The top edge is 100 %.">
       <Table caption="Disks by when they will be full" className="cards-on-phones">
         <TableHead
           columns={['Disk', 'Usage and forecast', 'Full in', 'Used', 'Free', 'Growth per day']}
