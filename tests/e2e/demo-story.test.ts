@@ -60,6 +60,18 @@ test('on arrival, one node has drifted and left DNS and the load balancer', asyn
   ]);
 });
 
+test('Inventory, Locks and Availability have what the agents and the server observed', async () => {
+  const api = consoleApi(launched);
+  const bash = () => api.inventory.list.query({ kind: 'packages', query: 'bash > 1' });
+  await until(bash, ({ rows }) => rows[0]?.nodeIds.length === 4);
+  const certificates = () => api.inventory.list.query({ kind: 'certificates' });
+  await until(certificates, ({ rows }) => (rows[0]?.expiresMs ?? 0) > Date.now());
+  const locks = () => api.membership.locks.query({ zone: 'paris' });
+  await until(locks, (found) => found.locks[0]?.name === 'shop-scheduler');
+  const report = () => api.reports.availability.query({ month: 'current', kind: 'role' });
+  await until(report, ({ rows }) => rows.some(({ name }) => name === 'shop'));
+});
+
 test('the alert names the drifted rule, and Fix now brings the node back', async () => {
   const { page, faults } = opened;
   const banner = page.getByRole('complementary', { name: 'Demo' });

@@ -131,10 +131,18 @@ permissions: "0644"
 
 /**
  * @param {string} url the load balancer
+ * @param {string | undefined} tlsTarget its HTTPS address and port
  * @returns {Files}
  */
-export function monitorFiles(url) {
+export function monitorFiles(url, tlsTarget) {
+  const certificate = `title: Shop certificate
+type: tls
+target: "${tlsTarget}"
+verify: false
+group: demo
+`;
   return {
+    ...(tlsTarget !== undefined && { 'monitors/targets/shop-certificate.yaml': certificate }),
     'monitors/pack.yaml': 'name: monitors\nversion: 1.0.0\nsummary: Uptime monitors.\n',
     'monitors/targets/shop.yaml': `title: Shop
 type: http

@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { demoHost, demoNames } from './demo-names.mjs';
 import { freePort } from './free-port.mjs';
+import { openHttpsRedirect } from './shop-certificate.mjs';
 import { GOOD_RELEASE, SHOP_PORT } from './shop-pack.mjs';
 import { openBalancer, ShopServer } from './shop-servers.mjs';
 
@@ -23,6 +24,7 @@ export async function openShopSite({ site, demo }, onChange) {
   const backendsPath = join(publicDirectory(join(directory, 'lb-1')), 'backends.conf');
   const port = await freePort(demoHost(0), BALANCER_PORT);
   const balancer = await openBalancer(backendsPath, { address: demoHost(0), port });
+  const https = await openHttpsRedirect(demoHost(0), balancer.url, directory);
   /** @type {RunningWebNode[]} */
   const nodes = [];
   for (const [index, { name, groups }] of names.entries()) {
@@ -42,9 +44,10 @@ export async function openShopSite({ site, demo }, onChange) {
     nodes.push({ ...node, server: new ShopServer(node, releases, onChange) });
   }
   return {
-    ...{ directory, backendsPath, balancer, nodes },
+    ...{ directory, backendsPath, balancer, https, nodes },
     close() {
       balancer.close();
+      https?.close();
       for (const { server } of nodes) server.close();
     },
   };

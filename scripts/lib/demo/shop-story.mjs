@@ -112,7 +112,7 @@ export class ShopStory {
     });
     await this.#deploy('Generate the backend list', balancerFiles(backendsPath));
     await waitFor('generating backends', async () => balancer.backends().length === nodes.length);
-    await this.#deploy('Monitor the shop', monitorFiles(this.url));
+    await this.#deploy('Monitor the shop', monitorFiles(this.url, this.#site.https?.target));
     if (hasRaft) agents[0]?.holdLock(LOCK);
     if (nodes.length < 2) return;
     report(`misconfiguring ${this.#victim?.name}`);
