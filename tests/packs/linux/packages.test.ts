@@ -21,6 +21,7 @@ describe('the installed packages', () => {
     ].join('\n');
     expect(await dataFrom(packages, hostWith({ [STATUS]: status }))).toEqual({
       count: 4,
+      manager: 'dpkg',
       truncated: false,
       installed: ['dpkg 1.21.22', 'libc6 2.36-9', 'libc6:i386 2.36-9', 'zsh 5.9-4'],
     });
@@ -63,7 +64,10 @@ describe('the installed packages', () => {
       '/var/lib/pacman/local/gcc-libs-14.1-2/desc': '',
       '/var/lib/pacman/local/ALPM_DB_VERSION': '9',
     });
-    expect((await dataFrom(packages, host)).installed).toEqual(['gcc-libs 14.1-2']);
+    expect(await dataFrom(packages, host)).toMatchObject({
+      manager: 'pacman',
+      installed: ['gcc-libs 14.1-2'],
+    });
   });
 
   test('of Alpine are read from the database of apk', () => {
