@@ -129,12 +129,24 @@ function pathText(path: string, { expected, found }: Difference): string | undef
   return expected.startsWith('mounted') ? `remounted ${path}` : undefined;
 }
 
-/** The differences in the text of a rule event, as agents up to version 0.4.0 word them. */
+/** The sentences of `differenceText`, each with the values that it does not spell out. */
+const WORDINGS: readonly (readonly [RegExp, Partial<Difference>])[] = [
+  [/^(?<what>.+?): expected (?<expected>.+?), found (?<found>.*)$/s, {}],
+  [/^(?<what>.+?) (?:is forbidden by|differs from) the rule/s, {}],
+  [/^(?<what>user .+) does not exist$/, { expected: 'a user', found: 'nothing' }],
+  [/^(?<what>.+) does not exist$/s, { found: 'nothing' }],
+  [/^(?<what>.+) exists, but should not$/s, { expected: 'nothing' }],
+  [/^(?<what>.+?) is (?<found>.+), but should be (?<expected>.+)$/s, {}],
+  [/^(?<what>.+?) is (?<found>.+), but should not be$/s, {}],
+  [/^(?<what>.+) is (?<found>not (?<expected>\w+))$/s, {}],
+];
+
+/** The differences in the text of a rule event, which agents report without them. */
 export function parseDifferences(text: string): Difference[] {
   return text.split('; ').flatMap((part) => {
-    const [, what, expected, found] = /^(.+?): expected (.+?), found (.*)$/s.exec(part) ?? [];
-    return what === undefined || expected === undefined || found === undefined
-      ? []
-      : [{ what, expected, found }];
+    const [pattern, implied] = WORDINGS.find(([one]) => one.test(part)) ?? [];
+    const values: Partial<Difference> = { ...pattern?.exec(part)?.groups, ...implied };
+    const { what, found = '', expected = `not ${found}` } = values;
+    return what === undefined ? [] : [{ what, expected, found }];
   });
 }

@@ -17,7 +17,7 @@ const CHECK_CHANGES: Readonly<Record<CheckState, string>> = {
   warning: 'raised a warning',
   critical: 'became critical',
   unknown: 'could not determine its status',
-  pending: 'stopped running',
+  pending: 'ended',
   stale: 'stopped reporting',
 };
 

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { differenceText } from '@/common/compliance/compliance';
+import { CONTENT_HIDDEN } from '@/common/compliance/difference-sentence';
 import { parseDifferences, remediationText } from '@/common/compliance/remediation-text';
 
 test.each([
@@ -28,6 +30,20 @@ test.each([
   ['constructor', 'constructor', 'x', 'Updated constructor'],
 ])('%s, expected %s and found %s, is worded as what was done', (what, expected, found, text) => {
   expect(remediationText([{ what, expected, found }])).toBe(text);
+});
+
+test.each([
+  ['account of user leaver', 'locked', 'not locked', 'Locked the account leaver'],
+  ['account of user ada', 'not locked', 'locked', 'Unlocked the account ada'],
+  ['user ada', 'a user', 'nothing', 'Created the account ada'],
+  ['package nginx', 'installed', 'not installed', 'Installed the package nginx'],
+  ['startup mode of service cron', 'disabled', 'enabled', 'Disabled the service cron'],
+  ['/etc/a', 'nothing', 'a file', 'Removed /etc/a'],
+  ['/etc/a', 'a file', 'nothing', 'Created /etc/a'],
+  ['line 3 of /etc/a', 'no such line', '"x is not y"', 'Updated /etc/a'],
+  ['line 3 of /etc/a', 'the content', `a mismatch ${CONTENT_HIDDEN}`, 'Updated /etc/a'],
+])('the text of an event about %s is enough to word it', (what, expected, found, text) => {
+  expect(remediationText(parseDifferences(differenceText({ what, expected, found })))).toBe(text);
 });
 
 test('two changes are named, and the others counted', () => {
