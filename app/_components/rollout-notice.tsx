@@ -31,8 +31,8 @@ export function RolloutNotice({
     >
       <StatusIcon kind="warning" className="mt-0.5" />
       <span>
-        {subject} cannot be deployed until the rollout of revision {rollout.revision} ends. You can
-        finish it or roll it back under{' '}
+        {subject} cannot be deployed until the rollout of revision {rollout.firstRevision} ends. You
+        can finish it or roll it back under{' '}
         <Link href={`/deployments?${new URLSearchParams({ scope })}`} className="underline">
           Deployments
         </Link>

@@ -121,6 +121,8 @@ export interface RolloutUndoing {
 export interface RolloutView {
   readonly scope: string;
   readonly revision: number;
+  /** The revision that started it. `revision` is higher once a change is deployed beside it. */
+  readonly firstRevision: number;
   /** The previous revision; 0 for none. */
   readonly base: number;
   readonly plan: RolloutPlan;

@@ -25,7 +25,10 @@ export async function rollBack(
     scope,
     by,
     author: by === 'server' ? by : by.user.name,
-    reason: `Rolled back to ${former} because ${revision} was stopped: ${reason}`,
+    reason:
+      superseded.length === 0
+        ? `Rolled back to ${former} because ${revision} was stopped: ${reason}`
+        : `Rolled back revision ${superseded[0]}, but not the changes deployed since: ${reason}`,
     ...restoring(scope, base),
     mayKeepFiles: true,
   });

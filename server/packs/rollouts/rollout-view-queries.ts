@@ -60,6 +60,7 @@ export async function viewRollouts(
       applied: [...running.values()].filter((revision) => hasApplied(stored, revision)).length,
       unconfirmedRollbacks: nodes.filter(({ rollback }) => rollback === 'unconfirmed').length,
       changedMs: lookedMs,
+      firstRevision: stored.superseded[0] ?? stored.revision,
       why: reasons.get(rollout.revision) ?? '',
       undoings: undoings[at] ?? [],
     };

@@ -171,7 +171,7 @@ function DeploymentList({ rows, rollouts, onShow }: DeploymentListProps) {
       <ol className="divide-y divide-line">
         {rows.slice(0, isWhole ? undefined : LISTED_MAX).map((row, at) => {
           const { number } = row;
-          const rollout = rollouts.find(({ revision }) => revision === number);
+          const rollout = rollouts.find(({ firstRevision }) => firstRevision === number);
           return (
             <li key={number} className="flex flex-wrap items-center gap-x-3 gap-y-1 px-4 py-2">
               <span className="min-w-6 font-medium tabular-nums">{number}</span>

@@ -51,11 +51,11 @@ function lookOf(rollout: RolloutView): (typeof ROLLOUT_LOOKS)[RolloutState] {
 
 /** Rollout progress by wave, and what blocks it. */
 export function RolloutBoard({ rollout, mayChange, onChange }: RolloutBoardProps) {
-  const { revision, state, reason, plan, nodes, heldMs } = rollout;
+  const { firstRevision, state, reason, plan, nodes, heldMs } = rollout;
   const look = lookOf(rollout);
   const progress = [confirmedText(rollout), heldMs > 0 && holdText(rollout)].filter(Boolean);
   return (
-    <Card flush title={`Rollout of revision ${revision}`} note={<Status {...look} />}>
+    <Card flush title={`Rollout of revision ${firstRevision}`} note={<Status {...look} />}>
       <div className="flex flex-col gap-3 p-4">
         {reason !== '' && <p className="[overflow-wrap:anywhere]">{reason}</p>}
         <ol className="grid gap-2 sm:grid-cols-2 lg:grid-cols-4">
