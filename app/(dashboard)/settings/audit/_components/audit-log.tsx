@@ -1,15 +1,16 @@
 'use client';
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query';
 import { Download, ScrollText } from 'lucide-react';
 import { useQueryStates } from 'nuqs';
 import { Button } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
 import { EmptyState } from '@/app/_components/ui/empty-state';
 import { ErrorCard } from '@/app/_components/ui/error-card';
+import { FormError } from '@/app/_components/ui/form-error';
 import { useCopyCall } from '@/app/_lib/copy-calls';
 import { cx } from '@/app/_lib/cx';
 import { saveFile } from '@/app/_lib/save-file';
-import { useTRPC } from '@/app/_lib/trpc';
+import { useTRPC, useTRPCClient } from '@/app/_lib/trpc';
 import type { AuditPage } from '@/common/admin/audit';
 import { auditAsCsv } from './audit-csv';
 import { AuditEntry } from './audit-entry';
@@ -21,6 +22,8 @@ interface AuditLogProps {
   readonly first: AuditPage;
   readonly firstQuery: AuditListQuery;
 }
+
+const EXPORTED_MAX = 200;
 
 /** All changes with actor, source, and old and new values. */
 export function AuditLog({ first, firstQuery }: AuditLogProps) {
@@ -40,6 +43,11 @@ export function AuditLog({ first, firstQuery }: AuditLogProps) {
       placeholderData: keepPreviousData,
     }),
   );
+  const client = useTRPCClient();
+  const saving = useMutation({
+    mutationFn: () => client.audit.list.query({ ...query, limit: EXPORTED_MAX }),
+    onSuccess: (page) => saveFile('audit.csv', auditAsCsv(page.entries), 'text/csv'),
+  });
   const entries = data?.entries ?? [];
   return (
     <>
@@ -53,6 +61,7 @@ export function AuditLog({ first, firstQuery }: AuditLogProps) {
           )
         }
       />
+      <FormError>{saving.error?.message}</FormError>
       {error !== null && (
         <ErrorCard
           title="Failed to load the log"
@@ -70,7 +79,7 @@ export function AuditLog({ first, firstQuery }: AuditLogProps) {
             variant="quiet"
             icon={Download}
             disabled={entries.length === 0}
-            onClick={() => saveFile('audit.csv', auditAsCsv(entries), 'text/csv')}
+            onClick={() => saving.mutate()}
           >
             Save as CSV
           </Button>
