@@ -17,7 +17,16 @@ beforeAll(async () => {
   fleet = new SmallFleet(server);
   nodeId = await fleet.add('web-1');
   await api().zones.create({ name: 'lyon', note: '', parent: null });
-  await vi.waitUntil(() => hasCheck('linux.memory'), WAIT);
+  for (const name of ['size', 'other'])
+    await api().packs.createCheck({
+      kind: 'node',
+      name,
+      summary: name,
+      direction: 'above',
+      critical: 1e15,
+      path: ['memory', 'phys_used'],
+    });
+  await vi.waitUntil(() => hasCheck('custom.size'), WAIT);
 }, TEST_MS);
 
 afterAll(async () => {
@@ -45,7 +54,7 @@ async function expectUndone(
   const { revision: number } = await api().packs.files({ scope: of });
   expect(await files(of)).not.toEqual(before);
   expect((await revisions({ check }))[0]).toMatchObject({ scope: of, number, author: admin.name });
-  expect(await revisions({ check: 'linux.cpu' })).toEqual([]);
+  expect(await revisions({ check: 'custom.other' })).toHaveLength(1);
   const { base, changes } = await api().packs.draftUndo({ scope: of, revision: number });
   await api().packs.push({ scope: of, base, changes: [...changes], reason: 'Undo' });
   expect(await files(of)).toEqual(before);
@@ -54,18 +63,18 @@ async function expectUndone(
 test(
   'every edit of a threshold is in the history of its check, and can be undone',
   async () => {
-    const check = 'linux.memory';
+    const check = 'custom.size';
     const set =
       (level: Partial<ThresholdEdit['scope']>, enabled: boolean | null = null) =>
       () =>
-        api().packs.setThresholds({ check, scope: level, values: { memory_warning: 88 }, enabled });
+        api().packs.setThresholds({ check, scope: level, values: { size_critical: 88 }, enabled });
     await expectUndone(check, set({}));
     await expectUndone(check, set({ group: 'linux' }));
     await expectUndone(check, set({ nodeId }, false));
     await expectUndone(check, set({ zone: 'lyon' }), 'zone:lyon');
     for (const level of [scope, 'group:linux', `node:${nodeId}`])
       await expectUndone(check, async () => {
-        const edit = { does: 'set' as const, pack: 'linux', values: ['memory_warning=87'] };
+        const edit = { does: 'set' as const, pack: 'custom', values: ['size_critical=87'] };
         const { base, changes } = await api().packs.edit({ scope: level, edit });
         await api().packs.push({ scope, base, changes: [...changes], reason: 'Set parameters' });
       });
@@ -151,7 +160,7 @@ test('pages omit no event, and the lane counts all of them', async () => {
 test('events of earlier releases, which have no subject, are filtered and grouped too', async () => {
   const keys = async () =>
     Promise.all(
-      [{ check: 'shop.up' }, { check: 'linux.memory' }].map(async (filter) =>
+      [{ check: 'shop.up' }, { check: 'custom.size' }].map(async (filter) =>
         (await entries(filter)).map(({ key, events }) => [key, events.length]),
       ),
     );

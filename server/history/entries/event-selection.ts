@@ -8,7 +8,7 @@ import { revisionOf } from '@/server/packs/commit-revision';
 import { editedFiles, sourcesOf } from '@/server/packs/edited-files';
 import { definedBy } from '@/server/packs/revision-effects';
 import { findTexts } from '@/server/packs/revision-store';
-import { editedChecks, type PackSources } from '@/server/packs/rollouts/edited-checks';
+import { checkOfFile, editedChecks, type PackSources } from '@/server/packs/rollouts/edited-checks';
 import { revisionSubject } from '@/server/platform/timeline/subjects';
 import { findRevisionsChanging, findServiceParts, type PackChange } from './subject-queries';
 
@@ -121,5 +121,9 @@ async function setsParametersOf(
   if (change.paths.every((path) => packOfParameters(path) === undefined)) return false;
   const files = await editedFiles(sql, ...(await filesAround(sql, change)));
   const edited = files.flatMap((file) => editedChecks(file, sources));
-  return checks.some((check) => edited.includes(check) || edited.includes(`${packOf(check)}.*`));
+  // No check reads the parameters of one that has been deleted since.
+  const isOfAny = change.paths.every((path) => checkOfFile(path) === undefined);
+  return checks.some(
+    (check) => edited.includes(check) || (isOfAny && edited.includes(`${packOf(check)}.*`)),
+  );
 }

@@ -1,8 +1,10 @@
 import { createLoader, type SearchParams } from 'nuqs/server';
 import type { ReactElement } from 'react';
+import { z } from 'zod';
 import { ErrorCard } from '@/app/_components/ui/error-card';
 import { serverApi } from '@/app/_lib/server-api';
 import { AppError } from '@/common/base/errors';
+import { inputErrors } from '@/server/platform/trpc/input-errors';
 import { HistoryFilters } from './history-filters';
 import { HistoryList } from './history-list';
 import { filterOf, historyParams } from './history-params';
@@ -46,9 +48,8 @@ export async function HistoryPanel({
 
 /** The message for an invalid filter. */
 function refusalOf(error: unknown): string {
-  const isRefusal =
-    error instanceof Error &&
-    (AppError.is(error.cause) || ('code' in error && error.code === 'BAD_REQUEST'));
-  if (isRefusal) return error.message;
+  const cause = error instanceof Error ? error.cause : undefined;
+  if (AppError.is(cause)) return cause.message;
+  if (cause instanceof z.ZodError) return inputErrors(cause);
   throw error;
 }
