@@ -9,6 +9,7 @@ import {
   revisionFiles,
   scopeOfZone,
 } from '@/common/packs/pack-revision';
+import { revisionName } from '@/common/packs/revision-text';
 import type { Sql } from '@/server/db/database';
 import { listZones } from '@/server/fleet/zones/zone-store';
 import type { Actor } from '@/server/platform/actor';
@@ -26,7 +27,6 @@ import {
   nextNumber,
   type StoredRevision,
 } from './revision-store';
-import { revisionName } from './revision-text';
 
 export interface CommitTools {
   readonly audit: AuditService;

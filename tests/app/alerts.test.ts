@@ -1,10 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { messageText, problemText } from '@/app/_components/thresholds/prepare-backtest';
-import {
-  alertParams,
-  historyQueryOf,
-  openQueryOf,
-} from '@/app/(dashboard)/alerts/_components/alert-params';
+import { alertParams, openQueryOf } from '@/app/(dashboard)/alerts/_components/alert-params';
 import { matcherText } from '@/app/(dashboard)/alerts/_components/matcher-text';
 import { failureText } from '@/app/(dashboard)/alerts/_components/prepare-failures';
 import { effectText, windowText } from '@/app/(dashboard)/alerts/_components/preview-text';
@@ -18,7 +14,7 @@ import { spanText } from '@/app/(dashboard)/alerts/_components/span-text';
 import { byStatus } from '@/app/(dashboard)/alerts/_components/status-text';
 import { timelineOf } from '@/app/(dashboard)/alerts/[id]/_components/prepare-incident';
 import { timeAround } from '@/app/(dashboard)/alerts/[id]/_components/time-around';
-import { incidentHistoryQuery, incidentQuery } from '@/common/alerting/alert-query';
+import { incidentQuery } from '@/common/alerting/alert-query';
 import type {
   DeliveryRow,
   IncidentEvent,
@@ -47,7 +43,6 @@ describe('alert query from the URL', () => {
     const long = 'x'.repeat(9_999);
     const wild = { ...PARAMS, q: long, group: long, node: long, check: long, after: long };
     expect(incidentQuery.safeParse(openQueryOf(wild)).success).toBe(true);
-    expect(incidentHistoryQuery.safeParse(historyQueryOf(wild)).success).toBe(true);
   });
 
   test('omits unknown values', () => {

@@ -1,5 +1,6 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
+import { revisionName } from '@/common/packs/revision-text';
 import { isOpen } from '@/common/packs/rollout';
 import type { SecretStore } from '@/server/access/secrets/secret-store';
 import type { Database, Sql } from '@/server/db/database';
@@ -8,7 +9,6 @@ import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
 import { revisionSubject } from '@/server/platform/timeline/subjects';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
-import { revisionName } from '../revision-text';
 import { authoriseRollout } from './authorise-rollout';
 import { firstRevisionOf, lockOpenRollout, type StoredRollout, saveRollout } from './rollout-store';
 

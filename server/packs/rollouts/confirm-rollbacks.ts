@@ -1,7 +1,7 @@
 import { grouped } from '@/common/base/grouped';
+import { revisionTitle } from '@/common/packs/revision-text';
 import { namesText } from '@/common/patching/patch-gaps';
 import { revisionSubject } from '@/server/platform/timeline/subjects';
-import { revisionSummary } from '../revision-text';
 import type { ChangeTools } from './change-rollout';
 import { findPendingRollbacks, type PendingRollback } from './pending-rollback-queries';
 import { saveRollbackConfirmed } from './rollout-store';
@@ -28,7 +28,7 @@ export async function confirmRollbacks(tools: ChangeTools): Promise<void> {
       actor: 'server',
       text: `${rollout} ${predicate}`,
       subject: revisionSubject(scope, firstRevision),
-      summary: revisionSummary(scope, firstRevision, predicate),
+      summary: `${revisionTitle(scope, firstRevision)} ${predicate}`,
     });
   }
 }

@@ -4,6 +4,7 @@ import { Job } from '@/common/base/job';
 import { modifiesHosts } from '@/common/packs/change-kind';
 import { impactKind } from '@/common/packs/pack-impact';
 import type { FileDifference } from '@/common/packs/pack-revision';
+import { revisionTitle } from '@/common/packs/revision-text';
 import { isOpen } from '@/common/packs/rollout';
 import { frozenBy } from '@/common/packs/rollout-policy';
 import {
@@ -20,7 +21,6 @@ import type { Sql } from '@/server/db/database';
 import type { RequestService } from '@/server/platform/requests/request-service';
 import { revisionSubject } from '@/server/platform/timeline/subjects';
 import { findChanged } from '../revision-store';
-import { revisionSummary, wavePredicate } from '../revision-text';
 import { findChangedSecrets } from '../secrets/secret-impacts';
 import { shippedPacks } from '../shipped-packs';
 import type { ChangeTools } from './change-rollout';
@@ -40,6 +40,7 @@ import {
 } from './rollout-store';
 import { countFleet } from './rollout-view-queries';
 import { ServiceWatch, type ServiceWatchDeps } from './service-watch';
+import { wavePredicate } from './wave-text';
 
 export interface RolloutDriverDeps extends ChangeTools, ServiceWatchDeps {
   readonly requests: RequestService;
@@ -171,7 +172,7 @@ export class RolloutDriver {
       actor: 'server',
       text,
       subject: revisionSubject(scope, first),
-      summary: revisionSummary(scope, first, predicate),
+      summary: `${revisionTitle(scope, first)} ${predicate}`,
     });
   }
 

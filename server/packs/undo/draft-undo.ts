@@ -6,6 +6,7 @@ import {
   type PackFileChange,
   type PackUndoDraft,
 } from '@/common/packs/pack-revision';
+import { revisionName } from '@/common/packs/revision-text';
 import { frozenBy } from '@/common/packs/rollout-policy';
 import type { Sql } from '@/server/db/database';
 import type { Actor } from '@/server/platform/actor';
@@ -17,7 +18,6 @@ import {
   findTexts,
   type StoredRevision,
 } from '../revision-store';
-import { revisionName } from '../revision-text';
 import { readPolicyFor } from '../rollouts/token-policy';
 import { findRulePacks } from '../rule-packs';
 import { findChangedSecrets } from '../secrets/secret-impacts';

@@ -2,7 +2,6 @@ import { createParser, type inferParserType, parseAsString } from 'nuqs/server';
 import { SEVERITIES, type Severity } from '@/common/alerting/alert';
 import {
   INCIDENT_STATUSES,
-  type IncidentHistoryQuery,
   type IncidentQuery,
   type IncidentStatus,
 } from '@/common/alerting/alert-query';
@@ -31,15 +30,10 @@ export const alertParams = {
 export type AlertParams = inferParserType<typeof alertParams>;
 
 const OPEN_SHOWN = 200;
-const HISTORY_SHOWN = 50;
 const LENGTH_MAX = { query: 128, group: 1_024, check: 200, node: NODE_REF_LENGTH_MAX, after: 128 };
 
 export function openQueryOf(params: AlertParams): IncidentQuery {
   return { ...filterOf(params), standings: [...params.standing], limit: OPEN_SHOWN };
-}
-
-export function historyQueryOf(params: AlertParams): IncidentHistoryQuery {
-  return { ...filterOf(params), limit: HISTORY_SHOWN };
 }
 
 /** Clamps untrusted URL input to the allowed limits. */

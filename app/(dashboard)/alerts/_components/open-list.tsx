@@ -59,7 +59,7 @@ interface AlertPagerProps {
 }
 
 /** Pagination, hidden if there is only one page. */
-export function AlertPager({ page, after, onAfter }: AlertPagerProps) {
+function AlertPager({ page, after, onAfter }: AlertPagerProps) {
   if (after === null && page.next === null) return null;
   return (
     <nav aria-label="Pages" className="flex items-center gap-2 text-ink-2">

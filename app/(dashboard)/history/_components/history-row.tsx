@@ -9,8 +9,7 @@ import { formatPlural, formatSeconds } from '@/common/base/format';
 import { clipped } from '@/common/base/text';
 import { eventAuthor } from '@/common/fleet/event-sentence';
 import type { TimelineEntry } from '@/common/fleet/timeline';
-import { GLOBAL_SCOPE } from '@/common/packs/pack-revision';
-import { scopeLabel } from '@/common/packs/parameters/parameter-scope';
+import { revisionTitle } from '@/common/packs/revision-text';
 import { EventIcon } from '../../_components/event-icon';
 import { EventText } from '../../_components/event-text';
 import { SEVERITY_STATUS } from '../../alerts/_components/severity-status';
@@ -37,7 +36,7 @@ export function HistoryRow({ entry }: { readonly entry: HistoryEntry }): ReactEl
         <Headline entry={entry} newest={newest} />
         <div className="flex flex-wrap items-center gap-x-3 text-small text-ink-3">
           {incident && <IncidentFacts incident={incident} />}
-          {revision && <span>{revisionLabel(revision)}</span>}
+          {revision && <span>{revisionTitle(revision.scope, revision.number)}</span>}
           {author && <span>by {author}</span>}
           {hasMore && (
             <button
@@ -92,10 +91,6 @@ function Headline({ entry, newest }: { entry: HistoryEntry; newest: TimelineEntr
       )}
     </>
   );
-}
-
-function revisionLabel({ scope, number }: HistoryRevision): string {
-  return `Revision ${number}${scope === GLOBAL_SCOPE ? '' : ` of ${scopeLabel(scope)}`}`;
 }
 
 function IncidentFacts({ incident }: { readonly incident: HistoryIncident }): ReactElement {

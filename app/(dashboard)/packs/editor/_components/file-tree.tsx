@@ -5,7 +5,7 @@ import { Input } from '@/app/_components/ui/input';
 import { StatusIcon } from '@/app/_components/ui/status';
 import { cx } from '@/app/_lib/cx';
 import { grouped } from '@/common/base/grouped';
-import { isListed } from '../../_components/is-listed';
+import { MONITOR_PACK, monitorNameOf } from '@/common/monitoring/monitor-path';
 import { isConflict } from './draft-files';
 import type { DraftProblem } from './draft-problems';
 import { packOf, useInherited } from './use-inherited';
@@ -25,7 +25,10 @@ export function FileTree({
 }: TreeProps & { readonly inheritedPacks: readonly string[] }): ReactElement {
   const { deployed, pending } = tree.workspace;
   const [filter, setFilter] = useState('');
-  const listed = [...deployed.keys()].filter(isListed);
+  // Monitors have their own page.
+  const listed = [...deployed.keys()].filter(
+    (path) => monitorNameOf(path) === undefined && path !== `${MONITOR_PACK}/pack.yaml`,
+  );
   const own = grouped([...listed, ...pending.map(({ path }) => path)], packOf);
   const matches = (name: string): boolean => name.includes(filter.trim().toLowerCase());
   const sections = [
