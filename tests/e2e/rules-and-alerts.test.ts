@@ -80,7 +80,7 @@ test('pausing the fleet in the UI shows the user, the reason and node confirmati
   await page.getByRole('button', { name: 'Pause all changes' }).click();
   await page.getByLabel('Reason').fill('a bad push');
   await page.getByRole('button', { name: 'Pause the fleet' }).click();
-  const notice = page.getByRole('region', { name: 'Kill switch' });
+  const notice = page.getByRole('region', { name: 'Changes paused' });
   await notice.getByText('1 of 1 node confirmed').waitFor();
   expect(await notice.textContent()).toMatch(/By Ada.*a bad push.*enforce permission/);
   expect(await seriousFaults(page)).toEqual([]);

@@ -80,9 +80,12 @@ export function ClusterView({
     files: first.generators.length > 0,
   };
   const shows = (one: Part): boolean => (part === null ? isEnabled[one] : part === one);
-  const mainZone = zone ?? gossiping[0] ?? DEFAULT_ZONE;
+  const idsIn = (name: string): string[] =>
+    members.filter((one) => one.zone === name).map(({ id }) => id);
+  const [largest = DEFAULT_ZONE] = gossiping.toSorted((a, b) => idsIn(b).length - idsIn(a).length);
+  const mainZone = zone ?? largest;
   const lockZones = zone === null && withRaft.length > 0 ? withRaft : [mainZone];
-  const inZone = members.filter((member) => member.zone === mainZone).map(({ id }) => id);
+  const inZone = idsIn(mainZone);
   const zoneNodeId = nodes.find(({ id }) => inZone.includes(id))?.id ?? inZone[0];
   const error = zones.error ?? topology.error;
   return (

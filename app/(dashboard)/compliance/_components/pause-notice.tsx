@@ -22,7 +22,7 @@ export function PauseNotice({ view, mayResume, onResumed }: PauseNoticeProps) {
   if (pause === null && confirmed === nodes) return null;
   return (
     <section
-      aria-label="Kill switch"
+      aria-label="Changes paused"
       className="flex items-start gap-3 rounded-lg bg-warning-tint p-4"
     >
       <StatusIcon kind="warning" className="mt-0.5" />

@@ -62,7 +62,7 @@ function ProcessTable({ title, note, head, processes, shownOf }: ProcessTablePro
               <Td numeric className="h-8 text-ink-3">
                 {process.pid}
               </Td>
-              <Td numeric className="h-8">
+              <Td numeric className="h-8 whitespace-nowrap">
                 {shownOf(process)}
               </Td>
             </tr>

@@ -42,7 +42,7 @@ export function ServiceReachability({
       {error !== null && <p className="px-4 py-3 text-warning">Failed to load: {error.message}</p>}
       {members?.length === 0 && (
         <p className="px-4 py-3 text-ink-2">
-          No node probes this service. A member is probed while it serves, if its pack or role
+          No node probes this service. A member is probed while it serves, if its definition
           declares a safe request with <code>probe</code>.
         </p>
       )}
