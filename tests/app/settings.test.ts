@@ -63,13 +63,13 @@ test('lists of objects are compared item by item', () => {
 
 test('any URL yields an audit query within the limits', () => {
   const nothing = { q: '', action: null, actor: null, target: null, before: null };
-  expect(auditQueryOf(nothing)).toEqual({ limit: 50 });
+  expect(auditQueryOf(nothing)).toEqual({ limit: 20 });
   expect(isAuditFiltered(nothing)).toBe(false);
   const asked = auditQueryOf({ ...nothing, q: ` ${'x'.repeat(900)} `, before: '1; drop' });
   expect(asked.text).toHaveLength(256);
   expect(asked).not.toHaveProperty('before');
   expect(auditQueryOf({ ...nothing, actor: 'u1', before: '120' })).toEqual({
-    limit: 50,
+    limit: 20,
     actorId: 'u1',
     before: '120',
   });
