@@ -273,6 +273,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'hostAccess.removal': 'admin',
   'hostAccess.removals': 'admin',
   'hostAccess.remove': 'admin',
+  'past.entries': 'viewer',
   'past.fleet': 'viewer',
   'history.entries': 'viewer',
   'history.fleet': 'viewer',

@@ -146,9 +146,11 @@ test('pushes, runs and writes just before a drift are listed as causes', async (
   }
   const { causes, note } = await response;
   expect(note).toContain('a is not connected');
-  expect(causes.filter(({ actor }) => actor === 'Ada').map(({ text }) => text)).toEqual(
-    kinds.slice(0, 3),
-  );
+  expect(causes.filter(({ actor }) => actor === 'Ada').map(({ text }) => text)).toEqual([
+    'Execution on a.',
+    'Generator-wrote on a.',
+    'Configuration-pushed on a.',
+  ]);
 });
 
 const expire = () => expireRuleEvents(server.database, AT - 90 * DAY_MS);
