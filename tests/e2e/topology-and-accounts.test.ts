@@ -273,7 +273,7 @@ describe('single sign-on', () => {
 describe('the audit log', () => {
   test('shows actors and actions, filters on click and verifies its integrity', async () => {
     const { page } = await goTo({ browser, launched, session }, '/settings/audit');
-    await page.getByText('user.sign-in').first().click();
+    await page.getByText('signed in as').first().click();
     await page.waitForURL(/action=user\.sign-in/);
     await page.getByRole('button', { name: 'Verify log' }).click();
     await page.getByText(/^Hash chain intact: \d+ entries/).waitFor();

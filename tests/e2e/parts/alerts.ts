@@ -289,7 +289,7 @@ test('each alert page can be copied as an API call', async () => {
     '/alerts': 'alerts.list',
     [alert]: 'alerts.one',
     '/alerts/silences': 'silences.list',
-    '/alerts/history': 'alerts.history',
+    '/history?kind=alerts': 'history.entries',
     '/alerts/noise': 'alerts.noise',
     '/alerts/channels': 'channels.list',
     '/alerts/routing': 'routes.list',

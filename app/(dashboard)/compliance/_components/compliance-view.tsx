@@ -15,6 +15,7 @@ import type { User } from '@/common/admin/user';
 import { formatPlural } from '@/common/base/format';
 import { type ComplianceOverview, RULE_STATUSES } from '@/common/compliance/compliance-view';
 import type { FleetSwitchView } from '@/common/compliance/fleet-pause';
+import { PastComplianceButton } from '../../history/_components/past-compliance-button';
 import { ComplianceTabs } from './compliance-tabs';
 import { ExportButton } from './export-button';
 import { filterRules } from './filter-rules';
@@ -86,6 +87,9 @@ export function ComplianceView({ first, firstGroup, firstSwitch, user }: Complia
             {mayEdit && killSwitch.data.pause === null && (
               <PauseButton onPaused={() => killSwitch.refetch()} />
             )}
+            <span className="contents max-sm:hidden print:hidden">
+              <PastComplianceButton label="Past date" />
+            </span>
             <ExportButton group={group} />
             {mayEdit && (
               <ButtonLink

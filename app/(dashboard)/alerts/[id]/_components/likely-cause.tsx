@@ -21,6 +21,7 @@ import { stoppedUnitText } from '@/common/alerting/stopped-units';
 import { formatCount, formatExact, formatPlural } from '@/common/base/format';
 import { type HostChange, RECORDING_DELAY_MS } from '@/common/fleet/host-difference';
 import { EventIcon } from '../../../_components/event-icon';
+import { EventText } from '../../../_components/event-text';
 import { RuleLink } from '../../../compliance/_components/rule-link';
 import {
   type Cause,
@@ -164,7 +165,7 @@ interface EventLineProps {
 }
 
 function EventLine({ event, startMs, showsDiff }: EventLineProps): ReactElement {
-  const { kind, atMs, nodeId, nodeName, text, actor, revision } = event;
+  const { kind, atMs, actor, revision } = event;
   const mayRead = useMayEdit();
   return (
     <Line
@@ -173,16 +174,7 @@ function EventLine({ event, startMs, showsDiff }: EventLineProps): ReactElement 
       distance={distanceText(atMs - startMs)}
       below={revision && mayRead && <RevisionDiff revision={revision} startsOpen={showsDiff} />}
     >
-      {nodeId !== null && (
-        <Link
-          href={`/nodes/${nodeId}/history`}
-          prefetch={false}
-          className="mr-1 font-medium hover:underline"
-        >
-          {nodeName ?? 'a node'}
-        </Link>
-      )}
-      {text}
+      <EventText event={event} />
       {actor !== 'agent' && actor !== 'server' && <span className="text-ink-3"> · by {actor}</span>}
     </Line>
   );
@@ -238,7 +230,7 @@ function HostLine({ atMs, startMs, changes, node }: HostLineProps): ReactElement
         ))}
       </ul>
       <Link
-        href={`/nodes/compare?${new URLSearchParams({ left: id, right: id, ...times })}`}
+        href={`/history?view=compare&${new URLSearchParams({ left: id, right: id, ...times })}`}
         prefetch={false}
         className="text-small text-ink-3 underline"
       >

@@ -48,7 +48,7 @@ export function PeerDifferences({ node, check }: PeerDifferencesProps): ReactEle
       <p className="border-t border-line px-4 py-2 text-small text-ink-3 [overflow-wrap:anywhere]">
         {node.name} compared with {peers.map(({ name }) => name).join(', ')} ({shared.kind}{' '}
         {shared.name}).{' '}
-        <Link href={`/nodes/compare?${compared}`} prefetch={false} className="underline">
+        <Link href={`/history?view=compare&${compared}`} prefetch={false} className="underline">
           {total > SHOWN_MAX ? `${formatCount(total - SHOWN_MAX)} more` : 'Full comparison'}
         </Link>
       </p>

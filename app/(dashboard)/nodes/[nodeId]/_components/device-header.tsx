@@ -154,7 +154,7 @@ function RemoveDevice({
       onConfirm={() => removal.mutate({ nodeId: device.nodeId })}
       onClose={onClose}
     >
-      <p>This deletes its credentials, metrics and timeline. The device itself is not changed.</p>
+      <p>This deletes its credentials, metrics and history. The device itself is not changed.</p>
     </RemoveDialog>
   );
 }

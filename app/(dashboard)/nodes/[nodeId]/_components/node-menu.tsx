@@ -78,7 +78,7 @@ export function NodeMenu({ node, mayDecide, onChanged }: NodeMenuProps) {
           <ShieldQuestion aria-hidden {...ICON} />
           Enrolment details
         </MenuItem>
-        <MenuItem onSelect={() => router.push(`/nodes/compare?left=${node.id}`)}>
+        <MenuItem onSelect={() => router.push(`/history?view=compare&left=${node.id}`)}>
           <GitCompareArrows aria-hidden {...ICON} />
           Compare with another node…
         </MenuItem>

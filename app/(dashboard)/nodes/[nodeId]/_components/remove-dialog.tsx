@@ -34,7 +34,7 @@ export function RemoveDialog({ node, onClose }: RemoveDialogProps) {
       onClose={onClose}
     >
       <p>
-        This deletes the node’s metrics, facts, collectors and timeline
+        This deletes the node’s metrics, facts, collectors and history
         {isRevoked ? '' : ', and revokes its key'}. Its past alerts and audit log entries remain.
         This cannot be undone, except by restoring a backup.
       </p>

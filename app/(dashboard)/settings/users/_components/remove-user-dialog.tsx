@@ -25,7 +25,7 @@ export function RemoveUserDialog({ user, onRemoved, onClose }: RemoveUserDialogP
       <p>
         {user.email} will no longer be able to sign in. Their sessions and API tokens are revoked
         within a second, so scripts that use them will fail. Their activity remains in the audit log
-        and timeline.
+        and history.
       </p>
       <p>To keep the account, disable it instead.</p>
     </RemoveDialog>

@@ -1,7 +1,6 @@
 'use client';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { ListFilter, Plus } from 'lucide-react';
-import Link from 'next/link';
 import { parseAsInteger, useQueryState } from 'nuqs';
 import { useState } from 'react';
 import { Button, ButtonLink } from '@/app/_components/ui/button';
@@ -15,6 +14,7 @@ import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
 import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { EventIcon } from '@/app/(dashboard)/_components/event-icon';
+import { EventText } from '@/app/(dashboard)/_components/event-text';
 import { formatPlural } from '@/common/base/format';
 import { groupName } from '@/common/fleet/desired-state';
 import type { TimelineEntry } from '@/common/fleet/timeline';
@@ -137,14 +137,7 @@ function GroupChanges({ changes }: { changes: readonly TimelineEntry[] }) {
         <li key={entry.id} className="flex items-start gap-2.5 px-4 py-1.5">
           <EventIcon kind={entry.kind} />
           <p className="min-w-0 flex-1 [overflow-wrap:anywhere]">
-            <Link
-              href={`/nodes/${entry.nodeId ?? ''}`}
-              prefetch={false}
-              className="font-medium hover:underline"
-            >
-              {entry.nodeName ?? 'a node'}
-            </Link>{' '}
-            <span className="text-ink-2">{entry.text}</span>
+            <EventText event={entry} />
           </p>
           <RelativeTime atMs={entry.atMs} short className="shrink-0 text-small text-ink-3" />
         </li>
