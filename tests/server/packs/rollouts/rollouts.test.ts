@@ -122,13 +122,13 @@ async function setItems(states: Record<string, string>, check = 'linux.services'
 const SHOP = { shop: 'critical' };
 
 test.each([
-  ['fails', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'critical' }, 'critical'],
-  ['warns', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'warning' }, 'warning'],
-  ['is unknown', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'unknown' }, 'unknown'],
-  ['worsens', { ...SHOP, billing: 'warning' }, { ...SHOP, billing: 'critical' }, 'critical'],
-  ['appears failed', SHOP, { ...SHOP, billing: 'critical' }, 'critical'],
-  ['fails as the first recovers', SHOP, { shop: 'ok', billing: 'critical' }, 'critical'],
-])('a rollout is rolled back when a second item %s', async (_, before, after, state) => {
+  ['fails', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'critical' }, 'is critical'],
+  ['warns', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'warning' }, 'has a warning'],
+  ['is unknown', { ...SHOP, billing: 'ok' }, { ...SHOP, billing: 'unknown' }, 'is unknown'],
+  ['worsens', { ...SHOP, billing: 'warning' }, { ...SHOP, billing: 'critical' }, 'is critical'],
+  ['appears failed', SHOP, { ...SHOP, billing: 'critical' }, 'is critical'],
+  ['fails as the first recovers', SHOP, { shop: 'ok', billing: 'critical' }, 'is critical'],
+])('a rollout is rolled back when a second item %s', async (_, before, after, status) => {
   await setItems(before);
   await push();
   await pass(3 * LOOK);
@@ -136,7 +136,7 @@ test.each([
   await pass(LOOK);
   expect(await last()).toMatchObject({
     state: 'undone',
-    reason: expect.stringContaining(`linux.services is ${state}: billing is down`),
+    reason: expect.stringContaining(`linux.services ${status}: billing is down`),
   });
 });
 
