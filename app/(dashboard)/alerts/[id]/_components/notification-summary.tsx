@@ -11,7 +11,8 @@ import { reasonsOf, routingPath } from './prepare-incident';
 /** Who was notified and who acknowledged the alert, or why nobody was. */
 export function NotificationSummary({ incident }: { incident: IncidentDetail }): ReactElement {
   const { ack, toldMs, closedMs, notifications = [] } = incident;
-  const hasChannel = useQuery(useTRPC().channels.list.queryOptions()).data?.length !== 0;
+  const channels = useQuery(useTRPC().channels.list.queryOptions());
+  const hasChannel = channels.data?.length !== 0;
   const isAcknowledged = ack !== null && closedMs === null;
   const bell = toldMs === null ? BellOff : BellRing;
   const Icon = isAcknowledged ? UserCheck : bell;
@@ -40,9 +41,11 @@ export function NotificationSummary({ incident }: { incident: IncidentDetail }):
           </p>
         )}
       </div>
-      <ButtonLink href={hasChannel ? routingPath(incident) : '/alerts/channels'} prefetch={false}>
-        {hasChannel ? 'Who is notified when' : 'Add a channel'}
-      </ButtonLink>
+      {!channels.isPending && (
+        <ButtonLink href={hasChannel ? routingPath(incident) : '/alerts/channels'} prefetch={false}>
+          {hasChannel ? 'Who is notified when' : 'Add a channel'}
+        </ButtonLink>
+      )}
     </section>
   );
 }
