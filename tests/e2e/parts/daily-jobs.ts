@@ -194,10 +194,13 @@ test('a threshold is edited beside its mount, and the node then shows its health
     .waitFor();
 
   await go('/checks/linux.disks');
+  await open(button('Edit thresholds'), dialog());
   await page
     .getByRole('list', { name: 'Thresholds by scope' })
     .getByText(/Node .*, mount \//)
     .waitFor();
+  await button('Cancel').click();
+  await page.getByText('How the check was evaluated').click();
   // The second attempt would otherwise take a minute.
   await until(
     async () => {
@@ -454,6 +457,7 @@ test('search finds the threshold form, which disables a check for a group', asyn
   // The group's node count and the backtest move the button, so a click could end beside it.
   await button('Save').press('Enter');
   await dialog().waitFor({ state: 'hidden' });
+  await open(button('Edit thresholds'), dialog());
   await page
     .getByRole('listitem')
     .filter({ hasText: /Group linux.*disabled/ })

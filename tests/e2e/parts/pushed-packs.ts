@@ -158,16 +158,13 @@ test('a parameter is set in a typed form and applied on the node', async () => {
   expect(faults).toEqual([]);
 });
 
-test('backtested values are deployed to all nodes', async () => {
+test('backtested values are saved for all nodes', async () => {
   const { page, faults } = await open('/checks/linux.memory');
-  await page.getByLabel('memory_warning', { exact: true }).fill('91.5');
-  await page.getByRole('button', { name: 'Run backtest' }).click();
-  await page.getByRole('link', { name: 'Use these values' }).click();
-  const dialog = page.getByRole('dialog', { name: 'Parameters: linux' });
-  await dialog.getByText(/^\+ memory_warning: 91\.5$/).waitFor();
-  await dialog.getByLabel('Reason').fill('Tried on a week');
-  await dialog.getByLabel('Gradual rollout').fill('');
-  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  await page.getByRole('button', { name: 'Edit thresholds' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Thresholds of linux.memory' });
+  await dialog.locator('input[name=memory_warning]').fill('91.5');
+  await dialog.getByRole('region', { name: 'With these values' }).waitFor();
+  await dialog.getByRole('button', { name: 'Save' }).press('Enter');
   await dialog.waitFor({ state: 'detached' });
   await expectApplied(page, 'memory_warning', 91.5);
   expect(faults).toEqual([]);
@@ -248,16 +245,14 @@ test('a check fails live, its page shows the value and source, and it recovers',
 
   await row.getByRole('link', { name: 'linux.memory' }).click();
   await page.getByRole('heading', { level: 1, name: 'linux.memory' }).waitFor();
-  const why = page.getByRole('region', { name: `Explanation on ${hostname()}` });
+  const why = page.getByRole('region', { name: `Result on ${hostname()}` });
+  await why.getByText('How the check was evaluated').click();
   const sentence = why.getByText(/^Critical because .*collector\.memory.*level local/);
   await runUntilShown(sentence);
-  const parameters = page.getByRole('region', { name: 'Effective parameters' });
-  await parameters.getByText('memory_critical', { exact: true }).waitFor();
-  await parameters
-    .getByTitle(/parameters\.yaml:\d+/)
-    .first()
-    .waitFor();
-  await page.getByRole('region', { name: 'History' }).getByText('Critical').first().waitFor();
+  await page.getByRole('button', { name: 'Edit thresholds' }).click();
+  const levels = page.getByRole('list', { name: 'Thresholds by scope' }).getByRole('listitem');
+  await levels.filter({ hasText: /File on the host.*critical 1/ }).waitFor();
+  await page.keyboard.press('Escape');
 
   setParameter('memory_critical', 97);
   setParameter('memory_warning', 92);
@@ -279,18 +274,20 @@ critical_if: "{{collector.memory.phys_used}} >= 0.1"
 `;
   await deploy('linux/checks/shown.yaml', check);
   const { page, faults } = await open('/alerts?check=linux.shown');
-  await page.getByRole('link', { name: /is true: .*\(linux\.shown\)/ }).click();
-  const chart = page.getByRole('figure').filter({ hasText: 'memory.phys_used' });
+  await page.getByRole('link', { name: /memory phys used is [\d.]+ \(linux\.shown\)/ }).click();
+  const chart = page.getByRole('figure').filter({ hasText: 'More than nothing' });
   await chart.getByRole('rowheader', { name: 'critical threshold' }).waitFor();
   await chart.locator('canvas').first().waitFor();
   const cause = page.getByRole('region', { name: 'Likely cause' }).getByRole('listitem').first();
   await cause.getByText('+ summary: More than nothing').waitFor();
-  await page.getByRole('region', { name: 'Notifications' }).getByText('no route matches').waitFor();
+  const notifications = page.getByRole('region', { name: 'Notifications' });
+  await notifications.getByText('no channel yet').waitFor();
+  await notifications.getByRole('link', { name: 'Add a channel' }).waitFor();
 
   await page.getByRole('link', { name: hostname(), exact: true }).first().click();
   const problems = page.getByRole('region', { name: 'Problems' }).getByRole('listitem');
   const problem = problems.filter({ hasText: 'linux.shown' });
-  await problem.getByText('Nobody notified: no route matches').waitFor();
+  await problem.getByText('Nobody was notified. No channel yet').waitFor();
   await problem.getByRole('button', { name: 'Acknowledge' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge' }).click();
   await problem.getByText('Acknowledged', { exact: true }).waitFor();
@@ -305,7 +302,7 @@ test('each item has its own threshold and history, and a missing one can be forg
     );
   await define('mail, "<b>pdf</b>"');
   const { page, faults } = await open('/checks');
-  await page.getByRole('link', { name: 'linux.queues' }).click();
+  await page.getByRole('link', { name: 'linux.queues' }).first().click();
   const items = page.getByRole('list', { name: 'Items' }).getByRole('listitem');
   await items.getByText('<b>pdf</b>: too long').waitFor();
   await define('mail');
