@@ -1,6 +1,6 @@
 'use client';
 import { formatExact } from '@/common/base/format';
-import { eventLine } from '@/common/fleet/event-sentence';
+import { eventLine } from '@/common/fleet/event-author';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { Dialog } from '../ui/dialog';
 

@@ -5,7 +5,7 @@ import { cx } from '@/app/_lib/cx';
 import { useNow } from '@/app/_lib/now';
 import { saveFile } from '@/app/_lib/save-file';
 import { formatExact, formatPlural } from '@/common/base/format';
-import { eventLine } from '@/common/fleet/event-sentence';
+import { eventLine } from '@/common/fleet/event-author';
 import type { CollectorView } from '@/common/fleet/node';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import type { Range } from '@/common/metrics/range';

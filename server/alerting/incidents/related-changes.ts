@@ -2,7 +2,7 @@ import type { AlertSubject, Condition } from '@/common/alerting/alert';
 import type { AlertMessage } from '@/common/alerting/alert-message';
 import type { Incident } from '@/common/alerting/engine/incident';
 import type { RelatedChange } from '@/common/alerting/incident';
-import { eventLine } from '@/common/fleet/event-sentence';
+import { eventLine } from '@/common/fleet/event-author';
 import type { TimelineEntry, TimelineKind } from '@/common/fleet/timeline';
 import type { Sql } from '@/server/db/database';
 import { entriesAffecting, revisionOf } from '@/server/packs/revision-effects';

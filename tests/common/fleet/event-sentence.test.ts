@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { eventLine, eventSentence } from '@/common/fleet/event-sentence';
+import { eventLine } from '@/common/fleet/event-author';
+import { eventSentence } from '@/common/fleet/event-sentence';
 import { TIMELINE_KINDS, type TimelineKind } from '@/common/fleet/timeline';
 
 const sentence = (kind: TimelineKind, text: string, nodeName: string | null = 'web-1') =>

@@ -1,8 +1,12 @@
+import { useQuery } from '@tanstack/react-query';
 import Link from 'next/link';
 import { Status } from '@/app/_components/ui/status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
+import { usePausedAtMs } from '@/app/_lib/live-store';
+import { useTRPC } from '@/app/_lib/trpc';
+import { useGroupUpdates } from '@/app/_lib/use-group-updates';
 import { formatPlural } from '@/common/base/format';
-import { grouped } from '@/common/base/grouped';
+import { memberStatus, serviceStatus } from '@/common/monitoring/service-status';
 import { type NodeConvergence, stepText } from '@/common/packs/node-convergence';
 import type { PackNodeRow } from '@/common/packs/pack-revision';
 import { isUnhealthy, type NodeService } from '@/common/packs/service-health';
@@ -18,7 +22,7 @@ const STATES = {
   unknown: { kind: 'unknown', word: 'Unknown' },
 } as const;
 
-const HEALTH_KINDS = { passing: 'ok', failing: 'critical', unknown: 'unknown' } as const;
+const REFRESH_MS = 10_000;
 
 /** Counts converged nodes and passing services, and lists the other nodes with a reason. */
 export function NodeRevisions({ nodes }: NodeRevisionsProps) {
@@ -58,9 +62,10 @@ export function NodeRevisions({ nodes }: NodeRevisionsProps) {
                 </Td>
                 <Td label="Services">
                   <div className="flex flex-wrap gap-x-3 gap-y-1">
-                    {node.services?.map(({ name, health }) => (
-                      <Status key={name} kind={HEALTH_KINDS[health]} word={`${name} ${health}`} />
-                    ))}
+                    {node.services?.map(({ name, health }) => {
+                      const { kind, word } = memberStatus({ health }, true);
+                      return <Status key={name} kind={kind} word={`${name}: ${word}`} />;
+                    })}
                   </div>
                 </Td>
                 <Td label="Running" className="whitespace-nowrap">
@@ -84,25 +89,30 @@ export function NodeRevisions({ nodes }: NodeRevisionsProps) {
   );
 }
 
+/** The status of the services that these nodes run, as every other page shows it. */
 function ServiceSummary({ services }: { readonly services: readonly NodeService[] }) {
-  if (services.length === 0) return null;
+  const { data = [], refetch } = useQuery(
+    useTRPC().roles.list.queryOptions(
+      { detected: true },
+      { gcTime: 0, refetchInterval: usePausedAtMs() === null && REFRESH_MS },
+    ),
+  );
+  useGroupUpdates(undefined, () => void refetch({ cancelRefetch: false }));
+  const names = new Set(services.map(({ name }) => name));
+  const shown = data.filter(({ name }) => names.has(name));
+  if (shown.length === 0) return null;
   return (
     <ul aria-label="Services" className="flex flex-wrap gap-x-5 gap-y-1">
-      {[...grouped(services, ({ name }) => name)].map(([name, members]) => {
-        const passing = members.filter(({ health }) => health === 'passing').length;
-        const isFailing = members.some(({ health }) => health === 'failing');
-        const kind = passing === members.length ? 'ok' : 'unknown';
+      {shown.map((service) => {
+        const { kind, word } = serviceStatus(service);
         return (
-          <li key={name}>
+          <li key={service.name}>
             <Link
-              href={`/cluster/services/${encodeURIComponent(name)}`}
+              href={`/cluster/services/${encodeURIComponent(service.name)}`}
               prefetch={false}
               className="hover:underline"
             >
-              <Status
-                kind={isFailing ? 'critical' : kind}
-                word={`${name}: ${passing} of ${members.length} passing`}
-              />
+              <Status kind={kind} word={`${service.name}: ${word}`} />
             </Link>
           </li>
         );

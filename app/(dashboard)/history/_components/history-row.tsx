@@ -7,7 +7,7 @@ import { useMayEdit } from '@/app/_lib/role';
 import type { HistoryEntry, HistoryIncident, HistoryRevision } from '@/common/admin/history-entry';
 import { formatPlural, formatSeconds } from '@/common/base/format';
 import { clipped } from '@/common/base/text';
-import { eventAuthor } from '@/common/fleet/event-sentence';
+import { eventAuthor } from '@/common/fleet/event-author';
 import type { TimelineEntry } from '@/common/fleet/timeline';
 import { revisionTitle } from '@/common/packs/revision-text';
 import { EventIcon } from '../../_components/event-icon';

@@ -1,7 +1,9 @@
 import { PART_LABELS } from '@/app/_components/snapshot-parts';
 import { Disclosure } from '@/app/_components/ui/disclosure';
+import { RULE_STATUS } from '@/app/_components/ui/rule-status';
 import { RowTh, Table, TableHead, Td } from '@/app/_components/ui/table';
 import { formatCount } from '@/common/base/format';
+import { RULE_STATUSES } from '@/common/compliance/compliance-view';
 import type { PartDifference } from '@/common/fleet/node-snapshot';
 
 const UNFOLDED_MAX = 5;
@@ -29,8 +31,8 @@ export function PartDifferences({ difference }: { readonly difference: PartDiffe
             {differences.map(({ key, left, right }) => (
               <tr key={key} className="hover:bg-hover/60">
                 <RowTh className="font-mono [overflow-wrap:anywhere] sm:w-1/3">{key}</RowTh>
-                <Side label="Left" text={left} />
-                <Side label="Right" text={right} />
+                <Side label="Left" text={wordOf(part, left)} />
+                <Side label="Right" text={wordOf(part, right)} />
               </tr>
             ))}
           </tbody>
@@ -43,6 +45,12 @@ export function PartDifferences({ difference }: { readonly difference: PartDiffe
       )}
     </Disclosure>
   );
+}
+
+/** A snapshot stores the status of a rule under its internal name. */
+function wordOf(part: PartDifference['part'], text: string | null): string | null {
+  const status = RULE_STATUSES.find((name) => part === 'rules' && name === text);
+  return status === undefined ? text : RULE_STATUS[status].word;
 }
 
 function Side({ label, text }: { readonly label: string; readonly text: string | null }) {
