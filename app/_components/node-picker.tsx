@@ -1,5 +1,5 @@
 'use client';
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useId, useState } from 'react';
 import { Input } from '@/app/_components/ui/input';
 import { SuggestionList } from '@/app/_components/ui/suggestion-list';
@@ -27,6 +27,7 @@ export function NodePicker(props: NodePickerProps) {
   const [query, setQuery] = useState<string>();
   const [chosen, setChosen] = useState(0);
   const trpc = useTRPC();
+  const cache = useQueryClient();
   const { data } = useQuery(
     trpc.nodes.list.queryOptions(
       { query: query?.slice(0, 128) ?? '', pageSize: OFFERED, agentsOnly: props.agentsOnly },
@@ -44,6 +45,19 @@ export function NodePicker(props: NodePickerProps) {
   function pick(row: NodeRow | undefined): void {
     if (row !== undefined) onPick(row);
     setQuery(undefined);
+  }
+
+  /** Leaving the field selects the node whose whole name was typed, even if it is not offered yet. */
+  async function pickTyped(): Promise<void> {
+    const typed = query?.trim().slice(0, 128).toLowerCase() ?? '';
+    setQuery(undefined);
+    if (typed === '') return;
+    const isTyped = ({ name }: NodeRow): boolean => name.toLowerCase() === typed;
+    const search = trpc.nodes.list.queryOptions({ query: typed, agentsOnly: props.agentsOnly });
+    const row =
+      offers.find(isTyped) ??
+      (await cache.fetchQuery(search).catch(() => undefined))?.rows.find(isTyped);
+    if (row !== undefined) onPick(row);
   }
 
   const keys: Readonly<Record<string, () => void>> = {
@@ -73,7 +87,7 @@ export function NodePicker(props: NodePickerProps) {
           setQuery('');
           target.select();
         }}
-        onBlur={() => setQuery(undefined)}
+        onBlur={() => void pickTyped()}
         onChange={({ target }) => {
           setQuery(target.value);
           setChosen(0);

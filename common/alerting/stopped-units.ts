@@ -18,3 +18,10 @@ export function stoppedUnitText({ unit, nodeName, status, cause }: StoppedUnit):
   if (status === 'failed') return `${unit} has failed on ${nodeName}${cause && `: ${cause}`}.`;
   return `${unit} is stopped on ${nodeName}.`;
 }
+
+/** The command that starts the unit again; undefined if systemd is already trying to. */
+export function startCommand({ unit, status }: StoppedUnit): string | undefined {
+  // The name comes from the host, and the user pastes the command into a shell.
+  const isPlain = /^\w[\w:.@-]*$/.test(unit);
+  return status === 'restarting' || !isPlain ? undefined : `sudo systemctl start ${unit}`;
+}

@@ -30,6 +30,11 @@ const RULE_CHANGES: Readonly<Record<Exclude<ComplianceState, 'fixed'>, string>> 
   'not-eligible': 'no longer applies',
 };
 
+const FIRST_RESULTS: Readonly<Partial<Record<ComplianceState, string>>> = {
+  drifted: 'fails',
+  compliant: 'passes',
+};
+
 /**
  * Timeline entries for a node's reported checks, rules and groups.
  * @param generators IDs of the rule files that are generators
@@ -96,14 +101,16 @@ function ruleEntry(event: RuleEvent, isGenerator: boolean): Reported[] {
 
 /** A rule may change a host and still fail, so only a successful run is worded as its changes. */
 function ruleWords(
-  { to, text, changes, remediated = parseDifferences(text) }: RuleEvent,
+  { from, to, text, changes, remediated = parseDifferences(text) }: RuleEvent,
   name: string,
 ): Pick<Reported, 'summary' | 'detail'> {
   if (to === 'fixed' && remediated.length > 0) return { summary: cut(remediationText(remediated)) };
   // Its text describes the state before the remediation.
   if (to === 'fixed') return { summary: `Remediated the ${name}` };
   const isUnsettled = changes.length > 0 && to === 'drifted';
-  const change = isUnsettled ? 'is still failing after a change' : RULE_CHANGES[to];
+  // Only a rule that has passed can start failing or pass again.
+  const first = from === 'pending' || from === 'not-eligible' ? FIRST_RESULTS[to] : undefined;
+  const change = isUnsettled ? 'is still failing after a change' : (first ?? RULE_CHANGES[to]);
   return { summary: `The ${name} ${change}`, detail: cut(text) };
 }
 

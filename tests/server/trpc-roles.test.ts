@@ -65,6 +65,7 @@ const DEMANDS: Readonly<Record<string, Demand>> = {
   'checks.heartbeat': 'operator',
   'checks.history': 'viewer',
   'checks.list': 'viewer',
+  'checks.logHints': 'viewer',
   'checks.onNode': 'viewer',
   'checks.problems': 'viewer',
   'checks.run': 'operator',

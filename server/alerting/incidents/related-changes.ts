@@ -8,6 +8,7 @@ import type { Sql } from '@/server/db/database';
 import { entriesAffecting, revisionOf } from '@/server/packs/revision-effects';
 import { findFormerNumber } from '@/server/packs/revision-store';
 import { RUN_KINDS } from '@/server/platform/timeline/change-kinds';
+import { OWNER_SUBJECT } from '@/server/platform/timeline/subjects';
 import type { TimelineStore } from '@/server/platform/timeline/timeline-store';
 import { withNodeOwners } from '../node-owner-queries';
 import { changesWithReboots } from '../reboot-queries';
@@ -62,7 +63,7 @@ export async function changesAround(
   const checks = subjects.flatMap(({ check }) => check ?? []);
   const within = async (fromMs: number, untilMs: number): Promise<TimelineEntry[]> => {
     const span = { kinds: SHOWN_KINDS, nodeIds, fromMs, untilMs, limit: CANDIDATES_MAX };
-    return entriesAffecting(database, await entries.within(span), checks);
+    return possibleCauses(database, await entries.within(span), checks);
   };
   // Separate limits keep later changes from displacing the possible causes.
   const found = [
@@ -70,6 +71,23 @@ export async function changesAround(
     ...(await within(openedMs + 1, openedMs + AROUND_MS)).slice(-LATER_MAX),
   ];
   return Promise.all(found.map((entry) => withRevision(database, entry)));
+}
+
+function possibleCauses(
+  sql: Sql,
+  entries: readonly TimelineEntry[],
+  checks: readonly string[],
+): Promise<TimelineEntry[]> {
+  return entriesAffecting(
+    sql,
+    entries.filter(({ subject }) => subject !== OWNER_SUBJECT),
+    checks,
+  );
+}
+
+/** Message templates add the full stop. */
+function relatedText(entry: TimelineEntry): string {
+  return eventLine(entry).replace(/\.$/, '');
 }
 
 async function withRevision(sql: Sql, entry: TimelineEntry): Promise<RelatedChange> {
@@ -111,7 +129,7 @@ export async function withRelated(
     const found = before.filter((entry) => !predatesOutage(entry, conditions));
     const checks = subjects.flatMap(({ condition: { check } }) => check ?? []);
     const related = [
-      ...new Set((await entriesAffecting(database, found, checks)).toReversed().map(eventLine)),
+      ...new Set((await possibleCauses(database, found, checks)).toReversed().map(relatedText)),
     ]
       .filter((text) => !listed.has(text))
       .slice(0, NOTIFIED_MAX - listed.size);

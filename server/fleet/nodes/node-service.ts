@@ -15,6 +15,7 @@ import type { Actor } from '@/server/platform/actor';
 import { differences } from '@/server/platform/audit/audit-change';
 import type { AuditService } from '@/server/platform/audit/audit-service';
 import type { Bus } from '@/server/platform/live/bus';
+import { OWNER_SUBJECT } from '@/server/platform/timeline/subjects';
 import type { TimelineService } from '@/server/platform/timeline/timeline-service';
 import { findInventory } from './inventory-queries';
 import type { AuthoriseNodeChanges, NodeChange } from './node-change';
@@ -112,7 +113,9 @@ function nodeChanges(deps: NodeServiceDeps) {
       bus.publish({ kind: 'groups', nodeId });
     }
     const text = changesBetween(before, after);
-    await timeline.record({ kind: 'node-edited', nodeId, actor: by.user.name, text });
+    const isOwnerOnly = text === ownerChanges(before, after).join('; ');
+    const subject = isOwnerOnly ? OWNER_SUBJECT : '';
+    await timeline.record({ kind: 'node-edited', nodeId, actor: by.user.name, text, subject });
   }
 
   return {

@@ -1,6 +1,9 @@
 /** The subject of entries about member joins, failures and leaves. */
 export const CLUSTER_SUBJECT = 'cluster';
 
+/** The subject of a node's edit that changed only its owner or note, and so nothing on the host. */
+export const OWNER_SUBJECT = 'owner';
+
 export function groupSubject(group: string): string {
   return `group ${group}`;
 }

@@ -180,7 +180,7 @@ describe('configuration', () => {
     await page.getByLabel('Display name').fill('the machine here');
     await page.getByLabel('Groups').fill('web canary');
     await page.getByRole('button', { name: 'Save and apply' }).click();
-    await page.getByText(/The agent is running revision \d+\./).waitFor();
+    await page.getByText('The agent has applied the settings.').waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('heading', { name: 'the machine here' }).waitFor();
     await navigate(page, `${launched.url}/nodes?group=canary`);

@@ -180,13 +180,23 @@ test('without a matching route, alerts are visible but no notification is sent',
   expect(rows).toEqual([{ title: DISKS, standing: 'needs-you', hold: { by: 'no-route' } }]);
 });
 
-test('a notification lists recent changes', async () => {
+test('a notification lists recent changes, but not a new owner', async () => {
   const at = new Date(rig.clock.wallMs());
   await rig.database.prisma.timelineEntry.create({
     data: { at, kind: 'node-edited', nodeId: 'db-1', actor: 'Ada', text: 'groups are now db' },
   });
+  await rig.database.prisma.timelineEntry.create({
+    data: {
+      at,
+      kind: 'node-edited',
+      nodeId: 'db-1',
+      actor: 'Ada',
+      text: 'owner is now “Shop”',
+      subject: 'owner',
+    },
+  });
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.pass(60_000);
   const [message] = rig.receiver.messages;
-  expect(message?.incidents[0]?.related).toEqual(['Edited db-1: groups are now db (by Ada).']);
+  expect(message?.incidents[0]?.related).toEqual(['Edited db-1: groups are now db (by Ada)']);
 });

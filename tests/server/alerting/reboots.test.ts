@@ -84,5 +84,5 @@ test('a node that is down lists only the remediations just before its last repor
   world.node.process.crash();
   await world.pass(90);
   const [incident] = world.received.flatMap(({ message }) => message.incidents);
-  expect(incident?.related).toEqual(['Added a firewall rule on web-1.']);
+  expect(incident?.related).toEqual(['Added a firewall rule on web-1']);
 });

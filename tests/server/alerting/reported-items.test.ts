@@ -191,9 +191,9 @@ test('a notification lists only the revisions that can affect its check, newest 
   await rig.check('db-1', 'linux.disks', 'critical');
   await rig.pass(60_000);
   expect(rig.receiver.messages[0].incidents[0].related).toEqual([
-    `Pushed revision 7: ${paths[6]}.`,
-    `Saved revision 3: ${paths[2]}.`,
-    `Pushed revision 1: ${paths[0]}.`,
+    `Pushed revision 7: ${paths[6]}`,
+    `Saved revision 3: ${paths[2]}`,
+    `Pushed revision 1: ${paths[0]}`,
   ]);
 });
 

@@ -82,7 +82,7 @@ test('a user without the enforce permission is rejected before the node is conta
 });
 
 test('audit mode, a pause and the host allowlist each block remediation', async () => {
-  await expect(enforce('look')).rejects.toThrow('mode: audit');
+  await expect(enforce('look')).rejects.toThrow('test.look is audit-only');
   expect(await enforce('home')).toMatchObject([
     { state: 'drifted', reason: expect.stringContaining('changes to /home/motd are not allowed') },
   ]);

@@ -12,9 +12,11 @@ interface OneTimeLinkProps {
 
 /** A single-use link, shown only once. */
 export function OneTimeLink({ link, children }: OneTimeLinkProps) {
-  const left = useNow((nowMs) =>
-    formatSeconds(Math.floor((link.expiresMs - nowMs) / 3_600_000) * 3_600),
-  );
+  const left = useNow((nowMs) => {
+    const seconds = Math.max(0, link.expiresMs - nowMs) / 1_000;
+    const step = seconds < 3_600 ? 60 : 3_600;
+    return formatSeconds(Math.floor(seconds / step) * step);
+  });
   return (
     <div className="flex flex-col gap-3">
       <p className="text-ink-2">{children}</p>

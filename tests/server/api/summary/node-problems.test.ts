@@ -347,9 +347,7 @@ describe('an alert', () => {
     const { startMs, events } = await find();
     expect(startMs).toBeGreaterThan(at.getTime());
     expect(events.map(({ text }) => text).join()).not.toContain('not notified');
-    expect(rig.receiver.messages.at(-1).incidents[0].related).toEqual([
-      'db-1 was edited (by ada).',
-    ]);
+    expect(rig.receiver.messages.at(-1).incidents[0].related).toEqual(['db-1 was edited (by ada)']);
   });
 });
 

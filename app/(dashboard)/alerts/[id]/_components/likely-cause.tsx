@@ -5,7 +5,6 @@ import Link from 'next/link';
 import type { ReactElement, ReactNode } from 'react';
 import { Card } from '@/app/_components/ui/card';
 import { Disclosure } from '@/app/_components/ui/disclosure';
-import { StatusIcon } from '@/app/_components/ui/status';
 import { usePausedAtMs } from '@/app/_lib/live-store';
 import { shownNowMs } from '@/app/_lib/now';
 import { useMayEdit } from '@/app/_lib/role';
@@ -17,7 +16,6 @@ import type {
   RelatedChange,
 } from '@/common/alerting/incident';
 import { checkOf } from '@/common/alerting/problem-sources';
-import { stoppedUnitText } from '@/common/alerting/stopped-units';
 import { formatCount, formatExact, formatPlural } from '@/common/base/format';
 import { type HostChange, RECORDING_DELAY_MS } from '@/common/fleet/host-difference';
 import { EventIcon } from '../../../_components/event-icon';
@@ -31,6 +29,7 @@ import {
   startOf,
   subjectText,
 } from './prepare-cause';
+import { UnitCause } from './unit-cause';
 
 const RevisionDiff = dynamic(() => import('./revision-diff').then((one) => one.RevisionDiff), {
   ssr: false,
@@ -94,13 +93,7 @@ function Causes({ incident, member, node }: LikelyCauseProps): ReactElement {
   return (
     <Card flush title="Likely cause">
       {incident.stoppedUnits?.map((one) => (
-        <p
-          key={`${one.nodeId} ${one.unit}`}
-          className="flex gap-2.5 px-4 pt-3 [overflow-wrap:anywhere]"
-        >
-          <StatusIcon kind="critical" className="mt-0.5" />
-          {stoppedUnitText(one)}
-        </p>
+        <UnitCause key={`${one.nodeId} ${one.unit}`} unit={one} />
       ))}
       {error !== null && (
         <p className="px-4 pt-3 text-critical">

@@ -149,8 +149,8 @@ function Sent({ node, revision, onClose }: SentProps) {
         <p role="status" className="flex items-start gap-2">
           <StatusIcon kind={isRunning ? 'ok' : 'pending'} className="mt-0.5" />
           {isRunning
-            ? `The agent is running revision ${revision}.`
-            : `Revision ${revision} was saved and sent; the agent is running ${node.appliedRevision}. An offline agent applies it when it reconnects.`}
+            ? 'Saved. The agent has applied the settings.'
+            : 'Saved. Waiting for the agent to apply the settings. An offline agent applies them when it reconnects.'}
         </p>
         <DialogFooter>
           <Button variant="primary" onClick={onClose}>
