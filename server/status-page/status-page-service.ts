@@ -62,7 +62,7 @@ export function createStatusPageService(deps: StatusPageServiceDeps): StatusPage
 
     async candidates() {
       const monitors = await deployed.list();
-      const roles = await createRoleStore(database).list(clock.wallMs());
+      const roles = await createRoleStore(database).list(clock.wallMs(), true);
       return [
         ...monitors.map(
           ({ name, definition }): StatusComponent => ({
@@ -75,7 +75,8 @@ export function createStatusPageService(deps: StatusPageServiceDeps): StatusPage
           ({ id, summary }): StatusComponent => ({
             kind: 'role',
             id,
-            label: clipped(summary || id, LABEL_LENGTH_MAX),
+            // The service that a pack declares has the ID `PACK.service`, and its check's summary.
+            label: clipped(/^(.+)\.service$/.exec(id)?.[1] ?? (summary || id), LABEL_LENGTH_MAX),
           }),
         ),
       ];

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { cardRefresh } from '@/app/(dashboard)/_components/overview-refresh';
+import { withoutRepeats } from '@/app/(dashboard)/_components/prepare-attention';
 import { countAuditedRules, failingRules } from '@/app/(dashboard)/_components/prepare-audit';
 import {
   NO_RULES,
@@ -57,4 +58,25 @@ test('rules that do not apply or have not run are not counted as audited', () =>
 test('a large fleet polls once a minute instead of following every change', () => {
   expect(cardRefresh(1).isLive).toBe(true);
   expect(cardRefresh(2_000)).toEqual({ intervalMs: 60_000, isLive: false });
+});
+
+test('checks of one node with the same result are one row', () => {
+  const denied = {
+    nodeId: 'a',
+    nodes: 1,
+    state: 'unknown',
+    handling: null,
+    title: 'access denied',
+  };
+  const rows = withoutRepeats([
+    { ...denied, check: 'redis.writes' },
+    { ...denied, check: 'redis.clients' },
+    { ...denied, check: 'redis.memory', nodeId: 'b' },
+    { ...denied, check: 'redis.keys', state: 'critical' },
+  ]);
+  expect(rows.map(({ check }) => check)).toEqual([
+    'redis.writes and 1 other check',
+    'redis.memory',
+    'redis.keys',
+  ]);
 });

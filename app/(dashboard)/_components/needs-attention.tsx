@@ -9,7 +9,7 @@ import { useConnectionLost } from '@/app/_lib/use-connection-lost';
 import { formatCount } from '@/common/base/format';
 import { lookOf } from '@/common/base/health';
 import type { Attention, Overview } from '@/common/fleet/node';
-import { lineOf, noProblemsText } from './prepare-attention';
+import { lineOf, noProblemsText, withoutRepeats } from './prepare-attention';
 
 const SHOWN_AT_FIRST = 8;
 
@@ -53,10 +53,11 @@ interface AttentionListProps {
 
 export function AttentionList({
   label,
-  items,
+  items: all,
   shownAtFirst = SHOWN_AT_FIRST,
 }: AttentionListProps): ReactElement | null {
   const [showsAll, setShowsAll] = useState(false);
+  const items = withoutRepeats(all);
   const shown = showsAll ? items : items.slice(0, shownAtFirst);
   if (items.length === 0) return null;
   return (

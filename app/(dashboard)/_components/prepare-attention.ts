@@ -1,4 +1,5 @@
 import { formatPlural } from '@/common/base/format';
+import { grouped } from '@/common/base/grouped';
 import type { Attention, NodeCounts } from '@/common/fleet/node';
 
 /** Empty-state text for when nothing needs attention. */
@@ -8,6 +9,21 @@ export function noProblemsText({ pending, live }: NodeCounts): string {
     return 'No problems. All nodes are reporting, and no checks or collectors are failing.';
   const those = formatPlural(pending, 'node has', 'nodes have');
   return `No problems so far. ${those} not reported yet.`;
+}
+
+/** Checks of one node with the same result, as after a wrong password, are one row. */
+export function withoutRepeats(items: readonly Attention[]): Attention[] {
+  const same = grouped(items, (item) =>
+    JSON.stringify(
+      item.check === null || item.nodes > 1
+        ? item
+        : [item.nodeId, item.state, item.handling, item.title],
+    ),
+  );
+  return [...same.values()].flatMap(([first, ...others]) => {
+    if (first === undefined || others.length === 0) return first ?? [];
+    return { ...first, check: `${first.check} and ${formatPlural(others.length, 'other check')}` };
+  });
 }
 
 /** A problem as one sentence. It links to its alert, unless it is on several nodes. */

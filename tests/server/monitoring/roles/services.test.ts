@@ -5,7 +5,7 @@ import { saveServiceClients } from '@/server/monitoring/roles/service-client-sto
 import { PassiveMonitors } from '@/server/monitors/passive-monitors';
 import { findMemberships } from '@/server/patching/patch-fleet-queries';
 import { FakeClock } from '../../../support/fake-clock';
-import { startTestServer, type TestServer, viewer } from '../../../support/test-server';
+import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
 import { addDocument } from '../../fleet/groups/reported-documents';
 import { addNodes } from '../../fleet/nodes/fleet';
 
@@ -178,4 +178,12 @@ test('the availability of a detected service is recorded', async () => {
   await passive.evaluateRoles();
   const states = record.mock.calls.map(([{ name }, { state }]) => `${name} ${state}`);
   expect(states).toContain('role:redis.service warning');
+});
+
+test('a detected service can be added to the status page', async () => {
+  expect(await server.as(admin).statusPage.candidates()).toContainEqual({
+    kind: 'role',
+    id: 'redis.service',
+    label: 'redis',
+  });
 });
