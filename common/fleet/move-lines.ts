@@ -61,6 +61,6 @@ export function serviceLine(
     return { kind: 'ok', text: `Service ${id} keeps ${members} in ${zone}.` };
   }
   return isPassing
-    ? { kind: 'critical', text: `Service ${id} loses its last passing member in ${zone}.` }
+    ? { kind: 'critical', text: `Service ${id} loses its last healthy member in the zone ${zone}.` }
     : { kind: 'warning', text: `Service ${id} already has no passing member in ${zone}.` };
 }

@@ -117,7 +117,7 @@ test('the preview of a move lists a lost quorum and a last member first', () => 
   });
   expect(lines).toEqual([
     { kind: 'critical', text: expect.stringContaining('lyon will have no quorum') },
-    { kind: 'critical', text: 'Service db.main loses its last passing member in lyon.' },
+    { kind: 'critical', text: 'Service db.main loses its last healthy member in the zone lyon.' },
     { kind: 'warning', text: expect.stringContaining('Gossip is off in paris') },
     { kind: 'ok', text: 'Service web.shop keeps 2 passing members in lyon.' },
   ]);

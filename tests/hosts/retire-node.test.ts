@@ -299,7 +299,7 @@ describe.skipIf(!canRun)(
     test('the last serving member is not retired by accident', async () => {
       const { code, stderr } = await cli('retire-node', 'host-4');
       expect(code).toBe(1);
-      expect(stderr).toContain('Service shop loses its last passing member in default.');
+      expect(stderr).toContain('Service shop loses its last healthy member in the zone default.');
       expect(await server.admin().nodes.find({ nodeId: 'host-4' })).toMatchObject({
         admission: 'active',
         groups: ['app'],

@@ -108,7 +108,7 @@ export function RuleForm(props: RuleFormProps): ReactElement {
           />
           {source?.hasGroupField !== false && (
             <GroupNameField
-              label="Group (optional)"
+              label="Node group (optional)"
               hint="Empty means all nodes."
               value={values.group}
               error={errors.group}

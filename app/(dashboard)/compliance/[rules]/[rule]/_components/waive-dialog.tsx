@@ -85,7 +85,7 @@ export function WaiveDialog(props: WaiveDialogProps) {
           autoComplete="off"
           maxLength={200}
           value={owner}
-          hint="A person or a team."
+          hint="Required. A person or a team."
           onChange={({ target }) => setOwner(target.value)}
         />
         {nodeId === '' && (
