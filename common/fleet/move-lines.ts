@@ -57,10 +57,10 @@ export function serviceLine(
   zone: string,
 ): MoveLine {
   if (otherPassing > 0) {
-    const members = formatPlural(otherPassing, 'passing member');
-    return { kind: 'ok', text: `Service ${id} keeps ${members} in ${zone}.` };
+    const members = formatPlural(otherPassing, 'healthy member');
+    return { kind: 'ok', text: `Service ${id} keeps ${members} in the zone ${zone}.` };
   }
   return isPassing
     ? { kind: 'critical', text: `Service ${id} loses its last healthy member in the zone ${zone}.` }
-    : { kind: 'warning', text: `Service ${id} already has no passing member in ${zone}.` };
+    : { kind: 'warning', text: `Service ${id} already has no healthy member in the zone ${zone}.` };
 }

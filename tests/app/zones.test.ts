@@ -119,6 +119,6 @@ test('the preview of a move lists a lost quorum and a last member first', () => 
     { kind: 'critical', text: expect.stringContaining('lyon will have no quorum') },
     { kind: 'critical', text: 'Service db.main loses its last healthy member in the zone lyon.' },
     { kind: 'warning', text: expect.stringContaining('Gossip is off in paris') },
-    { kind: 'ok', text: 'Service web.shop keeps 2 passing members in lyon.' },
+    { kind: 'ok', text: 'Service web.shop keeps 2 healthy members in the zone lyon.' },
   ]);
 });

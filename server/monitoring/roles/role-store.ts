@@ -49,7 +49,8 @@ const REPORTED_ROLES = `
   SELECT doc.key, doc.json, doc.json ->> 'health' AS health,
     (doc.json ->> 'sinceMs')::float8 AS "sinceMs",
     NOT ${isLiveSql({ node: 'node', staleBefore: '$1' })} AS "isOld"
-  FROM "NodeDocument" doc JOIN "Node" node ON node.id = doc."nodeId"
+  FROM "NodeDocument" doc JOIN "Node" node
+    ON node.id = doc."nodeId" AND node.admission <> 'revoked'
   WHERE ${isDefinedRoleSql('doc')}
     OR $3 AND doc.kind = 'role' AND doc.json ->> 'health' IS NOT NULL`;
 

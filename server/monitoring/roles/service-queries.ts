@@ -79,6 +79,7 @@ export async function findCandidates(
        LEFT JOIN "ServiceReachability" probed
          ON probed."hasProblem" AND (probed."nodeId", probed."roleId") = (doc."nodeId", doc.key)
      WHERE doc.kind = 'role' AND doc.key <> '${ALL_KEYS}' AND doc.json ->> 'health' IS NOT NULL
+       AND "Node".admission <> 'revoked'
        AND ($3::text IS NULL OR coalesce(doc.json ->> 'name', doc.key) = $3)
      ORDER BY doc.key, lower("Node".name), "Node".id`,
     [new Date(nowMs - STALE_AFTER_MS), new Date(nowMs - RESTART_GRACE_MS), name ?? null],

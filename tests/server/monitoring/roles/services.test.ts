@@ -187,3 +187,15 @@ test('a detected service can be added to the status page', async () => {
     label: 'redis',
   });
 });
+
+test('a retired node is no member of its services', async () => {
+  const { roles } = server.as(viewer);
+  const admit = (admission) =>
+    server.database.query(`UPDATE "Node" SET admission = $1 WHERE id = 'stopped'`, [admission]);
+  const before = await roles.get({ role: 'redis' });
+  await admit('revoked');
+  const after = await roles.get({ role: 'redis' });
+  await admit('active');
+  expect(after.members.map(({ nodeId }) => nodeId)).not.toContain('stopped');
+  expect(after.silent).toBe(before.silent - 1);
+});
