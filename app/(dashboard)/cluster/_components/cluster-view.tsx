@@ -103,7 +103,7 @@ export function ClusterView({
       {shows('locks') && lockZones.map((name) => <LockView key={name} zone={name} />)}
       {shows('keys') && <KvView nodes={nodes} zoneNodeId={zoneNodeId} mayWrite={mayWriteKeys} />}
       {shows('files') && <GeneratorList first={first.generators} />}
-      {part === null && <HiddenParts parts={PARTS.filter((one) => !isEnabled[one])} />}
+      <HiddenParts parts={PARTS.filter((one) => part === null && !isEnabled[one])} />
     </>
   );
 }

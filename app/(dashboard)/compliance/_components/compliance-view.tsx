@@ -39,7 +39,7 @@ const VIEWS = [
   { value: 'zone', label: 'By zone' },
 ] as const;
 
-const views = VIEWS.map(({ value }) => value);
+const VIEW = parseAsStringLiteral(VIEWS.map(({ value }) => value)).withDefault('rules');
 
 interface ComplianceViewProps {
   readonly first: ComplianceOverview;
@@ -53,7 +53,7 @@ interface ComplianceViewProps {
 export function ComplianceView({ first, firstGroup, firstSwitch, user }: ComplianceViewProps) {
   const trpc = useTRPC();
   const paused = usePausedAtMs() !== null;
-  const [view, setView] = useQueryState('view', parseAsStringLiteral(views).withDefault('rules'));
+  const [view] = useQueryState('view', VIEW);
   const filter = useRuleFilter();
   const isByRule = view === 'rules' || view === 'matrix';
   const group = isByRule ? filter.group : '';
@@ -121,22 +121,32 @@ export function ComplianceView({ first, firstGroup, firstSwitch, user }: Complia
       ) : (
         <>
           <ScoreCard counts={overview.counts} days={overview.days} group={group} />
-          <div className="flex flex-wrap items-start justify-between gap-2 print:hidden">
-            {isByRule && <RuleFilters />}
-            <SelectField
-              isInline
-              label="Show"
-              options={VIEWS}
-              value={view}
-              onChange={(wanted) => void setView(wanted)}
-            />
-          </div>
-          {isByRule ? (
-            <FilteredRules overview={overview} isMatrix={view === 'matrix'} />
-          ) : (
-            <GroupScores by={view} />
-          )}
+          <Results overview={overview} />
         </>
+      )}
+    </>
+  );
+}
+
+function Results({ overview }: { readonly overview: ComplianceOverview }) {
+  const [view, setView] = useQueryState('view', VIEW);
+  const isByRule = view === 'rules' || view === 'matrix';
+  return (
+    <>
+      <div className="flex flex-wrap items-start justify-between gap-2 print:hidden">
+        {isByRule && <RuleFilters />}
+        <SelectField
+          isInline
+          label="Show"
+          options={VIEWS}
+          value={view}
+          onChange={(wanted) => void setView(wanted)}
+        />
+      </div>
+      {isByRule ? (
+        <FilteredRules overview={overview} isMatrix={view === 'matrix'} />
+      ) : (
+        <GroupScores by={view} />
       )}
     </>
   );
