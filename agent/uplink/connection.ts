@@ -43,7 +43,7 @@ export class Connection {
       }),
     );
     const socketClient = createWSClient({
-      url,
+      url: singleUse(url),
       // `ws` has what tRPC uses of the browser's class; only the types differ.
       WebSocket: this.#socketClass() as unknown as typeof globalThis.WebSocket,
       experimental_encoder: linkEncoder((error) => this.end(error)),
@@ -144,6 +144,19 @@ export class Connection {
       this.end(asAppError(error));
     }
   }
+}
+
+/**
+ * tRPC cannot disable reconnection, and an unsent request restarts it even after `close`. It awaits
+ * the URL before each attempt, so a promise that never settles stops it without retaining anything.
+ */
+function singleUse(url: string): () => string | Promise<never> {
+  let isUsed = false;
+  return () => {
+    if (isUsed) return new Promise<never>(() => undefined);
+    isUsed = true;
+    return url;
+  };
 }
 
 /** Tunnels always use TLS, because relays could read plaintext. */
