@@ -24,10 +24,10 @@ import {
 test('viewers see only relevant settings, and admins see all', () => {
   const labels = (role: 'viewer' | 'operator' | 'admin') =>
     settingsPagesOf(role).map(({ label }) => label);
-  expect(labels('viewer')).toEqual(['Account', 'API tokens', 'Server health', 'About']);
+  expect(labels('viewer')).toEqual(['Account', 'API tokens', 'Server health']);
   expect(labels('operator')).toContain('Enrolment');
   expect(labels('operator')).not.toContain('Users');
-  expect(labels('admin')).toHaveLength(8);
+  expect(labels('admin')).toHaveLength(7);
 });
 
 test('a change shows the old and new value of each leaf', () => {

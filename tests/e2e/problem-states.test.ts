@@ -222,8 +222,10 @@ async function expectOverview(expected: Expected, { needing }: OpenAlerts): Prom
     const counter = page.locator('dl > div').filter({ hasText: new RegExp(`^${label}`) });
     await reads(counter, new RegExp(`^${label} ${count} / \\d+ needs? attention`));
     if (isAll) await reads(counter, new RegExp(`attention \\d+ ${WORDS[handling]}$`, 'i'));
-    if (label === 'Metric rules') continue;
-    const badge = new RegExp(count === 0 ? `^${label}$` : `^${label} ${count} needs? attention$`);
+    if (label === 'Metric rules' || label === 'Monitors') continue;
+    // Monitors is a tab of Checks.
+    const sum = count + (label === 'Checks' ? counts.Monitors : 0);
+    const badge = new RegExp(sum === 0 ? `^${label}$` : `^${label} ${sum} needs? attention$`);
     await reads(menu.getByRole('link', { name: label }), badge);
   }
   const attention = page.getByRole('region', { name: 'Needs attention' });
@@ -273,7 +275,7 @@ async function expectLists(
   expect(clippedPx).toBeLessThanOrEqual(0);
   expect(await page.getByRole('table').innerText()).not.toMatch(/\d OK/);
 
-  await open('/cluster/topology?view=table');
+  await open('/cluster?part=topology&view=table');
   for (const name of ['web', 'db'] as const) await shows(rowOf(page, name), wordOf(name));
 }
 

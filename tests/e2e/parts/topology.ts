@@ -109,6 +109,6 @@ test('the grid of the overview loads the nodes that its table omits', async () =
 
 test('the cluster page shows the map of a zone that gossips, on wide and narrow screens', async () => {
   const { page, faults } = await open('/cluster');
-  await page.getByRole('region', { name: 'Topology' }).getByRole('link').first().waitFor();
+  await page.getByRole('region', { name: 'Topology' }).locator('svg a').first().waitFor();
   expect([...(await faultsInEveryLook(page)), ...faults]).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import { Badge } from '@/app/_components/ui/badge';
 import { Card } from '@/app/_components/ui/card';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import { Status, type StatusKind } from '@/app/_components/ui/status';
 import { formatCount, formatPlural, formatSeconds } from '@/common/base/format';
 import { DETECTOR_STATES, type DetectorState } from '@/common/monitoring/detection';
@@ -41,9 +42,6 @@ function Detector({ detector }: { detector: GroupDetector }) {
         <Badge>{level}</Badge>
         <span className="text-ink-2">{summary}</span>
       </p>
-      <pre className="overflow-x-auto rounded-md border border-line bg-canvas px-3 py-2 font-mono text-small whitespace-pre-wrap [overflow-wrap:anywhere]">
-        {condition}
-      </pre>
       <p className="flex flex-wrap items-center gap-x-4 gap-y-1 text-small">
         <span className="text-ink-2">
           Matches {formatCount(gives)} of {formatPlural(nodes, 'node')}
@@ -56,10 +54,15 @@ function Detector({ detector }: { detector: GroupDetector }) {
           />
         ))}
       </p>
-      <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
-        Assigns <span className="font-mono">{groups.join(', ')}</span>, evaluated every{' '}
-        {formatSeconds(intervalMs / 1_000)}. <span className="font-mono">{path}</span>
-      </p>
+      <Disclosure summary="Definition">
+        <pre className="overflow-x-auto rounded-md border border-line bg-canvas px-3 py-2 font-mono text-small whitespace-pre-wrap [overflow-wrap:anywhere]">
+          {condition}
+        </pre>
+        <p className="text-small text-ink-3 [overflow-wrap:anywhere]">
+          Assigns <span className="font-mono">{groups.join(', ')}</span>, evaluated every{' '}
+          {formatSeconds(intervalMs / 1_000)}. <span className="font-mono">{path}</span>
+        </p>
+      </Disclosure>
     </>
   );
 }
