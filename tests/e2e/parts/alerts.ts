@@ -65,6 +65,9 @@ async function expectEveryLook(page: Page): Promise<void> {
   await page.setViewportSize(wide);
 }
 
+/** History links each entry of an alert to its page. */
+const alertLink = (page) => page.locator('a[href^="/alerts/"]:not([href$="noise"])');
+
 test('a channel is tested against a real receiver before saving, and missing fields are reported', async () => {
   const { page, faults } = await open('/alerts/channels');
   const dialog = await openWindow(page, page.getByRole('button', { name: 'New channel' }));
@@ -214,9 +217,10 @@ test('an alert opens live, notifies, is acknowledged and silenced, and moves to 
   await backup.tell('ok', 'done');
   await page.getByText(/^resolved/).waitFor();
   await page.getByText('Ops room received the resolved notification').waitFor();
-  await navigate(page, `${launched.url}/alerts/history?check=${backup.id}`);
+  await navigate(page, `${launched.url}/history?kind=alerts&check=${backup.id}`);
   await page
-    .getByRole('link', { name: /own\.backup/ })
+    .getByRole('listitem')
+    .filter({ has: alertLink(page), hasText: 'resolved' })
     .first()
     .waitFor();
   expect(faults).toEqual([]);
@@ -282,8 +286,8 @@ test('a recurring silence is planned maintenance, unless the user clears that', 
 });
 
 test('each alert page can be copied as an API call', async () => {
-  const { page, faults } = await open(`/alerts/history?check=${backup.id}`);
-  const link = page.getByRole('link', { name: /own\.backup/ }).first();
+  const { page, faults } = await open(`/history?kind=alerts&check=${backup.id}`);
+  const link = alertLink(page).first();
   const alert = (await link.getAttribute('href')) ?? 'the history has no alert';
   const asked = {
     '/alerts': 'alerts.list',
