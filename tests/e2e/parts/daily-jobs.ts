@@ -412,7 +412,7 @@ test('a pack form rejects a foreign option, and a failing URL is deployed at onc
     2_000,
   );
   await link('Overview').click();
-  await page.getByText('check http.answers is critical').first().waitFor();
+  await page.getByRole('region', { name: 'Needs attention' }).getByText('http.answers').waitFor();
   await load(page, `${launched.url}/packs/http`);
   await page.getByText(`127.0.0.1:${port}/pack`).first().waitFor();
 });
