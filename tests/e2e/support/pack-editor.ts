@@ -17,8 +17,11 @@ export async function deployDraft(page: Page, reason: string, waves = ''): Promi
   await page.getByLabel('Reason').fill(reason);
   await page.getByLabel('Gradual rollout').fill(waves);
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
-  const row = page.getByRole('table', { name: 'History' }).getByRole('row', { name: reason });
-  return Number(await row.getByRole('rowheader').first().innerText());
+  const row = page
+    .getByRole('region', { name: 'All deployments' })
+    .getByRole('listitem')
+    .filter({ hasText: reason });
+  return Number.parseInt(await row.first().innerText(), 10);
 }
 
 /** Selects with the keyboard, because CodeMirror learns too late of the selection that `fill` sets. */
