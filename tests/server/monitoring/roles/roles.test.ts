@@ -66,7 +66,7 @@ test('failing roles come first, and stale nodes are counted separately', async (
     passing: 1,
     failing: 1,
     unknown: 1,
-    silent: 2,
+    silent: 1,
     failingSinceMs: SINCE - 5,
     ...{ name: 'web.shop', dnsName: 'web.shop.service.opsbro', isDetected: false },
     ...{ serving: 0, ports: [] },
@@ -74,14 +74,13 @@ test('failing roles come first, and stale nodes are counted separately', async (
   expect(second).toMatchObject({ id: 'db.main', passing: 1, failing: 0, failingSinceMs: null });
 });
 
-test('a role lists failing members first, then unknown ones, and stale nodes last', async () => {
+test('a role lists failing members first, then unknown ones, and stale nodes last, without revoked ones', async () => {
   const page = await server.as(viewer).roles.get({ role: 'web.shop' });
   expect(page.members.map(({ nodeId, health }) => [nodeId, health])).toEqual([
     ['b', 'failing'],
     ['c', 'unknown'],
     ['a', 'passing'],
     ['d', 'failing'],
-    ['e', 'passing'],
   ]);
   expect(page.members[0]).toEqual({
     nodeId: 'b',
@@ -95,7 +94,7 @@ test('a role lists failing members first, then unknown ones, and stale nodes las
     ...{ role: 'web.shop', zone: 'default', isGossiping: false },
     ...{ endpoints: [], targets: [], excludedBy: 'failing' },
   });
-  expect(page).toMatchObject({ passing: 1, failing: 1, unknown: 1, silent: 2 });
+  expect(page).toMatchObject({ passing: 1, failing: 1, unknown: 1, silent: 1 });
 });
 
 test('differing role definitions are listed with their node counts', async () => {
