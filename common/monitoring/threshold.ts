@@ -70,8 +70,3 @@ export interface Thresholds {
   readonly unmatched: readonly string[];
   readonly zones: readonly string[];
 }
-
-/** A port is a number too, but nothing is compared with it. */
-export function hasThresholds({ fields }: Pick<Thresholds, 'fields'>): boolean {
-  return fields.some(({ name }) => !/(?:^|_)port$/.test(name));
-}

@@ -7,7 +7,7 @@ import { type ReactElement, useState } from 'react';
 import { Button, IconButton } from '@/app/_components/ui/button';
 import { useMayEdit } from '@/app/_lib/role';
 import { useTRPC } from '@/app/_lib/trpc';
-import { hasThresholds } from '@/common/monitoring/threshold';
+import { hasThresholds } from './has-thresholds';
 
 const ThresholdDialog = dynamic(
   () => import('./threshold-dialog').then((module) => module.ThresholdDialog),
