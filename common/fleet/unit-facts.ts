@@ -41,7 +41,7 @@ export function unitsOfService(facts: unknown, units: readonly string[]): UnitSt
   const found = new Map<string, UnitStatus>();
   for (const [status, listed] of lists) {
     for (const unit of listed.filter((one) => isOneOfUnits(one, units)))
-      found.getOrInsert(unit, { unit, status, cause: read.causes[unit] ?? '' });
+      if (!found.has(unit)) found.set(unit, { unit, status, cause: read.causes[unit] ?? '' });
   }
   return [...found.values()];
 }
