@@ -214,20 +214,28 @@ async function expectCli({ wordOf }: Expected, { rows }: OpenAlerts): Promise<vo
   }
 }
 
+/** Monitors is a tab of Checks, whose badge counts both. */
+async function expectBadges(page: Page, counts: Record<string, number>): Promise<void> {
+  const menu = page.getByRole('navigation', { name: 'Main' }).first();
+  for (const [label, count] of Object.entries(counts)) {
+    const badge = new RegExp(count === 0 ? `^${label}$` : `^${label} ${count} needs? attention$`);
+    await reads(menu.getByRole('link', { name: label }), badge);
+  }
+}
+
 async function expectOverview(expected: Expected, { needing }: OpenAlerts): Promise<void> {
   const { handling, isAll, wordOf, counts, handled } = expected;
   const page = await open('/');
-  const menu = page.getByRole('navigation', { name: 'Main' }).first();
   for (const [label, count] of Object.entries({ Alerts: needing, ...counts })) {
     const counter = page.locator('dl > div').filter({ hasText: new RegExp(`^${label}`) });
     await reads(counter, new RegExp(`^${label} ${count} / \\d+ needs? attention`));
     if (isAll) await reads(counter, new RegExp(`attention \\d+ ${WORDS[handling]}$`, 'i'));
-    if (label === 'Metric rules' || label === 'Monitors') continue;
-    // Monitors is a tab of Checks.
-    const sum = count + (label === 'Checks' ? counts.Monitors : 0);
-    const badge = new RegExp(sum === 0 ? `^${label}$` : `^${label} ${sum} needs? attention$`);
-    await reads(menu.getByRole('link', { name: label }), badge);
   }
+  await expectBadges(page, {
+    Alerts: needing,
+    Nodes: counts.Nodes,
+    Checks: counts.Checks + counts.Monitors,
+  });
   const attention = page.getByRole('region', { name: 'Needs attention' });
   const folded = attention.locator('summary');
   await reads(folded, handling === null ? '' : `${handled} acknowledged or suppressed`);
