@@ -11,7 +11,7 @@ import type { SilenceStart } from './silence-form';
 import { silenceStartsOf } from './silence-start';
 import type { AlertSelection } from './use-selection';
 
-export const AcknowledgeDialog = dynamic(
+const AcknowledgeDialog = dynamic(
   () => import('./acknowledge-dialog').then((module) => module.AcknowledgeDialog),
   { ssr: false },
 );

@@ -1,10 +1,10 @@
 import { AvailabilityCard } from '@/app/_components/availability-card';
-import { ParentsCard } from '@/app/_components/parents/parents-card';
 import { ButtonLink } from '@/app/_components/ui/button';
 import { LazyDisclosure } from '@/app/_components/ui/lazy-disclosure';
 import { requireUser } from '@/app/_lib/current-user';
 import { serverApi } from '@/app/_lib/server-api';
 import { PortTable } from './_components/lazy-device';
+import { ParentsCard } from './_components/lazy-parents';
 import { NodeProblems } from './_components/node-problems';
 import { NodeVitals } from './_components/node-vitals';
 import { SummaryCharts } from './_components/summary-charts';

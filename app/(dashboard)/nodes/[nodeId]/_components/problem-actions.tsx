@@ -1,4 +1,5 @@
 'use client';
+import dynamic from 'next/dynamic';
 import { type ReactElement, useState } from 'react';
 import { ForgetItemButton } from '@/app/_components/forget-item-button';
 import { ConfigureCheck } from '@/app/_components/thresholds/edit-thresholds';
@@ -6,10 +7,17 @@ import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { logsPath } from '@/app/_lib/logs-path';
 import { useMayEdit } from '@/app/_lib/role';
 import { SilenceButton } from '@/app/(dashboard)/alerts/_components/silence-button';
-import { AcknowledgeDialog } from '@/app/(dashboard)/alerts/_components/use-incident-actions';
 import { patchPath } from '@/app/(dashboard)/updates/_components/patch-path';
 import type { NodeRow } from '@/common/fleet/node';
 import type { NodeProblemRow } from '@/common/monitoring/node-problem';
+
+const AcknowledgeDialog = dynamic(
+  () =>
+    import('@/app/(dashboard)/alerts/_components/acknowledge-dialog').then(
+      (module) => module.AcknowledgeDialog,
+    ),
+  { ssr: false },
+);
 
 /** A patch run installs updates, restarts services and reboots. */
 const PATCH_LABELS: Readonly<Record<string, string>> = {
