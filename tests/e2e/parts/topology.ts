@@ -110,5 +110,12 @@ test('the grid of the overview loads the nodes that its table omits', async () =
 test('the cluster page shows the map of a zone that gossips, on wide and narrow screens', async () => {
   const { page, faults } = await open('/cluster');
   await page.getByRole('region', { name: 'Topology' }).locator('svg a').first().waitFor();
-  expect([...(await faultsInEveryLook(page)), ...faults]).toEqual([]);
+  // The seeded nodes have no agent that could list the keys.
+  await page
+    .getByRole('region', { name: 'Key-value store' })
+    .getByText('No response')
+    .first()
+    .waitFor();
+  expect(await faultsInEveryLook(page)).toEqual([]);
+  expect(faults.filter((fault) => !/status of 502.*kv\.list/.test(fault))).toEqual([]);
 });
