@@ -3,7 +3,7 @@ import { AppError } from '@/common/base/errors';
 import { falseConditionReason } from '@/common/expression/condition-reason';
 import type { EvaluationContext } from '@/common/expression/frame';
 import type { Program } from '@/common/expression/program';
-import { resolveCondition } from '@/common/expression/replaced-timeout';
+import { ReplacedTimeout, resolveCondition } from '@/common/expression/replaced-timeout';
 import type { RootScope } from '@/common/expression/scope';
 import { isTrue, Missing } from '@/common/expression/values';
 import { contextOfCheck } from '@/common/monitoring/evaluate-check';
@@ -152,17 +152,22 @@ function fixedOf({ condition, environments: [first] }: CompiledRule): ResolvedRu
   return { postCommands: first.postCommands, items: [first.wanted] };
 }
 
-/** The first matching environment; missing if that cannot be determined. */
+/**
+ * The first matching environment; missing if that cannot be determined. A condition that replaces a
+ * timeout falls back to a later environment, as its author declared. Without one, the rule is
+ * unknown instead of not applicable.
+ */
 async function environmentOf(
   { environments }: CompiledRule,
   around: EvaluationContext,
 ): Promise<CompiledEnvironment | Missing | undefined> {
+  const replaced = new ReplacedTimeout();
   for (const environment of environments) {
-    const isThis = await holds(environment.condition, around);
-    if (isThis instanceof Missing) return isThis;
-    if (isThis) return environment;
+    const value = (await environment.condition?.resolve(replaced.watch(around))) ?? null;
+    if (value instanceof Missing) return value;
+    if (environment.condition === null || isTrue(value)) return environment;
   }
-  return undefined;
+  return replaced.first;
 }
 
 export async function holds(

@@ -12,24 +12,27 @@ import { DetectionRig } from './detection-rig';
 const CONDITION = "file_exists('/etc/nginx')";
 const hang = () => new Promise(() => undefined);
 
-test('a detector whose query times out keeps its groups, until it gets an answer', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'opsbro-groups-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const rig = new DetectionRig(directory, {
-    web: `summary: Web\nif: "${CONDITION}"\ngroups: [web]\ninterval: 10s`,
-  });
-  const groupsWith = async (fileKind) => {
-    rig.host = { fileKind };
-    await rig.clock.advance(60_000);
-    return rig.groups.all();
-  };
-  expect(await groupsWith(async () => 'directory')).toEqual(['web']);
-  expect(await groupsWith(hang)).toEqual(['web']);
-  // After two calls that hang, further ones are refused at once.
-  const queries = new FileQueries();
-  expect(await groupsWith((_, signal) => queries.ask(signal, hang))).toEqual(['web']);
-  expect(await groupsWith(async () => undefined)).toEqual([]);
-});
+test.each([CONDITION, `not is_missing(${CONDITION}) and ${CONDITION}`])(
+  'a detector with %s keeps its groups after a timeout, until it gets an answer',
+  async (condition) => {
+    const directory = mkdtempSync(join(tmpdir(), 'opsbro-groups-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const rig = new DetectionRig(directory, {
+      web: `summary: Web\nif: "${condition}"\ngroups: [web]\ninterval: 10s`,
+    });
+    const groupsWith = async (fileKind) => {
+      rig.host = { fileKind };
+      await rig.clock.advance(60_000);
+      return rig.groups.all();
+    };
+    expect(await groupsWith(async () => 'directory')).toEqual(['web']);
+    expect(await groupsWith(hang)).toEqual(['web']);
+    // After two calls that hang, further ones are refused at once.
+    const queries = new FileQueries();
+    expect(await groupsWith((_, signal) => queries.ask(signal, hang))).toEqual(['web']);
+    expect(await groupsWith(async () => undefined)).toEqual([]);
+  },
+);
 
 test('a check whose condition times out is unknown, instead of not applying', async () => {
   const clock = new FakeClock();
