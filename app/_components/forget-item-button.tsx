@@ -1,9 +1,14 @@
 'use client';
 import { useMutation } from '@tanstack/react-query';
+import dynamic from 'next/dynamic';
 import { useState } from 'react';
 import { useTRPCClient } from '@/app/_lib/trpc';
 import { Button } from './ui/button';
-import { ConfirmDialog } from './ui/confirm-dialog';
+
+const ConfirmDialog = dynamic(
+  () => import('./ui/confirm-dialog').then((module) => module.ConfirmDialog),
+  { ssr: false },
+);
 
 interface ForgetItemButtonProps {
   readonly nodeId: string;

@@ -18,10 +18,8 @@ import { formatElapsed, formatExact } from '@/common/base/format';
 import { IN_CONTAINER } from '@/common/fleet/container-agent';
 import { type NodeDetail, nodeState, nodeStatus } from '@/common/fleet/node';
 import { STATUS_PROBLEMS } from '@/common/monitoring/attention';
-import { AdmissionBanner } from './admission-banner';
 import { ContainerNotice } from './container-notice';
 import { GroupLinks } from './group-links';
-import { NodeFacts } from './node-facts';
 import { NodeMenu } from './node-menu';
 import { useNode } from './use-node';
 
@@ -50,6 +48,11 @@ function PeerEvidence({ node }: { node: NodeDetail }) {
 const EditDialog = dynamic(() => import('./edit-dialog').then((module) => module.EditDialog), {
   ssr: false,
 });
+
+const NodeFacts = dynamic(() => import('./node-facts').then((module) => module.NodeFacts));
+const AdmissionBanner = dynamic(() =>
+  import('./admission-banner').then((module) => module.AdmissionBanner),
+);
 
 interface NodeHeaderProps {
   readonly first: NodeDetail;
@@ -96,8 +99,11 @@ export function NodeHeader({ first, mayEdit, mayDecide }: NodeHeaderProps) {
         }
       />
       <NodeOwner nodeId={node.id} />
-      <AdmissionBanner node={node} mayDecide={mayDecide} onChanged={refresh} />
-      {node.admission === 'active' && <OfflineBanner node={node} />}
+      {node.admission === 'active' ? (
+        <OfflineBanner node={node} />
+      ) : (
+        <AdmissionBanner node={node} mayDecide={mayDecide} onChanged={refresh} />
+      )}
       {node.capabilities?.includes(IN_CONTAINER) && <ContainerNotice />}
       {showsDetails && <NodeFacts node={node} />}
       {editing && <EditDialog node={node} onClose={() => setEditing(false)} />}
