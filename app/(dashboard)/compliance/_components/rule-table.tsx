@@ -58,6 +58,11 @@ export function RuleTable({ rows, files, isPast = false, isFiltered = false }: R
   const sorted = rows.toSorted((one, other) => rank(one) - rank(other));
   if (isFiltered) return table(sorted, 'Rules');
   return (
-    <FoldedRules rules={sorted} has={({ counts }, status) => counts[status] > 0} table={table} />
+    <FoldedRules
+      rules={sorted}
+      has={({ counts }, status) => counts[status] > 0}
+      isPinned={({ rules }) => heads.get(rules)?.isBaseline === false}
+      table={table}
+    />
   );
 }
