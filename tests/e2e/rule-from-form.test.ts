@@ -89,7 +89,7 @@ describe.runIf(process.getuid?.() === 0)('a rule from the form', () => {
 
   test('is in the exported evidence', async () => {
     const { page, faults } = await goTo(currentSite(), '/compliance');
-    await open(page.getByText(/^\d+ compliant rules?$/), page.getByText('enforce on linux'));
+    await page.getByText('enforce on linux').waitFor();
     await page.getByRole('button', { name: 'Export evidence' }).click();
     await page.getByRole('dialog').getByLabel('Format').selectOption('csv');
     const saved = page.waitForEvent('download');
