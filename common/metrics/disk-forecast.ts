@@ -14,6 +14,8 @@ export interface DiskForecast {
   readonly growthBytesPerDay: number | null;
   /** Infinity if it does not grow; null if that is unknown. */
   readonly fullInMs: number | null;
+  /** The trend comes from less than ten minutes of samples. */
+  readonly isEarly: boolean;
 }
 
 export interface DiskSamples {
@@ -21,6 +23,8 @@ export interface DiskSamples {
   readonly used: readonly PromqlSample[];
   /** Of the available bytes, per second. */
   readonly trend: readonly PromqlSample[];
+  /** The disks with samples that are older than ten minutes. */
+  readonly older: readonly PromqlSample[];
 }
 
 export function diskQueries(period: string): Record<keyof DiskSamples, string> {
@@ -28,12 +32,13 @@ export function diskQueries(period: string): Record<keyof DiskSamples, string> {
     available: 'diskusage_available_bytes',
     used: 'diskusage_pct_used',
     trend: `deriv(diskusage_available_bytes[${period}])`,
+    older: `count_over_time(diskusage_available_bytes[${period}] offset 10m)`,
   };
 }
 
 /** The disk that fills first comes first, and otherwise the fullest. */
-export function forecastDisks({ available, used, trend }: DiskSamples): DiskForecast[] {
-  const [percents, rates] = [byDisk(used), byDisk(trend)];
+export function forecastDisks({ available, used, trend, older }: DiskSamples): DiskForecast[] {
+  const [percents, rates, withHistory] = [byDisk(used), byDisk(trend), byDisk(older)];
   const disks = available.flatMap(({ labels, value: availableBytes }): DiskForecast[] => {
     if (availableBytes === null) return [];
     const rate = rates.get(keyOf(labels)) ?? null;
@@ -46,6 +51,7 @@ export function forecastDisks({ available, used, trend }: DiskSamples): DiskFore
         availableBytes,
         growthBytesPerDay,
         fullInMs: fullInMs(availableBytes, growthBytesPerDay),
+        isEarly: rate !== null && !withHistory.has(keyOf(labels)),
       },
     ];
   });

@@ -31,14 +31,16 @@ const DISKS_PER_PAGE = 20;
 export function DiskList(): ReactElement {
   const { metrics } = useTRPC();
   const [period, setPeriod] = useQueryState('trend', PERIOD);
-  const { available, used, trend } = diskQueries(period);
+  const { available, used, trend, older } = diskQueries(period);
   const results = useQueries({
-    queries: [available, used, trend].map((query) =>
+    queries: [available, used, trend, older].map((query) =>
       metrics.instantQuery.queryOptions({ query }, { retry: false }),
     ),
   });
-  const [free = [], percents = [], rates = []] = results.map(({ data }) => data?.series);
-  const disks = forecastDisks({ available: free, used: percents, trend: rates });
+  const [free = [], percents = [], rates = [], counts = []] = results.map(
+    ({ data }) => data?.series,
+  );
+  const disks = forecastDisks({ available: free, used: percents, trend: rates, older: counts });
   const isLoading = results.some(({ isPending }) => isPending);
   const [shown, pages] = usePage(disks, DISKS_PER_PAGE);
   const toMs = results[0]?.dataUpdatedAt ?? 0;
@@ -111,9 +113,16 @@ function DiskRow({ disk, lines }: Row): ReactElement {
       </Td>
       <Td
         label="Full in"
-        className={(disk.fullInMs ?? Infinity) < DAY_MS ? 'font-medium text-warning' : undefined}
+        className={
+          !disk.isEarly && (disk.fullInMs ?? Infinity) < DAY_MS
+            ? 'font-medium text-warning'
+            : undefined
+        }
       >
         {fullInText(disk)}
+        {disk.isEarly && (
+          <span className="block font-normal text-small text-ink-3">under 10 min of data</span>
+        )}
       </Td>
       <Td label="Used">{formatValue(usedPercent, 'percent')}</Td>
       <Td label="Free">{formatBytes(availableBytes)}</Td>
