@@ -52,6 +52,12 @@ const STATES = [
   { value: 'false', label: 'Disabled' },
 ] as const;
 
+/** By name, but each warning threshold comes before its critical one. */
+function warningFirst(one: { readonly name: string }, other: { readonly name: string }): number {
+  const keyOf = (name: string): string => name.replace('warning', '1').replace('critical', '2');
+  return keyOf(one.name).localeCompare(keyOf(other.name));
+}
+
 interface ThresholdFormProps {
   readonly check: string;
   readonly thresholds: Thresholds;
@@ -130,27 +136,25 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
         <div className="flex min-w-0 flex-col gap-4">
           <ScopeFields choice={choice} thresholds={thresholds} onChange={setChoice} />
           <div className="grid items-start gap-4 sm:grid-cols-2">
-            {fields
-              .toSorted((a, b) => b.name.localeCompare(a.name))
-              .map(({ name, help, unit }) => (
-                <TextField
-                  key={name}
-                  label={thresholdLabel(name, fields)}
-                  name={name}
-                  inputMode="decimal"
-                  autoComplete="off"
-                  hint={help}
-                  placeholder={`Inherit (${inherited(name) ?? 'default'})`}
-                  end={
-                    <span className="pr-2 text-small text-ink-3">
-                      {unit === 'percent' ? '%' : unit}
-                    </span>
-                  }
-                  error={Number.isNaN(values[name]) ? 'Enter a number.' : errors.fields[name]}
-                  value={textOf(name)}
-                  onChange={({ target }) => setTyped({ ...typed, [name]: target.value })}
-                />
-              ))}
+            {fields.toSorted(warningFirst).map(({ name, help, unit }) => (
+              <TextField
+                key={name}
+                label={thresholdLabel(name, fields)}
+                name={name}
+                inputMode="decimal"
+                autoComplete="off"
+                hint={help}
+                placeholder={`Inherit (${inherited(name) ?? 'default'})`}
+                end={
+                  <span className="pr-2 text-small text-ink-3">
+                    {unit === 'percent' ? '%' : unit}
+                  </span>
+                }
+                error={Number.isNaN(values[name]) ? 'Enter a number.' : errors.fields[name]}
+                value={textOf(name)}
+                onChange={({ target }) => setTyped({ ...typed, [name]: target.value })}
+              />
+            ))}
           </div>
           <SelectField
             label="Check state"

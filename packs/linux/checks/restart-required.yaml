@@ -10,7 +10,7 @@ variables:
 warning_if: "{{item.file}} != '' and is_missing({{item.guessed}}) and {{item.name}} not in {{parameters.units_ignored}}"
 warning_output: "{{item.name}} still uses the old {{item.file}}; {{variables.advice}}"
 unknown_if: "{{item.file}} == ''"
-unknown_output: "{{collector.stale_programs.unreadable}} processes are unreadable; run the agent as root with CAP_SYS_PTRACE"
+unknown_output: "cannot read {{collector.stale_programs.unreadable}} of the processes; run the agent as root with CAP_SYS_PTRACE"
 ok_output: "{{item.name}} {{variables.status}}"
 when_missing: ok
 missing_output: "{{item.name}} uses no replaced files"
