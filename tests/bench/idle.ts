@@ -1,13 +1,13 @@
 /**
- * Idle cost of the default agent and server, with node_exporter, Netdata, zabbix-agent2 and an idle
- * Node.js process running at the same time. Other built checkouts can be added for comparison.
+ * Idle cost of the default agent and server, with node_exporter, CFEngine, Netdata, zabbix-agent2 and
+ * an idle Node.js process running at the same time. Other built checkouts can be added for comparison.
  *
- *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...] [--node PATH]...
+ *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...] [--node PATH]... [--consul PATH]
  *     npm run bench -- idle [warm-up minutes] [measured minutes] [checkout ...] --services [--connections N]
  *
- * `--node` adds an agent on that Node.js. `--services` needs root, and measures the installed
- * service on a systemd host with nginx, PostgreSQL and Redis. `--connections` adds that many
- * established sockets to each host.
+ * `--node` adds an agent on that Node.js, and `--consul` a Consul client. `--services` needs root,
+ * and measures the installed service on a systemd host with nginx, PostgreSQL and Redis.
+ * `--connections` adds that many established sockets to each host.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -15,8 +15,10 @@ import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { startCfengine } from './idle-cfengine';
+import { startConsul } from './idle-consul';
 import { cpuSeconds, memoryBytes, writtenBytes } from './process-meter';
-import { type Subject, startOpsbro, startPeers } from './subjects';
+import { isInstalled, type Subject, startOpsbro, startPeers } from './subjects';
 
 const MINUTE_MS = 60_000;
 const MIB = 1024 * 1024;
@@ -28,6 +30,7 @@ async function main(): Promise<void> {
   const { values, positionals } = parseArgs({
     options: {
       node: { type: 'string', multiple: true },
+      consul: { type: 'string' },
       services: { type: 'boolean' },
       connections: { type: 'string', default: '0' },
     },
@@ -47,6 +50,9 @@ async function main(): Promise<void> {
       );
     } else {
       subjects.push(...(await startPeers(join(work, 'peers'))));
+      if (isInstalled('cf-execd', 'cfengine3'))
+        subjects.push(startCfengine(join(work, 'cfengine')));
+      if (values.consul) subjects.push(await startConsul(values.consul, join(work, 'consul')));
       for (const [index, checkout] of checkouts.entries())
         subjects.push(...(await startOpsbro(checkout, join(work, String(index)), values.node)));
     }

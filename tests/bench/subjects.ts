@@ -142,7 +142,7 @@ export function isInstalled(name: string, debianPackage = name): boolean {
   return found;
 }
 
-function subjectOf(name: string, child: ChildProcess): Subject {
+export function subjectOf(name: string, child: ChildProcess): Subject {
   const exited = new Promise<void>((done) => child.once('exit', () => done()));
   return {
     name,
