@@ -82,7 +82,7 @@ export const revisionRouter = router({
     .input(ofScope)
     .mutation(({ ctx, input }) => ctx.services.revisions.recheck(input.scope)),
 
-  /** List the overrides and watches of a scope that match nothing or have no effect. */
+  /** List the overrides and watches of a scope that match nothing, have no effect or disagree. */
   unmatched: deploymentStatusProcedure
     .input(ofScope)
     .query(({ ctx, input }) => ctx.services.revisions.unmatched(input.scope)),

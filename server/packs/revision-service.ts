@@ -67,6 +67,7 @@ import type { FileSecretTools } from './secrets/file-secrets';
 import { secretDifferences } from './secrets/replaced-secrets';
 import { changedSecrets, planSecrets } from './secrets/revision-secrets';
 import { findSshLockouts, mayAffectLogins } from './ssh-lockouts';
+import { findGroupConflictWarnings } from './status/group-conflict-warnings';
 import { listNodes } from './status/node-status-queries';
 import { findOldAgentWarnings, withOldAgentWarnings } from './status/old-agent-queries';
 import { recheckNodes } from './status/recheck-nodes';
@@ -161,8 +162,16 @@ export function createRevisionService(deps: RevisionServiceDeps) {
       return (await maskDraft(database, deps, shown)).changes;
     },
 
-    unmatched: async (scope: string): Promise<string[]> =>
-      findUnmatchedSettings(database, scope, (await filesWithTexts(database, scope)).files),
+    unmatched: async (scope: string): Promise<string[]> => [
+      ...(await findUnmatchedSettings(
+        database,
+        scope,
+        (
+          await filesWithTexts(database, scope)
+        ).files,
+      )),
+      ...(await findGroupConflictWarnings(database, scope)).map(({ text }) => text),
+    ],
 
     /** Each node's revision of a scope, failures first. */
     nodes: async (scope: string): Promise<readonly PackNodeRow[]> =>

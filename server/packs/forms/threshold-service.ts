@@ -28,6 +28,7 @@ import type { WriteForm } from '../form-writer';
 import type { PackEditor } from '../pack-editor';
 import type { RevisionService } from '../revision-service';
 import { shippedPacks } from '../shipped-packs';
+import { findGroupConflictWarnings } from '../status/group-conflict-warnings';
 import { findUnmatchedOverrides } from '../status/unmatched-settings';
 import {
   findOutdatedNodes,
@@ -198,13 +199,21 @@ async function readThresholds(
         node !== undefined && parameter.level === 'local' && names.includes(parameter.name),
     )
     .map(({ parameter }) => [parameter.name, Number(parameter.value)] as const);
+  const conflicts = (await findGroupConflictWarnings(database, GLOBAL_SCOPE)).filter(
+    (one) =>
+      one.pack === info.pack &&
+      (one.check === '' ? names.includes(one.setting) : one.check === info.name),
+  );
   return {
     fields: fields.map(({ name, help, unit = '' }) => ({ name, help, unit })),
     hasMounts: info.hasMounts,
     hasItems: info.hasItems,
     isOfDevices: info.isOfDevices,
     zones,
-    unmatched: await findUnmatchedOverrides(database, overrides),
+    unmatched: [
+      ...(await findUnmatchedOverrides(database, overrides)),
+      ...conflicts.map(({ text }) => text),
+    ],
     levels: [
       ...fixed('Default', valuesIn(shippedPacks().get(info.path) ?? '', names)),
       ...overrides.sort(byPriority).map(levelOf),

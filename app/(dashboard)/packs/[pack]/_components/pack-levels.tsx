@@ -1,5 +1,5 @@
 'use client';
-import { useQueryClient } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import Link from 'next/link';
 import { useRouter } from 'next/navigation';
 import { parseAsArrayOf, parseAsString, useQueryState } from 'nuqs';
@@ -7,6 +7,7 @@ import { useState } from 'react';
 import { Badge } from '@/app/_components/ui/badge';
 import { Button, ButtonLink } from '@/app/_components/ui/button';
 import { Card } from '@/app/_components/ui/card';
+import { WarningList } from '@/app/_components/ui/warning-list';
 import { useTRPC } from '@/app/_lib/trpc';
 import type { PackEdit } from '@/common/packs/edits/pack-edit';
 import {
@@ -65,6 +66,9 @@ export function PackLevels({ name, scopes, levels, mayChange, isBuiltIn }: PackL
   const [wanted, setWanted] = useState<RequestedEdit>();
   const { packs } = useTRPC();
   const queries = useQueryClient();
+  const { data: warnings = [] } = useQuery(
+    packs.unmatched.queryOptions({ scope: GLOBAL_SCOPE }, { enabled: levels.length > 0 }),
+  );
   const [begun, setBegun] = useState<'copy' | { readonly scope: string }>();
   // `?set=memory_warning=95` applies the values of a backtest.
   const [values, setValues] = useQueryState('set', parseAsArrayOf(parseAsString).withDefault([]));
@@ -75,6 +79,7 @@ export function PackLevels({ name, scopes, levels, mayChange, isBuiltIn }: PackL
     setWanted(undefined);
     setBegun(undefined);
     void queries.invalidateQueries(packs.secrets.queryFilter());
+    void queries.invalidateQueries(packs.unmatched.queryFilter());
     void setValues(null);
     router.refresh();
   };
@@ -91,6 +96,7 @@ export function PackLevels({ name, scopes, levels, mayChange, isBuiltIn }: PackL
   const firstScope = isBuiltIn ? GLOBAL_SCOPE : levels[0]?.scope;
   return (
     <>
+      <WarningList warnings={warnings.filter((text) => text.split(/[/.:]/, 1)[0] === name)} />
       <Card flush title={texts.title} note={texts.note}>
         {levels.length === 0 && <p className="px-4 pt-4 text-ink-2">{texts.empty}</p>}
         <ul className="divide-y divide-line">
