@@ -21,8 +21,8 @@ export async function detectorsOf(sql: Sql, group: string): Promise<GroupDetecto
   return rows.flatMap(detectorOf);
 }
 
-/** The definition without per-node fields. */
-const DEFINITION = `json - '{state,reason,gives,sinceMs}'::text[]`;
+/** The definition without per-node fields. Its path depends on how the agent was installed. */
+const DEFINITION = `(json - '{state,reason,gives,sinceMs,path}'::text[])`;
 
 /** Nodes sampled for other detectors that could assign the group. Most have the same ones. */
 const SAMPLED_NODES = 200;
@@ -40,7 +40,7 @@ const GIVING = `
     AND "nodeId" = ANY(ARRAY(SELECT id FROM "Node" ORDER BY id LIMIT ${SAMPLED_NODES}))`;
 
 const DETECTORS = `
-  SELECT ${DEFINITION} AS definition,
+  SELECT ${DEFINITION} || jsonb_build_object('path', min(json ->> 'path')) AS definition,
     count(*) FILTER (WHERE json -> 'gives' ? $1)::int4 AS gives,
     ${DETECTOR_STATES.map((state) => `count(*) FILTER (WHERE json ->> 'state' = '${state}')::int4 AS "${state}"`).join(', ')}
   FROM (SELECT json FROM ${DOCUMENTS} doc WHERE kind = 'detector' AND key = ANY($2::text[]) OFFSET 0) doc

@@ -201,6 +201,14 @@ test('nodes share a detector and keep their own results, also if one reports onl
   expect(await detectorsOf(database, 'a')).toMatchObject([{ gives: 2, states: { matched: 2 } }]);
 });
 
+test('a detector is listed once, wherever the agents are installed', async () => {
+  for (const path of ['/opt/a/main.yaml', '/usr/lib/a/main.yaml'])
+    await arrive(await addNode(), 4, {
+      documents: withKeys([asDocument(detector('a', { path }))]),
+    });
+  expect(await detectorsOf(database, 'a')).toMatchObject([{ states: { 'not-matched': 2 } }]);
+});
+
 test('a rule file that a starting agent withholds has not run, so its secrets are kept', async () => {
   const nodeId = await addNode();
   const hasRunRules = async () =>
