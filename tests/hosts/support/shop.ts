@@ -3,6 +3,7 @@ import { VERSION } from '@/common/base/version';
 import { sh, startHost, type TestHost } from './host';
 import { type HostsServer, startHostsServer } from './hosts-server';
 import { openNetwork } from './network';
+import { WITHOUT_CPU_CHECKS } from './without-cpu-checks';
 
 const SERVER_PORT = 21_791;
 const CLIENTS = 4;
@@ -44,15 +45,7 @@ const FILES: Record<string, object | string> = {
   'http/parameter-overrides.yaml': {
     groups: { app: { targets: ['http://127.0.0.1:8080/ expect=200 timeout=5s'] } },
   },
-  // The hosts share the test machine's CPU.
-  'linux/pack.yaml': { name: 'linux', version: '1.0.0', summary: 'Linux' },
-  'linux/parameters.yaml': {
-    check_overrides: {
-      type: 'strings',
-      help: 'Overrides.',
-      default: ['cpu enabled=false', 'load-average enabled=false'],
-    },
-  },
+  ...WITHOUT_CPU_CHECKS,
   'shop/pack.yaml': { name: 'shop', version: '1.0.0', summary: 'Shop' },
   'shop/roles/app.yaml': {
     summary: 'Shop',

@@ -10,6 +10,7 @@ import { sh, startHost, type TestHost } from './host';
 import { type HostsServer, startHostsServer } from './hosts-server';
 import { openNetwork } from './network';
 import { must, type Ran, run } from './run';
+import { WITHOUT_CPU_CHECKS } from './without-cpu-checks';
 
 const EXAMPLE = 'examples/three-tier';
 const NAMES = ['db-1', 'app-1', 'app-2', 'lb-1'];
@@ -70,7 +71,12 @@ export class ThreeTier implements AsyncDisposable {
     this.server = this.#own(
       await startHostsServer(this.#address, agentDirectory, SERVER_PORT, options),
     );
-    const { zones, enrolment } = this.server.admin();
+    const { zones, enrolment, packs } = this.server.admin();
+    const changes = Object.entries(WITHOUT_CPU_CHECKS).map(([path, content]) => ({
+      path,
+      text: JSON.stringify(content),
+    }));
+    await packs.push({ scope: 'global', base: 0, changes, reason: 'Ignore the CPU' });
     await zones.switchGossip({ name: 'default', isOn: true });
     const install = async (host: TestHost): Promise<void> => {
       const groups = host.name.split('-', 1);
