@@ -177,7 +177,7 @@ test('search opens the ping form, and a heartbeat accepts a cron schedule', asyn
 
 test('a threshold is edited beside its mount, and the node then shows its health', async () => {
   await openAt(`/nodes/${nodeId}`);
-  await open(page.getByRole('button', { name: /^Thresholds of / }).first(), dialog());
+  await open(page.getByRole('button', { name: /^Thresholds of \// }).first(), dialog());
   await dialog().getByLabel('Critical', { exact: true }).fill('101');
   await button('Save').click();
   await dialog().getByText('Expected a number from 0 to 100').waitFor();
@@ -186,7 +186,7 @@ test('a threshold is edited beside its mount, and the node then shows its health
   await expectAccessible(page);
   await button('Save').click();
   await dialog().waitFor({ state: 'hidden' });
-  await open(page.getByRole('button', { name: /^Thresholds of / }).first(), dialog());
+  await open(page.getByRole('button', { name: /^Thresholds of \// }).first(), dialog());
   await dialog()
     .getByRole('listitem')
     .filter({ hasText: 'mount /' })
