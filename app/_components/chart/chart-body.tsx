@@ -1,4 +1,5 @@
 'use client';
+import dynamic from 'next/dynamic';
 import { memo, useMemo, useState, useSyncExternalStore } from 'react';
 import type { CollectorView } from '@/common/fleet/node';
 import type { Range } from '@/common/metrics/range';
@@ -8,11 +9,12 @@ import { Skeleton } from '../ui/skeleton';
 import { ChartLegend } from './chart-legend';
 import type { ChartPlot, ChartPlotProps } from './chart-plot';
 import type { ChartDisplay } from './chart-series';
-import { ChartTable } from './chart-table';
 import { bucketsIn, type LegendRow } from './prepare-legend';
 import { preparePlot } from './prepare-plot';
 import type { ChangeMark } from './prepare-ribbon';
 import { type TimeRange, type TimeSpan, zoomOut, zoomTo } from './time-range';
+
+const ChartTable = dynamic(() => import('./chart-table').then((module) => module.ChartTable));
 
 let Loaded: typeof ChartPlot | undefined;
 

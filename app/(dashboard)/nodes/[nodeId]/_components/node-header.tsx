@@ -18,7 +18,6 @@ import { formatElapsed, formatExact } from '@/common/base/format';
 import { IN_CONTAINER } from '@/common/fleet/container-agent';
 import { type NodeDetail, nodeState, nodeStatus } from '@/common/fleet/node';
 import { STATUS_PROBLEMS } from '@/common/monitoring/attention';
-import { ContainerNotice } from './container-notice';
 import { GroupLinks } from './group-links';
 import { NodeMenu } from './node-menu';
 import { useNode } from './use-node';
@@ -50,6 +49,9 @@ const EditDialog = dynamic(() => import('./edit-dialog').then((module) => module
 });
 
 const NodeFacts = dynamic(() => import('./node-facts').then((module) => module.NodeFacts));
+const ContainerNotice = dynamic(() =>
+  import('./container-notice').then((module) => module.ContainerNotice),
+);
 const AdmissionBanner = dynamic(() =>
   import('./admission-banner').then((module) => module.AdmissionBanner),
 );

@@ -1,5 +1,6 @@
 'use client';
 import { useQuery } from '@tanstack/react-query';
+import dynamic from 'next/dynamic';
 import Link from 'next/link';
 import { type ReactElement, useState } from 'react';
 import { ProblemLine, type ProblemLook } from '@/app/_components/problem-line';
@@ -17,8 +18,11 @@ import { HEALTH_STATES, lookOf } from '@/common/base/health';
 import type { NodeDetail } from '@/common/fleet/node';
 import { currentHealth } from '@/common/fleet/node-health';
 import type { NodeProblemRow, NodeProblems as Problems } from '@/common/monitoring/node-problem';
-import { ProblemActions } from './problem-actions';
 import { useNode } from './use-node';
+
+const ProblemActions = dynamic(() =>
+  import('./problem-actions').then((module) => module.ProblemActions),
+);
 
 /** Collectors and rules change without an event on this page. */
 const REFRESH_MS = 10_000;
