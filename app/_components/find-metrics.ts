@@ -5,10 +5,10 @@ export function findMetrics(
   metrics: readonly CatalogueMetric[],
   query: string,
 ): readonly CatalogueMetric[] {
-  const words = query.toLowerCase().split(/\s+/).filter(Boolean);
+  const words = comparable(query).split(/\s+/).filter(Boolean);
   if (words.length === 0) return metrics;
   const inName = ({ metric }: CatalogueMetric) =>
-    words.filter((word) => metric.toLowerCase().includes(word)).length;
+    words.filter((word) => comparable(metric).includes(word)).length;
   return metrics
     .filter((metric) => {
       const text = textOf(metric);
@@ -22,5 +22,10 @@ function textOf({ metric, help, labels }: CatalogueMetric): string {
     label,
     ...values.map(({ value }) => value),
   ]);
-  return [metric, help, ...fixed].join(' ').toLowerCase();
+  return comparable([metric, help, ...fixed].join(' '));
+}
+
+/** PromQL writes `cpustats.%user` as `cpustats_user`. */
+function comparable(text: string): string {
+  return text.toLowerCase().replaceAll('%', '').replaceAll('.', '_');
 }
