@@ -19,8 +19,10 @@ interface ZoneDialogProps {
 export function ZoneDialog({ node, onDone, onClose }: ZoneDialogProps) {
   const trpc = useTRPC();
   const now = node.zone || DEFAULT_ZONE;
-  const [zone, setZone] = useState(now);
+  const [chosen, setZone] = useState<string>();
   const { data: zones = [], error } = useQuery(trpc.zones.list.queryOptions());
+  const [other, ...more] = zones.filter(({ name }) => name !== now);
+  const zone = chosen ?? (other !== undefined && more.length === 0 ? other.name : now);
   const move = useMutation(trpc.zones.moveNode.mutationOptions({ onSuccess: onDone }));
   const preview = useQuery(
     trpc.zones.previewMove.queryOptions(
