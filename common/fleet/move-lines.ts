@@ -56,11 +56,19 @@ export function serviceLine(
   { id, isPassing, otherPassing }: ServiceMoveEffect,
   zone: string,
 ): MoveLine {
+  // The service that a pack declares has the ID `PACK.service`.
+  const name = id.replace(/\.service$/, '');
   if (otherPassing > 0) {
     const members = formatPlural(otherPassing, 'healthy member');
-    return { kind: 'ok', text: `Service ${id} keeps ${members} in the zone ${zone}.` };
+    return { kind: 'ok', text: `Service ${name} keeps ${members} in the zone ${zone}.` };
   }
   return isPassing
-    ? { kind: 'critical', text: `Service ${id} loses its last healthy member in the zone ${zone}.` }
-    : { kind: 'warning', text: `Service ${id} already has no healthy member in the zone ${zone}.` };
+    ? {
+        kind: 'critical',
+        text: `Service ${name} loses its last healthy member in the zone ${zone}.`,
+      }
+    : {
+        kind: 'warning',
+        text: `Service ${name} already has no healthy member in the zone ${zone}.`,
+      };
 }

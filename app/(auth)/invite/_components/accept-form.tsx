@@ -115,8 +115,8 @@ function UsedLink() {
     <>
       <h1 className="text-title font-medium tracking-tight">This link is no longer valid</h1>
       <p className="mt-1 text-ink-2">
-        The link was already used, has expired or is incomplete. Links work once and expire after
-        three days. Ask an admin to create a new one in Settings → Users.
+        The link was already used, has expired or is incomplete. Links work once, for at most three
+        days. Ask an admin to create a new one in Settings → Users.
       </p>
       <div className="mt-6">
         <ButtonLink href="/login">Sign in instead</ButtonLink>

@@ -45,7 +45,7 @@ export function NodeRevisions({ nodes }: NodeRevisionsProps) {
           caption="Nodes that have not converged or have an unhealthy service"
           className="cards-on-phones border-t border-line"
         >
-          <TableHead columns={['Node', 'Status', 'Services', 'Running', 'Reason']} />
+          <TableHead columns={['Node', 'Status', 'Unhealthy services', 'Running', 'Reason']} />
           <tbody>
             {others.map((node) => (
               <tr key={node.nodeId}>
@@ -60,9 +60,9 @@ export function NodeRevisions({ nodes }: NodeRevisionsProps) {
                 <Td label="Status">
                   <Status {...STATES[node.convergence.state]} />
                 </Td>
-                <Td label="Services">
+                <Td label="Unhealthy services">
                   <div className="flex flex-wrap gap-x-3 gap-y-1">
-                    {node.services?.map(({ name, health }) => {
+                    {node.services?.filter(isUnhealthy).map(({ name, health }) => {
                       const { kind, word } = memberStatus({ health }, true);
                       return <Status key={name} kind={kind} word={`${name}: ${word}`} />;
                     })}

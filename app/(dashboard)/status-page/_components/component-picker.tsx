@@ -116,7 +116,9 @@ function CandidateSearch({
           <Plus aria-hidden className="size-4 shrink-0 text-ink-3" />
           <span className="sr-only">Add</span>
           <span className="truncate">{one.label}</span>
-          <span className="ml-auto truncate text-small text-ink-3">{componentKey(one)}</span>
+          <span className="ml-auto truncate text-small text-ink-3">
+            {one.kind === 'role' ? 'service' : one.kind} {one.id.replace(/\.service$/, '')}
+          </span>
         </button>
       ))}
       <p role="status" className="text-small text-ink-3">

@@ -103,9 +103,14 @@ function Causes({ incident, member, node }: LikelyCauseProps): ReactElement {
       {likely.length === 0 ? (
         <p className="px-4 py-3 text-ink-2">{isLoading ? 'Loading…' : nothingText(member)}</p>
       ) : (
-        <ol className="py-1.5">
-          {likely.slice(0, CAUSES_SHOWN).map((cause, index) => line(cause, index === 0))}
-        </ol>
+        <>
+          <p className="px-4 pt-3 text-small text-ink-3">
+            These changes came shortly before the alert. They may be unrelated.
+          </p>
+          <ol className="py-1.5">
+            {likely.slice(0, CAUSES_SHOWN).map((cause, index) => line(cause, index === 0))}
+          </ol>
+        </>
       )}
       {folded.length > 0 && (
         <Disclosure

@@ -34,8 +34,9 @@ export function RaftUnavailable(props: RaftUnavailableProps): ReactElement {
       return (
         <EmptyState icon={Lock} title="No Raft cluster was found">
           <p>
-            Start its voters if they are stopped. Otherwise create it once, with the names of three
-            or five nodes:
+            If you have just enabled Raft here, the server creates the cluster within a few minutes.
+            If the cluster existed, start its voters. If Raft is enabled only on the hosts, create
+            it once, with the names of three or five nodes:
           </p>
           <CodeLine
             className="mt-3"

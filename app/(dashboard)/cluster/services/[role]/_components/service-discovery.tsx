@@ -2,6 +2,7 @@ import Link from 'next/link';
 import type { ReactElement } from 'react';
 import { Card } from '@/app/_components/ui/card';
 import { CodeLine } from '@/app/_components/ui/code-line';
+import { Disclosure } from '@/app/_components/ui/disclosure';
 import type { RolePage } from '@/common/monitoring/role-view';
 
 const LINK = 'text-accent underline [overflow-wrap:anywhere]';
@@ -32,11 +33,6 @@ export function ServiceDiscovery({ service }: { readonly service: RolePage }): R
         <div className="flex min-w-0 flex-col gap-1.5">
           <dt className="font-medium">Generated files</dt>
           <dd className="flex flex-col gap-1.5 text-small text-ink-3">
-            <CodeLine
-              wrapped
-              text={`{% for member in service_members('${name}', min=1) %}`}
-              copyLabel="Copy the template line"
-            />
             {generators.length === 0 && 'No template lists its members yet.'}
             {generators.map(({ rules, rule }) => (
               <Link
@@ -48,6 +44,13 @@ export function ServiceDiscovery({ service }: { readonly service: RolePage }): R
                 {rules}
               </Link>
             ))}
+            <Disclosure summary="List its members in a template">
+              <CodeLine
+                wrapped
+                text={`{% for member in service_members('${name}', min=1) %}`}
+                copyLabel="Copy the template line"
+              />
+            </Disclosure>
           </dd>
         </div>
       </dl>
