@@ -13,6 +13,7 @@ interface Call {
 }
 
 const RESPONSE_BYTES_MAX = 32_000_000;
+const TIMEOUTS: readonly string[] = ['AbortError', 'TimeoutError'];
 
 /**
  * Sends one request to the agent's socket.
@@ -48,10 +49,7 @@ function unreachable(socketPath: string, error: NodeJS.ErrnoException) {
       { cause: error },
     );
   }
-  const why =
-    error.name === 'AbortError' || error.name === 'TimeoutError'
-      ? 'timed out'
-      : 'connection failed';
+  const why = TIMEOUTS.includes(error.name) ? 'timed out' : 'connection failed';
   return new AppError('UNREACHABLE', `Cannot reach the agent at ${socketPath}: ${why}.`, {
     cause: error,
   });
@@ -61,4 +59,9 @@ function unreachable(socketPath: string, error: NodeJS.ErrnoException) {
 export function isNotRunning(error: unknown): boolean {
   const cause = AppError.is(error) ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
   return cause?.code === 'ENOENT' || cause?.code === 'ENOTDIR' || cause?.code === 'ECONNREFUSED';
+}
+
+/** The agent is running, but did not respond to one request in time. */
+export function isTimedOut(error: unknown): boolean {
+  return AppError.is(error) && error.cause instanceof Error && TIMEOUTS.includes(error.cause.name);
 }

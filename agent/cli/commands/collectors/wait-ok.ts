@@ -1,12 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { duration } from '@/agent/config/setting-schemas';
 import { formatDuration } from '@/common/base/duration';
-import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
 import { stateText } from '../../format/collector-text';
-
-const ASK_EVERY_MS = 200;
+import { waitUntil } from '../../wait-until';
 
 export default defineCommand({
   path: 'collectors wait-ok',
@@ -19,20 +16,20 @@ export default defineCommand({
   arguments: { name: z.string().describe('Collector name.') },
   async run({ options, arguments: { name }, agent, out }) {
     const client = await agent();
-    const untilMs = systemClock.nowMs() + options.timeout;
-    for (;;) {
-      const { state, reason, fix } = await client.collector(name);
-      if (state === 'ok') {
-        out.line(`${stateText(state, out)} ${name}`);
-        return 0;
-      }
-      if (systemClock.nowMs() >= untilMs) {
-        const waited = formatDuration(options.timeout);
-        out.error(`${name} is not ok after ${waited}: ${stateText(state, out)}, ${reason}`);
-        if (fix !== '') out.error(`→ ${fix}`);
-        return 1;
-      }
-      await sleep(ASK_EVERY_MS);
+    const { state, reason, fix } = await waitUntil({
+      out,
+      timeoutMs: options.timeout,
+      ask: () => client.collector(name),
+      isDone: (collector) => collector.state === 'ok',
+      describe: () => `waiting for the collector ${name}`,
+    });
+    if (state === 'ok') {
+      out.line(`${stateText(state, out)} ${name}`);
+      return 0;
     }
+    const waited = formatDuration(options.timeout);
+    out.error(`${name} is not ok after ${waited}: ${stateText(state, out)}, ${reason}`);
+    if (fix !== '') out.error(`→ ${fix}`);
+    return 1;
   },
 });

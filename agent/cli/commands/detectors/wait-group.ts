@@ -1,12 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { duration } from '@/agent/config/setting-schemas';
 import { formatDuration } from '@/common/base/duration';
-import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
 import { membershipText } from '../../format/detector-text';
-
-const ASK_EVERY_MS = 200;
+import { waitUntil } from '../../wait-until';
 
 export default defineCommand({
   path: 'detectors wait-group',
@@ -19,21 +16,21 @@ export default defineCommand({
   arguments: { group: z.string().describe('A group, such as linux.') },
   async run({ options, arguments: { group }, agent, out }) {
     const client = await agent();
-    const untilMs = systemClock.nowMs() + options.timeout;
-    for (;;) {
-      const memberships = await client.memberships();
-      const reasons = memberships.filter((membership) => membership.group === group);
-      if (reasons.length > 0) {
-        out.line(`${group}: ${reasons.map(membershipText).join('; ')}`);
-        return 0;
-      }
-      if (systemClock.nowMs() >= untilMs) {
-        const names = [...new Set(memberships.map((membership) => membership.group))].sort();
-        const others = names.length === 0 ? 'in no group' : `in ${names.join(', ')}`;
-        out.error(`not in ${group} after ${formatDuration(options.timeout)}: ${others}`);
-        return 1;
-      }
-      await sleep(ASK_EVERY_MS);
+    const memberships = await waitUntil({
+      out,
+      timeoutMs: options.timeout,
+      ask: () => client.memberships(),
+      isDone: (all) => all.some((membership) => membership.group === group),
+      describe: () => `waiting for the group ${group}`,
+    });
+    const reasons = memberships.filter((membership) => membership.group === group);
+    if (reasons.length > 0) {
+      out.line(`${group}: ${reasons.map(membershipText).join('; ')}`);
+      return 0;
     }
+    const names = [...new Set(memberships.map((membership) => membership.group))].sort();
+    const others = names.length === 0 ? 'in no group' : `in ${names.join(', ')}`;
+    out.error(`not in ${group} after ${formatDuration(options.timeout)}: ${others}`);
+    return 1;
   },
 });

@@ -1,12 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { duration } from '@/agent/config/setting-schemas';
 import { formatDuration } from '@/common/base/duration';
 import type { Outcome } from '@/common/expression/explain';
-import { systemClock } from '@/common/node/system-clock';
 import { defineCommand } from '../../define-command';
-
-const ASK_EVERY_MS = 200;
+import { waitUntil } from '../../wait-until';
 
 export default defineCommand({
   path: 'evaluator wait-eval-true',
@@ -21,19 +18,19 @@ export default defineCommand({
   },
   async run({ options, arguments: { expression }, agent, out }) {
     const client = await agent();
-    const untilMs = systemClock.nowMs() + options.timeout;
-    for (;;) {
-      const { outcome } = await client.evaluate(expression);
-      if (outcome.is === 'value' && outcome.isTrue) {
-        out.line(outcome.shown);
-        return 0;
-      }
-      if (systemClock.nowMs() >= untilMs) {
-        out.error(`not true after ${formatDuration(options.timeout)}: ${outcomeText(outcome)}`);
-        return 1;
-      }
-      await sleep(ASK_EVERY_MS);
+    const outcome = await waitUntil({
+      out,
+      timeoutMs: options.timeout,
+      ask: async () => (await client.evaluate(expression)).outcome,
+      isDone: (found) => found.is === 'value' && found.isTrue,
+      describe: () => 'waiting until the expression is true',
+    });
+    if (outcome.is === 'value' && outcome.isTrue) {
+      out.line(outcome.shown);
+      return 0;
     }
+    out.error(`not true after ${formatDuration(options.timeout)}: ${outcomeText(outcome)}`);
+    return 1;
   },
 });
 
