@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { AppError } from '@/common/base/errors';
 import type { StatementResult } from './thread-message';
 
 /** Exclusive use of a connection. */
@@ -62,5 +63,11 @@ export async function withSession<Result>(
   }
 }
 
+/** PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK and no error. */
+export function assertCommitted({ command }: StatementResult): void {
+  if (command !== 'COMMIT') throw new AppError('INVALID', UNDONE);
+}
+
+const UNDONE = 'the transaction was rolled back instead of committed: an earlier statement failed';
 const WOULD_WAIT_FOR_ITSELF =
   'deadlock: a statement ran outside the open transaction; use the sql that transaction() passes to its callback';

@@ -1,16 +1,25 @@
 import type { Channel } from './channel';
+import type { Entities } from './entities';
 import type { PrismaClient } from './generated/client';
 
 export type SqlValue =
   string | number | bigint | boolean | null | Date | Uint8Array | readonly SqlValue[];
 
 /**
- * Raw SQL for hot paths. Timestamps map to `timestamptz`, byte arrays to `bytea` and bigint to
+ * Raw SQL. Timestamps map to `timestamptz`, byte arrays to `bytea` and bigint to
  * int8. Lists of byte arrays are unsupported as parameters, because PGlite needs them as text.
  */
-export interface Sql {
+export interface RawSql {
   /** One statement with `$1 …` parameters. */
   query<Row>(text: string, values?: readonly SqlValue[]): Promise<SqlResult<Row>>;
+}
+
+/**
+ * The database or an open transaction. Plain reads and writes of entities use `prisma`. Hot paths,
+ * locks and set-based statements use `query`; see docs/internals/storage.md.
+ */
+export interface Sql extends RawSql {
+  readonly prisma: Entities;
 }
 
 export interface SqlResult<Row> {
@@ -19,10 +28,11 @@ export interface SqlResult<Row> {
   readonly affected: number;
 }
 
-/** The server's database. Entities go through `prisma`, hot paths through `sql`. */
+/** The server's database. */
 export interface Database extends Sql {
   readonly kind: 'pglite' | 'postgres';
-  readonly prisma: PrismaClient;
+  /** For the authentication library, which starts its own transactions. */
+  readonly prismaClient: PrismaClient;
   /** Messaging with other servers on this database. */
   readonly channel: Channel;
   /** Atomic, and durable on return. Keep it short: the embedded database has one connection. */
@@ -54,4 +64,4 @@ export interface DatabaseHealth {
 }
 
 /** A database, or an open transaction in which further transactions take part. */
-export type Transactional = Pick<Database, 'query' | 'transaction'>;
+export type Transactional = Pick<Database, 'query' | 'prisma' | 'transaction'>;

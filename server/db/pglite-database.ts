@@ -19,14 +19,14 @@ import {
 } from './data-directory';
 import type { Database, SqlValue } from './database';
 import { lockDirectory } from './directory-lock';
+import { createPrismaClient, entitiesOf } from './entities';
 import { FreeSpace } from './free-space';
-import { PrismaClient } from './generated/client';
 import { Maintenance } from './maintenance';
 import { MIGRATIONS_DIRECTORY, migrate } from './migrate';
 import { adoptOlderMajor } from './older-major/adopt-older-major';
 import { PgliteConnection } from './pglite-connection';
 import { PgliteEngine } from './pglite-engine';
-import { prismaAdapter, type Translate } from './prisma-adapter';
+import type { Translate } from './prisma-adapter';
 import { SpaceReserve } from './space-reserve';
 import { workerUrl } from './start-worker';
 import { runTransaction } from './transaction';
@@ -135,7 +135,8 @@ async function assemble(
   { engine, connection, reserve, release }: Parts,
 ): Promise<Database> {
   const { directory, clock, log, readFreeBytes } = options;
-  const prisma = new PrismaClient({ adapter: prismaAdapter(connection, prismaOverPglite) });
+  const limitMs = options.transactionLimitMs ?? TRANSACTION_LIMIT_MS;
+  const prismaClient = createPrismaClient(connection, prismaOverPglite, limitMs);
   const maintenance = new Maintenance({
     ask: async (text, limitMs) =>
       toObjects(await connection.run((session) => session.query(text, [], limitMs))),
@@ -157,26 +158,26 @@ async function assemble(
     onNothing: () => void reserve.release(),
   });
   await Promise.all([space.start(), maintenance.start()]);
-  const limitMs = options.transactionLimitMs ?? TRANSACTION_LIMIT_MS;
   let closing: Promise<void> | undefined;
 
   async function close(): Promise<void> {
     maintenance.stop();
     space.stop();
-    await prisma.$disconnect();
+    await prismaClient.$disconnect();
     await endEngine(engine, connection, clock);
     await release();
   }
 
   return {
     kind: 'pglite',
-    prisma,
+    prisma: entitiesOf(prismaClient),
+    prismaClient,
     channel: SINGLE_SERVER_CHANNEL,
     async query<Row>(text: string, values: readonly SqlValue[] = []) {
       const result = await connection.run((session) => session.query(text, values));
       return { rows: toObjects<Row>(result), affected: result.affected };
     },
-    transaction: (work) => runTransaction({ connection, clock, limitMs }, work),
+    transaction: (work) => runTransaction({ connection, prismaClient, clock, limitMs }, work),
     health: () => ({
       state: engine.state,
       version: engine.version,

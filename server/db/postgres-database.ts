@@ -4,7 +4,7 @@ import type { Clock } from '@/common/base/clock';
 import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
 import type { Database, SqlValue } from './database';
-import { PrismaClient } from './generated/client';
+import { createPrismaClient, entitiesOf } from './entities';
 import { MIGRATIONS_DIRECTORY, migrate } from './migrate';
 import { type PostgresAddress, postgresAddress } from './postgres-address';
 import { PostgresChannel } from './postgres-channel';
@@ -12,7 +12,7 @@ import { PostgresConnection } from './postgres-connection';
 import { openFailure } from './postgres-failure';
 import { PostgresPool } from './postgres-pool';
 import { postgresSession } from './postgres-session';
-import { prismaAdapter, type Translate } from './prisma-adapter';
+import type { Translate } from './prisma-adapter';
 import { runTransaction } from './transaction';
 import { toObjects } from './values';
 
@@ -115,7 +115,7 @@ async function assemble(
   channel: PostgresChannel,
   connection: PostgresConnection,
 ): Promise<Database> {
-  const prisma = new PrismaClient({ adapter: prismaAdapter(connection, prismaOverPostgres) });
+  const prismaClient = createPrismaClient(connection, prismaOverPostgres, transactionLimitMs);
   async function query<Row>(text: string, values: readonly SqlValue[] = []) {
     const result = await connection.run((session) => session.query(text, values));
     return { rows: toObjects<Row>(result), affected: result.affected };
@@ -140,17 +140,19 @@ async function assemble(
 
   async function close(): Promise<void> {
     void sizeJob.stop();
-    await prisma.$disconnect();
+    await prismaClient.$disconnect();
     await channel.close();
     await pool.close();
   }
 
   return {
     kind: 'postgres',
-    prisma,
+    prisma: entitiesOf(prismaClient),
+    prismaClient,
     channel,
     query,
-    transaction: (work) => runTransaction({ connection, clock, limitMs: transactionLimitMs }, work),
+    transaction: (work) =>
+      runTransaction({ connection, prismaClient, clock, limitMs: transactionLimitMs }, work),
     health: () => ({
       state: pool.state,
       version: pool.version,

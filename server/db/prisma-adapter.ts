@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type {
   SqlDriverAdapter,
   SqlDriverAdapterFactory,
@@ -5,8 +6,7 @@ import type {
   SqlQueryable,
   Transaction,
 } from '@prisma/driver-adapter-utils';
-import type { Connection, Session } from './connection';
-import { assertCommitted } from './transaction';
+import { assertCommitted, type Connection, type Session } from './connection';
 
 export type RunStatement = (
   text: string,
@@ -16,6 +16,19 @@ export type RunStatement = (
 /** Creates a database-specific Prisma adapter on top of a statement runner. */
 export type Translate = (run: RunStatement) => Promise<SqlQueryable>;
 
+const adapterName = 'opsbro';
+
+/** One operation on a model, which may need several statements. */
+export interface PrismaCall {
+  /** Set inside a transaction. */
+  readonly run: RunStatement | undefined;
+  /** The first error of the database, which Prisma replaces with one of its own. */
+  failure?: unknown;
+}
+
+/** Prisma passes no context to its adapter. */
+export const prismaCalls = new AsyncLocalStorage<PrismaCall>();
+
 /**
  * Runs Prisma on the shared connections. Statements and values use the database's adapter.
  * Transactions bypass it, so that a COMMIT answered with ROLLBACK is reported as a failure.
@@ -24,13 +37,15 @@ export function prismaAdapter(
   connection: Connection,
   translate: Translate,
 ): SqlDriverAdapterFactory {
-  const adapterName = 'opsbro';
   return {
     provider: 'postgres',
     adapterName,
     async connect(): Promise<SqlDriverAdapter> {
       const single = await translate((text, values) =>
-        connection.run((session) => session.query(text, values)),
+        recordFailure(
+          prismaCalls.getStore()?.run?.(text, values) ??
+            connection.run((session) => session.query(text, values)),
+        ),
       );
       return {
         provider: 'postgres',
@@ -38,7 +53,10 @@ export function prismaAdapter(
         queryRaw: (query) => single.queryRaw(query),
         executeRaw: (query) => single.executeRaw(query),
         executeScript: (script) => connection.run(async (session) => void session.script(script)),
-        startTransaction: () => startTransaction(connection, translate, adapterName),
+        startTransaction: async () =>
+          prismaCalls.getStore()?.run === undefined
+            ? await startTransaction(connection, translate)
+            : joinTransaction(single),
         getConnectionInfo: () => ({ supportsRelationJoins: true }),
         dispose: async () => undefined,
       };
@@ -49,11 +67,10 @@ export function prismaAdapter(
 async function startTransaction(
   connection: Connection,
   translate: Translate,
-  adapterName: string,
 ): Promise<Transaction> {
-  const session = await connection.begin();
+  const session = await recordFailure(connection.begin());
   const inside = await translate(async (text, values) => {
-    const result = await session.query(text, values);
+    const result = await recordFailure(session.query(text, values));
     if (text === 'COMMIT') assertCommitted(result);
     return result;
   });
@@ -70,6 +87,15 @@ async function startTransaction(
     session.end();
     throw error;
   }
+  return transactionOf(inside, end);
+}
+
+/** The enclosing transaction commits, and does so only if the call succeeds. */
+function joinTransaction(inside: SqlQueryable): Transaction {
+  return transactionOf(inside, async () => undefined);
+}
+
+function transactionOf(inside: SqlQueryable, end: (text: string) => Promise<void>): Transaction {
   return {
     provider: 'postgres',
     adapterName,
@@ -79,6 +105,16 @@ async function startTransaction(
     commit: () => end('COMMIT'),
     rollback: () => end('ROLLBACK'),
   };
+}
+
+async function recordFailure<Result>(work: Promise<Result>): Promise<Result> {
+  try {
+    return await work;
+  } catch (error) {
+    const call = prismaCalls.getStore();
+    if (call !== undefined) call.failure ??= error;
+    throw error;
+  }
 }
 
 function statement(sql: string): SqlQuery {

@@ -1,12 +1,14 @@
 import type { Clock } from '@/common/base/clock';
 import { AppError } from '@/common/base/errors';
-import type { Connection, Session } from './connection';
-import type { Sql, SqlValue } from './database';
+import { assertCommitted, type Connection, type Session } from './connection';
+import type { Sql } from './database';
+import { type EntityScope, entitiesOf } from './entities';
+import type { PrismaClient } from './generated/client';
 import { sqlOf } from './session-sql';
-import type { StatementResult } from './thread-message';
 
 export interface TransactionDeps {
   readonly connection: Connection;
+  readonly prismaClient: PrismaClient;
   readonly clock: Clock;
   /** The time limit from BEGIN to COMMIT, since an idle transaction blocks others. */
   readonly limitMs: number;
@@ -14,24 +16,30 @@ export interface TransactionDeps {
 
 /**
  * Acquires a session and runs a transaction in it.
- * @throws the errors of `inTransaction`; AppError BUSY if it timed out and was rolled back
+ * @throws the errors of `inTransaction`; AppError BUSY if it timed out and was rolled back;
+ *   AppError INVALID if `work` ignored a failed Prisma call or left one running
  */
 export async function runTransaction<Result>(
-  { connection, clock, limitMs }: TransactionDeps,
+  { connection, prismaClient, clock, limitMs }: TransactionDeps,
   work: (sql: Sql) => Promise<Result>,
 ): Promise<Result> {
   const session = await connection.begin();
   const expired = Promise.withResolvers<never>();
   const stop = clock.after(limitMs, () => expired.reject(tooLong(limitMs)));
   let over = false;
-  const open = sqlOf(session);
-  const sql: Sql = {
-    async query<Row>(text: string, values: readonly SqlValue[] = []) {
+  const scope: EntityScope = {
+    async run(text, values) {
       if (over) throw new Error('the transaction is already closed');
-      return await open.query<Row>(text, values);
+      return await session.query(text, values);
     },
+    incomplete: 0,
   };
-  const bounded = () => Promise.race([work(sql), expired.promise]);
+  const sql: Sql = { ...sqlOf({ query: scope.run }), prisma: entitiesOf(prismaClient, scope) };
+  async function bounded(): Promise<Result> {
+    const result = await Promise.race([work(sql), expired.promise]);
+    if (scope.incomplete > 0) throw new AppError('INVALID', INCOMPLETE);
+    return result;
+  }
   try {
     return await inTransaction(session, () =>
       connection.guarded(bounded).finally(() => {
@@ -65,11 +73,6 @@ export async function inTransaction<Result>(
   return result;
 }
 
-/** PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK and no error. */
-export function assertCommitted({ command }: StatementResult): void {
-  if (command !== 'COMMIT') throw new AppError('INVALID', UNDONE);
-}
-
 /** Does not throw: a thread that was lost has rolled back already. */
 async function rollBack(session: Session): Promise<void> {
   await session.script('ROLLBACK').catch(() => undefined);
@@ -82,4 +85,5 @@ function tooLong(limitMs: number): AppError {
   );
 }
 
-const UNDONE = 'the transaction was rolled back instead of committed: an earlier statement failed';
+const INCOMPLETE =
+  'the transaction was rolled back instead of committed: a Prisma call failed or was not awaited';

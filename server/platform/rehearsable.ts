@@ -24,7 +24,7 @@ export async function rehearsable<Result>(
   try {
     await database.transaction(async (sql) => {
       result = await work({
-        database: { query: sql.query, transaction: (inner) => inner(sql) },
+        database: { ...sql, transaction: (inner) => inner(sql) },
         bus: { publish: (event) => void events.push(event) },
       });
       if (isDryRun) throw new DryRunRollback();

@@ -85,6 +85,9 @@ function leased(database: TestDatabase, release: () => Promise<void>): TestDatab
   return {
     ...database,
     prisma: new Proxy(database.prisma, { get: (_, key) => Reflect.get(open().prisma, key) }),
+    prismaClient: new Proxy(database.prismaClient, {
+      get: (_, key) => Reflect.get(open().prismaClient, key),
+    }),
     query: async (text, values) => await open().query(text, values),
     transaction: async (work) => await open().transaction(work),
     reset: async () => await open().reset(),

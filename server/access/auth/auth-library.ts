@@ -61,7 +61,7 @@ export function authLibraryOptions(deps: AuthLibraryDeps) {
     baseURL: origin,
     // Origin and Host are checked for every request by server/http before it gets here.
     trustedOrigins: (request?: Request) => [request?.headers.get('origin') ?? origin],
-    database: prismaAdapter(database.prisma, { provider: 'postgresql' }),
+    database: prismaAdapter(database.prismaClient, { provider: 'postgresql' }),
     emailAndPassword: {
       enabled: true,
       disableSignUp: true,

@@ -1,6 +1,6 @@
 import type { AuditPage, AuditQuery, AuditRow } from '@/common/admin/audit';
 import type { Json } from '@/common/base/json';
-import type { Sql } from '@/server/db/database';
+import type { RawSql } from '@/server/db/database';
 import { type AuditLink, CHAIN_START, type ChainedRow, hashOf } from './audit-chain';
 import type { AuditFields } from './audit-change';
 
@@ -20,7 +20,7 @@ const COLUMNS = `seq, at, "actorId", "actorName", door, address, action, target,
  * @returns the new end of the chain
  */
 export async function appendAuditRow(
-  sql: Sql,
+  sql: RawSql,
   fields: AuditFields,
   atMs: number,
 ): Promise<AuditLink> {
@@ -52,7 +52,7 @@ export async function appendAuditRow(
 }
 
 /** The audit log's rows. It has no update or delete operations. */
-export function createAuditStore(database: Sql) {
+export function createAuditStore(database: RawSql) {
   return {
     last: () => lastLink(database),
 
@@ -93,7 +93,7 @@ export function createAuditStore(database: Sql) {
   };
 }
 
-async function lastLink(sql: Sql): Promise<AuditLink> {
+async function lastLink(sql: RawSql): Promise<AuditLink> {
   const { rows } = await sql.query<AuditLink>(
     'SELECT seq, hash FROM "AuditEntry" ORDER BY seq DESC LIMIT 1',
   );

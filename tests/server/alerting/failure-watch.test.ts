@@ -11,6 +11,7 @@ import {
 } from 'vitest';
 import { seededRandom } from '@/common/base/random';
 import { FailureWatch } from '@/server/alerting/failure-watch';
+import { interceptedSql } from '../../support/intercepted-sql';
 import { quietLog } from '../../support/test-database';
 import { newPublicKey } from '../../support/test-server';
 import { AlertRig } from './alert-rig';
@@ -49,7 +50,7 @@ async function start(isLeader = true) {
   const { database, clock, bus, seal } = rig;
   watch = new FailureWatch({
     database: {
-      query: (...given) => guarded(() => database.query(...given)),
+      ...interceptedSql(database, guarded),
       transaction: (work) => guarded(() => database.transaction(work)),
       health: () => ({ full: fault === 'full', freeBytes: 60 * 2 ** 20 }),
     },

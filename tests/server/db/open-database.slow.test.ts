@@ -111,7 +111,7 @@ describe('raw SQL', () => {
     await database.query(`UPDATE "Node" SET "cpuPercent" = 12.5 WHERE id = 'n1'`);
     const node = await database.prisma.node.findUniqueOrThrow({ where: { id: 'n1' } });
     expect(node).toMatchObject({ ...data, cpuPercent: 12.5 });
-    await expect(database.prisma.node.create({ data })).rejects.toMatchObject({ code: 'P2002' });
+    await expect(database.prisma.node.create({ data })).rejects.toMatchObject({ code: '23505' });
   });
 });
 

@@ -57,7 +57,7 @@ describe('a transaction', () => {
       return sql.query('INSERT INTO item (id, parent) VALUES (1, 99)');
     });
     await expect(orphan).rejects.toMatchObject({ code: '23503' });
-    const prisma = database.prisma.$transaction(async (tx) => {
+    const prisma = database.prismaClient.$transaction(async (tx) => {
       await tx.$executeRaw`INSERT INTO item (id, parent) VALUES (1, 99)`;
     });
     await expect(prisma).rejects.toThrow('ForeignKeyConstraintViolation');
@@ -70,7 +70,7 @@ describe('a transaction', () => {
       await sql.query('INSERT INTO item VALUES (1)').catch(() => undefined);
     });
     await expect(overlooked).rejects.toThrow('rolled back instead of committed');
-    const prisma = database.prisma.$transaction(async (tx) => {
+    const prisma = database.prismaClient.$transaction(async (tx) => {
       await tx.$executeRaw`INSERT INTO item VALUES (1)`;
       await tx.$executeRaw`INSERT INTO item VALUES (1)`.catch(() => undefined);
     });
@@ -83,7 +83,7 @@ describe('a transaction', () => {
       () => database.query('SELECT 1'),
       () => database.transaction(async () => 1),
       () => database.prisma.node.count(),
-      () => database.prisma.$transaction([database.prisma.node.count()]),
+      () => database.prismaClient.$transaction([database.prismaClient.node.count()]),
     ];
     for (const attempt of attempts) {
       const nested = database.transaction(async () => void (await attempt()));
@@ -148,18 +148,20 @@ test('closing does not wait for ever for a transaction that never ends', async (
 describe("Prisma's transactions", () => {
   test('commit, roll back and release the connection', async () => {
     const node = { name: 'n', hostname: 'n' };
-    await database.prisma.$transaction(async (tx) => {
+    await database.prismaClient.$transaction(async (tx) => {
       await tx.node.create({ data: { ...node, id: 'a', publicKey: new Uint8Array([1]) } });
       expect(await tx.node.count()).toBe(1);
     });
-    const failing = database.prisma.$transaction(async (tx) => {
+    const failing = database.prismaClient.$transaction(async (tx) => {
       await tx.node.create({ data: { ...node, id: 'b', publicKey: new Uint8Array([2]) } });
       throw new Error('changed my mind');
     });
     await expect(failing).rejects.toThrow('changed my mind');
-    await database.prisma.$transaction([
-      database.prisma.node.create({ data: { ...node, id: 'c', publicKey: new Uint8Array([3]) } }),
-      database.prisma.node.update({ where: { id: 'a' }, data: { name: 'changed' } }),
+    await database.prismaClient.$transaction([
+      database.prismaClient.node.create({
+        data: { ...node, id: 'c', publicKey: new Uint8Array([3]) },
+      }),
+      database.prismaClient.node.update({ where: { id: 'a' }, data: { name: 'changed' } }),
     ]);
     const nodes = await database.prisma.node.findMany({ orderBy: { id: 'asc' } });
     expect(nodes.map(({ id, name }) => [id, name])).toEqual([
@@ -174,7 +176,7 @@ describe("Prisma's transactions", () => {
     async () => {
       const released = Promise.withResolvers<void>();
       const held = database.transaction(() => released.promise);
-      const late = database.prisma.$transaction((tx) => tx.node.count(), { maxWait: 50 });
+      const late = database.prismaClient.$transaction((tx) => tx.node.count(), { maxWait: 50 });
       await expect(late).rejects.toMatchObject({ code: 'P2028' });
       released.resolve();
       await held;

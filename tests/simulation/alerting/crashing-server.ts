@@ -11,6 +11,7 @@ import type { Origin } from '@/server/platform/report-origin';
 import { createTimelineStore } from '@/server/platform/timeline/timeline-store';
 import { PROBLEM_SOURCES } from '@/server/problem-sources';
 import { FakeClock } from '../../support/fake-clock';
+import { interceptedSql } from '../../support/intercepted-sql';
 import { quietLog } from '../../support/test-database';
 import type { HandoverWorld } from './handover-world';
 
@@ -92,23 +93,16 @@ export class ServerProcess {
       this.#work.add(work);
       return work.finally(() => this.#work.delete(work));
     };
-    const guarded = (sql: Sql): Sql => ({
-      query: (text, values) => {
+    const guarded = (sql: Sql): Sql =>
+      interceptedSql(sql, (run) => {
         if (--this.statementsLeft < 0) this.crash();
-        return this.isUp ? track(sql.query(text, values)) : Promise.reject(new Error('crashed'));
-      },
-    });
+        return this.isUp ? track(run()) : Promise.reject(new Error('crashed'));
+      });
     return {
       ...database,
       ...guarded(database),
       transaction: (work) => track(database.transaction((sql) => work(guarded(sql)))),
       health: () => ({ ...database.health(), full: this.#world.isDiskFull }),
-      prisma: new Proxy(database.prisma, {
-        get: (prisma, model) =>
-          new Proxy(Reflect.get(prisma, model), {
-            get: (own, method) => (input) => track(Promise.resolve(own[method](input))),
-          }),
-      }),
     };
   }
 }

@@ -30,6 +30,7 @@ function newSummary(database: Transactional = server.database) {
 function interruptedSummary() {
   let pending: { pattern: RegExp; next: () => Promise<void> } | undefined;
   const watched = (sql: Sql): Sql => ({
+    ...sql,
     async query<Row>(text, values) {
       const result = await sql.query<Row>(text, values);
       const due = pending?.pattern.test(text) ? pending : undefined;
@@ -40,6 +41,7 @@ function interruptedSummary() {
   });
   const summary = newSummary({
     query: server.database.query,
+    prisma: server.database.prisma,
     transaction: (work) => server.database.transaction((sql) => work(watched(sql))),
   });
   const after = (pattern: RegExp, next: () => Promise<void>) => {

@@ -1,4 +1,5 @@
 import type { Database, Sql } from '@/server/db/database';
+import { interceptedSql } from '../../../support/intercepted-sql';
 
 export class Death extends Error {}
 
@@ -24,9 +25,7 @@ export function mortalDatabase(
     return result;
   }
 
-  const mortal = (sql: Sql): Sql => ({
-    query: (text, values) => step(() => sql.query(text, values)),
-  });
+  const mortal = (sql: Sql): Sql => interceptedSql(sql, step);
   return {
     ...database,
     ...mortal(database),

@@ -17,6 +17,7 @@ import { RolloutDriver } from '@/server/packs/rollouts/rollout-driver';
 import { revisionFor, rolledBackBefore } from '@/server/packs/rollouts/rollout-store';
 import { createBus, type LiveEvent } from '@/server/platform/live/bus';
 import { FakeClock } from '../../../support/fake-clock';
+import { interceptedSql } from '../../../support/intercepted-sql';
 import { findProblems } from '../../../support/problems';
 import { QuietLog } from '../../../support/quiet-log';
 import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
@@ -260,14 +261,13 @@ function dyingAt(database: Database, statement: number): Database {
     transaction: (work) =>
       database.transaction((sql) => {
         let statements = 0;
-        return work({
-          ...sql,
-          query(text, values) {
+        return work(
+          interceptedSql(sql, (run) => {
             statements += 1;
             if (statements === statement) throw new Error('killed');
-            return sql.query(text, values);
-          },
-        });
+            return run();
+          }),
+        );
       }),
   };
 }
