@@ -1,20 +1,15 @@
 import type { Sql } from '@/server/db/database';
+import type { DashboardModel } from '@/server/db/generated/models';
 
-export interface StoredDashboard {
-  readonly name: string;
-  readonly text: string;
-  /** SHA-256 of the file that this version replaced. */
-  readonly replacedFile: string | null;
-}
-
-const SELECT = 'SELECT name, text, "replacedFile" FROM "Dashboard"';
+/** `replacedFile` is the SHA-256 of the file that this version replaced. */
+export type StoredDashboard = Readonly<DashboardModel>;
 
 export async function listDashboards(sql: Sql): Promise<readonly StoredDashboard[]> {
-  return (await sql.query<StoredDashboard>(SELECT)).rows;
+  return await sql.prisma.dashboard.findMany();
 }
 
 export async function findDashboard(sql: Sql, name: string): Promise<StoredDashboard | undefined> {
-  return (await sql.query<StoredDashboard>(`${SELECT} WHERE name = $1`, [name])).rows[0];
+  return (await sql.prisma.dashboard.findUnique({ where: { name } })) ?? undefined;
 }
 
 /** Serialises changes, so that panels that are added at the same time are all kept. */
@@ -27,14 +22,10 @@ export async function saveDashboard(
   sql: Sql,
   { name, text, replacedFile }: StoredDashboard,
 ): Promise<void> {
-  await sql.query(
-    `INSERT INTO "Dashboard" (name, text, "replacedFile") VALUES ($1, $2, $3)
-     ON CONFLICT (name) DO UPDATE SET text = excluded.text,
-       "replacedFile" = coalesce(excluded."replacedFile", "Dashboard"."replacedFile")`,
-    [name, text, replacedFile],
-  );
+  const update = replacedFile === null ? { text } : { text, replacedFile };
+  await sql.prisma.dashboard.upsert({ where: { name }, create: { name, ...update }, update });
 }
 
 export async function deleteDashboard(sql: Sql, name: string): Promise<void> {
-  await sql.query('DELETE FROM "Dashboard" WHERE name = $1', [name]);
+  await sql.prisma.dashboard.deleteMany({ where: { name } });
 }
