@@ -1,3 +1,4 @@
+import type { Operation } from '@prisma/client/runtime/client';
 import type { Connection } from './connection';
 import { type Prisma, PrismaClient } from './generated/client';
 import {
@@ -12,7 +13,34 @@ import {
  * Prisma's models. Unlike those of a plain client, a call starts immediately, returns an ordinary
  * promise, fails with the same error as SQL would, and rejects `undefined` in `where`.
  */
-export type Entities = Pick<PrismaClient, Uncapitalize<Prisma.ModelName>>;
+export type Entities = {
+  readonly [Name in Uncapitalize<Prisma.ModelName>]: Operations<PrismaClient[Name]>;
+};
+
+type Operations<Model> = {
+  readonly [Name in keyof Model & Operation]: <Given extends Prisma.Args<Model, Name>>(
+    given?: Given & Known<Given, Prisma.Args<Model, Name>>,
+  ) => Promise<Prisma.Result<Model, Given, Name>>;
+};
+
+/** Rejects unknown fields at any depth. TypeScript itself does so only in an inline literal. */
+type Known<Given, Wanted> = Given extends Uint8Array | { toJSON(): unknown }
+  ? Given
+  : Given extends readonly (infer Item)[]
+    ? readonly Known<Item, FieldOf<Wanted, number>>[]
+    : Given extends object
+      ? {
+          [Key in keyof Given]: [FieldOf<Wanted, Key>] extends [never]
+            ? never
+            : Known<Given[Key], FieldOf<Wanted, Key>>;
+        }
+      : Given;
+
+type FieldOf<Union, Key> = Union extends object
+  ? Key extends keyof Union
+    ? Union[Key]
+    : never
+  : never;
 
 /** The open transaction that calls run in. */
 export interface EntityScope {
@@ -116,9 +144,4 @@ function assertDefined(filter: unknown, path: string): void {
     if (value === undefined) throw new Error(`${path}.${key} is undefined and would match any row`);
     assertDefined(value, `${path}.${key}`);
   }
-}
-
-/** A value for a JSON column, stored as `JSON.stringify` writes it. Null is JSON's, not SQL's. */
-export function toJson(value: unknown): Prisma.InputJsonValue {
-  return { toJSON: () => ({ $type: 'Json', value: JSON.stringify(value) }) };
 }

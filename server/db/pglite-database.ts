@@ -17,7 +17,7 @@ import {
   removeStalePidFile,
   resolveDataDirectory,
 } from './data-directory';
-import type { Database, SqlValue } from './database';
+import type { Database } from './database';
 import { lockDirectory } from './directory-lock';
 import { createPrismaClient, entitiesOf } from './entities';
 import { FreeSpace } from './free-space';
@@ -27,6 +27,7 @@ import { adoptOlderMajor } from './older-major/adopt-older-major';
 import { PgliteConnection } from './pglite-connection';
 import { PgliteEngine } from './pglite-engine';
 import type { Translate } from './prisma-adapter';
+import { sqlOf } from './session-sql';
 import { SpaceReserve } from './space-reserve';
 import { workerUrl } from './start-worker';
 import { runTransaction } from './transaction';
@@ -173,10 +174,7 @@ async function assemble(
     prisma: entitiesOf(prismaClient),
     prismaClient,
     channel: SINGLE_SERVER_CHANNEL,
-    async query<Row>(text: string, values: readonly SqlValue[] = []) {
-      const result = await connection.run((session) => session.query(text, values));
-      return { rows: toObjects<Row>(result), affected: result.affected };
-    },
+    ...sqlOf({ query: (text, values) => connection.run((session) => session.query(text, values)) }),
     transaction: (work) => runTransaction({ connection, prismaClient, clock, limitMs }, work),
     health: () => ({
       state: engine.state,

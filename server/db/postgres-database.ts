@@ -3,7 +3,7 @@ import { Client, Pool, type QueryArrayConfig } from 'pg';
 import type { Clock } from '@/common/base/clock';
 import { Job } from '@/common/base/job';
 import type { Log } from '@/common/base/log';
-import type { Database, SqlValue } from './database';
+import type { Database } from './database';
 import { createPrismaClient, entitiesOf } from './entities';
 import { MIGRATIONS_DIRECTORY, migrate } from './migrate';
 import { type PostgresAddress, postgresAddress } from './postgres-address';
@@ -13,8 +13,8 @@ import { openFailure } from './postgres-failure';
 import { PostgresPool } from './postgres-pool';
 import { postgresSession } from './postgres-session';
 import type { Translate } from './prisma-adapter';
+import { sqlOf } from './session-sql';
 import { runTransaction } from './transaction';
-import { toObjects } from './values';
 
 /** Runs adapter-pg on a pool stub that implements only `query` and never connects. */
 const prismaOverPostgres: Translate = (run) => {
@@ -116,10 +116,9 @@ async function assemble(
   connection: PostgresConnection,
 ): Promise<Database> {
   const prismaClient = createPrismaClient(connection, prismaOverPostgres, transactionLimitMs);
-  async function query<Row>(text: string, values: readonly SqlValue[] = []) {
-    const result = await connection.run((session) => session.query(text, values));
-    return { rows: toObjects<Row>(result), affected: result.affected };
-  }
+  const { query } = sqlOf({
+    query: (text, values) => connection.run((session) => session.query(text, values)),
+  });
   let sizeBytes: number | null = null;
   const sizeJob = new Job({
     clock,

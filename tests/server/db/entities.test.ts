@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { AppError } from '@/common/base/errors';
 import type { Sql } from '@/server/db/database';
-import { type Entities, toJson } from '@/server/db/entities';
+import type { Entities } from '@/server/db/entities';
+import { toJson } from '@/server/db/json-column';
 import { readSnapshot } from '@/server/db/snapshot';
 import { createBus } from '@/server/platform/live/bus';
 import { rehearsable } from '@/server/platform/rehearsable';
