@@ -8,16 +8,6 @@ export const SESSION_LIFE_MS_MAX = 7 * 24 * 3_600_000;
 /** The resolution of the last-used time, which limits writes. */
 export const SEEN_EVERY_MS = 60_000;
 
-interface Row {
-  readonly id: string;
-  readonly ipAddress: string | null;
-  readonly userAgent: string | null;
-  readonly createdAt: Date;
-  readonly updatedAt: Date;
-  readonly expiresAt: Date;
-  readonly provenAt: Date;
-}
-
 export type SessionStore = ReturnType<typeof createSessionStore>;
 
 /** Stores sessions. The authentication library creates the rows; `updatedAt` is the last use. */
@@ -25,12 +15,14 @@ export function createSessionStore(database: Database) {
   return {
     /** A user's unexpired sessions, most recently used first. */
     async list(userId: string, nowMs: number): Promise<Omit<SessionRow, 'current'>[]> {
-      const { rows } = await database.query<Row>(
-        `SELECT id, "ipAddress", "userAgent", "createdAt", "updatedAt", "expiresAt", "provenAt"
-         FROM "Session" WHERE "userId" = $1 AND "expiresAt" > $2 AND "updatedAt" > $3
-         ORDER BY "updatedAt" DESC, id`,
-        [userId, new Date(nowMs), new Date(nowMs - SESSION_IDLE_MS_MAX)],
-      );
+      const rows = await database.prisma.session.findMany({
+        where: {
+          userId,
+          expiresAt: { gt: new Date(nowMs) },
+          updatedAt: { gt: new Date(nowMs - SESSION_IDLE_MS_MAX) },
+        },
+        orderBy: [{ updatedAt: 'desc' }, { id: 'asc' }],
+      });
       return rows.map((row) => ({
         id: row.id,
         address: row.ipAddress ?? '',
@@ -49,6 +41,7 @@ export function createSessionStore(database: Database) {
       );
     },
 
+    /** Prisma would also set `updatedAt`. */
     async prove(id: string, nowMs: number): Promise<void> {
       await database.query('UPDATE "Session" SET "provenAt" = $2 WHERE id = $1', [
         id,
@@ -58,11 +51,7 @@ export function createSessionStore(database: Database) {
 
     /** @returns whether the session existed */
     async end(sql: Sql, id: string, userId: string): Promise<boolean> {
-      const { affected } = await sql.query(
-        'DELETE FROM "Session" WHERE id = $1 AND "userId" = $2',
-        [id, userId],
-      );
-      return affected > 0;
+      return (await sql.prisma.session.deleteMany({ where: { id, userId } })).count > 0;
     },
 
     /** @returns the IDs of the ended sessions */

@@ -1,6 +1,7 @@
 import { fingerprintOf } from '@/common/node/ed25519';
 import { SERVER_KEYS_MAX, type ServerKeyLink } from '@/common/protocol/session';
 import type { Sql } from '@/server/db/database';
+import type { ServerKeyModel } from '@/server/db/generated/models';
 
 export interface ServerKeyRow extends ServerKeyLink {
   /** Its fingerprint. */
@@ -8,18 +9,9 @@ export interface ServerKeyRow extends ServerKeyLink {
   readonly createdMs: number;
 }
 
-interface Row {
-  readonly id: string;
-  readonly publicKey: Uint8Array;
-  readonly endorsement: Uint8Array;
-  readonly endorsedBy: string;
-  readonly state: string;
-  readonly createdAt: Date;
-}
-
 /** The server keys, oldest first. Above the limit, only the newest are returned. */
 export async function serverKeys(sql: Sql): Promise<readonly ServerKeyRow[]> {
-  const { rows } = await sql.query<Row>(
+  const { rows } = await sql.query<ServerKeyModel>(
     `SELECT * FROM (SELECT * FROM "ServerKey" ORDER BY "createdAt" DESC, id LIMIT $1) AS newest
      ORDER BY "createdAt", id`,
     [SERVER_KEYS_MAX],
@@ -44,19 +36,22 @@ export async function addServerKey(
   key: Pick<ServerKeyLink, 'publicKey' | 'endorsement' | 'endorsedBy'>,
   nowMs: number,
 ): Promise<void> {
-  await sql.query(
-    `INSERT INTO "ServerKey" (id, "publicKey", endorsement, "endorsedBy", "createdAt")
-     VALUES ($1, $2, $3, $4, $5)`,
-    [fingerprintOf(key.publicKey), key.publicKey, key.endorsement, key.endorsedBy, new Date(nowMs)],
-  );
+  await sql.prisma.serverKey.create({
+    data: {
+      id: fingerprintOf(key.publicKey),
+      publicKey: new Uint8Array(key.publicKey),
+      endorsement: new Uint8Array(key.endorsement),
+      endorsedBy: key.endorsedBy,
+      createdAt: new Date(nowMs),
+    },
+  });
 }
 
 /** @returns false if the key is unknown or already retired */
 export async function retireServerKey(sql: Sql, id: string, nowMs: number): Promise<boolean> {
-  const { affected } = await sql.query(
-    `UPDATE "ServerKey" SET state = 'retired', "retiredAt" = $2
-     WHERE id = $1 AND state = 'active'`,
-    [id, new Date(nowMs)],
-  );
-  return affected === 1;
+  const { count } = await sql.prisma.serverKey.updateMany({
+    where: { id, state: 'active' },
+    data: { state: 'retired', retiredAt: new Date(nowMs) },
+  });
+  return count === 1;
 }

@@ -49,13 +49,13 @@ export function createSecretStore(cipher: SecretCipher, clock: Clock): SecretSto
   return {
     async put(sql, secret, value, updatedBy) {
       const { owner, name, scope, binding } = secret;
-      const encrypted = cipher.seal(associatedData(secret), value);
-      await sql.query(
-        `INSERT INTO "Secret" (owner, name, scope, binding, encrypted, "updatedAt", "updatedBy")
-         VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (owner, name, scope)
-         DO UPDATE SET binding = $4, encrypted = $5, "updatedAt" = $6, "updatedBy" = $7`,
-        [owner, name, scope, binding, encrypted, new Date(clock.wallMs()), updatedBy],
-      );
+      const encrypted = new Uint8Array(cipher.seal(associatedData(secret), value));
+      const update = { binding, encrypted, updatedAt: new Date(clock.wallMs()), updatedBy };
+      await sql.prisma.secret.upsert({
+        where: { owner_name_scope: { owner, name, scope } },
+        create: { owner, name, scope, ...update },
+        update,
+      });
     },
 
     list: listSecrets,
@@ -77,12 +77,12 @@ export function createSecretStore(cipher: SecretCipher, clock: Clock): SecretSto
     },
 
     async delete(sql, { owner, name, scope }) {
-      const { affected } = await sql.query(
-        `DELETE FROM "Secret" WHERE owner = $1
-           AND ($2::text IS NULL OR name = $2) AND ($3::text IS NULL OR scope = $3)`,
-        [owner, name ?? null, scope ?? null],
-      );
-      return affected;
+      const where = {
+        owner,
+        ...(name !== undefined && { name }),
+        ...(scope !== undefined && { scope }),
+      };
+      return (await sql.prisma.secret.deleteMany({ where })).count;
     },
   };
 }
@@ -99,7 +99,7 @@ export async function listSecrets(sql: Sql, of: Owners): Promise<SecretMetadata[
 
 /** Deletes the secrets of a removed node or zone. */
 export async function deleteSecretsOfScope(sql: Sql, scope: string): Promise<void> {
-  await sql.query('DELETE FROM "Secret" WHERE scope = $1', [scope]);
+  await sql.prisma.secret.deleteMany({ where: { scope } });
 }
 
 /** While this is true, a missing key must be restored, not replaced. */

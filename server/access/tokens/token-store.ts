@@ -1,20 +1,9 @@
 import type { TokenRow } from '@/common/admin/api-token';
 import type { Database, Sql } from '@/server/db/database';
+import type { ApiTokenModel } from '@/server/db/generated/models';
 import type { FoundUser } from '../auth/session-lookup';
 
-interface Row {
-  readonly id: string;
-  readonly name: string;
-  readonly scopes: readonly string[];
-  readonly packs: readonly string[];
-  readonly needsApproval: boolean;
-  readonly addressRange: string;
-  readonly createdAt: Date;
-  readonly expiresAt: Date;
-  readonly lastUsedAt: Date | null;
-  readonly lastAddress: string;
-  readonly revokedAt: Date | null;
-  readonly userId: string;
+interface Row extends Omit<ApiTokenModel, 'secretHash'> {
   readonly userName: string;
 }
 
@@ -27,6 +16,10 @@ export interface FoundToken extends Row {
   readonly disabledAt: Date | null;
   readonly ownerExpiresAt: Date | null;
 }
+
+interface NewToken
+  extends Pick<ApiTokenModel, 'id' | 'name' | 'secretHash' | 'userId' | 'expiresAt'>,
+    Pick<TokenRow, 'scopes' | 'packs' | 'needsApproval' | 'addressRange'> {}
 
 /** A token expires with its owner at the latest. */
 const COLUMNS = `t.id, t.name, t.scopes, t.packs, t."needsApproval", t."addressRange",
@@ -58,44 +51,15 @@ export function createTokenStore(database: Database) {
       return rows[0];
     },
 
-    async add(
-      sql: Sql,
-      token: {
-        readonly id: string;
-        readonly name: string;
-        readonly secretHash: Uint8Array<ArrayBuffer>;
-        readonly userId: string;
-        readonly scopes: readonly string[];
-        readonly packs: readonly string[];
-        readonly needsApproval: boolean;
-        readonly addressRange: string;
-        readonly expiresAt: Date;
-      },
-    ): Promise<void> {
-      await sql.query(
-        `INSERT INTO "ApiToken"
-           (id, name, "secretHash", "userId", scopes, "addressRange", "expiresAt", packs, "needsApproval")
-         VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
-        [
-          token.id,
-          token.name,
-          token.secretHash,
-          token.userId,
-          [...token.scopes],
-          token.addressRange,
-          token.expiresAt,
-          [...token.packs],
-          token.needsApproval,
-        ],
-      );
+    async add(sql: Sql, token: NewToken): Promise<void> {
+      const data = { ...token, scopes: [...token.scopes], packs: [...token.packs] };
+      await sql.prisma.apiToken.create({ data });
     },
 
     /** Keeps the row, so that its usage stays visible. */
     async revoke(sql: Sql, id: string, at: Date): Promise<void> {
-      await sql.query(
-        'UPDATE "ApiToken" SET "revokedAt" = $2 WHERE id = $1 AND "revokedAt" IS NULL',
-        [id, at],
-      );
+      const where = { id, revokedAt: null };
+      await sql.prisma.apiToken.updateMany({ where, data: { revokedAt: at } });
     },
 
     /** Servers may write concurrently. One update per minute is enough. */

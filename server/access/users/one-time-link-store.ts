@@ -12,20 +12,16 @@ export const linkStore = {
   async issue(sql: Sql, userId: string, kind: LinkKind, nowMs: number): Promise<string> {
     await linkStore.forget(sql, userId);
     const code = randomBytes(32).toString('base64url');
-    await sql.query(
-      `INSERT INTO "Verification" (id, identifier, value, "expiresAt", "updatedAt")
-       VALUES ($1, $2, $3, $4, now())`,
-      [randomUUID(), identifierOf(code), `${kind} ${userId}`, new Date(nowMs + LINK_LIFE_MS)],
-    );
+    const data = { id: randomUUID(), identifier: identifierOf(code), value: `${kind} ${userId}` };
+    await sql.prisma.verification.create({
+      data: { ...data, expiresAt: new Date(nowMs + LINK_LIFE_MS) },
+    });
     return code;
   },
 
   async find(sql: Sql, code: string, nowMs: number) {
-    const { rows } = await sql.query<{ value: string }>(
-      'SELECT value FROM "Verification" WHERE identifier = $1 AND "expiresAt" > $2',
-      [identifierOf(code), new Date(nowMs)],
-    );
-    return linkOf(rows[0]?.value);
+    const where = { identifier: identifierOf(code), expiresAt: { gt: new Date(nowMs) } };
+    return linkOf((await sql.prisma.verification.findFirst({ where }))?.value);
   },
 
   /** Consumes a link atomically, so that only one concurrent caller succeeds. */
@@ -38,10 +34,10 @@ export const linkStore = {
   },
 
   async forget(sql: Sql, userId: string): Promise<void> {
-    await sql.query(
-      `DELETE FROM "Verification" WHERE identifier LIKE 'link:%' AND value IN ($1, $2)`,
-      [`invite ${userId}`, `reset ${userId}`],
-    );
+    const value = { in: [`invite ${userId}`, `reset ${userId}`] };
+    await sql.prisma.verification.deleteMany({
+      where: { identifier: { startsWith: 'link:' }, value },
+    });
   },
 };
 

@@ -1,17 +1,9 @@
 import type { UserRow } from '@/common/admin/account';
 import type { Database, Sql } from '@/server/db/database';
+import type { UserModel } from '@/server/db/generated/models';
 import { userOf } from '../auth/session-lookup';
 
-interface Row {
-  readonly id: string;
-  readonly name: string;
-  readonly email: string;
-  readonly role: string;
-  readonly grants: readonly string[];
-  readonly disabledAt: Date | null;
-  readonly expiresAt: Date | null;
-  readonly twoFactorEnabled: boolean;
-  readonly createdAt: Date;
+interface Row extends Omit<UserModel, 'emailVerified' | 'image' | 'updatedAt'> {
   readonly lastSignInAt: Date | null;
   readonly sessions: number;
 }
@@ -49,12 +41,9 @@ function userRows(database: Database) {
       sql: Sql,
       user: Pick<UserRow, 'id' | 'name' | 'email' | 'role' | 'expiresMs'>,
     ): Promise<boolean> {
-      const { affected } = await sql.query(
-        `INSERT INTO "User" (id, name, email, role, "expiresAt", "updatedAt")
-         VALUES ($1, $2, $3, $4, $5, now()) ON CONFLICT (email) DO NOTHING`,
-        [user.id, user.name, user.email, user.role, dateOf(user.expiresMs)],
-      );
-      return affected > 0;
+      const { id, name, email, role, expiresMs } = user;
+      const data = { id, name, email, role, expiresAt: dateOf(expiresMs) };
+      return (await sql.prisma.user.createMany({ data, skipDuplicates: true })).count > 0;
     },
 
     async change(
@@ -62,19 +51,17 @@ function userRows(database: Database) {
       id: string,
       to: Pick<UserRow, 'role' | 'grants' | 'expiresMs'> & { readonly disabledAt: Date | null },
     ): Promise<void> {
-      await sql.query(
-        `UPDATE "User" SET role = $2, grants = $3, "disabledAt" = $4, "expiresAt" = $5,
-           "updatedAt" = now() WHERE id = $1`,
-        [id, to.role, [...to.grants], to.disabledAt, dateOf(to.expiresMs)],
-      );
+      const { role, grants, disabledAt, expiresMs } = to;
+      const data = { role, grants: [...grants], disabledAt, expiresAt: dateOf(expiresMs) };
+      await sql.prisma.user.updateMany({ where: { id }, data });
     },
 
     async rename(sql: Sql, id: string, name: string): Promise<void> {
-      await sql.query('UPDATE "User" SET name = $2, "updatedAt" = now() WHERE id = $1', [id, name]);
+      await sql.prisma.user.updateMany({ where: { id }, data: { name } });
     },
 
     async remove(sql: Sql, id: string): Promise<void> {
-      await sql.query('DELETE FROM "User" WHERE id = $1', [id]);
+      await sql.prisma.user.deleteMany({ where: { id } });
     },
 
     /**
@@ -96,30 +83,19 @@ function userRows(database: Database) {
 /** Direct writes to the authentication library's tables, for links and admin resets. */
 const credentials = {
   async setPassword(sql: Sql, id: string, accountId: string, hash: string): Promise<void> {
-    const { affected } = await sql.query(
-      `UPDATE "Account" SET password = $2, "updatedAt" = now()
-       WHERE "userId" = $1 AND "providerId" = 'credential'`,
-      [id, hash],
-    );
-    if (affected > 0) return;
-    await sql.query(
-      `INSERT INTO "Account" (id, "accountId", "providerId", "userId", password, "updatedAt")
-       VALUES ($1, $2, 'credential', $2, $3, now())`,
-      [accountId, id, hash],
-    );
+    const where = { userId: id, providerId: 'credential' };
+    const { count } = await sql.prisma.account.updateMany({ where, data: { password: hash } });
+    if (count === 0) await addPassword(sql, accountId, id, hash);
   },
 
   async dropTwoFactor(sql: Sql, id: string): Promise<void> {
-    await sql.query('DELETE FROM "TwoFactor" WHERE "userId" = $1', [id]);
+    await sql.prisma.twoFactor.deleteMany({ where: { userId: id } });
     await sql.query('UPDATE "User" SET "twoFactorEnabled" = false WHERE id = $1', [id]);
   },
 
   async unlockTwoFactor(sql: Sql, id: string): Promise<void> {
-    await sql.query(
-      `UPDATE "TwoFactor" SET "lockedUntil" = NULL, "failedVerificationCount" = 0
-       WHERE "userId" = $1`,
-      [id],
-    );
+    const data = { lockedUntil: null, failedVerificationCount: 0 };
+    await sql.prisma.twoFactor.updateMany({ where: { userId: id }, data });
   },
 };
 
@@ -169,9 +145,6 @@ export async function addPassword(
   userId: string,
   hash: string,
 ): Promise<void> {
-  await sql.query(
-    `INSERT INTO "Account" (id, "accountId", "providerId", "userId", password, "updatedAt")
-     VALUES ($1, $2, 'credential', $2, $3, now())`,
-    [id, userId, hash],
-  );
+  const data = { id, accountId: userId, providerId: 'credential', userId, password: hash };
+  await sql.prisma.account.create({ data });
 }
