@@ -91,15 +91,12 @@ async function readFleet(sql: Sql): Promise<AlertFleet> {
 }
 
 export async function deleteSetting(sql: Sql, name: string): Promise<void> {
-  await sql.query('DELETE FROM "AlertSetting" WHERE name = $1', [name]);
+  await sql.prisma.alertSetting.deleteMany({ where: { name } });
 }
 
 export async function saveSetting(sql: Sql, name: string, encrypted: Uint8Array): Promise<void> {
-  await sql.query(
-    `INSERT INTO "AlertSetting" (name, sealed) VALUES ($1, $2)
-     ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed`,
-    [name, encrypted],
-  );
+  const update = { sealed: new Uint8Array(encrypted) };
+  await sql.prisma.alertSetting.upsert({ where: { name }, create: { name, ...update }, update });
 }
 
 /** Roles on either side of a dependency, with their nodes. */

@@ -33,7 +33,7 @@ export async function saveRoute(sql: Sql, { id, route }: StoredRoute): Promise<v
 }
 
 export async function removeRoute(sql: Sql, id: string): Promise<void> {
-  await sql.query('DELETE FROM "AlertRoute" WHERE id = $1', [id]);
+  await sql.prisma.alertRoute.deleteMany({ where: { id } });
 }
 
 export async function orderRoutes(sql: Sql, ids: readonly string[]): Promise<void> {

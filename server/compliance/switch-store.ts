@@ -1,6 +1,8 @@
 import type { FleetPause, FleetSwitchView } from '@/common/compliance/fleet-pause';
 import type { SwitchPosition } from '@/common/protocol/enforcement-config';
 import type { Sql } from '@/server/db/database';
+import { Prisma } from '@/server/db/generated/client';
+import { toJson } from '@/server/db/json-column';
 import { HAS_AGENT } from '@/server/fleet/nodes/status-sql';
 
 const NAMED_MAX = 10;
@@ -20,11 +22,8 @@ export async function lockSwitch(sql: Sql): Promise<SwitchPosition> {
 }
 
 export async function saveSwitch(sql: Sql, serial: number, pause: FleetPause | null) {
-  await sql.query(
-    `INSERT INTO "FleetSwitch" (id, serial, pause) VALUES ('fleet', $1, $2::text::jsonb)
-     ON CONFLICT (id) DO UPDATE SET serial = excluded.serial, pause = excluded.pause`,
-    [serial, pause && JSON.stringify(pause)],
-  );
+  const row = { id: 'fleet', serial, pause: pause === null ? Prisma.DbNull : toJson(pause) };
+  await sql.prisma.fleetSwitch.upsert({ where: { id: row.id }, create: row, update: row });
 }
 
 /** Saves a node's confirmed state, unless it has confirmed a newer one. */

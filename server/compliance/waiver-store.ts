@@ -63,17 +63,11 @@ export async function findNodeWaivers(
 }
 
 export async function addWaiver(sql: Sql, waiver: Omit<Waiver, 'nodeName'>): Promise<void> {
-  const { id, rules, rule, nodeId, group, createdMs, expiresMs, ...why } = waiver;
-  const { reason, owner, createdBy } = why;
-  await sql.query(
-    `INSERT INTO "RuleWaiver" (id, rules, rule, "nodeId", "group", reason, owner, "createdBy",
-       "createdAt", "expiresAt")
-     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`,
-    [
-      ...[id, rules, rule, nodeId, group, reason, owner, createdBy],
-      ...[new Date(createdMs), new Date(expiresMs)],
-    ],
-  );
+  const { id, rules, rule, nodeId, group, reason, owner, createdBy } = waiver;
+  const times = { createdAt: new Date(waiver.createdMs), expiresAt: new Date(waiver.expiresMs) };
+  await sql.prisma.ruleWaiver.create({
+    data: { id, rules, rule, nodeId, group, reason, owner, createdBy, ...times },
+  });
 }
 
 /** @returns the waived rule; `undefined` if the waiver is no longer active */
@@ -82,10 +76,10 @@ export async function endWaiver(
   id: string,
   nowMs: number,
 ): Promise<Pick<Waiver, 'rules' | 'rule'> | undefined> {
-  const { rows } = await sql.query<Pick<Waiver, 'rules' | 'rule'>>(
-    `UPDATE "RuleWaiver" SET "endedAt" = $2
-     WHERE id = $1 AND "endedAt" IS NULL AND "expiresAt" > $2 RETURNING rules, rule`,
-    [id, new Date(nowMs)],
-  );
-  return rows[0];
+  const [waiver] = await sql.prisma.ruleWaiver.updateManyAndReturn({
+    where: { id, endedAt: null, expiresAt: { gt: new Date(nowMs) } },
+    data: { endedAt: new Date(nowMs) },
+    select: { rules: true, rule: true },
+  });
+  return waiver;
 }

@@ -2,6 +2,7 @@ import type { NodeState } from '@/common/fleet/node';
 import type { DeviceRow, DeviceSettings } from '@/common/monitoring/devices/device';
 import type { PolledDevice } from '@/common/monitoring/devices/device-reading';
 import type { Sql } from '@/server/db/database';
+import { toJson } from '@/server/db/json-column';
 import type { DeviceMemory } from './device-memory';
 
 /** What decides when a device is polled. */
@@ -68,29 +69,32 @@ export async function findPolledDevice(sql: Sql, nodeId: string): Promise<Polled
 /** Its public key is not an Ed25519 key, so no agent can open a session for it. */
 export async function addDevice(sql: Sql, device: NewDevice): Promise<void> {
   const { nodeId, name, settings, version, groups, now } = device;
-  await sql.query(
-    `INSERT INTO "Node" (id, "publicKey", hostname, name, groups, addresses, "enrolledAt",
-       "admissionAt", capabilities, "deviceState")
-     VALUES ($1, $2, $3, $3, $4, $5, $6, $6, '[]', 'pending')`,
-    [nodeId, new TextEncoder().encode(`device:${nodeId}`), name, groups, [settings.address], now],
-  );
-  await sql.query('INSERT INTO "Device" ("nodeId", settings, version) VALUES ($1, $2::jsonb, $3)', [
-    nodeId,
-    JSON.stringify(settings),
-    version,
-  ]);
+  await sql.prisma.node.create({
+    data: {
+      id: nodeId,
+      publicKey: new TextEncoder().encode(`device:${nodeId}`),
+      hostname: name,
+      name,
+      groups: [...groups],
+      addresses: [settings.address],
+      enrolledAt: now,
+      admissionAt: now,
+      capabilities: [],
+      deviceState: 'pending',
+      device: { create: { settings: toJson(settings), version } },
+    },
+    select: { id: true },
+  });
 }
 
 export async function saveSettings(
   sql: Sql,
   { nodeId, settings, version }: Pick<StoredDevice, 'nodeId' | 'settings' | 'version'>,
 ): Promise<void> {
-  await sql.query('UPDATE "Node" SET addresses = $2 WHERE id = $1', [nodeId, [settings.address]]);
-  await sql.query(
-    `UPDATE "Device" SET settings = $2::jsonb, version = $3, revision = revision + 1
-     WHERE "nodeId" = $1`,
-    [nodeId, JSON.stringify(settings), version],
-  );
+  const addresses = [settings.address];
+  await sql.prisma.node.updateMany({ where: { id: nodeId }, data: { addresses } });
+  const data = { settings: toJson(settings), version, revision: { increment: 1 } };
+  await sql.prisma.device.updateMany({ where: { nodeId }, data });
 }
 
 export async function saveWatches(

@@ -39,14 +39,10 @@ export async function findProcesses(
   nodeId: string,
   atMs: number,
 ): Promise<PastProcesses | null> {
-  const {
-    rows: [row],
-  } = await sql.query<{ at: Date; facts: string }>(
-    `SELECT at, facts FROM "NodeProcesses" WHERE "nodeId" = $1 AND at <= $2 AND at > $3
-     ORDER BY at DESC LIMIT 1`,
-    [nodeId, new Date(atMs), new Date(atMs - 2 * COARSE_STEP_MS)],
-  );
-  return row === undefined
-    ? null
-    : { atMs: row.at.getTime(), facts: JSON.parse(row.facts) as FactValue };
+  const at = { lte: new Date(atMs), gt: new Date(atMs - 2 * COARSE_STEP_MS) };
+  const row = await sql.prisma.nodeProcesses.findFirst({
+    where: { nodeId, at },
+    orderBy: { at: 'desc' },
+  });
+  return row && { atMs: row.at.getTime(), facts: JSON.parse(row.facts) as FactValue };
 }

@@ -53,7 +53,7 @@ export async function quarantine(
     id: node.id,
     reason: REASON,
     at: new Date(nowMs),
-    duplicatesJson: JSON.stringify(duplicates),
+    duplicates,
   });
   await audit.record(sql, {
     by: `agent:${node.id}`,
@@ -76,7 +76,7 @@ export async function recordDuplicate(
   nowMs: number,
 ): Promise<void> {
   const duplicates = withDuplicate(node.claimants, claimOf(suspect), nowMs);
-  await saveDuplicates(sql, node.id, JSON.stringify(duplicates));
+  await saveDuplicates(sql, node.id, duplicates);
 }
 
 function claimOf({ ticket, address, hostname, machineId, bootId }: Suspect) {

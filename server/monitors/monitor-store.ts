@@ -250,17 +250,12 @@ export async function markFailureRecorded(
   sql: Sql,
   { name, failedAt }: ReportedFailure,
 ): Promise<void> {
-  await sql.query(
-    'UPDATE "Monitor" SET "failureRecorded" = true WHERE name = $1 AND "failedAt" = $2',
-    [name, failedAt],
-  );
+  const data = { failureRecorded: true };
+  await sql.prisma.monitor.updateMany({ where: { name, failedAt }, data });
 }
 
 export async function releaseFailure(sql: Sql, { name, failedAt }: ReportedFailure): Promise<void> {
-  await sql.query('UPDATE "Monitor" SET "failedAt" = NULL WHERE name = $1 AND "failedAt" = $2', [
-    name,
-    failedAt,
-  ]);
+  await sql.prisma.monitor.updateMany({ where: { name, failedAt }, data: { failedAt: null } });
 }
 
 export async function findHeartbeats(sql: Sql): Promise<Map<string, Heartbeat>> {

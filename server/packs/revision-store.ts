@@ -7,6 +7,7 @@ import type {
   RevisionRow,
 } from '@/common/packs/pack-revision';
 import type { Sql } from '@/server/db/database';
+import { fromJson, toJson } from '@/server/db/json-column';
 
 export interface StoredRevision {
   readonly scope: string;
@@ -54,20 +55,19 @@ export async function findChanged(
   scope: string,
   number: number,
 ): Promise<readonly FileDifference[]> {
-  const { rows } = await sql.query<{ changed: readonly FileDifference[] }>(
-    'SELECT changed FROM "PackRevision" WHERE scope = $1 AND number = $2',
-    [scope, number],
-  );
-  return rows[0]?.changed ?? [];
+  const where = { scope, number };
+  const row = await sql.prisma.packRevision.findFirst({ where, select: { changed: true } });
+  return fromJson(row?.changed ?? []);
 }
 
 /** The revision before this one; 0 if there is none. Numbers are skipped after a restore. */
 export async function findFormerNumber(sql: Sql, scope: string, number: number): Promise<number> {
-  const { rows } = await sql.query<{ former: number | null }>(
-    'SELECT max(number) AS former FROM "PackRevision" WHERE scope = $1 AND number < $2 AND NOT "isInternal"',
-    [scope, number],
-  );
-  return rows[0]?.former ?? 0;
+  const former = await sql.prisma.packRevision.findFirst({
+    where: { scope, number: { lt: number }, isInternal: false },
+    orderBy: { number: 'desc' },
+    select: { number: true },
+  });
+  return former?.number ?? 0;
 }
 
 /** The newest revision that changed a file; number 0 if none did. */
@@ -183,16 +183,17 @@ export async function hasNodeAhead(sql: Sql, scope: string): Promise<boolean> {
 }
 
 export async function addRevision(sql: Sql, revision: NewRevision): Promise<void> {
-  const { scope, number, files, changed, author, reason, createdMs, source, sourced } = revision;
-  await sql.query(
-    `INSERT INTO "PackRevision" (scope, number, files, changed, author, reason, "createdAt", source, sourced, "omitsMonitors", "isInternal", "packSources")
-     VALUES ($1, $2, $3::jsonb, $4::jsonb, $5, $6, $7, $8, $9, true, $10, $11::jsonb)`,
-    [
-      ...[scope, number, JSON.stringify(files), JSON.stringify(changed)],
-      ...[author, reason, new Date(createdMs), source, sourced, revision.isInternal ?? false],
-      JSON.stringify(revision.packSources),
-    ],
-  );
+  const { scope, number, author, reason, source, sourced, isInternal = false } = revision;
+  await sql.prisma.packRevision.create({
+    data: {
+      ...{ scope, number, author, reason, source, sourced, isInternal, omitsMonitors: true },
+      files: toJson(revision.files),
+      changed: toJson(revision.changed),
+      packSources: toJson(revision.packSources),
+      createdAt: new Date(revision.createdMs),
+    },
+    select: { number: true },
+  });
 }
 
 /** @returns their hashes, in the same order */
@@ -208,10 +209,8 @@ export async function saveTexts(sql: Sql, texts: readonly string[]): Promise<rea
 
 /** Stores a text with placeholders under the hash of the text with its secrets. */
 export async function saveMaskedText(sql: Sql, sha256: string, masked: string): Promise<void> {
-  await sql.query(
-    'INSERT INTO "PackText" (sha256, text) VALUES ($1, $2) ON CONFLICT (sha256) DO UPDATE SET text = $2',
-    [sha256, masked],
-  );
+  const row = { sha256, text: masked };
+  await sql.prisma.packText.upsert({ where: { sha256 }, create: row, update: row });
 }
 
 /** Keyed by hash, with placeholders for secrets. Missing texts are omitted. */

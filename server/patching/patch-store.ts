@@ -7,6 +7,7 @@ import {
   TURN_PHASES,
 } from '@/common/patching/patch-run';
 import type { Sql, SqlValue } from '@/server/db/database';
+import { toJson } from '@/server/db/json-column';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 export interface CountedRun extends Omit<PatchRunRow, 'nextMs' | 'isIncomplete' | 'isPaused'> {
@@ -36,12 +37,10 @@ export async function addRun(
   hosts: readonly StoredHost[],
 ): Promise<number> {
   const { plan, state, reason, author, scheduleId, untilMs, createdMs } = run;
-  const { rows } = await sql.query<{ id: number }>(
-    `INSERT INTO "PatchRun" (plan, state, reason, author, "scheduleId", "untilAt", "createdAt", "changedAt")
-     VALUES ($1::text::jsonb, $2, $3, $4, $5, $6, $7, $7) RETURNING id`,
-    [JSON.stringify(plan), state, reason, author, scheduleId, dateOf(untilMs), new Date(createdMs)],
-  );
-  const id = rows[0]?.id ?? 0;
+  const createdAt = new Date(createdMs);
+  const times = { untilAt: dateOf(untilMs), createdAt, changedAt: createdAt };
+  const data = { plan: toJson(plan), state, reason, author, scheduleId, ...times };
+  const { id } = await sql.prisma.patchRun.create({ data });
   await sql.query(
     `INSERT INTO "PatchHost" ("runId", "nodeId", position, state, status, packages, output)
      SELECT $1, host ->> 'nodeId', position, host ->> 'state',
@@ -53,10 +52,9 @@ export async function addRun(
 }
 
 export async function saveRun(sql: Sql, run: PatchRun): Promise<void> {
-  await sql.query(
-    'UPDATE "PatchRun" SET state = $2, reason = $3, "untilAt" = $4, "changedAt" = $5 WHERE id = $1',
-    [run.id, run.state, run.reason, dateOf(run.untilMs), new Date(run.changedMs)],
-  );
+  const { id, state, reason, untilMs, changedMs } = run;
+  const data = { state, reason, untilAt: dateOf(untilMs), changedAt: new Date(changedMs) };
+  await sql.prisma.patchRun.updateMany({ where: { id }, data });
 }
 
 /** Serialises all changes, because the turns of different runs exclude each other. */

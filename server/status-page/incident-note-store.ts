@@ -1,6 +1,7 @@
 import { DAY_MS } from '@/common/base/duration';
 import type { IncidentNote } from '@/common/monitoring/incident-note';
 import type { Sql } from '@/server/db/database';
+import { toJson } from '@/server/db/json-column';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 
 const RESOLVED_LISTED_MAX = 100;
@@ -29,15 +30,13 @@ export async function lockNote(sql: Sql, id: string): Promise<IncidentNote | und
 export async function saveNote(sql: Sql, note: IncidentNote, nowMs: number): Promise<void> {
   const [latest] = note.updates;
   const resolvedAt = latest?.status === 'resolved' ? new Date(latest.atMs) : null;
-  await sql.query(
-    `INSERT INTO "IncidentNote" (id, note, "createdAt", "resolvedAt") VALUES ($1, $2::jsonb, $3, $4)
-     ON CONFLICT (id) DO UPDATE SET note = excluded.note, "resolvedAt" = excluded."resolvedAt"`,
-    [note.id, JSON.stringify(note), new Date(nowMs), resolvedAt],
-  );
+  const update = { note: toJson(note), resolvedAt };
+  const create = { id: note.id, createdAt: new Date(nowMs), ...update };
+  await sql.prisma.incidentNote.upsert({ where: { id: note.id }, create, update });
 }
 
 export async function deleteNote(sql: Sql, id: string): Promise<void> {
-  await sql.query('DELETE FROM "IncidentNote" WHERE id = $1', [id]);
+  await sql.prisma.incidentNote.deleteMany({ where: { id } });
 }
 
 export async function expireNotes(sql: Sql, nowMs: number): Promise<void> {

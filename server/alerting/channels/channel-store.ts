@@ -1,5 +1,7 @@
 import { type ChannelTerms, channelTerms } from '@/common/alerting/alert-route';
 import type { Sql } from '@/server/db/database';
+import type { AlertChannelModel } from '@/server/db/generated/models';
+import { fromJson, toJson } from '@/server/db/json-column';
 
 /** A channel row, with encrypted settings. */
 export interface StoredChannel {
@@ -15,32 +17,23 @@ export interface StoredChannel {
   readonly trouble: { readonly sinceMs: number; readonly reason: string } | null;
 }
 
-interface Row {
-  readonly id: string;
-  readonly name: string;
-  readonly kind: string;
-  readonly sealed: Uint8Array;
-  readonly terms: unknown;
-  readonly isOn: boolean;
-  readonly sent: readonly number[];
-  readonly deliveredAt: Date | null;
-  readonly troubleAt: Date | null;
-  readonly trouble: string;
-}
-
-const COLUMNS = 'id, name, kind, sealed, terms, "isOn", sent, "deliveredAt", "troubleAt", trouble';
+type Row = Omit<AlertChannelModel, 'createdAt'>;
 
 /** Sorted by name. */
 export async function listChannels(sql: Sql): Promise<readonly StoredChannel[]> {
-  const { rows } = await sql.query<Row>(`SELECT ${COLUMNS} FROM "AlertChannel" ORDER BY name`);
+  const { rows } = await sql.query<Row>(
+    `SELECT id, name, kind, sealed, terms, "isOn", sent, "deliveredAt", "troubleAt", trouble
+     FROM "AlertChannel" ORDER BY name`,
+  );
   return rows.map(channelOf);
 }
 
 export async function findChannel(sql: Sql, id: string): Promise<StoredChannel | undefined> {
-  const { rows } = await sql.query<Row>(`SELECT ${COLUMNS} FROM "AlertChannel" WHERE id = $1`, [
-    id,
-  ]);
-  return rows.map(channelOf)[0];
+  const row = await sql.prisma.alertChannel.findUnique({
+    where: { id },
+    omit: { createdAt: true },
+  });
+  return row === null ? undefined : channelOf(row);
 }
 
 /** Saves the name, destination and filters, preserving the delivery status. */
@@ -50,30 +43,24 @@ export async function saveChannel(
   nowMs: number,
 ): Promise<void> {
   const { id, name, kind, sealed, terms, isOn } = channel;
-  await sql.query(
-    `INSERT INTO "AlertChannel" (id, name, kind, sealed, terms, "isOn", "createdAt")
-     VALUES ($1, $2, $3, $4, $5::jsonb, $6, $7)
-     ON CONFLICT (id) DO UPDATE SET name = excluded.name, kind = excluded.kind,
-       sealed = excluded.sealed, terms = excluded.terms, "isOn" = excluded."isOn"`,
-    [id, name, kind, sealed, JSON.stringify(terms), isOn, new Date(nowMs)],
-  );
+  const update = { name, kind, sealed: new Uint8Array(sealed), terms: toJson(terms), isOn };
+  const create = { id, ...update, createdAt: new Date(nowMs) };
+  await sql.prisma.alertChannel.upsert({ where: { id }, create, update });
 }
 
 export async function removeChannel(sql: Sql, id: string): Promise<void> {
-  await sql.query('DELETE FROM "AlertChannel" WHERE id = $1', [id]);
+  await sql.prisma.alertChannel.deleteMany({ where: { id } });
 }
 
 /** Records a successful delivery. */
 export async function recordDelivery(sql: Sql, id: string, nowMs: number): Promise<void> {
-  await sql.query(
-    `UPDATE "AlertChannel" SET "deliveredAt" = $2, "troubleAt" = NULL, trouble = '' WHERE id = $1`,
-    [id, new Date(nowMs)],
-  );
+  const data = { deliveredAt: new Date(nowMs), troubleAt: null, trouble: '' };
+  await sql.prisma.alertChannel.updateMany({ where: { id }, data });
 }
 
 /** A delivery to a former destination says nothing about the new one. */
 export async function forgetDelivery(sql: Sql, id: string): Promise<void> {
-  await sql.query('UPDATE "AlertChannel" SET "deliveredAt" = NULL WHERE id = $1', [id]);
+  await sql.prisma.alertChannel.updateMany({ where: { id }, data: { deliveredAt: null } });
 }
 
 /** Records a failure, preserving the time at which failures began. */
@@ -93,7 +80,7 @@ function channelOf({ terms, sent, deliveredAt, troubleAt, trouble, ...row }: Row
     ...row,
     // Unreadable terms fall back to the defaults.
     terms: channelTerms.safeParse(terms).data ?? channelTerms.parse({}),
-    sentMs: sent,
+    sentMs: fromJson(sent),
     deliveredMs: deliveredAt?.getTime() ?? null,
     trouble: troubleAt === null ? null : { sinceMs: troubleAt.getTime(), reason: trouble },
   };

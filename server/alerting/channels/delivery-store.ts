@@ -165,11 +165,8 @@ function asNow(message: AlertMessage): AlertMessage {
  * @returns false if the notification is no longer queued
  */
 export async function beginAttempt(sql: Sql, id: bigint): Promise<boolean> {
-  const { affected } = await sql.query(
-    `UPDATE "AlertDelivery" SET attempts = attempts + 1 WHERE id = $1 AND state = 'waiting'`,
-    [id],
-  );
-  return affected === 1;
+  const [where, data] = [{ id, state: 'waiting' }, { attempts: { increment: 1 } }];
+  return (await sql.prisma.alertDelivery.updateMany({ where, data })).count === 1;
 }
 
 interface AttemptEnd {
@@ -233,19 +230,16 @@ export async function dropQueued(
   channelId: string,
   { reason, nowMs, beforeMs = nowMs }: Dropped,
 ): Promise<void> {
-  await sql.query(
-    `UPDATE "AlertDelivery" SET state = 'refused', at = $2, response = $3
-     WHERE "channelId" = $1 AND state = 'waiting' AND "createdAt" <= $4`,
-    [channelId, new Date(nowMs), reason, new Date(beforeMs)],
-  );
+  await sql.prisma.alertDelivery.updateMany({
+    where: { channelId, state: 'waiting', createdAt: { lte: new Date(beforeMs) } },
+    data: { state: 'refused', at: new Date(nowMs), response: reason },
+  });
 }
 
 /** Retries a channel's queued messages immediately after it is fixed. */
 export async function retryQueuedNow(sql: Sql, channelId: string, nowMs: number): Promise<void> {
-  await sql.query(
-    `UPDATE "AlertDelivery" SET at = $2 WHERE "channelId" = $1 AND state = 'waiting'`,
-    [channelId, new Date(nowMs)],
-  );
+  const where = { channelId, state: 'waiting' };
+  await sql.prisma.alertDelivery.updateMany({ where, data: { at: new Date(nowMs) } });
 }
 
 const OF_INCIDENT_MAX = 200;

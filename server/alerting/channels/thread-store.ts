@@ -34,5 +34,5 @@ export async function saveThreads(
 
 /** Call when a channel is deleted or its destination changes. */
 export async function dropThreads(sql: Sql, channelId: string): Promise<void> {
-  await sql.query('DELETE FROM "AlertThread" WHERE "channelId" = $1', [channelId]);
+  await sql.prisma.alertThread.deleteMany({ where: { channelId } });
 }

@@ -9,17 +9,12 @@ import {
 } from '@/common/alerting/silence';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import type { Sql, SqlValue } from '@/server/db/database';
+import type { AlertSilenceModel } from '@/server/db/generated/models';
+import { toJson } from '@/server/db/json-column';
 import { groupSetSql } from '@/server/db/node-sql';
 import { rolesSql } from '@/server/monitoring/roles/roles-sql';
 
-interface Row {
-  readonly id: string;
-  readonly silence: unknown;
-  readonly createdBy: string;
-  readonly createdById: string;
-  readonly createdAt: Date;
-  readonly endedAt: Date | null;
-}
+type Row = Omit<AlertSilenceModel, 'overAt'>;
 
 export interface StoredSilence extends Silence {
   /** The creator, who may expire it without being an operator. */
@@ -50,12 +45,8 @@ export async function findSilences(
 
 /** Counts active and scheduled silences. */
 export async function countSilences(sql: Sql, nowMs: number): Promise<number> {
-  const { rows } = await sql.query<{ count: number }>(
-    `SELECT count(*)::int4 AS count FROM "AlertSilence"
-     WHERE "endedAt" IS NULL AND ("overAt" IS NULL OR "overAt" > $1)`,
-    [new Date(nowMs)],
-  );
-  return rows[0]?.count ?? 0;
+  const OR = [{ overAt: null }, { overAt: { gt: new Date(nowMs) } }];
+  return await sql.prisma.alertSilence.count({ where: { endedAt: null, OR } });
 }
 
 /** Silences created since the given time, newest first. */
@@ -63,11 +54,12 @@ export async function findPastSilences(
   sql: Sql,
   sinceMs: number,
 ): Promise<readonly StoredSilence[]> {
-  const { rows } = await sql.query<Row>(
-    `SELECT ${COLUMNS} FROM "AlertSilence" WHERE "createdAt" >= $1
-     ORDER BY "createdAt" DESC, id LIMIT 1000`,
-    [new Date(sinceMs)],
-  );
+  const rows = await sql.prisma.alertSilence.findMany({
+    where: { createdAt: { gte: new Date(sinceMs) } },
+    orderBy: [{ createdAt: 'desc' }, { id: 'asc' }],
+    omit: { overAt: true },
+    take: 1000,
+  });
   return rows.flatMap(silenceOf);
 }
 
@@ -86,10 +78,8 @@ export async function findPastMaintenance(
 }
 
 export async function findSilence(sql: Sql, id: string): Promise<StoredSilence | undefined> {
-  const { rows } = await sql.query<Row>(`SELECT ${COLUMNS} FROM "AlertSilence" WHERE id = $1`, [
-    id,
-  ]);
-  return rows.flatMap(silenceOf)[0];
+  const row = await sql.prisma.alertSilence.findUnique({ where: { id }, omit: { overAt: true } });
+  return row === null ? undefined : silenceOf(row)[0];
 }
 
 /** Locks the silence until the transaction ends. */
@@ -107,8 +97,9 @@ export async function saveSilence(
   silence: StoredSilence,
   overMs: number | null,
 ): Promise<void> {
-  const changes = `silence = excluded.silence, "endedAt" = excluded."endedAt", "overAt" = excluded."overAt"`;
-  await insertSilence(sql, silence, overMs, `UPDATE SET ${changes}`);
+  const create = rowOf(silence, overMs);
+  const update = { silence: create.silence, endedAt: create.endedAt, overAt: create.overAt };
+  await sql.prisma.alertSilence.upsert({ where: { id: silence.id }, create, update });
 }
 
 /**
@@ -120,29 +111,16 @@ export async function addSilence(
   silence: StoredSilence,
   overMs: number | null,
 ): Promise<boolean> {
-  return (await insertSilence(sql, silence, overMs, 'NOTHING')) > 0;
+  const data = rowOf(silence, overMs);
+  return (await sql.prisma.alertSilence.createMany({ data, skipDuplicates: true })).count > 0;
 }
 
-async function insertSilence(
-  sql: Sql,
+function rowOf(
   { id, createdBy, createdById, createdMs, endedMs, ...edit }: StoredSilence,
   overMs: number | null,
-  otherwise: string,
-): Promise<number> {
-  const { affected } = await sql.query(
-    `INSERT INTO "AlertSilence" (id, silence, "createdBy", "createdById", "createdAt", "endedAt", "overAt")
-     VALUES ($1, $2::jsonb, $3, $4, $5, $6, $7) ON CONFLICT (id) DO ${otherwise}`,
-    [
-      id,
-      JSON.stringify(edit),
-      createdBy,
-      createdById,
-      new Date(createdMs),
-      at(endedMs),
-      at(overMs),
-    ],
-  );
-  return affected;
+) {
+  const times = { createdAt: new Date(createdMs), endedAt: at(endedMs), overAt: at(overMs) };
+  return { id, silence: toJson(edit), createdBy, createdById, ...times };
 }
 
 export async function endSilences(sql: Sql, ids: readonly string[], nowMs: number): Promise<void> {

@@ -1,5 +1,6 @@
 import { deleteSecretsOfScope } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
+import { toJson } from '@/server/db/json-column';
 import { saveRemovedNode } from './revoked-node-store';
 
 export async function findInactiveNodes(sql: Sql, ids: readonly string[]) {
@@ -60,48 +61,44 @@ export async function addEnrolledNode(
 }
 
 export async function requestKeyRotation(sql: Sql, nodeId: string): Promise<void> {
-  await sql.query(`UPDATE "Node" SET "rotateKeyAsked" = true WHERE id = $1`, [nodeId]);
+  await sql.prisma.node.updateMany({ where: { id: nodeId }, data: { rotateKeyAsked: true } });
 }
 
 export async function deleteNode(sql: Sql, nodeId: string, nowMs: number): Promise<void> {
   await saveRemovedNode(sql, nodeId, nowMs);
   await deleteSecretsOfScope(sql, `node:${nodeId}`);
-  await sql.query(`DELETE FROM "Node" WHERE id = $1`, [nodeId]);
+  await sql.prisma.node.deleteMany({ where: { id: nodeId } });
 }
 
 export async function saveAdmission(
   sql: Sql,
   given: { nodeId: string; admission: string; reason: string; at: Date },
 ): Promise<void> {
-  await sql.query(
-    `UPDATE "Node" SET admission = $2, "admissionReason" = $3, "admissionAt" = $4 WHERE id = $1`,
-    [given.nodeId, given.admission, given.reason, given.at],
-  );
+  const data = { admission: given.admission, admissionReason: given.reason, admissionAt: given.at };
+  await sql.prisma.node.updateMany({ where: { id: given.nodeId }, data });
 }
 
 export async function saveTickets(
   sql: Sql,
-  given: { id: string; ticket: Uint8Array | null; next: Uint8Array | null; duplicatesJson: string },
+  given: { id: string; ticket: Uint8Array | null; next: Uint8Array | null; duplicates: unknown },
 ): Promise<void> {
-  await sql.query(
-    `UPDATE "Node" SET ticket = $2, "nextTicket" = $3, claimants = $4::jsonb WHERE id = $1`,
-    [given.id, given.ticket, given.next, given.duplicatesJson],
-  );
+  const ticket = given.ticket && new Uint8Array(given.ticket);
+  const nextTicket = given.next && new Uint8Array(given.next);
+  const data = { ticket, nextTicket, claimants: toJson(given.duplicates) };
+  await sql.prisma.node.updateMany({ where: { id: given.id }, data });
 }
 
 export async function saveQuarantine(
   sql: Sql,
-  given: { id: string; reason: string; at: Date; duplicatesJson: string },
+  given: { id: string; reason: string; at: Date; duplicates: unknown },
 ): Promise<void> {
-  await sql.query(
-    `UPDATE "Node" SET admission = 'quarantined', "admissionReason" = $2, "admissionAt" = $3,
-     claimants = $4::jsonb WHERE id = $1`,
-    [given.id, given.reason, given.at, given.duplicatesJson],
-  );
+  const admission = { admission: 'quarantined', admissionReason: given.reason };
+  const data = { ...admission, admissionAt: given.at, claimants: toJson(given.duplicates) };
+  await sql.prisma.node.updateMany({ where: { id: given.id }, data });
 }
 
-export async function saveDuplicates(sql: Sql, id: string, duplicatesJson: string): Promise<void> {
-  await sql.query(`UPDATE "Node" SET claimants = $2::jsonb WHERE id = $1`, [id, duplicatesJson]);
+export async function saveDuplicates(sql: Sql, id: string, duplicates: unknown): Promise<void> {
+  await sql.prisma.node.updateMany({ where: { id }, data: { claimants: toJson(duplicates) } });
 }
 
 interface QuarantinedRow {

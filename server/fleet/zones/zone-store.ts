@@ -72,11 +72,11 @@ export async function addZone(sql: Sql, zone: ZoneEdit, nowMs: number): Promise<
 }
 
 export async function saveZone(sql: Sql, { name, note, parent }: ZoneEdit): Promise<void> {
-  await sql.query('UPDATE "Zone" SET note = $2, parent = $3 WHERE name = $1', [name, note, parent]);
+  await sql.prisma.zone.updateMany({ where: { name }, data: { note, parent } });
 }
 
 export async function setGossip(sql: Sql, name: string, hasGossip: boolean): Promise<void> {
-  await sql.query('UPDATE "Zone" SET "hasGossip" = $2 WHERE name = $1', [name, hasGossip]);
+  await sql.prisma.zone.updateMany({ where: { name }, data: { hasGossip } });
 }
 
 export const SWITCH_COLUMNS = { dns: 'hasDns', raft: 'hasRaft' } as const;
@@ -88,27 +88,21 @@ export async function setModule(
   module: ZoneModule,
   isOn: boolean,
 ): Promise<void> {
-  const founders = module === 'raft' ? `, "raftFounders" = '{}'` : '';
-  await sql.query(`UPDATE "Zone" SET "${SWITCH_COLUMNS[module]}" = $2${founders} WHERE name = $1`, [
-    name,
-    isOn,
-  ]);
+  const data = module === 'raft' ? { hasRaft: isOn, raftFounders: [] } : { hasDns: isOn };
+  await sql.prisma.zone.updateMany({ where: { name }, data });
 }
 
 export async function saveRaftCreation(
   sql: Sql,
   { name, isRaftCreated, raftFounders }: StoredZone,
 ): Promise<void> {
-  await sql.query('UPDATE "Zone" SET "isRaftCreated" = $2, "raftFounders" = $3 WHERE name = $1', [
-    name,
-    isRaftCreated,
-    [...raftFounders],
-  ]);
+  const data = { isRaftCreated, raftFounders: [...raftFounders] };
+  await sql.prisma.zone.updateMany({ where: { name }, data });
 }
 
 export async function removeZone(sql: Sql, name: string): Promise<void> {
   await deleteSecretsOfScope(sql, `zone:${name}`);
-  await sql.query('DELETE FROM "Zone" WHERE name = $1', [name]);
+  await sql.prisma.zone.deleteMany({ where: { name } });
 }
 
 export async function addKey(
@@ -116,11 +110,9 @@ export async function addKey(
   { zone, id, salt, step }: Pick<StoredKey, 'zone' | 'id' | 'salt' | 'step'>,
   nowMs: number,
 ): Promise<void> {
-  await sql.query(
-    `INSERT INTO "ZoneKey" (zone, id, salt, step, "createdAt", "stepAt")
-     VALUES ($1, $2, $3, $4, $5, $5)`,
-    [zone, id, salt, step, new Date(nowMs)],
-  );
+  const now = new Date(nowMs);
+  const data = { zone, id, salt: new Uint8Array(salt), step, createdAt: now, stepAt: now };
+  await sql.prisma.zoneKey.create({ data });
 }
 
 export async function moveKeys(
@@ -128,12 +120,8 @@ export async function moveKeys(
   zone: string,
   { from, to, nowMs }: { readonly from: ZoneKeyStep; readonly to: ZoneKeyStep; nowMs: number },
 ): Promise<void> {
-  await sql.query(`UPDATE "ZoneKey" SET step = $3, "stepAt" = $4 WHERE zone = $1 AND step = $2`, [
-    zone,
-    from,
-    to,
-    new Date(nowMs),
-  ]);
+  const data = { step: to, stepAt: new Date(nowMs) };
+  await sql.prisma.zoneKey.updateMany({ where: { zone, step: from }, data });
 }
 
 /**
@@ -145,19 +133,13 @@ export async function dropLeaving(
   zone: string,
   stored: readonly string[],
 ): Promise<number> {
-  const { affected } = await sql.query(
-    `DELETE FROM "ZoneKey" WHERE zone = $1 AND step = 'leaving' AND id <> ALL($2::text[])`,
-    [zone, stored],
-  );
-  return affected;
+  const where = { zone, step: 'leaving', id: { notIn: [...stored] } };
+  return (await sql.prisma.zoneKey.deleteMany({ where })).count;
 }
 
 /** @param step defaults to all steps */
 export async function dropKeys(sql: Sql, zone: string, step?: ZoneKeyStep): Promise<void> {
-  await sql.query(`DELETE FROM "ZoneKey" WHERE zone = $1 AND ($2::text IS NULL OR step = $2)`, [
-    zone,
-    step ?? null,
-  ]);
+  await sql.prisma.zoneKey.deleteMany({ where: { zone, ...(step !== undefined && { step }) } });
 }
 
 /** Among live, zone-aware nodes: those that have not confirmed a key, and a count of the rest. */
@@ -230,5 +212,5 @@ export async function lockNodeZone(sql: Sql, nodeId: string) {
 }
 
 export async function saveNodeZone(sql: Sql, nodeId: string, zone: string): Promise<void> {
-  await sql.query('UPDATE "Node" SET zone = $2 WHERE id = $1', [nodeId, zone]);
+  await sql.prisma.node.updateMany({ where: { id: nodeId }, data: { zone } });
 }

@@ -3,21 +3,7 @@ import type { EnrolmentTokenModel } from '@/server/db/generated/models';
 
 export type TokenRow = EnrolmentTokenModel;
 
-export type NewToken = Pick<
-  TokenRow,
-  | 'id'
-  | 'publicKey'
-  | 'note'
-  | 'createdById'
-  | 'createdByName'
-  | 'createdAt'
-  | 'expiresAt'
-  | 'usesMax'
-  | 'groups'
-  | 'zone'
-  | 'addressRange'
-  | 'needsApproval'
->;
+export type NewToken = Omit<TokenRow, 'uses' | 'revokedAt'>;
 
 const LISTED_MAX = 500;
 
@@ -32,25 +18,7 @@ export async function findToken(sql: Sql, id: string): Promise<TokenRow | undefi
 }
 
 export async function addToken(sql: Sql, token: NewToken): Promise<void> {
-  await sql.query(
-    `INSERT INTO "EnrolmentToken" (id, "publicKey", note, "createdById", "createdByName",
-       "createdAt", "expiresAt", "usesMax", groups, zone, "addressRange", "needsApproval")
-     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)`,
-    [
-      token.id,
-      token.publicKey,
-      token.note,
-      token.createdById,
-      token.createdByName,
-      token.createdAt,
-      token.expiresAt,
-      token.usesMax,
-      token.groups,
-      token.zone,
-      token.addressRange,
-      token.needsApproval,
-    ],
-  );
+  await sql.prisma.enrolmentToken.create({ data: token });
 }
 
 /**
@@ -68,10 +36,9 @@ export async function consumeToken(sql: Sql, id: string, now: Date): Promise<boo
 
 /** @returns the token, unless it is unknown or already revoked */
 export async function revokeToken(sql: Sql, id: string, now: Date): Promise<TokenRow | undefined> {
-  const { rows } = await sql.query<TokenRow>(
-    `UPDATE "EnrolmentToken" SET "revokedAt" = $2
-     WHERE id = $1 AND "revokedAt" IS NULL RETURNING *`,
-    [id, now],
-  );
-  return rows[0];
+  const [token] = await sql.prisma.enrolmentToken.updateManyAndReturn({
+    where: { id, revokedAt: null },
+    data: { revokedAt: now },
+  });
+  return token;
 }

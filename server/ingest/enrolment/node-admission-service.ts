@@ -282,7 +282,7 @@ async function resolveIdentityConflict(
     id,
     ticket: emptyAsNull(ticket),
     next,
-    duplicatesJson: JSON.stringify(others),
+    duplicates: others,
   });
 }
 

@@ -14,11 +14,11 @@ export async function findDraft(
   sql: Sql,
   { userId, scope }: DraftKey,
 ): Promise<StoredDraft | undefined> {
-  const { rows } = await sql.query<{ version: number; encrypted: Uint8Array }>(
-    'SELECT version, encrypted FROM "PackDraft" WHERE "userId" = $1 AND scope = $2',
-    [userId, scope],
-  );
-  return rows[0];
+  const draft = await sql.prisma.packDraft.findUnique({
+    where: { userId_scope: { userId, scope } },
+    select: { version: true, encrypted: true },
+  });
+  return draft ?? undefined;
 }
 
 /** @returns false unless the stored draft is absent or directly precedes this version */

@@ -4,6 +4,7 @@ import type { Rollout, RolloutNode } from '@/common/packs/rollout-progress';
 import type { Capability } from '@/common/protocol/capabilities';
 import { UNDONE_MAX } from '@/common/protocol/pack-deployments';
 import type { Sql } from '@/server/db/database';
+import { toJson } from '@/server/db/json-column';
 
 export interface StoredRollout extends Rollout {
   readonly scope: string;
@@ -31,7 +32,7 @@ type Row = Omit<StoredRollout, 'nodes' | 'createdMs' | 'lookedMs'> & {
 };
 
 const COLUMNS =
-  'scope, revision, base, plan, state, reason, wave, "heldMs", author, "authorId", "createdAt", "lookedAt", "tokenId", "needsApproval"';
+  'scope, revision, base, plan, state, reason, wave, "heldMs", author, "authorId", "createdAt", "lookedAt", "tokenId", "needsApproval", superseded';
 export const OPEN = `state NOT IN ('done', 'undone')`;
 
 export interface NewRollout
@@ -51,15 +52,14 @@ export interface NewRollout
 }
 
 export async function addRollout(sql: Sql, rollout: NewRollout): Promise<void> {
-  const { scope, revision, base, plan, state, author, authorId, createdMs } = rollout;
-  await sql.query(
-    `INSERT INTO "PackRollout" (${COLUMNS})
-     VALUES ($1, $2, $3, $4::jsonb, $5, '', 0, 0, $6, $7, $8, $8, $9, $10)`,
-    [
-      ...[scope, revision, base, JSON.stringify(plan), state, author, authorId],
-      ...[new Date(createdMs), rollout.tokenId, rollout.needsApproval],
-    ],
-  );
+  const { scope, revision, base, state, author, authorId, tokenId, needsApproval } = rollout;
+  const createdAt = new Date(rollout.createdMs);
+  await sql.prisma.packRollout.create({
+    data: {
+      ...{ scope, revision, base, state, author, authorId, tokenId, needsApproval, createdAt },
+      ...{ plan: toJson(rollout.plan), reason: '', wave: 0, heldMs: 0, lookedAt: createdAt },
+    },
+  });
 }
 
 /** Scopes with a rollout that needs evaluation. */
@@ -73,7 +73,7 @@ export async function scopesWithActiveRollout(sql: Sql): Promise<readonly string
 /** Locks the open rollout, so that no other server advances it during this transaction. */
 export async function lockOpenRollout(sql: Sql, scope: string): Promise<StoredRollout | undefined> {
   const { rows } = await sql.query<Row>(
-    `SELECT ${COLUMNS}, superseded FROM "PackRollout" WHERE scope = $1 AND ${OPEN} FOR UPDATE`,
+    `SELECT ${COLUMNS} FROM "PackRollout" WHERE scope = $1 AND ${OPEN} FOR UPDATE`,
     [scope],
   );
   return (await withNodes(sql, scope, rows))[0];
@@ -86,7 +86,7 @@ export async function listRollouts(
   limit: number,
 ): Promise<readonly StoredRollout[]> {
   const { rows } = await sql.query<Row>(
-    `SELECT ${COLUMNS}, superseded FROM "PackRollout" WHERE scope = $1 ORDER BY revision DESC LIMIT $2`,
+    `SELECT ${COLUMNS} FROM "PackRollout" WHERE scope = $1 ORDER BY revision DESC LIMIT $2`,
     [scope, limit],
   );
   return withNodes(sql, scope, rows);
@@ -183,7 +183,7 @@ export async function rebaseRollout(
 /** The rollouts that were rolled back since a time. */
 export async function findRollbacks(sql: Sql, sinceMs: number): Promise<readonly StoredRollout[]> {
   const { rows } = await sql.query<Row>(
-    `SELECT ${COLUMNS}, superseded FROM "PackRollout"
+    `SELECT ${COLUMNS} FROM "PackRollout"
      WHERE state = 'undone' AND "lookedAt" > $1 ORDER BY scope, revision`,
     [new Date(sinceMs)],
   );
@@ -250,11 +250,9 @@ export async function wasFullyDeployed(
   scope: string,
   revision: number,
 ): Promise<boolean> {
-  const { rows } = await sql.query(
-    `SELECT FROM "PackRollout" WHERE scope = $1 AND $2 = ANY(superseded || revision) AND state <> 'done'`,
-    [scope, revision],
-  );
-  return rows.length === 0;
+  const OR = [{ revision }, { superseded: { has: revision } }];
+  const where = { scope, state: { not: 'done' }, OR };
+  return (await sql.prisma.packRollout.count({ where })) === 0;
 }
 
 /** Serialises policy changes, so that each sees the previous policy. */
@@ -263,14 +261,10 @@ export async function lockPolicy(sql: Sql): Promise<void> {
 }
 
 export async function readPolicy(sql: Sql): Promise<RolloutPolicy> {
-  const { rows } = await sql.query<{ policy: unknown }>('SELECT policy FROM "PackPolicy"');
-  return rolloutPolicy.parse(rows[0]?.policy ?? {});
+  return rolloutPolicy.parse((await sql.prisma.packPolicy.findFirst())?.policy ?? {});
 }
 
 export async function savePolicy(sql: Sql, policy: RolloutPolicy): Promise<void> {
-  await sql.query(
-    `INSERT INTO "PackPolicy" (id, policy) VALUES ('packs', $1::jsonb)
-     ON CONFLICT (id) DO UPDATE SET policy = excluded.policy`,
-    [JSON.stringify(policy)],
-  );
+  const row = { id: 'packs', policy: toJson(policy) };
+  await sql.prisma.packPolicy.upsert({ where: { id: row.id }, create: row, update: row });
 }
