@@ -6,6 +6,7 @@ import type { CheckSpan } from '@/common/monitoring/check-span';
 import type { Heartbeat } from '@/common/monitoring/monitor-state';
 import type { MonitorStatus } from '@/common/monitoring/monitor-view';
 import type { Sql } from '@/server/db/database';
+import type { MonitorModel } from '@/server/db/generated/models';
 import { isRetained } from '@/server/platform/jobs/clock-reading-store';
 import { appendedProbesSql } from './recent-probe-store';
 
@@ -232,11 +233,9 @@ export async function findStarts(sql: Sql): Promise<Map<string, number>> {
 }
 
 /** Stored apart from the latest heartbeat, so that a success cannot overwrite it. */
-export interface ReportedFailure {
-  readonly name: string;
+export interface ReportedFailure
+  extends Pick<MonitorModel, 'name' | 'failureRecorded' | 'failureMessage'> {
   readonly failedAt: Date;
-  readonly failureRecorded: boolean;
-  readonly failureMessage: string;
 }
 
 export async function findReportedFailures(sql: Sql): Promise<Map<string, ReportedFailure>> {

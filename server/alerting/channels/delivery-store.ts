@@ -3,6 +3,7 @@ import type { OutgoingMessage } from '@/common/alerting/engine/alert-effects';
 import type { NotifiedIncident } from '@/common/alerting/engine/notified';
 import type { DeliveryRow, DeliveryState } from '@/common/alerting/incident';
 import type { Sql } from '@/server/db/database';
+import type { AlertDeliveryModel } from '@/server/db/generated/models';
 
 /** A queued notification. */
 export interface QueuedDelivery {
@@ -130,16 +131,12 @@ export async function countQueuedAlerts(sql: Sql): Promise<ReadonlyMap<string, n
   return new Map(rows.map(({ channelId, alerts }) => [channelId, alerts]));
 }
 
+type QueuedRow = Pick<AlertDeliveryModel, 'id' | 'createdAt' | 'attempts' | 'at'> &
+  Pick<QueuedDelivery, 'message' | 'lastFailure'>;
+
 /** In creation order. */
 export async function findQueued(sql: Sql, channelId: string): Promise<readonly QueuedDelivery[]> {
-  const { rows } = await sql.query<{
-    id: bigint;
-    message: AlertMessage;
-    createdAt: Date;
-    attempts: number;
-    at: Date;
-    lastFailure: LastFailure | null;
-  }>(
+  const { rows } = await sql.query<QueuedRow>(
     `SELECT id, message - 'lastFailure' AS message, message->'lastFailure' AS "lastFailure",
        "createdAt", attempts, at FROM "AlertDelivery"
      WHERE state = 'waiting' AND "channelId" = $1 ORDER BY id LIMIT ${WAITING_MAX}`,
@@ -245,17 +242,9 @@ export async function retryQueuedNow(sql: Sql, channelId: string, nowMs: number)
 const OF_INCIDENT_MAX = 200;
 const OF_CHANNEL_MAX = 50;
 
-interface StoredDelivery {
-  readonly id: bigint;
-  readonly channelId: string;
-  readonly channelName: string;
+interface StoredDelivery extends Omit<AlertDeliveryModel, 'messageId' | 'incidentIds' | 'message'> {
   readonly kind: MessageKind;
-  readonly title: string;
-  readonly createdAt: Date;
   readonly state: DeliveryState;
-  readonly attempts: number;
-  readonly at: Date;
-  readonly response: string;
 }
 
 /** An incident's deliveries, newest first. */

@@ -1,5 +1,6 @@
 import { deleteSecretsOfScope } from '@/server/access/secrets/secret-store';
 import type { Sql } from '@/server/db/database';
+import type { NodeModel } from '@/server/db/generated/models';
 import { toJson } from '@/server/db/json-column';
 import { saveRemovedNode } from './revoked-node-store';
 
@@ -101,11 +102,7 @@ export async function saveDuplicates(sql: Sql, id: string, duplicates: unknown):
   await sql.prisma.node.updateMany({ where: { id }, data: { claimants: toJson(duplicates) } });
 }
 
-interface QuarantinedRow {
-  readonly id: string;
-  readonly admissionAt: Date | null;
-  readonly claimants: unknown;
-}
+type QuarantinedRow = Pick<NodeModel, 'id' | 'admissionAt' | 'claimants'>;
 
 export async function findQuarantined(sql: Sql): Promise<readonly QuarantinedRow[]> {
   const { rows } = await sql.query<QuarantinedRow>(

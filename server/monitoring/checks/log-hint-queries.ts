@@ -13,11 +13,10 @@ export interface LogHintQuery {
 export async function findLogHints(sql: Sql, query: LogHintQuery): Promise<LogHints> {
   const { nodeId, check, item } = query;
   const [definition] = check === '' ? [] : await countedDocuments(sql, 'check', check, nodeId);
-  const { rows } = await sql.query<{ collector: string; state: string; facts: unknown }>(
-    `SELECT collector, state, facts FROM "NodeCollector"
-     WHERE "nodeId" = $1 AND collector = ANY($2::text[])`,
-    [nodeId, [...LOG_COLLECTORS]],
-  );
+  const rows = await sql.prisma.nodeCollector.findMany({
+    where: { nodeId, collector: { in: [...LOG_COLLECTORS] } },
+    select: { collector: true, state: true, facts: true },
+  });
   const traits = resolveTraits(check, definition?.document.traits);
   const collectors = Object.fromEntries(rows.map((row) => [row.collector, row]));
   return logHintsOf({ check, item, traits }, collectors);
