@@ -3,9 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
 import type { RuleResult } from '@/common/compliance/compliance';
-import { DRIFTED } from '../agent/compliance/every-rule';
+import { driftedRules } from '../agent/compliance/rule-cases';
 import { buildRuleKeeper } from './support/build-rule-keeper';
 import { must } from './support/run';
 
@@ -59,7 +58,9 @@ test.runIf(canTrace)(
       const [trace, data] = [join(directory, 'trace'), join(directory, 'data')];
       mkdirSync(data);
       const strace = ['strace', '-fA', '-o', trace, `--trace=${CALLS.join()}`, process.execPath];
-      let { rules } = parse(DRIFTED.replace('user: me', 'user: root')) as { rules: unknown[] };
+      let rules: unknown[] = JSON.parse(
+        JSON.stringify(driftedRules()).replace('"user":"me"', '"user":"root"'),
+      );
       // Rules after one that fails on this host are skipped, so they get another run.
       while (rules.length > 0) {
         const file = JSON.stringify({ summary: 'x', mode: 'audit', rules });

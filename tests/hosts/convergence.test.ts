@@ -1,4 +1,4 @@
-// Covers: agent/compliance
+// Covers: agent/compliance, tests/agent/compliance/rule-types
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -6,11 +6,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { RULE_TYPE_NAMES } from '@/agent/compliance/definitions/rule-types';
 import type { RuleResult } from '@/common/compliance/compliance';
+import { convergingRules } from '../agent/compliance/rule-cases';
 import { buildRuleKeeper } from './support/build-rule-keeper';
 import { canRunHosts } from './support/can-run-hosts';
-import { makingRules, type Rules, UNMAKING_RULES } from './support/converging-rules';
+import { type Rules, UNMAKING_RULES } from './support/converging-rules';
 import { startHost, type TestHost } from './support/host';
 import { type Network, openNetwork } from './support/network';
 import { PackageArchive } from './support/package-archive';
@@ -39,12 +39,6 @@ const SOCKET_GENERATOR = `#!/bin/sh
 mkdir -p "$1/ssh.socket.d"
 { echo [Socket]; echo ListenStream=; /usr/sbin/sshd -G | sed -n "s/^port /ListenStream=/p"; } >"$1/ssh.socket.d/addresses.conf"
 `;
-
-test('every rule type is covered', () => {
-  const rules = makingRules({ key: '', url: '', sha256: '', commit: '', gateway: '' });
-  const linuxTypes = RULE_TYPE_NAMES.filter((name) => name !== 'registry');
-  expect(new Set(rules.map(([type]) => type))).toEqual(new Set(linuxTypes));
-});
 
 let network: Network;
 let host: TestHost;
@@ -95,12 +89,12 @@ describe.skipIf(!canRunHosts)('on Debian with systemd', () => {
     archive = await PackageArchive.open(join(host.root, 'srv/site'), join(host.root, 'gpg'));
     await archive.publish('site-tool', '1.0');
     await once(web.listen(0, network.address), 'listening');
-    rules = makingRules({
-      key: await archive.key(),
-      url: `http://${network.address}:${(web.address() as AddressInfo).port}/site.tar`,
-      sha256: createHash('sha256').update(tar()).digest('hex'),
-      commit: (await sh('git -C /srv/origin rev-parse HEAD')).trim(),
-      gateway: network.address,
+    rules = convergingRules({
+      KEY: await archive.key(),
+      URL: `http://${network.address}:${(web.address() as AddressInfo).port}/site.tar`,
+      SHA256: createHash('sha256').update(tar()).digest('hex'),
+      COMMIT: (await sh('git -C /srv/origin rev-parse HEAD')).trim(),
+      GATEWAY: network.address,
     });
   });
   afterAll(async () => {

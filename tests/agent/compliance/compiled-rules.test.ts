@@ -100,5 +100,7 @@ test('every rule type file is registered under its name', () => {
   const files = readdirSync('agent/compliance/rule-types').map((name) => name.replace('.ts', ''));
   expect(RULE_TYPES.map(({ name }) => name).sort()).toEqual(files.sort());
   const tests = readdirSync('tests/agent/compliance/rule-types');
-  expect(tests.sort()).toEqual(files.map((name) => `${name}.test.ts`).sort());
+  expect(tests.sort()).toEqual(
+    files.flatMap((name) => [`${name}.cases.yaml`, `${name}.test.ts`]).sort(),
+  );
 });

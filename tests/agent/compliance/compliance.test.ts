@@ -1,10 +1,10 @@
 // @module-tag linux
 import { chmodSync, existsSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { RULE_TYPES } from '@/agent/compliance/definitions/rule-types';
+import { stringify } from 'yaml';
 import { RunView } from '@/agent/compliance/inspection/run-view';
 import { ComplianceRig } from './compliance-rig';
-import { DRIFTED } from './every-rule';
+import { driftedRules } from './rule-cases';
 
 let rig: ComplianceRig;
 afterEach(() => rig.stop());
@@ -25,11 +25,11 @@ test('an audit of every rule type detects drift and changes nothing, regardless 
   // The real nft would list the firewall of the machine that runs the test, and needs root.
   const noChain = '#!/bin/sh\necho "Error: No such file or directory" >&2\nexit 1\n';
   rig.machine.put('/usr/local/sbin/nft', noChain, 0o755);
-  rig.load({ all: DRIFTED });
+  const drifted = driftedRules();
+  rig.load({ all: stringify({ summary: 'x', mode: 'audit', rules: drifted }) });
   const before = snapshot(rig.machine.root);
   const rules = await rig.run('all');
-  const linuxTypes = RULE_TYPES.map(({ name }) => name).filter((name) => name !== 'registry');
-  expect(rules.map(({ type }) => type)).toEqual(linuxTypes);
+  expect(rules.map(({ type }) => type)).toEqual(drifted.flatMap(Object.keys));
   for (const rule of rules) expect(rule).toMatchObject({ state: 'drifted', changes: [] });
   expect(snapshot(rig.machine.root)).toEqual(before);
 });

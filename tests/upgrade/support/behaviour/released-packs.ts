@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { dirname, relative } from 'node:path';
+import { basename, dirname, relative } from 'node:path';
 import { parse } from 'yaml';
 import { CURRENT, RELEASE_1, type Release } from '../paths';
 import type { Scenario } from './run-pack';
@@ -62,10 +62,8 @@ function tutorialPacks(release: Release): Scenario[] {
  * The release's test pack with one rule of each type. Each gets its own file, so that none holds
  * another.
  */
-export function everyRuleType({ commit }: Release): Scenario {
-  const source = git('show', `${commit}:tests/agent/compliance/every-rule.ts`);
-  const { rules } = parse(/DRIFTED = `(.*?)`/s.exec(source)?.[1] ?? '');
-  const files = rules.map((rule: object) => {
+export function everyRuleType(release: Release): Scenario {
+  const files = driftedRulesOf(release).map((rule) => {
     const [type = ''] = Object.keys(rule);
     // Several of the rules name the same path or account.
     const own = JSON.stringify(rule).replace(/"(\/x|\/srv|\/etc\/motd|web)"/g, `"$1-${type}"`);
@@ -77,6 +75,22 @@ export function everyRuleType({ commit }: Release): Scenario {
     host: { 'x.tar': git('archive', RELEASE_1.commit, 'tsconfig.json') },
     isCatalogue: true,
   };
+}
+
+function driftedRulesOf(release: Release): object[] {
+  const show = (path: string) => git('show', `${release.commit}:${path}`);
+  const cases = pathsOf(release, 'tests/agent/compliance/rule-types').filter((path) =>
+    path.endsWith('.cases.yaml'),
+  );
+  if (cases.length === 0) {
+    // Releases up to 0.4.0 have one list.
+    const source = show('tests/agent/compliance/every-rule.ts');
+    return parse(/DRIFTED = `(.*?)`/s.exec(source)?.[1] ?? '').rules;
+  }
+  return cases.flatMap((path) => {
+    const { drifted } = parse(show(path));
+    return drifted ? [{ [basename(path, '.cases.yaml')]: drifted }] : [];
+  });
 }
 
 /** Adds the manifest to the files of a pack named shop. */

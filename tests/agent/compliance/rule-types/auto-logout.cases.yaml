@@ -1,0 +1,3 @@
+drifted: {after: 15m}
+converging:
+  - {after: 15m}

@@ -1,0 +1,3 @@
+drifted: {run: [touch, /x], creates: /x}
+converging:
+  - {run: [touch, /opt/done], creates: /opt/done}

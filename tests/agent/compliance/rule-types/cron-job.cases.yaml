@@ -1,0 +1,3 @@
+drifted: {name: x, schedule: "@daily", command: x}
+converging:
+  - {name: nightly, schedule: "@daily", command: /bin/true}

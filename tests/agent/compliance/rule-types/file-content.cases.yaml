@@ -1,0 +1,3 @@
+drifted: {file: /etc/motd, content: x}
+converging:
+  - {file: /etc/site.conf, content: one}

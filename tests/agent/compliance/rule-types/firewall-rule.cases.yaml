@@ -1,0 +1,3 @@
+drifted: {chain: no-such-chain-here, rule: accept}
+converging:
+  - {rule: "tcp dport { 443, 22 } accept"}

@@ -1,0 +1,3 @@
+drifted: {name: web}
+converging:
+  - {name: web, gid: 2000}

@@ -1,0 +1,3 @@
+drifted: {text: x}
+converging:
+  - {text: Keep out}

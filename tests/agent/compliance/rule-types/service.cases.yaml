@@ -1,0 +1,3 @@
+drifted: {service: no-such-service-here, running: true}
+converging:
+  - {service: ssh, running: true, enabled: true}

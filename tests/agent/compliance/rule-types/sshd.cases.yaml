@@ -1,0 +1,4 @@
+drifted: {settings: {PermitRootLogin: "no"}}
+converging:
+  - {settings: {PermitRootLogin: "no", MaxAuthTries: 4}}
+after: [service]

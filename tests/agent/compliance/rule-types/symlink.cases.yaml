@@ -1,0 +1,4 @@
+drifted: {link: /etc/localtime, target: x}
+converging:
+  - {link: /opt/current, target: code}
+after: [git-checkout]
