@@ -63,7 +63,7 @@ export function createAlertmanagerService({
         let ended = await resolveExternalAlerts(sql, over);
         if (group !== null && truncatedAlerts === 0)
           ended += await deleteUnlistedAlerts(sql, group, [...isFiring]);
-        const added = await saveExternalAlerts(sql, JSON.stringify(firing));
+        const added = await saveExternalAlerts(sql, firing);
         // Alertmanager resends firing alerts, which does not count as a change.
         const began = added.filter(({ isNew }) => isNew).length;
         if (began + ended === 0) return;

@@ -1,5 +1,19 @@
 import type { Sql } from '@/server/db/database';
 
+/** A row of `AlertExternal`, from which the alert engine builds incidents. */
+export interface ExternalAlertRow {
+  readonly fingerprint: string;
+  readonly name: string;
+  readonly severity: string;
+  readonly since: string;
+  readonly text: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly link: string;
+  readonly saidAt: string;
+  readonly expiresAt?: Date | null;
+  readonly group?: string | null;
+}
+
 export async function deleteExternalAlerts(
   sql: Sql,
   fingerprints: readonly string[],
@@ -24,7 +38,7 @@ export async function resolveExternalAlerts(
   return affected;
 }
 
-export async function saveExternalAlerts(sql: Sql, rowsJson: string) {
+export async function saveExternalAlerts(sql: Sql, alerts: readonly ExternalAlertRow[]) {
   const { rows } = await sql.query<{ isNew: boolean }>(
     `INSERT INTO "AlertExternal"
      SELECT * FROM jsonb_populate_recordset(NULL::"AlertExternal", $1::jsonb)
@@ -36,7 +50,7 @@ export async function saveExternalAlerts(sql: Sql, rowsJson: string) {
        SELECT FROM "AlertExternal" previous
        WHERE previous.fingerprint = "AlertExternal".fingerprint AND previous.severity <> 'ok'
      ) AS "isNew"`,
-    [rowsJson],
+    [JSON.stringify(alerts)],
   );
   return rows;
 }

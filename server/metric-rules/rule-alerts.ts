@@ -10,6 +10,7 @@ import {
   RULE_FINGERPRINT_PREFIX,
   storedAlertSource,
 } from '@/server/alerting/external-alert-queries';
+import type { ExternalAlertRow } from '@/server/alerting/external-alert-store';
 import type { ProblemSource } from '@/server/platform/problem-source';
 import { DeployedRules } from './deployed-rules';
 import { groupKey } from './rule-group-store';
@@ -17,16 +18,9 @@ import { groupKey } from './rule-group-store';
 const TEXT_LENGTH_MAX = 1_024;
 const FAILURE_ALERT = 'EvaluationFailed';
 
-/** A row of `AlertExternal`, from which the alert engine builds incidents. */
-export interface FiringAlert {
-  readonly fingerprint: string;
-  readonly name: string;
+export interface FiringAlert extends ExternalAlertRow {
   readonly severity: Severity;
-  readonly since: string;
-  readonly text: string;
   readonly labels: Labels;
-  readonly link: string;
-  readonly saidAt: string;
 }
 
 export const ruleProblems: ProblemSource = {

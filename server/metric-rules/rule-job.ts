@@ -208,7 +208,7 @@ export class RuleJob {
         await resolveExternalAlerts(sql, fingerprints(true));
         await deleteExternalAlerts(sql, fingerprints(false));
       }
-      if (firing.size > 0) await saveExternalAlerts(sql, JSON.stringify([...firing.values()]));
+      if (firing.size > 0) await saveExternalAlerts(sql, [...firing.values()]);
     });
     if (status === undefined) this.#statuses?.delete(key);
     else this.#statuses?.set(key, status);

@@ -36,7 +36,8 @@ export async function archiveMonitors(
     `WITH removed AS (DELETE FROM "Monitor" WHERE name = ANY($1::text[]) RETURNING *)
      INSERT INTO "RemovedMonitor" (token, name, "removedAt", status, versions, "pingAt", "recentProbes", "predatesOutputGuess", events)
      SELECT token, name, $2, status, versions, "pingAt", "recentProbes", "predatesOutputGuess", (
-       SELECT coalesce(jsonb_agg(to_jsonb(event) - 'name'), '[]')
+       SELECT coalesce(jsonb_agg(jsonb_build_object(
+         'at', event.at, 'state', event.state, 'output', event.output)), '[]')
        FROM "MonitorEvent" event WHERE event.name = removed.name)
      FROM removed`,
     [names, new Date(nowMs)],

@@ -237,7 +237,8 @@ export async function writeNotified(
   sql: Sql,
   { told, channels }: Pick<AlertEffects, 'told' | 'channels'>,
 ): Promise<void> {
-  const rows = told.map(({ lastMs, subjects, ...row }) => {
+  // `isUndelivered` is derived from the deliveries.
+  const rows = told.map(({ lastMs, subjects, isUndelivered: _derived, ...row }) => {
     return { ...row, lastAt: new Date(lastMs).toISOString(), members: subjects };
   });
   if (rows.length > 0) {

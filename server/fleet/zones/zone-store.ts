@@ -27,7 +27,7 @@ export interface StoredKey {
 
 /** Sorted by name. */
 export async function listZones(sql: Sql): Promise<readonly StoredZone[]> {
-  const { rows } = await sql.query<StoredZone & { readonly createdAt: Date }>(
+  const { rows } = await sql.query<Omit<StoredZone, 'createdMs'> & { readonly createdAt: Date }>(
     `SELECT name, note, parent, "hasGossip", "hasDns", "hasRaft", "isRaftCreated", "raftFounders",
        "createdAt"
      FROM "Zone" ORDER BY name COLLATE "C"`,

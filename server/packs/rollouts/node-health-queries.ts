@@ -138,7 +138,7 @@ const IS_DEPENDENT = `CASE WHEN rule.state = 'error' THEN ${reportedSql('isDepen
  */
 async function findRuleSignals(sql: Sql, asked: Observed): Promise<readonly NodeSignal[]> {
   const { nodeIds = null, sinceMs, nowMs } = asked;
-  const { rows } = await sql.query<NodeSignal>(
+  const { rows } = await sql.query<NodeSignal & { readonly isDependent: boolean }>(
     `SELECT rule."nodeId", 'rule:' || rule.rules || '.' || rule.rule AS key,
        CASE rule.state WHEN 'error' THEN 0 WHEN 'drifted' THEN 1 ELSE 2 END AS rank,
        NOT "isAhead" AND (rule.state <> 'unknown' OR rule.since < $3) AS "isSure", "isAhead",

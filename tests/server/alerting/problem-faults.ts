@@ -37,10 +37,7 @@ export function faultsOf(rig: AlertRig) {
     fail() {
       const alert = { fingerprint, name: 'HighLatency', severity: 'warning', labels: {}, link: '' };
       const text = 'Requests take 2.4 s';
-      return saveExternalAlerts(
-        database,
-        JSON.stringify([{ ...alert, text, since: now(), saidAt: now() }]),
-      );
+      return saveExternalAlerts(database, [{ ...alert, text, since: now(), saidAt: now() }]);
     },
     recover: () => resolveExternalAlerts(database, [fingerprint]),
     remove: () => deleteExternalAlerts(database, [fingerprint]),

@@ -40,10 +40,7 @@ const monitor = (state: string) => () =>
 function fire() {
   const since = new Date(rig.clock.wallMs());
   const alert = { fingerprint: 'rule:1', name: 'Slow', severity: 'warning', since, saidAt: since };
-  return saveExternalAlerts(
-    rig.database,
-    JSON.stringify([{ ...alert, text: 'slow', labels: {}, link: '' }]),
-  );
+  return saveExternalAlerts(rig.database, [{ ...alert, text: 'slow', labels: {}, link: '' }]);
 }
 const resolve = () => resolveExternalAlerts(rig.database, ['rule:1']);
 

@@ -55,7 +55,7 @@ const expire = async (days: number) => {
 const events = async () =>
   (
     await rig.server.database.query(
-      'SELECT at, state FROM "MonitorEvent" WHERE name = $1 ORDER BY at',
+      'SELECT at, state, output FROM "MonitorEvent" WHERE name = $1 ORDER BY at',
       [name],
     )
   ).rows;
