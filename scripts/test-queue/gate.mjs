@@ -26,6 +26,7 @@ export const GATE_PATHS = [
   'tests/common/alerting/engine/invariants.slow.test.ts',
   'tests/server/metrics/storage/sample-store-crash.slow.test.ts',
   'tests/hosts/coordination.test.ts',
+  'tests/scripts/sql-check',
   // The product as users start it.
   'tests/e2e/problem-states.test.ts',
   'tests/scripts/launcher.test.ts',

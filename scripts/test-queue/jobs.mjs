@@ -52,6 +52,8 @@ export const STATIC_CHECKS = [
   { name: 'agent types', command: ['npx', 'tsc', '-p', 'tsconfig.agent.json'] },
   { name: 'unused', command: ['npx', 'knip'] },
   { name: 'migrations', command: ['node', 'scripts/migrate-diff.mjs', '--check'] },
+  // The build generates the database client, whose types describe some rows.
+  { name: 'sql', command: ['npx', 'tsx', 'scripts/check-sql.ts'], needs: ['build'] },
 ];
 
 /**
