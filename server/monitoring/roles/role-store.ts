@@ -32,6 +32,7 @@ export function createRoleStore(database: Database) {
         `SELECT ${DEFINITION} || jsonb_build_object('path', min(json ->> 'path')) AS definition,
            count(*)::int4 AS nodes
          FROM "NodeDocument" WHERE kind = 'role' AND key = ANY($1::text[])
+           AND "nodeId" NOT IN (SELECT id FROM "Node" WHERE admission = 'revoked')
          GROUP BY ${DEFINITION} ORDER BY nodes DESC, ${DEFINITION} LIMIT ${DEFINITIONS_MAX}`,
         [ids],
       );

@@ -100,7 +100,7 @@ test('a role lists failing members first, then unknown ones, and stale nodes las
 test('differing role definitions are listed with their node counts', async () => {
   const { definitions } = await server.as(viewer).roles.get({ role: 'web.shop' });
   expect(definitions.map(({ level, nodeCount }) => [level, nodeCount])).toEqual([
-    ['global', 4],
+    ['global', 3],
     ['local', 1],
   ]);
 });
