@@ -72,11 +72,15 @@ describe.skipIf(!canRunHosts)('the three-tier site, deployed with a token', () =
   test('a password that was changed by hand is reported and repaired', async () => {
     await sql("ALTER ROLE orders PASSWORD 'by hand'");
     expect(await site.serving()).toEqual([]);
+    const repairs = async () => {
+      const events = await sh(site.hosts[0], 'opsbro compliance history --json');
+      return JSON.parse(events).filter(({ rule, to }) => rule === 'Role' && to === 'fixed');
+    };
+    // The audit takes up to 60 s to notice, and the slots of the three other hosts take 90 s.
+    await expect.poll(repairs, { timeout: 180_000, interval: 3_000 }).toHaveLength(3);
     await serves();
-    const events = await sh(site.hosts[0], 'opsbro compliance history --json');
-    const repairs = JSON.parse(events).filter(({ rule, to }) => rule === 'Role' && to === 'fixed');
-    expect(repairs).toHaveLength(3);
-  });
+    expect(await repairs()).toHaveLength(3);
+  }, 400_000);
 
   test('a deleted file of the release is repaired', async () => {
     await sh(site.hosts[1], 'rm /opt/orders/current/migrate');
