@@ -68,5 +68,7 @@ export interface Thresholds {
   readonly levels: readonly ThresholdLevel[];
   /** Nodes, groups and items that a level names, but the fleet does not have. */
   readonly unmatched: readonly string[];
+  /** A warning for each pair of groups that set different values for a node. */
+  readonly conflicts?: readonly string[];
   readonly zones: readonly string[];
 }

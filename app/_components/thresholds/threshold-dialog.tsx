@@ -28,7 +28,7 @@ interface ThresholdDialogProps {
 
 export function ThresholdDialog({ check, nodeId, mount = '', onClose }: ThresholdDialogProps) {
   const input = { check, mount, ...(nodeId !== undefined && { nodeId }) };
-  const { data, error } = useQuery(
+  const { data, error, refetch } = useQuery(
     useTRPC().checks.thresholds.queryOptions(input, { retry: false, staleTime: 0 }),
   );
   const first = { zone: '', group: '', nodeId: nodeId ?? '', mount };
@@ -40,7 +40,13 @@ export function ThresholdDialog({ check, nodeId, mount = '', onClose }: Threshol
           {error?.message ?? 'Loading…'}
         </p>
       ) : (
-        <ThresholdForm check={check} thresholds={data} first={first} onClose={onClose} />
+        <ThresholdForm
+          check={check}
+          thresholds={data}
+          first={first}
+          reload={async () => (await refetch({ cancelRefetch: false })).data}
+          onClose={onClose}
+        />
       )}
     </Dialog>
   );
@@ -62,10 +68,11 @@ interface ThresholdFormProps {
   readonly check: string;
   readonly thresholds: Thresholds;
   readonly first: ThresholdScope;
+  readonly reload: () => Promise<Thresholds | undefined>;
   readonly onClose: () => void;
 }
 
-function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps) {
+function ThresholdForm({ check, thresholds, first, reload, onClose }: ThresholdFormProps) {
   const trpc = useTRPC();
   const cache = useQueryClient();
   const mayEdit = useMayEdit();
@@ -76,8 +83,15 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
   const save = useMutation(
     trpc.packs.setThresholds.mutationOptions({
       async onSuccess({ pending }) {
-        await cache.invalidateQueries(trpc.checks.thresholds.pathFilter());
-        if (pending === '') onClose();
+        const [, saved] = await Promise.all([
+          cache.invalidateQueries(trpc.checks.thresholds.pathFilter()),
+          reload(),
+        ]);
+        // Stay open to show a conflict between groups that this change created or decided.
+        const hasNewWarning = saved?.conflicts?.some(
+          (text) => !thresholds.conflicts?.includes(text),
+        );
+        if (pending === '' && !hasNewWarning) onClose();
       },
     }),
   );
@@ -105,10 +119,13 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
         one !== level && one.applies && name in one.values && isBroader(one, scope, nodeName),
     )?.values[name];
 
+  const editorNote = save.isSuccess ? 'Your change was saved.' : 'Saved as a new pack revision.';
+
   function edit(next: ThresholdScope): void {
     setChoice(choiceOf(next));
     setTyped({});
     setState(undefined);
+    save.reset();
   }
 
   function submit(event: FormEvent): void {
@@ -129,7 +146,7 @@ function ThresholdForm({ check, thresholds, first, onClose }: ThresholdFormProps
       does="Save"
       saving={{ isPending: save.isPending, error: errors.rest }}
       disabled={!mayEdit || !isComplete || !isValid || node.isLoading}
-      note={mayEdit ? 'Saved as a new pack revision.' : 'Saving needs the operator role.'}
+      note={mayEdit ? editorNote : 'Saving needs the operator role.'}
       onCancel={onClose}
     >
       <div className="grid items-start gap-6 md:grid-cols-2">

@@ -14,7 +14,7 @@ interface ThresholdLevelsProps {
 
 /** A check's settings at each level, with the winning values marked. */
 export function ThresholdLevels({
-  thresholds: { fields, levels, unmatched },
+  thresholds: { fields, levels, unmatched, conflicts = [] },
   subject,
   mount = '',
   onEdit,
@@ -64,7 +64,7 @@ export function ThresholdLevels({
           </li>
         ))}
       </ul>
-      <WarningList warnings={unmatched} />
+      <WarningList warnings={[...unmatched, ...conflicts]} />
       <p className="text-small text-ink-3">
         Marked values are in effect for {subject}
         {mount === '' ? exception : ` and ${mount}`}. Lower rows override higher ones.

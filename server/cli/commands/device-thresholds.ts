@@ -41,7 +41,7 @@ export const THRESHOLDS_COMMAND = defineCommand({
     }
     const thresholds = await read();
     if (options.json) return out.json(thresholds);
-    const { fields, levels, unmatched } = thresholds;
+    const { fields, levels, unmatched, conflicts = [] } = thresholds;
     out.table(
       ['level', ...fields.map((field) => field.name), 'enabled'],
       levels
@@ -52,7 +52,7 @@ export const THRESHOLDS_COMMAND = defineCommand({
           String(enabled ?? ''),
         ]),
     );
-    for (const warning of unmatched) out.error(warning);
+    for (const warning of [...unmatched, ...conflicts]) out.error(warning);
     for (const node of new Set(levels.flatMap(({ ignoredBy }) => ignoredBy)))
       out.error(`The agent on ${node} polls ${name} and ignores overrides. Upgrade it.`);
 

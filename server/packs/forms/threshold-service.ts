@@ -210,10 +210,8 @@ async function readThresholds(
     hasItems: info.hasItems,
     isOfDevices: info.isOfDevices,
     zones,
-    unmatched: [
-      ...(await findUnmatchedOverrides(database, overrides)),
-      ...conflicts.map(({ text }) => text),
-    ],
+    unmatched: await findUnmatchedOverrides(database, overrides),
+    conflicts: conflicts.map(({ text }) => text),
     levels: [
       ...fixed('Default', valuesIn(shippedPacks().get(info.path) ?? '', names)),
       ...overrides.sort(byPriority).map(levelOf),

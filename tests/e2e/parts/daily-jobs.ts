@@ -465,3 +465,20 @@ test('search finds the threshold form, which disables a check for a group', asyn
     .waitFor();
   await page.getByText('Not applicable').first().waitFor();
 });
+
+test('the threshold form stays open when a second group disagrees, and names the winner', async () => {
+  await openAt('/checks/linux.load-average');
+  for (const [group, value] of [
+    ['linux', '50'],
+    ['zone::default', '60'],
+  ]) {
+    await dialog().waitFor({ state: 'hidden' });
+    await open(button('Edit thresholds'), dialog());
+    await dialog().getByLabel('Apply to').selectOption({ label: 'A group' });
+    await dialog().getByLabel('Group', { exact: true }).fill(group);
+    await dialog().getByLabel('Critical', { exact: true }).fill(value);
+    await button('Save').press('Enter');
+  }
+  await dialog().getByText('Your change was saved.').waitFor();
+  expect(await dialog().innerText()).toContain('The value of zone::default is used on');
+});
