@@ -12,6 +12,8 @@ export interface NodeService {
   readonly isDetected: boolean;
   /** The other nodes whose last probe succeeded. */
   readonly reachedFrom: readonly string[];
+  /** It is passing, but a collector of its pack cannot monitor it yet. */
+  readonly needsSetUp?: true;
 }
 
 /** A probe of one member from one node. `nodeId` and `nodeName` are those of the probing node. */
@@ -55,9 +57,14 @@ export function isUnhealthy({ health, isDetected }: NodeService): boolean {
   return isDetected ? health === 'failing' : health !== 'passing';
 }
 
+export function healthText({ health, needsSetUp }: NodeService): string {
+  return needsSetUp ? 'needs set-up' : health;
+}
+
 /** Such as `ledger passing (reached from lb-1)`. */
-export function serviceText({ name, health, reason, reachedFrom }: NodeService): string {
+export function serviceText(service: NodeService): string {
+  const { name, reason, reachedFrom } = service;
   const reached = reachedFrom.length === 0 ? '' : `reached from ${reachedFrom.join(', ')}`;
   const note = reason || reached;
-  return `${name} ${health}${note === '' ? '' : ` (${note})`}`;
+  return `${name} ${healthText(service)}${note === '' ? '' : ` (${note})`}`;
 }

@@ -7,7 +7,7 @@ import type { NodeConvergence } from '@/common/packs/node-convergence';
 import type { PackNodeRow } from '@/common/packs/pack-revision';
 import { isOpen, type RolloutView } from '@/common/packs/rollout';
 import { confirmedText } from '@/common/packs/rollout-text';
-import { isUnhealthy, serviceText } from '@/common/packs/service-health';
+import { healthText, isUnhealthy, serviceText } from '@/common/packs/service-health';
 import type { LocationOptions } from '../cli-locations';
 import type { CliTools, JsonOption } from '../define-command';
 import { ExitError } from '../exit-error';
@@ -260,9 +260,12 @@ function nodeLine({
 function servicesSummary(nodes: readonly PackNodeRow[]): string[] {
   const counts = grouped(
     nodes.flatMap(({ services = [] }) => services),
-    ({ health }) => health,
+    healthText,
   );
-  const parts = [...counts].map(([health, { length }]) => `${length} ${health}`);
+  const parts = [...counts].map(
+    ([health, { length }]) =>
+      `${length} ${length === 1 ? health : health.replace('needs', 'need')}`,
+  );
   return parts.length === 0 ? [] : [`Services: ${parts.join(', ')}.`];
 }
 

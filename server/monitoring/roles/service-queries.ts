@@ -60,6 +60,10 @@ const GOSSIP_ADDRESSES = `CASE WHEN "gossipAddresses"[1] ~ '^(127\\.|\\[::1\\])'
       AND (SELECT sum(value::int) FROM jsonb_each_text(seen.json -> 'counts') WHERE key <> 'left') > 1
   ) THEN '{}' ELSE "gossipAddresses" END`;
 
+/** Whether a collector of the pack of the role `doc` lacks its configuration on that node. */
+export const NEEDS_SET_UP = `(doc."nodeId", doc.json ->> 'pack') IN (SELECT "nodeId", coalesce(status ->> 'pack', '')
+  FROM "NodeCollector" WHERE state = 'missing-configuration') IS TRUE`;
+
 /** @param name of one service; all services without it */
 export async function findCandidates(
   sql: Sql,
@@ -73,8 +77,7 @@ export async function findCandidates(
        ${GOSSIP_ADDRESSES} AS "gossipAddresses", "lastAddress" || addresses AS "hostAddresses",
        '${DRAINING_GROUP}' = ANY("Node".groups) AS "isRetiring",
        probed.status -> 'problem' ->> 'title' AS "probeFailure",
-       ("Node".id, doc.json ->> 'pack') IN (SELECT "nodeId", coalesce(status ->> 'pack', '')
-         FROM "NodeCollector" WHERE state = 'missing-configuration') IS TRUE AS "needsSetUp"
+       ${NEEDS_SET_UP} AS "needsSetUp"
      FROM "NodeDocument" doc JOIN "Node" ON "Node".id = doc."nodeId"
        LEFT JOIN "ServiceReachability" probed
          ON probed."hasProblem" AND (probed."nodeId", probed."roleId") = (doc."nodeId", doc.key)

@@ -3,8 +3,10 @@ import type { PackNodeRow } from '@/common/packs/pack-revision';
 import { type MemberProbe, type NodeService, probeText } from '@/common/packs/service-health';
 import { ALL_KEYS } from '@/common/protocol/node-document';
 import type { Sql } from '@/server/db/database';
+import { NEEDS_SET_UP } from '@/server/monitoring/roles/service-queries';
 
-interface Row extends NodeService {
+interface Row extends Omit<NodeService, 'needsSetUp'> {
+  readonly needsSetUp: boolean;
   readonly nodeId: string;
   readonly roleId: string;
   /** The confirmed problem of its regular probes. */
@@ -25,7 +27,7 @@ export async function withServices(
   const { rows } = await sql.query<Row>(
     `SELECT doc."nodeId", key AS "roleId", COALESCE(json ->> 'name', key) AS name,
        json ->> 'health' AS health, json ->> 'reason' AS reason, json ? 'isDetected' AS "isDetected",
-       status -> 'problem' ->> 'title' AS problem,
+       status -> 'problem' ->> 'title' AS problem, ${NEEDS_SET_UP} AS "needsSetUp",
        (status @? '$.paths[*] ? (@.isLocal == true || @.isClient == true).last.changedMs') IS TRUE AS "isDoubted",
        COALESCE(CASE WHEN status -> 'isPaused' = 'false' THEN jsonb_path_query_array(status,
          '$.paths[*] ? (@.isLocal == false && !exists(@.unknownReason)
@@ -63,7 +65,7 @@ function serviceOf(row: Row, isLive: boolean, probes: readonly MemberProbe[]): N
     .filter(({ isLocal, response }) => !isLocal && (response === 'ok' || response === 'redirect'))
     .map(({ nodeName }) => nodeName);
   const reachedFrom = [...new Set(probes.length > 0 ? reached : row.reachedFrom)].sort();
-  return { ...of('passing', ''), reachedFrom };
+  return { ...of('passing', ''), reachedFrom, ...(row.needsSetUp && { needsSetUp: true }) };
 }
 
 /** Another node may never have been allowed to connect, so only a client that was counts. */

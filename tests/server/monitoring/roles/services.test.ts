@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { RETURN_MS_MAX } from '@/common/fleet/node';
+import { serviceText } from '@/common/packs/service-health';
 import { rolesSql } from '@/server/monitoring/roles/roles-sql';
 import { saveServiceClients } from '@/server/monitoring/roles/service-client-store';
 import { PassiveMonitors } from '@/server/monitors/passive-monitors';
+import { withServices } from '@/server/packs/status/service-health-queries';
 import { findMemberships } from '@/server/patching/patch-fleet-queries';
 import { FakeClock } from '../../../support/fake-clock';
 import { admin, startTestServer, type TestServer, viewer } from '../../../support/test-server';
@@ -160,7 +162,10 @@ test('a healthy member needs set-up only while a collector of its own pack does'
   await lacksSetting('loopback', 'redis');
   await lacksSetting('draining', 'nginx');
   const page = await roles.get({ role: 'redis' });
+  const nodes = [{ nodeId: 'loopback', isLive: true }];
+  const [{ services }] = await withServices(server.database, nodes);
   await server.database.query('DELETE FROM "NodeCollector"');
+  expect(services.map(serviceText)).toEqual(['redis needs set-up']);
   expect(page.needingSetUp).toBe(1);
   expect(page.members.filter(({ needsSetUp }) => needsSetUp)).toMatchObject([
     { nodeId: 'loopback' },
