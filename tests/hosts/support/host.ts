@@ -154,6 +154,9 @@ function poseAsVirtualMachine(root: string): void {
   writeFileSync(join(root, 'etc/tmpfiles.d/virtual-machine.conf'), 'f+ /run/systemd/container\n');
 }
 
+/** The end of each container's standard error. */
+const lastErrors = new WeakMap<ChildProcess, string>();
+
 function boot(prelude: string, flags: readonly string[]): ChildProcess {
   const words = [
     ...['--quiet', '--boot', '--register=no', '--keep-unit', ...flags],
@@ -162,9 +165,13 @@ function boot(prelude: string, flags: readonly string[]): ChildProcess {
     'SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1',
   ];
   // Keep stdin open, since EOF would halt the container.
-  return spawn('sh', ['-ec', `${prelude}\nexec systemd-nspawn "$@"`, 'sh', ...words], {
-    stdio: ['pipe', 'ignore', 'ignore'],
+  const container = spawn('sh', ['-ec', `${prelude}\nexec systemd-nspawn "$@"`, 'sh', ...words], {
+    stdio: ['pipe', 'ignore', 'pipe'],
   });
+  container.stderr.setEncoding('utf8').on('data', (text: string) => {
+    lastErrors.set(container, `${lastErrors.get(container) ?? ''}${text}`.slice(-2_000));
+  });
+  return container;
 }
 
 /** The outside PID of the container's process 1. */
@@ -180,7 +187,11 @@ function leaderOf({ pid }: ChildProcess): number | undefined {
 
 async function inside(container: ChildProcess, script: string): Promise<Ran> {
   const leader = leaderOf(container);
-  if (leader === undefined) return { code: 1, output: 'the host is not up' };
+  if (leader === undefined) {
+    const state = container.exitCode ?? container.signalCode ?? 'running';
+    const errors = lastErrors.get(container) ?? '';
+    return { code: 1, output: `the host is not up (systemd-nspawn: ${state})\n${errors}` };
+  }
   const words = ['-t', String(leader), '-m', '-p', '-n', '-u', '-i', '--root', '--wd'];
   const shell = ['/usr/bin/env', '-i', `PATH=${PATH}`, 'HOME=/root', 'LC_ALL=C', '/bin/sh'];
   return run('nsenter', [...words, ...shell], script);
@@ -223,7 +234,8 @@ async function until(isSo: () => Promise<boolean>): Promise<void> {
 
 async function end(container: ChildProcess): Promise<void> {
   const leader = leaderOf(container);
-  if (leader !== undefined) process.kill(leader, 'SIGKILL');
+  if (leader === undefined) container.kill('SIGTERM');
+  else process.kill(leader, 'SIGKILL');
   await ended(container);
 }
 
