@@ -25,12 +25,10 @@ async function stateOf(file: object) {
   });
   rig.machine.put('/etc/motd', 'local');
   rig.load({ motd: JSON.stringify({ summary: 'Message', mode: 'audit', ...file }) });
-  let rules;
-  void rig.run('motd').then((found) => {
-    rules = found;
-  });
-  await expect.poll(() => rig.clock.advance(6_000).then(() => rules)).toBeDefined();
-  return rules[0].state;
+  const states = [];
+  void rig.run('motd').then(([{ state }]) => states.push(state));
+  await expect.poll(() => rig.clock.advance(6_000).then(() => states)).toHaveLength(1);
+  return states[0];
 }
 
 test.each([
