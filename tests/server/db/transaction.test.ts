@@ -35,18 +35,23 @@ describe('a transaction', () => {
   });
 
   test('is invisible to others until it commits', async () => {
-    const others = new Promise((resolve) => setTimeout(resolve, 50));
+    const inserted = Promise.withResolvers<void>();
+    const mayCommit = Promise.withResolvers<void>();
     const inside = database.transaction(async (sql) => {
       await sql.query('INSERT INTO item VALUES (1)');
-      await others;
+      inserted.resolve();
+      await mayCommit.promise;
       await sql.query('INSERT INTO item VALUES (2)');
       return 'done';
     });
+    await inserted.promise;
     const meanwhile = ids();
     const counts = database.prisma.node.count();
     // The embedded database has one connection, so others wait for the commit and then see
     // everything.
-    if (!onPostgres) expect(database.health().waiting).toBeGreaterThan(0);
+    if (onPostgres) await meanwhile;
+    else expect(database.health().waiting).toBeGreaterThan(0);
+    mayCommit.resolve();
     expect(await inside).toBe('done');
     expect(await meanwhile).toEqual(onPostgres ? [] : [1, 2]);
     expect(await counts).toBe(0);
@@ -93,11 +98,13 @@ describe('a transaction', () => {
   });
 
   test('may start background work that later queries outside it', async () => {
+    const committed = Promise.withResolvers<void>();
     let later: Promise<number[]> | undefined;
     await database.transaction(async (sql) => {
       await sql.query('INSERT INTO item VALUES (1)');
-      later = new Promise((resolve) => setTimeout(resolve, 100)).then(ids);
+      later = committed.promise.then(ids);
     });
+    committed.resolve();
     expect(await later).toEqual([1]);
   });
 
