@@ -15,7 +15,7 @@ test.runIf(canCompareWith('/usr/bin/sha256sum'))(
       type: fileIntegrity,
       parameters: { baseline: '/sums' },
       path: '/sums',
-      texts: filesOf(
+      texts: await filesOf(
         [...lines, `# x\n\n${hash?.toUpperCase()}  /etc/a\r`, `${hash}  /etc/group`],
         5,
       ),

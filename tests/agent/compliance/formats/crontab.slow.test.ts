@@ -8,9 +8,9 @@ const isValid = (schedule: string) => scheduleError(portableSchedule(schedule)) 
 
 test.runIf(canCompareWith('/usr/bin/crontab'))(
   'schedules agree with the syntax check of crontab',
-  () => {
+  async () => {
     const machine = testMachine();
-    for (const text of filesOf(
+    for (const text of await filesOf(
       ['0', '07', '12', '24', '32', '60', '1-5/2', '*/3', '*/0', '5/2', 'Mon-Fri', 'jan', 'monday'],
       8,
     )) {

@@ -43,11 +43,10 @@ export function runInside(machine: SmallMachine, script: string): string {
 }
 
 /** Each fragment alone, then seeded combinations of them. */
-export function filesOf(fragments: readonly string[], combinations = 12): string[] {
+export async function filesOf(fragments: readonly string[], combinations = 12): Promise<string[]> {
   const lists = fc.shuffledSubarray([...fragments], { minLength: 2, maxLength: 3 });
-  const mixed = fc
-    .sample(lists, { seed: TEST_SEED, numRuns: combinations })
-    .map((list) => list.join('\n'));
+  const samples = await fc.sample(lists, { seed: TEST_SEED, numRuns: combinations });
+  const mixed = samples.map((list) => list.join('\n'));
   return [...fragments, ...mixed].map((text) => `${text}\n`);
 }
 

@@ -20,7 +20,7 @@ withGetent('users agree with getent', async () => {
     type: user,
     parameters: { name: 'web', uid: 33, shell: '/bin/sh' },
     path: '/etc/passwd',
-    texts: filesOf([
+    texts: await filesOf([
       '  web:x:33:33::/:/bin/sh',
       'web:x:033:33::/:/bin/sh',
       '#web:x:33:33::/:/bin/sh',
@@ -41,7 +41,7 @@ withGetent('groups agree with getent', async () => {
     type: group,
     parameters: { name: 'web', gid: 33 },
     path: '/etc/group',
-    texts: filesOf(['web:x:33', '\tweb:x: 33:a,b', '#web:x:33:', 'web:x::', 'web:x:34:']),
+    texts: await filesOf(['web:x:33', '\tweb:x: 33:a,b', '#web:x:33:', 'web:x::', 'web:x:34:']),
     isInEffect: () =>
       runInside(machine, 'getent -s files group web || true').startsWith('web:x:33:'),
   });
@@ -54,7 +54,7 @@ withGetent('hosts entries agree with getent', async () => {
     type: hostsEntry,
     parameters: { address: 'fd00:0::5', names: ['db', 'Sql'] },
     path: '/etc/hosts',
-    texts: filesOf([
+    texts: await filesOf([
       'FD00::0005\tDB sql\r',
       ' fd00::5 db\nfd00::5 sql#x',
       'fd00::5 db # sql',
@@ -106,7 +106,7 @@ test.runIf(canCompareWith('/usr/bin/python3'))('resolv.conf agrees with glibc', 
   const plain = 'nameserver 192.0.2.1\nsearch a.test\noptions timeout:2 rotate\n';
   machine.put(path, plain);
   const expected = state();
-  const additions = filesOf(
+  const additions = await filesOf(
     [
       ' nameserver 192.0.2.2',
       'nameserver 192.0.2.2',

@@ -10,7 +10,7 @@ test.runIf(canCompareWith('/usr/bin/findmnt'))('fstab agrees with mount and find
   const point = machine.at('/data');
   mkdirSync(point);
   machine.put('/proc/1/mounts', `tmpfs ${point} tmpfs rw,nodev,noexec 0 0\n`);
-  const options = filesOf([
+  const options = await filesOf([
     'noexec,nodev',
     'defaults,nodev,noexec,rw',
     'exec',
@@ -93,7 +93,7 @@ test
       type: sysctl,
       parameters: { key, value: 80 },
       path,
-      texts: filesOf(
+      texts: await filesOf(
         [
           `${key}=80\r`,
           ' net/ipv4/ip_default_ttl = 0x50',
@@ -141,7 +141,7 @@ test
       type: nfsExport,
       parameters: { directory, clients: [`${network}(rw,all_squash)`] },
       path,
-      texts: filesOf(
+      texts: await filesOf(
         [
           `"${directory}"\t${network}(all_squash,sync,ro,rw) # x`,
           `${directory}/ \\\n  ${network}(rw,all_squash)`,

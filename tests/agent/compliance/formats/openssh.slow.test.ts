@@ -77,7 +77,7 @@ withOpenSsh.each([
     type: sshd,
     parameters: { settings: { [keyword]: value } },
     path: MAIN,
-    texts: filesOf(fragments, 5),
+    texts: await filesOf(fragments, 5),
     isInEffect: () => [...new Set(effective(keyword))].sort().join(' ') === value,
   });
 });
@@ -95,14 +95,14 @@ withOpenSsh.each([
     type: sshd,
     parameters: { refused: { [keyword]: pattern } },
     path: MAIN,
-    texts: filesOf(fragments, 4),
+    texts: await filesOf(fragments, 4),
     isInEffect: () => !effective(keyword).some((value) => new RegExp(pattern).test(value)),
   });
 });
 
 withOpenSsh('the collector agrees with sshd -T', async () => {
   const { machine, effective } = sshServer();
-  for (const text of filesOf(
+  for (const text of await filesOf(
     [
       'Port 2200\r',
       'ListenAddress 127.0.0.1:2222',
@@ -143,7 +143,7 @@ withOpenSsh('exclusive keys agree with ssh-keygen', async () => {
     parameters: { user: 'me', keys: [`${A} laptop`], exclusive: true },
     path: KEYS,
     mode: 0o600,
-    texts: filesOf([
+    texts: await filesOf([
       `${A}\r`,
       `  ${A.replace(' ', '\t')} desktop`,
       ` # ${A}`,
@@ -197,7 +197,7 @@ withOpenSsh('key files in Match blocks agree with sshd -T', async () => {
     type: authorizedKeys,
     parameters: { user: 'me', keys: [A], exclusive: true },
     path: MAIN,
-    texts: filesOf(
+    texts: await filesOf(
       [
         'Match User me\nAuthorizedKeysFile /etc/keys/%u',
         'Match user *,!m?\nAuthorizedKeysFile /etc/keys/%u',

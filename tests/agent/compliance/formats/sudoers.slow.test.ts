@@ -26,7 +26,7 @@ const SPELLINGS = [
 ];
 
 test.runIf(canCompareWith('/usr/sbin/visudo', '/usr/bin/cvtsudoers')).each([
-  [FILE, filesOf(SPELLINGS, 6)],
+  [FILE, await filesOf(SPELLINGS, 6)],
   [
     '/etc/sudoers',
     [

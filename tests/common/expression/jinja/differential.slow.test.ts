@@ -98,16 +98,15 @@ describe.runIf(hasOracle)('against Jinja2 and Ansible', () => {
     ).toEqual([]);
   });
 
-  test('random expressions and conditions render the same text, or fail', () => {
+  test('random expressions and conditions render the same text, or fail', async () => {
     const operand = fc.constantFrom(
       ...list("0; 2; -3; 1.5; 'a'; [2]; true; none; nobody; -1|abs; 3 is odd"),
     );
     const operator = fc.constantFrom(
       ...list('+; -; *; /; //; %; ~; ==; !=; <; in; not in; and; or; and not'),
     );
-    const expressions = fc
-      .sample(fc.tuple(operand, operator, operand, operator, operand), 1_000)
-      .map((parts) => parts.join(' '));
+    const samples = await fc.sample(fc.tuple(operand, operator, operand, operator, operand), 1_000);
+    const expressions = samples.map((parts) => parts.join(' '));
     const results = compare(
       expressions.flatMap((one) => [`{{ ${one} }}`, `{% if ${one} %}y{% else %}n{% endif %}`]),
     );
