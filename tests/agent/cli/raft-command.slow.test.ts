@@ -32,6 +32,8 @@ const once = (node: string, name: string, ...words: string[]) =>
 async function raftDrift(node: string): Promise<string | undefined> {
   const machine = new SmallMachine();
   machine.put('/usr/local/bin/opsbro', '');
+  // Without this directory, the rule reports only that cron is missing.
+  machine.put('/etc/cron.d/.placeholder', '');
   vi.stubEnv('OPSBRO_DATA', zone.path(node));
   try {
     const job = { name: 'job', schedule: '@daily', command: 'true', once_per_zone: true };
