@@ -10,13 +10,14 @@ test.runIf(canCompareWith('/usr/bin/findmnt'))('fstab agrees with mount and find
   const point = machine.at('/data');
   mkdirSync(point);
   machine.put('/proc/1/mounts', `tmpfs ${point} tmpfs rw,nodev,noexec 0 0\n`);
-  const options = await filesOf([
+  const lists = await filesOf([
     'noexec,nodev',
     'defaults,nodev,noexec,rw',
     'exec',
     'ro',
     'dev,nodev',
-  ]).map((text) => text.trim().replaceAll('\n', ','));
+  ]);
+  const options = lists.map((text) => text.trim().replaceAll('\n', ','));
   await expectAgreement(machine, {
     type: mount,
     parameters: {

@@ -108,7 +108,7 @@ const chain = fc.array(anyHop, { minLength: 1, maxLength: 4 });
 const inputs = fc.tuple(fc.constantFrom(...ORIGINS), chain, anyMethod, anyLogin, anyHeaders);
 
 // One test for each chain: a single long one could time out, and then disturb the others' requests.
-test.for(await fc.sample(inputs, 80))(
+test.for(await fc.sample(inputs, { numRuns: 80 }))(
   'redirect chain %# gives the same requests and result as curl',
   async ([origin, redirects, method, login, some]) => {
     hops = redirects;

@@ -105,7 +105,8 @@ describe.runIf(hasOracle)('against Jinja2 and Ansible', () => {
     const operator = fc.constantFrom(
       ...list('+; -; *; /; //; %; ~; ==; !=; <; in; not in; and; or; and not'),
     );
-    const samples = await fc.sample(fc.tuple(operand, operator, operand, operator, operand), 1_000);
+    const terms = fc.tuple(operand, operator, operand, operator, operand);
+    const samples = await fc.sample(terms, { numRuns: 1_000 });
     const expressions = samples.map((parts) => parts.join(' '));
     const results = compare(
       expressions.flatMap((one) => [`{{ ${one} }}`, `{% if ${one} %}y{% else %}n{% endif %}`]),

@@ -101,7 +101,7 @@ describe('a row', () => {
     await fc.assert(
       fc.property(
         fc.string({ unit: 'binary' }),
-        fc.jsonValue({ noUnicodeString: false }),
+        fc.jsonValue({ stringUnit: 'binary' }),
         fc.double(),
         async (text, before, number) => {
           const after = { [text]: text, number, deep: [{ __proto__: null, text }] };
