@@ -31,12 +31,12 @@ import { observeNodes } from './node-health-queries';
 import { rollBack } from './roll-back';
 import { RolloutImpacts } from './rollout-impacts';
 import {
+  findUnfinishedRollouts,
   firstRevisionOf,
   lockOpenRollout,
   readPolicy,
   type StoredRollout,
   saveRollout,
-  scopesWithActiveRollout,
 } from './rollout-store';
 import { countFleet } from './rollout-view-queries';
 import { ServiceWatch, type ServiceWatchDeps } from './service-watch';
@@ -90,7 +90,8 @@ export class RolloutDriver {
 
   async look(): Promise<void> {
     const { database, log } = this.#deps;
-    for (const scope of await scopesWithActiveRollout(database)) {
+    const unfinished = await findUnfinishedRollouts(database);
+    for (const { scope } of unfinished.filter(({ isActive }) => isActive)) {
       try {
         await this.#round(scope);
       } catch (error) {
@@ -98,7 +99,7 @@ export class RolloutDriver {
         log.warn('failed to check a rollout', { scope, reason: messageOf(error) });
       }
     }
-    await confirmRollbacks(this.#deps);
+    if (unfinished.length > 0) await confirmRollbacks(this.#deps);
   }
 
   /** Agents may be slow to respond, so they are asked between transactions. */

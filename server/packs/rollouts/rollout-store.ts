@@ -62,12 +62,23 @@ export async function addRollout(sql: Sql, rollout: NewRollout): Promise<void> {
   });
 }
 
-/** Scopes with a rollout that needs evaluation. */
-export async function scopesWithActiveRollout(sql: Sql): Promise<readonly string[]> {
-  const { rows } = await sql.query<{ scope: string }>(
-    `SELECT scope FROM "PackRollout" WHERE state IN ('running', 'paused') ORDER BY scope`,
+interface UnfinishedRollout {
+  readonly scope: string;
+  /** False if it has stopped, and only confirmations of its rollback are missing. */
+  readonly isActive: boolean;
+}
+
+/** One small statement, because an idle server repeats it at every poll. */
+export async function findUnfinishedRollouts(sql: Sql): Promise<readonly UnfinishedRollout[]> {
+  const { rows } = await sql.query<UnfinishedRollout>(
+    `SELECT scope, state <> 'undone' AS "isActive" FROM "PackRollout" rollout
+     WHERE state IN ('running', 'paused') OR state = 'undone' AND EXISTS (
+       SELECT FROM "PackRolloutNode" sent
+       WHERE (sent.scope, sent.revision) = (rollout.scope, rollout.revision)
+         AND sent."isSent" AND NOT sent."isRolledBack")
+     ORDER BY scope`,
   );
-  return rows.map(({ scope }) => scope);
+  return rows;
 }
 
 /** Locks the open rollout, so that no other server advances it during this transaction. */
