@@ -7,7 +7,7 @@ const draftFile = packFileChange.extend({
   /** The deployed text when editing began; null if the scope did not have the file. */
   before: packFileChange.shape.text,
   /** It is merged with the current built-in file, so the push lists it in `follows`. */
-  isUpdate: z.boolean().optional(),
+  isUpdate: z.boolean().exactOptional(),
 });
 
 export type DraftFile = z.infer<typeof draftFile>;

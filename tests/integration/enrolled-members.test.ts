@@ -144,7 +144,7 @@ test('moving a node whose host sets another zone warns that its agent stays', as
   const stays = 'stays in zone paris, which its local configuration sets';
   const warning = async () => (await zones.previewMove({ nodeId, zone: 'lyon' })).warning;
   await expect.poll(warning, WAIT).toContain(stays);
-  expect(await zones.moveNode({ nodeId, zone: 'paris' })).toBeUndefined();
+  expect(await zones.moveNode({ nodeId, zone: 'paris' })).toBeNull();
   for (const zone of ['default', 'lyon', 'lyon'])
     expect((await zones.moveNode({ nodeId, zone })).warning).toContain(stays);
   expect((await nodes.find({ nodeId })).zone).toBe('lyon');

@@ -137,11 +137,7 @@ function treeChanges(deps: ZoneServiceDeps) {
     },
 
     /** @throws {AppError} NOT_FOUND for an unknown node or zone */
-    async moveNode(
-      nodeId: string,
-      name: string,
-      by: Actor,
-    ): Promise<{ warning: string } | undefined> {
+    async moveNode(nodeId: string, name: string, by: Actor): Promise<{ warning: string } | null> {
       const { text, warning } = await database.transaction(async (sql) => {
         found(await listZones(sql), name);
         return moveNode(sql, deps, { nodeId, zone: name, by });
@@ -151,7 +147,7 @@ function treeChanges(deps: ZoneServiceDeps) {
         bus.publish({ kind: 'node', nodeId });
         await deps.timeline.record({ kind: 'node-edited', nodeId, actor: by.user.name, text });
       }
-      return warning === undefined ? undefined : { warning };
+      return warning === undefined ? null : { warning };
     },
   };
 }

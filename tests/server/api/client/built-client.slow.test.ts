@@ -90,9 +90,9 @@ describe('an external project', () => {
       export const names = (published: Names<Published>): Names<ClientApi> => published;`;
     const inside = {
       ...{ module: 'preserve', moduleResolution: 'bundler', skipLibCheck: true, jsx: 'react-jsx' },
-      ...{ paths: { '@/*': [`${root}/*`] }, lib: ['es2023', 'esnext.disposable', 'dom'] },
+      ...{ paths: { '@/*': [`${root}/*`] }, lib: ['esnext', 'dom'] },
       ...{ exactOptionalPropertyTypes: true, resolveJsonModule: true },
-      ...{ typeRoots: [`${root}/node_modules/@types`], types: ['node'], target: 'es2023' },
+      ...{ typeRoots: [`${root}/node_modules/@types`], types: ['node'], target: 'esnext' },
     };
     await expect(compile('same', text, inside)).resolves.toMatchObject({ stdout: '' });
   });
