@@ -12,6 +12,7 @@ export const GATE_PATHS = [
   'tests/upgrade/release-5-data.test.ts',
   'tests/upgrade/accepted-files.test.ts',
   'tests/upgrade/client-types.test.ts',
+  'tests/server/api/client/built-client.slow.test.ts',
   'tests/upgrade/configuration-files.test.ts',
   'tests/upgrade/declared-surface.test.ts',
   'tests/upgrade/mixed-fleet.test.ts',
