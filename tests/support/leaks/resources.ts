@@ -109,8 +109,11 @@ function fileOperation(request: object, origin: Origin, id: number): Resource {
   unanswered.add(id);
   const isWrite = () =>
     !/\bclose\b/.test(origin.frames[0] ?? '') && origin.frames.some((frame) => WRITES.test(frame));
+  // Node.js does not list the jobs that open, write and close a file in one step.
+  const isActive = () =>
+    activeRequests().includes(request) || /InOneRoundTrip/.test(origin.frames[0] ?? '');
   function status(): Status {
-    if (!unanswered.has(id) || !activeRequests().includes(request)) return 'ended';
+    if (!unanswered.has(id) || !isActive()) return 'ended';
     if (/\/node_modules\/@?vite(st)?\//.test(origin.caller)) return 'ended';
     return isWrite() ? 'working' : 'ending';
   }
