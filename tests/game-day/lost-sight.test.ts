@@ -1,5 +1,5 @@
 // Covers: server/alerting, server/ingest, agent/alerting, agent/uplink, agent/cluster
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { canRunHosts } from '../hosts/support/can-run-hosts';
@@ -75,7 +75,9 @@ describe.skipIf(!canRunHosts)('lost sight', { timeout: 1_200_000 }, () => {
     await expectOnly('server.alerting ok', 'h1 linux.tmpfs ok');
     await sleep(QUIET_MS);
     await expectOnly();
-    const history = (await call('alerts.history', {})).rows.map(({ title }) => title).join('\n');
+    const { rows } = await call('alerts.history', {});
+    writeFileSync(`${RESULTS}/history.json`, JSON.stringify(rows, null, 2));
+    const history = rows.map(({ title }) => title).join('\n');
     expect(history).toContain('disk is full');
     expect(history).not.toMatch(/down|reporting/);
   });
