@@ -25,6 +25,8 @@
 const LOAD_PER_CORE = 1.25;
 /** Waiting jobs have bursts too, which must not starve each other. */
 const JOBS_PER_CORE = 3;
+/** Sensitive jobs run together only while they average this many cores, so their bursts rarely meet. */
+const SENSITIVE_LOAD_MAX = 0.6;
 
 /**
  * The cores that a job uses on average.
@@ -32,6 +34,11 @@ const JOBS_PER_CORE = 3;
  */
 function loadOf({ timing }) {
   return timing.cpuSeconds / Math.max(timing.seconds, 1);
+}
+
+/** @param {readonly Job[]} jobs */
+function totalLoad(jobs) {
+  return jobs.reduce((sum, job) => sum + loadOf(job), 0);
 }
 
 /**
@@ -45,7 +52,7 @@ export function weightOf(job) {
 
 /**
  * Sorts by the longest chain of work that starts with each job. Sensitive jobs form one chain,
- * because they run one at a time.
+ * because few of them can run together.
  * @param {readonly Job[]} jobs
  * @returns {Job[]}
  */
@@ -70,12 +77,15 @@ export function longestFirst(jobs) {
 export function nextJob({ queued, running, passed }, cores) {
   if (running.length >= Math.max(cores * JOBS_PER_CORE, 1)) return undefined;
   if (running.some(({ isExclusive }) => isExclusive)) return undefined;
-  const load = running.reduce((sum, job) => sum + loadOf(job), 0);
-  const hasSensitive = running.some(({ isSensitive }) => isSensitive);
+  const load = totalLoad(running);
+  const sensitive = running.filter(({ isSensitive }) => isSensitive);
+  /** @param {Job} job */
+  const fitsSensitive = (job) =>
+    sensitive.length === 0 || totalLoad([...sensitive, job]) <= SENSITIVE_LOAD_MAX;
   return queued.find(
     (job) =>
       job.needs.every((name) => passed.has(name)) &&
-      !(job.isSensitive && hasSensitive) &&
+      (!job.isSensitive || fitsSensitive(job)) &&
       !(job.isExclusive && running.length > 0) &&
       // Half of the job has to fit, so that small jobs do not overtake a large one forever.
       (running.length === 0 || load + loadOf(job) / 2 <= cores * LOAD_PER_CORE),

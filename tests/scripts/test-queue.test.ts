@@ -37,9 +37,14 @@ test('waiting jobs run beside computing ones, but computing ones do not pile up'
   expect(firstToStart([...computing, ...waiting], 0)).toEqual(['w1']);
 });
 
-test('two sensitive jobs never run together', () => {
-  const jobs = ['a', 'b'].map((name) => job(name, 1, 100, { isSensitive: true }));
-  expect(firstToStart([...jobs, job('c', 1, 10)], 8)).toEqual(['a', 'c']);
+test('sensitive jobs run together only if they mostly wait', () => {
+  const started = (...cpuSeconds: number[]) => {
+    const jobs = cpuSeconds.map((cpu) => job(`${cpu} %`, cpu, 100, { isSensitive: true }));
+    return firstToStart([...jobs, job('other', 1, 10)], 8);
+  };
+  expect(started(90, 1)).toEqual(['90 %', 'other']);
+  expect(started(37, 28)).toEqual(['37 %', 'other']);
+  expect(started(37, 17, 10)).toEqual(['37 %', '17 %', 'other']);
 });
 
 test('sensitive jobs start early, because they would otherwise end the run one by one', () => {
