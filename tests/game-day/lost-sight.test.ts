@@ -65,6 +65,7 @@ describe.skipIf(!canRunHosts)('lost sight', { timeout: 1_200_000 }, () => {
 
   test('a full server disk is notified, agents take over, and no node is down afterwards', async () => {
     await expectOnly();
+    const filledMs = Date.now();
     await fleet.act('h1', `cat /dev/zero >${FILLER} || true`);
     expect(await expectOnly('server.alerting critical')).toMatch(/on h1 .* disk is full/);
     await fleet.act('h2', 'touch /srv/fault');
@@ -77,9 +78,11 @@ describe.skipIf(!canRunHosts)('lost sight', { timeout: 1_200_000 }, () => {
     await expectOnly();
     const { rows } = await call('alerts.history', {});
     writeFileSync(`${RESULTS}/history.json`, JSON.stringify(rows, null, 2));
-    const history = rows.map(({ title }) => title).join('\n');
+    // The set-up restarts the agents, which can open a brief alert of its own.
+    const later = rows.filter(({ openedMs }) => openedMs >= filledMs);
+    const history = later.map(({ title }) => title).join('\n');
     expect(history).toContain('disk is full');
-    expect(history).not.toMatch(/down|reporting/);
+    expect(history).not.toMatch(/down|reporting|stopped/);
   });
 
   test('a definition that stops loading, a lost Raft leader and a frozen agent are notified', async () => {
