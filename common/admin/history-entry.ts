@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Severity } from '@/common/alerting/alert';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { type TimelineEntry, timelineFilter } from '@/common/fleet/timeline';
 
 const historyFilter = timelineFilter.omit({ exceptKinds: true }).extend({

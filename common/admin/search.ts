@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import type { NodeSigns } from '@/common/fleet/node';
 
 const DEFAULT_KINDS = ['node', 'check', 'group', 'role', 'pack'] as const;

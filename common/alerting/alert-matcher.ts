@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { SEVERITIES, SUBJECT_KINDS } from './alert';
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
 import { nodeRef } from '@/common/base/node-ref';
 import { PARAMETER_NAME_FORM } from '@/common/base/parameter';
-import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { SEVERITIES } from './alert';
 

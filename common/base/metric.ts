@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from './text';
+import { machineText } from './machine-text';
 
 /** Metric units that the dashboard and CLI can format. */
 export const UNITS = [

@@ -2,7 +2,7 @@
 // server/platform/trpc/node-refs.ts.
 
 import { z } from 'zod';
-import { machineText } from './text';
+import { machineText } from './machine-text';
 
 export const NODE_REF_LENGTH_MAX = 255;
 

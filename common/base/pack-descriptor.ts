@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { machineText } from './machine-text';
 import { PACK_FILE_KINDS, PACK_LEVELS } from './pack';
 import { PARAMETER_TYPES } from './parameter';
-import { machineText } from './text';
 
 const level = z.enum(PACK_LEVELS);
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 
 /** The maximum number of events per period; the newest are kept. */
 export const HOST_EVENTS_MAX = 100;

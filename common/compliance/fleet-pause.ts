@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { formatCount, formatPlural } from '@/common/base/format';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 
 export const PAUSE_REASON_LENGTH_MAX = 500;
 

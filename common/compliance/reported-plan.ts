@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { COMPLIANCE_STATES } from './compliance';
 import { REPORTED_TEXT_LENGTH } from './reported-rules';
 

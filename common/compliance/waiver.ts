@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
 import { nodeRefOrEmpty } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 
 /** Limits a waiver to a year, so that its reason is reviewed. */
 export const WAIVER_MS_MAX = 366 * 86_400_000;

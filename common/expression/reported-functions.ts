@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { FUNCTION_GROUPS } from './define-function';
 import type { FunctionDoc } from './function-table';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 
 /**
  * Collector states. `pending`: not run yet. `not-eligible`: does not apply to this host.

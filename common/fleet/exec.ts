@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import { memberId } from './member';
 import { patchTask } from './patch';
 

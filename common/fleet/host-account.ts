@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 
 /** These keep an account, and the list of all names, within the size of one document. */
 export const ACCOUNT_LIMITS = {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { FactValue } from '@/common/base/fact';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import type { VersionSearch } from './version-search';
 
 export const INVENTORY_KINDS = ['packages', 'updates', 'ports', 'certificates'] as const;

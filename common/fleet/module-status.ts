@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 
 /** Status of an optional agent module, such as the DNS server. */
 export const moduleStatus = z.object({

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { HEALTH_LABELS } from '@/common/base/health';
+import { machineText } from '@/common/base/machine-text';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 import { NODE_SORTS, NODE_STATUSES, OVERVIEW_SORTS } from './node';
 

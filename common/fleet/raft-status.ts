@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { memberId } from './member';
 
 /** The smallest cluster that tolerates a failure. */

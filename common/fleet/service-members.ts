@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { portNumber } from '@/common/base/pack-service';
-import { machineText } from '@/common/base/text';
 
 /** `unknown`: the health condition cannot be evaluated. */
 export const SERVICE_HEALTHS = ['passing', 'failing', 'unknown'] as const;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { labels, UNITS } from '@/common/base/metric';
 import { PACK_LEVELS } from '@/common/base/pack';
-import { machineText } from '@/common/base/text';
 
 /**
  * Panel types. `line` and `area`: time series, with `area` for additive values. `number`: the

@@ -1,8 +1,8 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import type { Unit } from '@/common/base/metric';
 import { moment } from '@/common/base/moment';
 import { nodeRefOrEmpty } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import type { Range } from './range';
 import { TARGETS_MAX } from './target-limit';
 

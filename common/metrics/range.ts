@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { type Labels, labels, type MetricKind, type Unit } from '@/common/base/metric';
 import { sourceRefOrEmpty } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 
 /** Selects a node's series by metric and a subset of labels. */
 export const seriesSelector = z.strictObject({

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { labels } from '@/common/base/metric';
-import { machineText } from '@/common/base/text';
 import { seriesSelector } from './range';
 
 /** Selects a node's samples with `fromMs <= time < toMs`. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import { itemName } from './check';
 
 export const EVIDENCE_LIMITS = { lines: 20, lineLength: 500, sourceLength: 4_096 } as const;

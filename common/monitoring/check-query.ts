@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { CHECK_STATES } from '@/common/base/check-state';
+import { machineText } from '@/common/base/machine-text';
 import { nodeRefOrEmpty } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { GROUP_SET_LIMITS } from '@/common/expression/group-set/group-set';
 
 export const CHECK_SORTS = ['worst', 'since', 'check', 'node'] as const;

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { CHECK_STATES } from '@/common/base/check-state';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
 import { PACK_LEVELS } from '@/common/base/pack';
-import { machineText } from '@/common/base/text';
 import { checkResult, ITEM_LIMITS, itemName } from './check';
 import { checkTraits, resultCodes } from './check-traits';
 

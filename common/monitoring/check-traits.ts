@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 
 export const REASON_CODE_FORM = /^[a-z][a-z0-9-]{0,63}$/;
 

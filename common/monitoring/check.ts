@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { CHECK_STATES, RESULT_STATES } from '@/common/base/check-state';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import type { ResultCodes } from './check-traits';
 import { perfValue } from './perfdata';
 

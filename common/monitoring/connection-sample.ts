@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { portNumber } from '@/common/base/pack-service';
-import { machineText } from '@/common/base/text';
 
 export const SAMPLE_LIMITS = {
   /** In each list of a query. */

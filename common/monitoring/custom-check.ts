@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { parseDuration } from '@/common/base/duration';
+import { machineText } from '@/common/base/machine-text';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { groupSetText } from './group-set-text';
 
 export const customCheckName = z

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { enteredMonitor, monitorName } from './monitor';
 import { MONITOR_FILTERS, MONITOR_LABELS } from './monitor-view';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import type { MetricKind, Unit } from '@/common/base/metric';
-import { machineText } from '@/common/base/text';
 
 export const perfValue = z.strictObject({
   label: machineText(200, 1),

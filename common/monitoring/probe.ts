@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import {
   DNS_RECORDS,
   probeDefinition,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import type { ExplainedNode, Explanation } from '@/common/expression/explain';
 import type { CheckExplanationPart } from './check-report';
 

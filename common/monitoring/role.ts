@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
 import { PACK_LEVELS } from '@/common/base/pack';
-import { machineText } from '@/common/base/text';
 import type { Explanation } from '@/common/expression/explain';
 import { announcedService, SERVICE_HEALTHS } from '@/common/fleet/service-members';
 import { declaredProbe } from './service-probe';

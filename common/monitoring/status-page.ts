@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 
 export const LABEL_LENGTH_MAX = 120;
 export const COMPONENTS_MAX = 50;

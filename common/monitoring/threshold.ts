@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { PARAMETER_NAME_FORM } from '@/common/base/parameter';
-import { machineText } from '@/common/base/text';
 import { isGroupName } from '@/common/expression/group-set/group-set';
 
 /** Where a setting applies. Empty fields match everything. */

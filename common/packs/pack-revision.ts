@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import type { PackLevel } from '@/common/base/pack';
-import { machineText } from '@/common/base/text';
 import { MONITORS_MAX, withoutMonitors } from '@/common/monitoring/monitor-path';
 import type { DeletedRules } from './deleted-rules';
 import type { PackEdited } from './edits/pack-edit';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { COMPLIANCE_MODES, type ComplianceMode } from '@/common/compliance/compliance';
 import type { RuleModeEntry } from '@/common/compliance/rule-modes';
 import type { PackEditDraft } from './pack-revision';

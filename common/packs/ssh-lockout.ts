@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { grouped } from '@/common/base/grouped';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 
 /** The reason code of a push that `refuseSshLockout` has stopped. */
 export const SSH_LOCKOUT = 'ssh-lockout';

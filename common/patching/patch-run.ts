@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { RECURRENCE_PRESETS } from '@/common/alerting/engine/recurrence-presets';
 import { formatDuration, HOUR_MS, MINUTE_MS } from '@/common/base/duration';
 import { formatPlural } from '@/common/base/format';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { buildVersion } from '@/common/fleet/agent-build';
 import { targetExpression } from '@/common/fleet/exec-view';
 import {

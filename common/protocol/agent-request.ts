@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import { execCall } from '@/common/fleet/exec';
 import { KV_LIMITS, kvDeletion, kvKey, kvWrite } from '@/common/fleet/kv';
 import { ignoredNames } from '@/common/fleet/patch';

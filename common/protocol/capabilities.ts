@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import type { AgentRequest } from './agent-request';
 
 /** What an agent supports beyond release 1, with the name that messages use. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 
 /** The first protocol version in which agents can follow the members of a group. */
 export const ENROLLED_MEMBERS_PROTOCOL = 15;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { bytes } from './session';
 import { nonceParts, type SessionNonces, transcript } from './transcript';
 

@@ -3,8 +3,8 @@ import { alertRoute, channelTerms } from '@/common/alerting/alert-route';
 import { CHANNEL_KIND_NAMES } from '@/common/alerting/channels/channel-kind';
 import type { FleetRole } from '@/common/alerting/engine/alert-settings';
 import { silenceEdit } from '@/common/alerting/silence';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import { ROLE_CHECKS_MAX, ROLE_NEEDS_MAX } from '@/common/monitoring/role';
 import { savedAlerts } from './saved-alerts';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { acknowledgeRequest, incidentId } from '@/common/alerting/alert-query';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 
 /** A node silences itself for a week at most. */
 export const NODE_SILENCE_MS_MAX = 7 * 86_400_000;

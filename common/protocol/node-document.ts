@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { parseJson } from '@/common/base/json';
+import { machineText } from '@/common/base/machine-text';
 import { packDescriptor, reportedPackErrors } from '@/common/base/pack-descriptor';
-import { machineText } from '@/common/base/text';
 import { rulesDescriptor } from '@/common/compliance/reported-rules';
 import { accountSummary, hostAccount } from '@/common/fleet/host-account';
 import { reportedMembership, reportedRoundTrips } from '@/common/fleet/reported-membership';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import { zoneName } from '@/common/fleet/member';
 import { outstandingReport } from '@/common/packs/node-convergence';
 import { packScope, revisionFiles, textHash } from '@/common/packs/pack-revision';

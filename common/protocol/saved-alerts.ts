@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { SEVERITIES, SUBJECT_KINDS } from '@/common/alerting/alert';
 import type { SavedAlerts } from '@/common/alerting/engine/alert-effects';
 import { acknowledgement } from '@/common/alerting/silence';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import { checkTraits, resultCodes } from '@/common/monitoring/check-traits';
 
 const INCIDENTS_MAX = 2_000;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { gossipAddress, memberId, zoneName } from '@/common/fleet/member';
 import { RAFT_VOTERS_MIN } from '@/common/fleet/raft-status';
 import { bytes } from './session';

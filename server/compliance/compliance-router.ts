@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { COMPLIANCE_GROUPINGS } from '@/common/compliance/compliance-view';
 import { fleetPause } from '@/common/compliance/fleet-pause';
 import { waiverEdit } from '@/common/compliance/waiver';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { accessRemoval } from '@/common/compliance/access/access-removal';
 import { adminProcedure, router } from '@/server/platform/trpc/init';
 

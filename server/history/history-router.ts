@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { historyQuery } from '@/common/admin/history-entry';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { nodeMoment } from '@/common/fleet/node-snapshot';
 import { router, viewerProcedure } from '@/server/platform/trpc/init';
 

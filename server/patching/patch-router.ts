@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { targetExpression } from '@/common/fleet/exec-view';
 import { patchPlan } from '@/common/patching/patch-run';
 import {

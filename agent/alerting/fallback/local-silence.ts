@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { alertMatcher } from '@/common/alerting/alert-matcher';
 import type { Silence } from '@/common/alerting/silence';
+import { machineText } from '@/common/base/machine-text';
 import { moment } from '@/common/base/moment';
-import { machineText } from '@/common/base/text';
 import { NODE_SILENCE_MS_MAX } from '@/common/protocol/node-alerts';
 
 export const LOCAL_SILENCES_MAX = 20;

@@ -3,7 +3,7 @@ import type { ZonePeers } from '@/agent/cluster/zone-peers';
 import { mapConcurrently } from '@/agent/collectors/network/map-concurrently';
 import type { Clock } from '@/common/base/clock';
 import { MINUTE_MS } from '@/common/base/duration';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 
 const TOPIC = 'run-result';
 const PARALLEL_MAX = 16;

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
+import { machineText } from '@/common/base/machine-text';
 import { UNITS } from '@/common/base/metric';
 import { PACK_LEVELS } from '@/common/base/pack';
-import { machineText } from '@/common/base/text';
 import { ITEM_LIMITS, itemName } from '../check';
 import { checkDescriptor } from '../check-status';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { groupName } from '@/common/fleet/desired-state';
 import type { NodeState } from '@/common/fleet/node';
 import { groupSetText } from '../group-set-text';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { logTask } from '@/common/fleet/exec';
 import { execStart, targetExpression } from '@/common/fleet/exec-view';
 import {

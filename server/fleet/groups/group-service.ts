@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Clock } from '@/common/base/clock';
 import type { Json } from '@/common/base/json';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { readGroupSet } from '@/common/expression/group-set/read-group-set';
 import { type DetectorExplanation, detectorDescriptor } from '@/common/monitoring/detection';
 import type {

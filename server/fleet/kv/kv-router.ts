@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { machineText } from '@/common/base/machine-text';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { KV_LIMITS, kvDeletion, kvKey, kvWrite } from '@/common/fleet/kv';
 import { provenOperatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';
 

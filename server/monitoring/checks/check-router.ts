@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { RESULT_STATES } from '@/common/base/check-state';
+import { machineText } from '@/common/base/machine-text';
 import { nodeRef } from '@/common/base/node-ref';
-import { machineText } from '@/common/base/text';
 import { CHECK_OUTPUT_LENGTH, itemName } from '@/common/monitoring/check';
 import { CHECK_GROUPINGS, checkFilter, checkQuery } from '@/common/monitoring/check-query';
 import { operatorProcedure, router, viewerProcedure } from '@/server/platform/trpc/init';

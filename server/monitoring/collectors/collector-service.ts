@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Clock } from '@/common/base/clock';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import { COLLECTOR_STATES } from '@/common/fleet/collector';
 import type { CollectorView } from '@/common/fleet/node';
 import type { Bus } from '@/server/platform/live/bus';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Clock } from '@/common/base/clock';
-import { machineText } from '@/common/base/text';
+import { machineText } from '@/common/base/machine-text';
 import type { Explanation } from '@/common/expression/explain';
 import type { FunctionDoc } from '@/common/expression/function-table';
 import { reportedFunctions } from '@/common/expression/reported-functions';

@@ -229,6 +229,17 @@ describe('every page', () => {
     },
   );
 
+  test('the Overview loads with less than 250 kB of script, compressed', async () => {
+    const { page } = await openPage(browser, launched.url, { storageState: session });
+    const weigh = await weighPage(page);
+    await page.goto(launched.url);
+    await page.getByRole('heading', { level: 1, name: 'Overview' }).waitFor();
+    const { Script = 0 } = weigh();
+    await page.context().close();
+    expect(Script).toBeGreaterThan(100_000);
+    expect(Script).toBeLessThan(250_000);
+  });
+
   test.each([
     ['/login', 'Sign in'],
     ['/invite', ''],
