@@ -3,7 +3,14 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '../../hosts/support/run';
 
-const PEERS = ['cfengine3', 'puppet-agent', 'ansible-core', 'python3-apt', 'libstdc++6'];
+const PEERS = [
+  'cfengine3',
+  'puppet-agent',
+  'ansible-core',
+  'python3-apt',
+  'libstdc++6',
+  'libatomic1',
+];
 
 /**
  * Debian 12 with the compared tools, built once and then read-only.
