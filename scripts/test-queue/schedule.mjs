@@ -26,7 +26,7 @@ const LOAD_PER_CORE = 1.25;
 /** Waiting jobs have bursts too, which must not starve each other. */
 const JOBS_PER_CORE = 3;
 /** Sensitive jobs run together only while they average this many cores, so their bursts rarely meet. */
-const SENSITIVE_LOAD_MAX = 0.6;
+const SENSITIVE_LOAD_MAX = 0.5;
 
 /**
  * The cores that a job uses on average.
@@ -65,7 +65,9 @@ export function longestFirst(jobs) {
     (job.isSensitive ? sensitiveSeconds : job.timing.seconds) +
     Math.max(0, ...jobs.filter(({ needs }) => needs.includes(job.name)).map(chainSeconds));
   const seconds = new Map(jobs.map((job) => [job, chainSeconds(job)]));
-  return jobs.toSorted((a, b) => (seconds.get(b) ?? 0) - (seconds.get(a) ?? 0));
+  return jobs.toSorted(
+    (a, b) => (seconds.get(b) ?? 0) - (seconds.get(a) ?? 0) || b.timing.seconds - a.timing.seconds,
+  );
 }
 
 /**

@@ -43,13 +43,15 @@ test('sensitive jobs run together only if they mostly wait', () => {
     return firstToStart([...jobs, job('other', 1, 10)], 8);
   };
   expect(started(90, 1)).toEqual(['90 %', 'other']);
-  expect(started(37, 28)).toEqual(['37 %', 'other']);
-  expect(started(37, 17, 10)).toEqual(['37 %', '17 %', 'other']);
+  expect(started(37, 17)).toEqual(['37 %', 'other']);
+  expect(started(28, 17, 10)).toEqual(['28 %', '17 %', 'other']);
 });
 
 test('sensitive jobs start early, because they would otherwise end the run one by one', () => {
   const jobs = ['a', 'b', 'c'].map((name) => job(name, 1, 100, { isSensitive: true }));
   expect(names(longestFirst([job('long', 1, 200), ...jobs]))).toEqual(['a', 'b', 'c', 'long']);
+  const longer = job('longer', 1, 150, { isSensitive: true });
+  expect(names(longestFirst([...jobs, longer]))).toEqual(['longer', 'a', 'b', 'c']);
 });
 
 async function failures(
