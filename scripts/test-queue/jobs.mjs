@@ -18,6 +18,8 @@ const SENSITIVE = [
   'tests/game-day/lost-sight.test.ts',
   'tests/hosts/coordination.test.ts',
   'tests/hosts/gossip.test.ts',
+  'tests/hosts/releases.test.ts',
+  'tests/hosts/three-tier.test.ts',
   'tests/lab/clock-scenarios.test.ts',
   'tests/lab/crash-scenarios.test.ts',
   'tests/lab/disk-scenarios.test.ts',
