@@ -51,7 +51,9 @@ export async function runPack(installation: string, scenario: Scenario): Promise
   const commands = host.commands();
   return {
     files: Object.fromEntries(changed.map((path) => [path, after[path] ?? 'removed'])),
-    commands: scenario.isCatalogue ? [...new Set(commands)].sort() : withoutRetries(commands),
+    commands: scenario.isCatalogue
+      ? [...new Set(commands)].sort()
+      : withLateValidation(withoutRetries(commands)),
   };
 }
 
@@ -89,4 +91,16 @@ function withoutRetries(commands: readonly string[]): string[] {
   return commands.filter(
     (line, at) => !line.startsWith('standby') || commands.indexOf(line) === at,
   );
+}
+
+/**
+ * HAProxy's generator waits for the members, so it usually runs after the pass that reloads nginx.
+ * On a slow host they are known in time, and its validation precedes that unrelated reload.
+ */
+function withLateValidation(commands: readonly string[]): readonly string[] {
+  const at = commands.findIndex(
+    (line, index) =>
+      line.startsWith('haproxy -c') && commands[index + 1]?.startsWith('systemctl reload nginx'),
+  );
+  return at < 0 ? commands : commands.toSpliced(at, 2, commands[at + 1], commands[at]);
 }
