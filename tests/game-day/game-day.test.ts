@@ -74,6 +74,12 @@ function testFaults(fleet: Fleet, { faults, results, start, doRoutine, settleMs 
     [routineError] = await Promise.all([routine, sleep(settleMs)]);
     writeFileSync(join(results, 'delays.txt'), delayTable(runs));
     process.stdout.write(`\n${delayTable(runs)}`);
+    // A notification does not say why an agent ended a check's item.
+    for (const { id, host, item } of faults) {
+      if (item === undefined) continue;
+      const { output } = await fleet.host(host).sh(`opsbro monitoring history --item '${item}'`);
+      writeFileSync(join(results, `history-${id}.txt`), output);
+    }
   });
   afterAll(() => fleet.stop());
 
