@@ -1,7 +1,7 @@
 // Covers: app, scripts/lib/demo
 import { readdirSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { NODE_TABS } from '@/app/_components/node-sections';
 import { load, openBrowser } from './support/browser';
 import { consoleApi } from './support/console-api';
@@ -11,6 +11,8 @@ import { visit } from './support/visitor';
 
 const WORDS_MAX = 400;
 const TABS_MAX = 30;
+/** The demo's agents report this machine's load, so parallel tests would add alerts to every node. */
+const LOAD_CHECKS = ['linux.cpu', 'linux.load-average'];
 
 /** Every page without a parameter, so that a new one is checked too. */
 const FIXED_PAGES = readdirSync('app/(dashboard)', { recursive: true, encoding: 'utf8' })
@@ -34,6 +36,14 @@ beforeAll(async () => {
     options: ['--demo', '--agent', 'on', '--name', 'ops-1'],
     hasOwnData: true,
   });
+  for (const check of LOAD_CHECKS) {
+    const edit = { check, scope: {}, enabled: false };
+    // The server knows a check once an agent has reported it.
+    await vi.waitFor(() => consoleApi(launched).packs.setThresholds.mutate(edit), {
+      timeout: 300_000,
+      interval: 1_000,
+    });
+  }
   browser = await openBrowser();
   ({ page } = await visit({ browser, launched, session: await createAdminSession(launched) }, '/'));
 });
