@@ -21,6 +21,8 @@
  * @property {boolean} [isSensitive] meets the product's own timeouts, so it has priority
  */
 
+/** @typedef {{ queued: readonly Job[], running: readonly Job[], passed: ReadonlySet<string> }} State */
+
 /** Estimates are averages, so some overcommitment keeps the cores busy. */
 const LOAD_PER_CORE = 1.25;
 /** Waiting jobs have bursts too, which must not starve each other. */
@@ -71,12 +73,28 @@ export function longestFirst(jobs) {
 }
 
 /**
+ * Exclusive jobs go first, after the preparations. Nothing overlaps them, so the total time is about
+ * the same, and their result does not have to wait for every other job.
+ * @param {State} state
+ * @returns {Job[]} the jobs that may start, if they fit
+ */
+function candidates({ queued, running, passed }) {
+  const ready = queued.filter(({ needs }) => needs.every((name) => passed.has(name)));
+  /** @param {Job} job */
+  const goesFirst = (job) => job.isExclusive || job.isPreparation;
+  const mustWait =
+    queued.some(({ isExclusive }) => isExclusive) && [...running, ...ready].some(goesFirst);
+  return mustWait ? ready.filter(goesFirst) : ready;
+}
+
+/**
  * The first job that is ready and fits beside the running ones.
- * @param {{ queued: readonly Job[], running: readonly Job[], passed: ReadonlySet<string> }} state
+ * @param {State} state
  * @param {number} cores 0 to run one job at a time
  * @returns {Job | undefined}
  */
-export function nextJob({ queued, running, passed }, cores) {
+export function nextJob(state, cores) {
+  const { running } = state;
   if (running.length >= Math.max(cores * JOBS_PER_CORE, 1)) return undefined;
   if (running.some(({ isExclusive }) => isExclusive)) return undefined;
   const load = totalLoad(running);
@@ -84,9 +102,8 @@ export function nextJob({ queued, running, passed }, cores) {
   /** @param {Job} job */
   const fitsSensitive = (job) =>
     sensitive.length === 0 || totalLoad([...sensitive, job]) <= SENSITIVE_LOAD_MAX;
-  return queued.find(
+  return candidates(state).find(
     (job) =>
-      job.needs.every((name) => passed.has(name)) &&
       (!job.isSensitive || fitsSensitive(job)) &&
       !(job.isExclusive && running.length > 0) &&
       // Half of the job has to fit, so that small jobs do not overtake a large one forever.

@@ -106,5 +106,27 @@ test('every file is planned once: in batches, with the preparations that they ne
 test('an exclusive job neither joins other jobs nor is joined by them', () => {
   const guests = job('guests', 10, 100, { isExclusive: true });
   expect(firstToStart([guests, job('short', 1, 10)], 4)).toEqual(['guests']);
-  expect(firstToStart([guests, job('long', 1, 200)], 4)).toEqual(['long']);
+  const state = { queued: [guests], running: [job('long', 1, 200)], passed: new Set<string>() };
+  expect(nextJob(state, 4)).toBeUndefined();
+});
+
+test('an exclusive job goes first, but a failed preparation does not hold back the others', async () => {
+  const jobs = [
+    job('long', 1, 200),
+    job('guests', 10, 100, { isExclusive: true, needs: ['images'] }),
+    job('images', 1, 1, { isPreparation: true, needs: ['roots'] }),
+    job('roots', 1, 1, { isPreparation: true }),
+  ];
+  const startOrder = async (failing?: string) => {
+    const started: Job[] = [];
+    const run = async (job: Job) => {
+      started.push(job);
+      await tick();
+      return { job, failure: job.name === failing ? 'failed' : undefined, tests: [], timings: {} };
+    };
+    await runQueue(jobs, { cores: 4, signal: new AbortController().signal, run });
+    return names(started);
+  };
+  expect(await startOrder()).toEqual(['roots', 'images', 'guests', 'long']);
+  expect(await startOrder('roots')).toEqual(['roots', 'long']);
 });
