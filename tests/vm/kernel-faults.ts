@@ -82,9 +82,11 @@ ${whileFailing(name, `${touch}\n${write}\nsync -f /srv/${name} || true`)}
 ${touch}`;
 }
 
+/** The agent's probe makes the mount busy for a moment. A file that stays open still fails. */
 function remount(name: string, whileUnmounted: string = ''): string {
+  const unmount = `umount /srv/${name}`;
   return `set -e
-umount /srv/${name}
+${unmount} || { sleep 5; ${unmount}; }
 ${whileUnmounted}
 mount /srv/${name}`;
 }
