@@ -7,5 +7,5 @@ export default suiteConfig({
   globalSetup: ['tests/package/support/pack.ts', 'tests/vm/support/set-up.ts'],
   maxWorkers: availableParallelism(),
   hookTimeout: 1_800_000,
-  testTimeout: 1_800_000,
+  testTimeout: 3_600_000,
 });

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,6 +9,8 @@ import { diskImages, type Policy } from './disk-image';
 
 /** Detects a guest that hangs; it is not a speed limit. */
 const BOOT_MS_MAX = 600_000;
+/** Includes a kernel update. */
+const REBOOT_MS_MAX = 1_800_000;
 const DISKS = ['a', 'b', 'c'];
 const SUBNETS: Record<Policy, number> = { apparmor: 1, selinux: 2 };
 const SSH_OPTIONS = [
@@ -66,17 +69,15 @@ export class Guest implements AsyncDisposable {
   async acrossReboot(cause: () => Promise<unknown>): Promise<void> {
     const readBootId = () => this.sh('cat /proc/sys/kernel/random/boot_id');
     const previous = await readBootId();
+    const prompts = this.#loginPrompts();
     await end(this.#connection);
     await cause();
-    for (
-      const deadline = Date.now() + 2 * BOOT_MS_MAX;
-      Date.now() < deadline;
-      await sleep(15_000)
-    ) {
-      const { code, output } = await this.login('root', 'cat /proc/sys/kernel/random/boot_id');
-      if (code === 0 && output.trim() !== previous) return this.#connect();
-    }
-    throw new Error(`The guest did not reboot. See ${this.#consoleLog}.`);
+    // Polling with logins would take a fifth of the CPU from the update that precedes a reboot.
+    const deadline = Date.now() + REBOOT_MS_MAX;
+    while (this.#loginPrompts() === prompts && Date.now() < deadline) await sleep(1_000);
+    await this.#connect();
+    if ((await readBootId()) === previous)
+      throw new Error(`The guest did not reboot. See ${this.#consoleLog}.`);
   }
 
   /** Runs a script as root. @returns its trimmed output */
@@ -130,6 +131,11 @@ export class Guest implements AsyncDisposable {
       return;
     }
     throw new Error(`The guest did not boot. See ${this.#consoleLog}.`);
+  }
+
+  /** The serial console shows one after each boot. */
+  #loginPrompts(): number {
+    return readFileSync(this.#consoleLog, 'latin1').split('guest login:').length - 1;
   }
 
   #ssh(): string[] {
