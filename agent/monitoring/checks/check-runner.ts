@@ -320,11 +320,12 @@ export class CheckRunner {
   }
 
   #wait(entry: CheckEntry): void {
-    entry.wait(this.#at());
+    const remainingMs = this.#warmUp.remainingMs(entry);
+    // After the warm-up, a check that keeps waiting becomes stale.
+    if (remainingMs > 0) entry.wait(this.#at());
     this.#schedule.tryAgain(entry.check.id);
     // A collector without rates may not run again for hours.
-    if (this.#warmUp.awaitsRates(entry))
-      this.#schedule.runWithin(entry.check.id, this.#warmUp.remainingMs);
+    if (this.#warmUp.awaitsRates(entry)) this.#schedule.runWithin(entry.check.id, remainingMs);
   }
 
   #isInForce(entry: CheckEntry): boolean {

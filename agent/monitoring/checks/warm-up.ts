@@ -11,13 +11,14 @@ export type CollectorStateOf = (name: string) => CollectorState | undefined;
 
 /**
  * The period after startup in which collectors have no data. Restored states are kept meanwhile, so
- * that a restart neither resolves nor raises a problem.
+ * that a restart neither resolves nor raises a problem. It lasts longer for the checks of a collector
+ * whose first run ends late, as on a starved host.
  */
 export class WarmUp {
   readonly #clock: Clock;
   readonly #stateOf: CollectorStateOf;
   readonly #endMs: number;
-  readonly #runs = new Map<string, number>();
+  readonly #runs = new Map<string, { readonly count: number; readonly firstMs: number }>();
 
   constructor(clock: Clock, stateOf: CollectorStateOf = () => undefined) {
     this.#stateOf = stateOf;
@@ -26,7 +27,8 @@ export class WarmUp {
   }
 
   collectorRan(name: string): void {
-    if (this.#clock.nowMs() < this.#endMs) this.#runs.set(name, (this.#runs.get(name) ?? 0) + 1);
+    const { count = 0, firstMs = this.#clock.nowMs() } = this.#runs.get(name) ?? {};
+    this.#runs.set(name, { count: count + 1, firstMs });
   }
 
   /** Whether any data that the check reads is still pending. */
@@ -34,6 +36,8 @@ export class WarmUp {
     // With no state to keep, waiting would only count a check as pending that does not apply.
     if (entry.life.state === 'pending' && entry.life.last === null && !entry.expectsItems)
       return false;
+    const hasResult = entry.life.hasWorked || !entry.isSettled;
+    if (hasResult && this.#hasPendingCollector(entry)) return true;
     return (this.#holds(entry) && this.#fewestRuns(entry) === 0) || this.awaitsRates(entry);
   }
 
@@ -49,8 +53,11 @@ export class WarmUp {
     return (ignoresMissing || condition !== null) && this.#fewestRuns(entry) === 1;
   }
 
-  get remainingMs(): number {
-    return Math.max(0, this.#endMs - this.#clock.nowMs());
+  remainingMs({ check }: CheckEntry): number {
+    const ends = [...check.collectors].map(
+      (name) => (this.#runs.get(name)?.firstMs ?? Number.NEGATIVE_INFINITY) + WARM_UP_MS,
+    );
+    return Math.max(0, Math.max(this.#endMs, ...ends) - this.#clock.nowMs());
   }
 
   /** Whether a result only reflects pending data. */
@@ -72,16 +79,20 @@ export class WarmUp {
   }
 
   /** Whether a check without a state has run before one of its collectors. */
-  #isEarly({ life, check }: CheckEntry): boolean {
-    if (life.state !== 'pending' || this.remainingMs === 0) return false;
+  #isEarly(entry: CheckEntry): boolean {
+    if (entry.life.state !== 'pending' || this.remainingMs(entry) === 0) return false;
+    return this.#hasPendingCollector(entry);
+  }
+
+  #hasPendingCollector({ check }: CheckEntry): boolean {
     return [...check.collectors].some((name) => this.#stateOf(name) === 'pending');
   }
 
   #fewestRuns({ check }: CheckEntry): number {
-    return Math.min(...[...check.collectors].map((name) => this.#runs.get(name) ?? 0));
+    return Math.min(...[...check.collectors].map((name) => this.#runs.get(name)?.count ?? 0));
   }
 
   #holds(entry: CheckEntry): boolean {
-    return !entry.isSettled && this.#clock.nowMs() < this.#endMs;
+    return !entry.isSettled && this.remainingMs(entry) > 0;
   }
 }
