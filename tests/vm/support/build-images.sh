@@ -80,7 +80,8 @@ umount root/proc
 
 # write_disk NAME KERNEL_OPTIONS
 write_disk() {
-  local options="console=ttyS0 panic=5 $2"
+  # With randomized addresses, QEMU translates a program and its libraries again at each start.
+  local options="console=ttyS0 panic=5 norandmaps $2"
   printf 'GRUB_TIMEOUT=0\nGRUB_TERMINAL=console\nGRUB_DISABLE_LINUX_UUID=true\nGRUB_CMDLINE_LINUX="%s"\n' \
     "$options" >root/etc/default/grub.d/guest.cfg
   printf 'linux /vmlinuz root=/dev/vda1 ro quiet %s\ninitrd /initrd.img\nboot\n' "$options" >root/boot/grub/grub.cfg
