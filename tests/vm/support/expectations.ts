@@ -9,6 +9,8 @@ import { type Site, WAIT } from './site';
 const IDLE_MINUTES = 3;
 /** Remediations and updates saturate an emulated CPU for minutes. */
 const CPU_CHECKS = ['linux.cpu', 'linux.load-average'];
+/** The agent's collectors can time out meanwhile, and it must name that cause. */
+const CPU_STARVATION = 'guest system.collectors cpu-starvation ';
 
 /**
  * Every check is OK, and the idle agent notifies nothing. Its cost is saved for comparison.
@@ -95,7 +97,8 @@ export async function expectNamedCrash(
  * also restarts slowly enough for an alert, which must then name the stop.
  */
 export function expectOnlyNotified(site: Site, checks: readonly string[]): void {
-  expect(site.notifiedExcept(['node', ...CPU_CHECKS, ...checks])).toEqual([]);
+  const others = site.notifiedExcept(['node', ...CPU_CHECKS, ...checks]);
+  expect(others.filter((change) => !change.startsWith(CPU_STARVATION))).toEqual([]);
   const ofNode = site.changes.filter(({ kind }) => kind === 'node');
   const losses = ofNode.filter((one) => !isEnd(one) && !/agent stopped|shut down/.test(one.text));
   expect(losses.map(describeChange)).toHaveLength(1);
