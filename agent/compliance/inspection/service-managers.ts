@@ -1,5 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { PluginExit } from '@/agent/platform/plugin-process';
 import { AppError } from '@/common/base/errors';
+import { systemClock } from '@/common/node/system-clock';
 import type { FileReader } from '../files/file-reader';
 
 /** A service's status, independent of the init system. */
@@ -53,7 +55,9 @@ export interface ServiceManager {
 
 const ENABLED = /^(?:enabled|static|alias)$/;
 const PROPERTIES =
-  '--property=Id,LoadState,ActiveState,SubState,NRestarts,MainPID,Result,UnitFileState,SourcePath,WantedBy,RequiredBy,TriggeredBy,Accept,BusName,Names';
+  '--property=Id,LoadState,ActiveState,SubState,NRestarts,MainPID,Result,UnitFileState,SourcePath,WantedBy,RequiredBy,TriggeredBy,Accept,BusName,Names,Job';
+const JOB_WAIT_MS = 10_000;
+const JOB_POLL_MS = 500;
 
 const systemd: ServiceManager = {
   name: 'systemd',
@@ -62,8 +66,8 @@ const systemd: ServiceManager = {
     const unit = /\.[a-z]+$/.test(name) ? name : `${name}.service`;
     // systemd does not list such a socket as a trigger. The service itself may not even exist.
     const socket = /^([^@]+)\.service$/.exec(unit)?.[1]?.concat('.socket');
-    const shown = await systemctl(['show', PROPERTIES], socket ? [socket, unit] : [unit], ask);
-    const text = shown.trim().split('\n\n').at(-1) ?? '';
+    const shown = await showSettled(socket ? [socket, unit] : [unit], ask);
+    const text = lastUnitOf(shown);
     const [, id = unit] = /^Id=(.+)$/m.exec(text) ?? [];
     const facts = {
       ...unitFacts(text),
@@ -74,6 +78,26 @@ const systemd: ServiceManager = {
   },
   commands: (verb, name) => [['systemctl', verb, '--', name]],
 };
+
+/**
+ * A unit is briefly inactive during a restart, so this waits for the last unit's pending job.
+ * A job that takes too long leaves the status as systemd shows it.
+ */
+async function showSettled(units: readonly string[], ask: ServiceSight['ask']): Promise<string> {
+  const deadlineMs = systemClock.nowMs() + JOB_WAIT_MS;
+  for (;;) {
+    const shown = await systemctl(['show', PROPERTIES], units, ask);
+    const text = lastUnitOf(shown);
+    const isPending =
+      /^Job=[1-9]/m.test(text) && /^ActiveState=(?:inactive|deactivating|failed)$/m.test(text);
+    if (!isPending || systemClock.nowMs() >= deadlineMs) return shown;
+    await sleep(JOB_POLL_MS);
+  }
+}
+
+function lastUnitOf(shown: string): string {
+  return shown.trim().split('\n\n').at(-1) ?? '';
+}
 
 async function systemctl(
   words: readonly string[],

@@ -26,7 +26,7 @@ export const service = defineRuleType({
   name: 'service',
   summary: 'Manages a systemd, OpenRC, System V or Windows service.',
   proof:
-    'The service manager reports the given state. Under systemd, a stopped or disabled service cannot be started by a socket, timer or path unit, by an Accept=yes socket of the same name, or through its BusName. This does not prove that a running service responds, or that a dependent unit cannot start a stopped one.',
+    'The service manager reports the given state. Under systemd, a stopped or disabled service cannot be started by a socket, timer or path unit, by an Accept=yes socket of the same name, or through its BusName. While systemd is restarting or stopping the service, the rule waits up to 10 seconds for the result. Compliance does not prove that a running service responds, or that a dependent unit cannot start a stopped one.',
   supportsWindows: true,
   parameters: z.strictObject({
     service: serviceName.describe('Service name. The .service suffix is optional.'),
