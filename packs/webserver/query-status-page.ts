@@ -46,7 +46,7 @@ export async function queryStatusPage<Data>(
           throw error;
         return missingConfiguration(`${name} does not listen on ${where}`, fix);
       });
-      if (outcome.kind === 'data' || !isLocal || watch.runs(context.host)) return outcome;
+      if (outcome.kind === 'data' || !isLocal || watch.runsNow(context.host)) return outcome;
       throw new ServiceError(
         'absent',
         `it is not running, and another program responds on ${where}`,

@@ -137,3 +137,27 @@ test('another program on its port does not make nginx OK', { tags: ['linux'] }, 
   rig.setFiles(hostWith(running('nginx')));
   expect(await rig.check('answers')).toMatch(/^ok: nginx is up/);
 });
+
+test.for([
+  ['nginx', nginx, 'nginx', 404],
+  ['nginx', nginx, 'nginx', 403],
+  ['nginx', nginx, 'nginx', 200],
+  ['apache', apache, 'apache2', 404],
+  ['apache', apache, 'httpd', 403],
+] as const)(
+  '%s that started after the last process scan is not another program (%#)',
+  { tags: ['linux'] },
+  async ([pack, collector, program, status]) => {
+    const rig = new PackRig(pack, collector);
+    await using server = await smallServer((socket) =>
+      socket.once('data', () => socket.end(`HTTP/1.0 ${status} Status\r\n\r\n`)),
+    );
+    rig.parameters = { [`${pack}.url`]: `http://127.0.0.1:${server.port}/status` };
+    rig.setFiles(hostWith(running(program)));
+    expect(await rig.check('answers')).toMatch(/^ok/);
+    rig.setFiles(hostWith({}));
+    expect(await rig.check('answers')).toMatch(/^critical/);
+    rig.setFiles(hostWith(running(program)));
+    expect(await rig.check('answers', 1_000)).toMatch(/^ok/);
+  },
+);

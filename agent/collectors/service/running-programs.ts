@@ -37,6 +37,10 @@ class RunningPrograms {
     return this.#pidsByName;
   }
 
+  expire(): void {
+    this.#lookedMs = undefined;
+  }
+
   #index(): void {
     this.#pidsByName = new Map();
     for (const [pid, { name }] of this.#names) {
@@ -66,6 +70,11 @@ export function processesOf(host: Host, names: readonly string[]): string[] {
   }
   const byName = table.look(host);
   return names.flatMap((name) => byName.get(name) ?? []).sort();
+}
+
+/** Makes the next `processesOf` scan again. */
+export function expireProcesses(host: Host): void {
+  tables.get(host)?.expire();
 }
 
 /** Whether a process exists and is neither suspended nor a zombie. */

@@ -9,7 +9,7 @@ import type { Host } from '../host';
 import { isThisMachine, type ServiceAddress } from '../network/service-address';
 import { steadyMs } from '../steady-time';
 import { isEnabled } from './enabled-services';
-import { isRunning, processesOf } from './running-programs';
+import { expireProcesses, isRunning, processesOf } from './running-programs';
 import { type KnownService, recallService, rememberService } from './service-memory';
 
 export type ServiceContext = Pick<CollectContext, 'host' | 'parameters' | 'memory'>;
@@ -128,6 +128,13 @@ export class ServiceWatch {
 
   runs(host: Host): boolean {
     return this.#pids(host).length > 0;
+  }
+
+  /** As `runs`, but also finds a process that has started since the last scan. */
+  runsNow(host: Host): boolean {
+    if (this.runs(host)) return true;
+    expireProcesses(host);
+    return this.runs(host);
   }
 
   /** Whether it runs outside a container, where a process has one PID per namespace. */

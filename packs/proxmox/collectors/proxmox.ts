@@ -111,7 +111,7 @@ async function ask(context: CollectContext, origin: string, signal: AbortSignal)
   const { host, parameters } = context;
   const secret = parameters.text('token').trim();
   if (secret === '') {
-    if (!watch.runs(host)) throw new ServiceError('absent', 'pveproxy is not running');
+    if (!watch.runsNow(host)) throw new ServiceError('absent', 'pveproxy is not running');
     return missingConfiguration('no Proxmox API token is set', TOKEN_FIX);
   }
   const token = fullToken(secret, parameters.text('token_id').trim());
