@@ -15,6 +15,7 @@ import {
   expectOnlyNotified,
   expectQuiet,
 } from './support/expectations';
+import { NGINX_RULES } from './support/nginx-rules';
 import { debIn, releasedPackage, releasedVersion } from './support/released-package';
 import { canRunGuests } from './support/set-up';
 import { Site, WAIT } from './support/site';
@@ -31,7 +32,7 @@ const RULES = [
     name: 'scratch',
     mount: { mount_point: '/mnt', device: 'tmpfs', type: 'tmpfs', options: 'size=8m,noexec' },
   },
-  { name: 'nginx', service: { service: 'nginx', running: true, enabled: true } },
+  ...NGINX_RULES,
 ];
 
 /** A service that works only with the kernel that is running now. */

@@ -17,6 +17,7 @@ import {
   expectOnlyNotified,
   expectQuiet,
 } from './support/expectations';
+import { NGINX_RULES } from './support/nginx-rules';
 import { debIn } from './support/released-package';
 import { canRunGuests } from './support/set-up';
 import { Site, WAIT } from './support/site';
@@ -138,7 +139,7 @@ describe.skipIf(!canRunGuests)('Debian 13 with SELinux enforcing', () => {
         name: 'source',
         'git-checkout': { directory: '/opt/source', url: '/srv/tool', branch: 'main' },
       },
-      { name: 'nginx', service: { service: 'nginx', running: true, enabled: true } },
+      ...NGINX_RULES,
       { name: 'hosts', 'hosts-entry': { address: '192.0.2.9', names: ['db'] } },
       { name: 'swappiness', sysctl: { key: 'vm.swappiness', value: '23' } },
       { name: 'no sctp', 'kernel-module': { module: 'sctp', loaded: false } },
@@ -147,7 +148,7 @@ describe.skipIf(!canRunGuests)('Debian 13 with SELinux enforcing', () => {
         name: 'timer',
         'systemd-timer': { name: 'tidy', on_calendar: 'daily', command: '/usr/bin/true' },
       },
-    ].map((rule) => ({ ...rule, after: rule.name === 'key' ? ['user'] : undefined }));
+    ].map((rule) => (rule.name === 'key' ? { ...rule, after: ['user'] } : rule));
     await site.enforce(rules);
     await site.expectCompliant(rules.length);
     expect(await guest.sh(`restorecon -Rnv /home/ada ${MANAGED}`)).toBe('');
