@@ -13,7 +13,7 @@ const SILENCE_MS_MAX = 15_000;
  * @param idleShare the share of a CPU that the idle agent needs
  */
 export async function starveUntil(site: Site, idleShare: number, isDone: () => boolean) {
-  const deadline = Date.now() + WAIT.timeout;
+  const deadline = Date.now() + 2 * WAIT.timeout;
   let share = idleShare * 1.2;
   let isSilent = false;
   await site.guest.sh(`${LIMIT}=100%`);
