@@ -67,6 +67,7 @@ describe.skipIf(!canRunHosts)('a service with a pending systemd job', () => {
     ['is not stopped during a restart', queue('restart'), false, /found activ/],
     ['is not running after a stop', queue('stop'), true, /found inactive/],
     ['is reported if its job hangs', `touch /run/stuck; ${queue('restart')}`, true, /deactivating/],
+    ['is not stopped while it hangs', `touch /run/stuck; ${queue('stop')}`, false, /deactivating/],
   ] as const)('%s', async ([, commands, running, found]) => {
     const { code, output } = await audit(SLOW_STOP, commands, running);
     expect(output).toMatch(found);

@@ -179,7 +179,7 @@ function findingOf(
     const what = `startup mode of service ${name}`;
     change(enabled ? 'enable' : 'disable', { what, expected, found: facts.starts });
   }
-  if (running !== undefined && (running !== facts.isRunning || facts.isRestarting)) {
+  if (stateDiffers(running, facts)) {
     const expected = running ? 'active' : 'inactive';
     const what = `state of service ${name}`;
     change(running ? 'start' : 'stop', { what, expected, found: facts.runs });
@@ -209,4 +209,9 @@ function commandsOf(verb: ServiceVerb, name: string, facts: ServiceFacts): Chang
 
 function startupDiffers(enabled: boolean | undefined, facts: ServiceFacts): boolean {
   return enabled === !facts.isEnabled || (enabled === false && facts.isPartlyEnabled === true);
+}
+
+function stateDiffers(running: boolean | undefined, facts: ServiceFacts): boolean {
+  const isInTransition = facts.isRestarting === true || facts.runs === 'deactivating';
+  return running !== undefined && (running !== facts.isRunning || isInTransition);
 }
