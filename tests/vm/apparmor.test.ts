@@ -83,7 +83,8 @@ describe.skipIf(!canRunGuests)('Debian 13 with AppArmor', () => {
     expect(await guest.sh('systemctl show opsbro-agent -P NoNewPrivileges')).toBe('yes');
     // An emulated agent needs about a minute to start, after which a stopped agent is notified.
     await sleep(30_000);
-    if (site.changes.length > 0) await expectOneEndedAlert(() => [...site.changes]);
+    const ofNode = () => site.changes.filter(({ kind }) => kind === 'node');
+    if (ofNode().length > 0) await expectOneEndedAlert(ofNode);
   });
 
   test('a fresh host is quiet', () => expectQuiet(site));

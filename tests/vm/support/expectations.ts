@@ -7,7 +7,9 @@ import { describeChange, type Notified } from '../../game-day/support/webhook';
 import { type Site, WAIT } from './site';
 
 const IDLE_MINUTES = 3;
-/** Remediations and updates saturate an emulated CPU for minutes. */
+/** Per CPU, and clearly below the default threshold of `linux.load-average`. */
+const SETTLED_LOAD = 1.8;
+/** Installations, remediations and updates saturate an emulated CPU for minutes. */
 const CPU_CHECKS = ['linux.cpu', 'linux.load-average'];
 /** The agent's collectors can time out meanwhile, and it must name that cause. */
 const CPU_STARVATION = 'guest system.collectors cpu-starvation ';
@@ -17,6 +19,7 @@ const CPU_STARVATION = 'guest system.collectors cpu-starvation ';
  * @returns its share of the CPU
  */
 export async function expectQuiet(site: Site): Promise<number> {
+  await waitForSettledLoad(site);
   const read = site.listen();
   await vi.waitFor(async () => expect(await site.problems()).toEqual([]), WAIT);
   const { cpuShare, rssMb } = await idleUsage(site, IDLE_MINUTES);
@@ -24,8 +27,24 @@ export async function expectQuiet(site: Site): Promise<number> {
   appendFileSync(join(site.results, 'idle.txt'), figures);
   expect(await site.problems()).toEqual([]);
   expect(read().map(describeChange)).toEqual([]);
-  expect(site.notifiedExcept(['node'])).toEqual([]);
+  expect(site.notifiedExcept(['node', ...CPU_CHECKS])).toEqual([]);
   return cpuShare;
+}
+
+/**
+ * The 5-minute load includes the boot and the installation for some minutes. Its check is OK until
+ * the load has been high for five minutes, so only the kernel shows whether an alert is coming.
+ */
+async function waitForSettledLoad({ guest, changes }: Site): Promise<void> {
+  const script = `awk -v cpus=$(nproc) '{ print $2 / cpus }' /proc/loadavg`;
+  // Each login adds to the load.
+  const rarely = { ...WAIT, interval: 20_000 };
+  await expect.poll(async () => Number(await guest.sh(script)), rarely).toBeLessThan(SETTLED_LOAD);
+  const isOpen = (name: string) => {
+    const last = changes.findLast(({ check }) => check === name);
+    return last !== undefined && !isEnd(last);
+  };
+  await expect.poll(() => CPU_CHECKS.filter(isOpen), WAIT).toEqual([]);
 }
 
 /** Measures one process of the agent for some minutes. */
