@@ -1,4 +1,5 @@
 import { argv, stdout } from 'node:process';
+import { setImmediate } from 'node:timers/promises';
 import { SampleStore } from '@/agent/metrics/sample-store';
 import { systemClock } from '@/common/node/system-clock';
 import { QuietLog } from '../../support/quiet-log';
@@ -25,6 +26,8 @@ async function countOn(): Promise<void> {
     store.take(Number(startMs) + count * 10_000, samples);
     await store.flush();
     stdout.write(`${count}\n`);
+    // Compression, and output that did not fit in the pipe, need the event loop.
+    await setImmediate();
   }
 }
 
