@@ -15,7 +15,9 @@ const REGISTRY_ACCESS = { NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?
 
 /** Files that race against the product's own timeouts. */
 const SENSITIVE = [
+  'tests/e2e/demo-pages.test.ts',
   'tests/game-day/lost-sight.test.ts',
+  'tests/game-day/patching.test.ts',
   'tests/hosts/coordination.test.ts',
   'tests/hosts/gossip.test.ts',
   'tests/hosts/releases.test.ts',
