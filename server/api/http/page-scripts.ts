@@ -36,6 +36,8 @@ export function sendCompressed(directory: string, pages: Handler): Handler {
       // The file name contains a content hash.
       'cache-control': `public, max-age=${YEAR_S}, immutable`,
       vary: 'Accept-Encoding',
+      // A script runs under its page's policy, which is long and would be repeated for each file.
+      'content-security-policy': "default-src 'none'",
     });
     response.end(request.method === 'HEAD' ? undefined : body);
   };

@@ -45,6 +45,7 @@ test.each(['gzip, deflate, br, zstd', 'br;q=0.5'])(
       'content-type': 'application/javascript; charset=UTF-8',
       'cache-control': 'public, max-age=31536000, immutable',
       vary: 'Accept-Encoding',
+      'content-security-policy': "default-src 'none'",
     });
   },
 );
